@@ -9,11 +9,11 @@ from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rules.engine.causes import load_graph
-from pcmklog.state.nodes.failed_starts import find_failed_start
 from pcmklog.state.nodes.presence import NodeState, find_node_states
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MCP
+from pcmklog.state.sequences.failed_starts import find_failed_start
 from pcmklog.store import Store
 
 SAME_STOP_S = 5.0  # between a fatal error and the stop that it leads to

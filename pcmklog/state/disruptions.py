@@ -22,7 +22,6 @@ from pcmklog.state.dc_activity import REACTION_S, DcActivity, find_last, find_ne
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.fact import UNKNOWN, Fact
 from pcmklog.state.nodes.absences import Absence, read_absences
-from pcmklog.state.nodes.failed_starts import find_failed_start
 from pcmklog.state.recoveries import Mending, read_mendings
 from pcmklog.state.resources.blocked import find_blockages
 from pcmklog.state.resources.failures import find_failures
@@ -30,6 +29,7 @@ from pcmklog.state.resources.places import ServiceHistory, find_places
 from pcmklog.state.resources.stranded import find_stranded
 from pcmklog.state.resources.tables import NO_SERVICES, NO_WRITES, Outage, list_outages
 from pcmklog.state.sequences.daemon_run import MCP, read_runs
+from pcmklog.state.sequences.failed_starts import find_failed_start
 from pcmklog.store import Store, once
 
 Item = TypeVar("Item")

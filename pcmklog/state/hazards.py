@@ -12,7 +12,6 @@ from pcmklog.state.config.corosync import read_corosync_configs
 from pcmklog.state.config.properties import find_change, is_on, prove_fencing_disabled
 from pcmklog.state.config.shared_settings import get_shared_value, read_shared_settings
 from pcmklog.state.fencing.requests import read_fencings
-from pcmklog.state.nodes.failed_starts import is_file_refused
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.nodes.roster import WITH_COROSYNC, load_last_placement, map_last_states, name_node
@@ -21,6 +20,7 @@ from pcmklog.state.placement.history import find_input
 from pcmklog.state.procedures.witnesses.corosync_files import list_file_steps, map_last_files
 from pcmklog.state.replication.copies import CopySet, list_differing_copies, list_differing_in_cib
 from pcmklog.state.sequences.daemon_run import MESSAGING
+from pcmklog.state.sequences.failed_starts import is_file_refused
 from pcmklog.state.status.status_facts import Stated, list_status_facts
 from pcmklog.store import Store, once
 

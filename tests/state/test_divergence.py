@@ -5,7 +5,6 @@ import re
 import pytest
 
 from pcmklog.model import Line
-from pcmklog.state.divergence.attempts import Attempt, select_attempt
 from pcmklog.state.divergence.bound_stops import list_bound_stops
 from pcmklog.state.divergence.exits import DaemonExit
 from pcmklog.state.divergence.facts import describe_edit
@@ -14,6 +13,7 @@ from pcmklog.state.divergence.missed_starts import list_missed_starts
 from pcmklog.state.divergence.readings import load_readings, read_troubles
 from pcmklog.state.divergence.troubles import Trouble
 from pcmklog.state.host.logs.records import LogLine
+from pcmklog.state.sequences.attempts import Attempt, select_attempt
 from tests.support.logs import loaded
 
 INVALID = "CIB does not validate with pacemaker-4.0"

@@ -16,7 +16,6 @@ from pcmklog.model import Event, Finding
 from pcmklog.rules.engine.patterns import UNRECOGNISED
 from pcmklog.rules.engine.suppress import explain_harmless
 from pcmklog.rules.known.lines import resolve_proof
-from pcmklog.state.divergence.attempts import Attempt
 from pcmklog.state.divergence.exits import (
     ROUNDING_S,
     DaemonExit,
@@ -27,6 +26,7 @@ from pcmklog.state.divergence.readings import GIVING_UP_S
 from pcmklog.state.divergence.troubles import mask_numbers, read_usual_shapes
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.logs.lines import LogLine, read_lines
+from pcmklog.state.sequences.attempts import Attempt
 from pcmklog.store import Store
 
 MAX_LINES = 100  # the last ones before the end

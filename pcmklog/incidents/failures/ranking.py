@@ -35,7 +35,7 @@ from pcmklog.incidents.failures.tied_lines import (
 from pcmklog.parsers.software.meanings import LineMeaning
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.routine import find_routine
-from pcmklog.state.nodes.failed_starts import LAST_WORDS_S
+from pcmklog.state.sequences.failed_starts import LAST_WORDS_S
 from pcmklog.store import Store
 
 # Points.

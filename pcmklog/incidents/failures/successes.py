@@ -11,11 +11,13 @@ from pcmklog.incidents.failures.harm import Kind, Success
 from pcmklog.incidents.failures.subjects import Subject, find_false_starts
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.state.nodes.failed_starts import SAME_ATTEMPT_S, list_good_unit_starts
+from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.nodes.intervals import group_intervals
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.places import read_service_history
 from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.sequences.failed_starts import SAME_ATTEMPT_S
+from pcmklog.state.sequences.units import identify_unit
 from pcmklog.store import Row, Store
 
 SETTLED_S = 30.0  # from a start to the monitor or the fault that shows that it was not good
@@ -64,7 +66,7 @@ def list_daemon_successes(store: Store, unit: str, kind: Kind, findings: Iterabl
     elif kinds := table["daemon"][unit].get("started"):
         found = [Success(one.ts, one.node) for one in store.events(*kinds) if one.ts and one.node]
     else:
-        found = [Success(start.ts, start.node) for start in list_good_unit_starts(store, unit)]
+        found = [Success(start.ts, start.node) for start in _list_good_unit_starts(store, unit)]
     faults = [
         (one.node, at)
         for one in findings
@@ -91,3 +93,17 @@ def find_good_peer(store: Store, subject: Subject) -> str | None:
     undated = read_service_history(store).list_hosts(resource, before=-inf)
     nodes = (*(run[0] for run in subject.good_runs), *undated)
     return next((node for node in nodes if node != subject.finding.node), None)
+
+
+def _list_good_unit_starts(store: Store, unit: str) -> list[UnitChange]:
+    """Return the starts of a service on all nodes that no failure directly followed."""
+    name = f"{unit}.service"
+    changes, wanted = read_unit_changes(store, None, -inf, inf), identify_unit(name)
+    own = [change for change in changes if change.unit == name or (wanted and identify_unit(change.name) == wanted)]
+    failed = [change for change in own if change.action == "failed"]
+    return [
+        start
+        for start in own
+        if start.action == "started"
+        and not any(end.node == start.node and 0 <= end.ts - start.ts <= SAME_ATTEMPT_S for end in failed)
+    ]

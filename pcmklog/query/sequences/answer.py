@@ -25,7 +25,8 @@ from pcmklog.report.sequences.listing import list_sequence_entries
 from pcmklog.report.sequences.timing import find_longest_wait, list_timed_sequences
 from pcmklog.state.divergence.readings import list_near_troubles
 from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
-from pcmklog.state.sequences.lookup import SLACK_S, SequenceRow, find_last_good, list_sequences
+from pcmklog.state.sequences.good_runs import find_last_good
+from pcmklog.state.sequences.record import SLACK_S, SequenceRecord, list_sequences
 from pcmklog.store import Store
 from pcmklog.words import format_iso
 
@@ -114,7 +115,7 @@ def add_origins(store: Store, entries: Sequence[Row]) -> list[dict[str, Any]]:
     return found
 
 
-def _describe_sequence(done: Examined, report: Report, row: SequenceRow, entries: Sequence[Row]) -> dict[str, Any]:
+def _describe_sequence(done: Examined, report: Report, row: SequenceRecord, entries: Sequence[Row]) -> dict[str, Any]:
     name, by_id = f"s{row.id}", {entry["id"]: entry for entry in entries}
     peers = next((part.nodes for part in done.parts if row.node in part.nodes), None)
     waterfalls = (incident["waterfall"] for incident in report["postmortem"]["incidents"])
@@ -173,7 +174,7 @@ def _describe_cell(cell: StepCell, sequence: Row) -> dict[str, Any]:
     }
 
 
-def _select_runs(store: Store, sequence: SequenceRow) -> set[int]:
+def _select_runs(store: Store, sequence: SequenceRecord) -> set[int]:
     """Return the ids of the runs that a sequence started or stopped, and of their children at that time."""
     parents = {run for run in (sequence.messaging, sequence.mcp) if run is not None}
     return parents | {

@@ -12,7 +12,7 @@ from pcmklog.model import Line
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import FOLDER, Command, read_commands
 from pcmklog.state.nodes.shutdown_requests import BEFORE_S, OWN_DECISIONS, index_shutdown_requests
-from pcmklog.state.sequences.lookup import SLACK_S, SequenceRow
+from pcmklog.state.sequences.record import SLACK_S, SequenceRecord
 from pcmklog.store import Store, once
 
 COMMAND_KINDS = {"startup": "starts_cluster", "shutdown": "stops_cluster"}
@@ -36,7 +36,7 @@ class SequenceRequest(NamedTuple):
     proof: int | Line
 
 
-def find_request(store: Store, sequence: SequenceRow) -> SequenceRequest | None:
+def find_request(store: Store, sequence: SequenceRecord) -> SequenceRequest | None:
     """Return the cluster's own decision, or else a typed command, or else what passed the request on."""
     if sequence.kind == "startup":
         since = max(sequence.earliest, sequence.began - BEFORE_S)
@@ -59,7 +59,7 @@ def is_aimed_at(command: Command, node: str) -> bool:
     return "--all" in words or (any(is_same_host(node, name) for name in named) if named else command.node == node)
 
 
-def _find_command(store: Store, sequence: SequenceRow) -> SequenceRequest | None:
+def _find_command(store: Store, sequence: SequenceRecord) -> SequenceRequest | None:
     for row in reversed(
         _index_commands(store).between([sequence.kind], sequence.began - BEFORE_S, sequence.began + SLACK_S)
     ):

@@ -15,7 +15,7 @@ from pcmklog.state.host.boots.sequence_steps import TASKS, find_span
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.resources.activities import Wait, pair_operations
 from pcmklog.state.resources.witnesses import read_witnesses
-from pcmklog.state.sequences.lookup import SequenceRow, list_sequences
+from pcmklog.state.sequences.record import SequenceRecord, list_sequences
 from pcmklog.store import Store, once
 
 MAX_ROWS, MAX_BARS = 12, 40  # of one kind; of one row
@@ -161,7 +161,7 @@ def _pair_units(changes: Iterable[UnitChange]) -> Iterator[Bar]:
                 yield Bar("unit", change.name, change.node, task, first.ts, change.ts, change.proof, is_failed)
 
 
-def _map_first_jobs(store: Store, sequence: SequenceRow) -> dict[str, Bar]:
+def _map_first_jobs(store: Store, sequence: SequenceRecord) -> dict[str, Bar]:
     bars = [*_pair_units(read_unit_changes(store, sequence.node, *find_span(store, sequence)))]
     return {bar.name: bar for bar in reversed(bars) if bar.label == TASKS[sequence.kind]}
 

@@ -8,7 +8,7 @@ from pcmklog.database.rows import sort_rows
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.model import Section
 from pcmklog.state.host.boots.sequence_steps import HostStep, list_host_steps
-from pcmklog.state.sequences.lookup import list_sequences
+from pcmklog.state.sequences.record import list_sequences
 from pcmklog.store import Query, Store
 from pcmklog.words import format_iso
 

@@ -20,8 +20,9 @@ from pcmklog.report.sequences.timing import add_faults, list_broken_orders, refi
 from pcmklog.state.host.boots.sequence_steps import TASKS, HostStep, find_sequence, find_span, list_unit_steps
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.resources.operations import select_operations
-from pcmklog.state.sequences.lookup import SLACK_S, SequenceRow, find_last_good, has_faults, list_sequences
+from pcmklog.state.sequences.good_runs import find_last_good, has_faults
 from pcmklog.state.sequences.model import StepModel
+from pcmklog.state.sequences.record import SLACK_S, SequenceRecord, list_sequences
 from pcmklog.store import Store
 
 CONDITIONS = ("CFG", "VER")  # families of findings on what was wrong before anything failed
@@ -43,7 +44,7 @@ class NeededUnit(NamedTuple):
     layer: str = ""
     is_holder: bool = False
 
-    def name_step(self, sequence: SequenceRow) -> str:
+    def name_step(self, sequence: SequenceRecord) -> str:
         """Return its step in a sequence."""
         if not self.layer:
             return _name_step(sequence, self.unit)
@@ -73,7 +74,7 @@ def build_waterfall(
         return None
     broken = [*_list_broken_needs(failing, needs)]
 
-    def shows_order(other: SequenceRow) -> bool:
+    def shows_order(other: SequenceRecord) -> bool:
         steps = columns.build(other, beside=first)["steps"]
         return any(step["step"] == broken[0]["first"] for step in steps) and not any(step["failed"] for step in steps)
 
@@ -88,7 +89,7 @@ def build_waterfall(
 
 def _find_first_fault(
     store: Store, incident: IncidentReport, faults: Mapping[str, Sequence[StepFault]]
-) -> SequenceRow | None:
+) -> SequenceRecord | None:
     """Return the sequence with the root as a step; if that is a setting or a release, the first startup it broke."""
     rows = (row for row in list_sequences(store) if f"s{row.id}" in faults)
     places = {fault["finding"]: row for row in rows for fault in faults[f"s{row.id}"]}
@@ -112,7 +113,7 @@ def _list_needs(incident: IncidentReport) -> Iterator[NeededUnit]:
             yield NeededUnit(name, values["resource"], claim, layer, is_holder=order == "within")
 
 
-def _find_by_need(store: Store, incident: IncidentReport, needs: Sequence[NeededUnit]) -> SequenceRow | None:
+def _find_by_need(store: Store, incident: IncidentReport, needs: Sequence[NeededUnit]) -> SequenceRecord | None:
     """Return the sequence in which a needed unit came or went."""
     root = incident.root
     for need in needs:
@@ -123,7 +124,7 @@ def _find_by_need(store: Store, incident: IncidentReport, needs: Sequence[Needed
     return None
 
 
-def _find_faulty(store: Store, incident: IncidentReport) -> SequenceRow | None:
+def _find_faulty(store: Store, incident: IncidentReport) -> SequenceRecord | None:
     """Return a faulty sequence with the root or a cause in it."""
     root = incident.root
     causes = ((claim.node, claim.at) for claim in incident.cause if claim.role == "cause")
@@ -137,7 +138,7 @@ def _find_faulty(store: Store, incident: IncidentReport) -> SequenceRow | None:
     return None
 
 
-def _list_broken_needs(sequence: SequenceRow, needs: Sequence[NeededUnit]) -> Iterator[BrokenOrder]:
+def _list_broken_needs(sequence: SequenceRecord, needs: Sequence[NeededUnit]) -> Iterator[BrokenOrder]:
     """Yield the orders that are shown to be broken; a unit that is only a candidate has none."""
     for need in needs:
         if need.claim.role == "cause" and need.resource:
@@ -155,7 +156,7 @@ class _ColumnBuilder:
         self.rows = {row["id"]: row for row in facts.get_rows(report, "sequences")}
 
     def build(
-        self, sequence: SequenceRow, faults: Sequence[StepFault] = (), beside: WaterfallSequence | None = None
+        self, sequence: SequenceRecord, faults: Sequence[StepFault] = (), beside: WaterfallSequence | None = None
     ) -> WaterfallSequence:
         """Return a sequence with the first time of each step; the good one stands `beside` the other."""
         row = self.rows[f"s{sequence.id}"]
@@ -181,7 +182,7 @@ class _ColumnBuilder:
             "deviations": [*map(dict, row["deviations"])],
         }
 
-    def _list_units(self, sequence: SequenceRow, *, is_failing: bool) -> Iterator[WaterfallStep]:
+    def _list_units(self, sequence: SequenceRecord, *, is_failing: bool) -> Iterator[WaterfallStep]:
         logged = list_unit_steps(self.store, sequence) if self.needs else []
         for need in self.needs:
             names, name, claim = self._list_names(need), need.name_step(sequence), need.claim
@@ -197,7 +198,7 @@ class _ColumnBuilder:
         changes = [] if at is None else read_unit_changes(self.store, need.claim.node, at, at)
         return {need.unit, *(change.name for change in changes if change.proof in need.claim.evidence)}
 
-    def _list_operations(self, sequence: SequenceRow) -> Iterator[WaterfallStep]:
+    def _list_operations(self, sequence: SequenceRecord) -> Iterator[WaterfallStep]:
         """Yield the first start or stop of each resource, from its request to its result."""
         since, until = sequence.began - SLACK_S, find_span(self.store, sequence).until
         for resource in self.resources:
@@ -228,7 +229,7 @@ def _select_stack_steps(row: Row, models: Sequence[StepModel], also: set[str]) -
             before = step["at"]
 
 
-def _name_step(sequence: SequenceRow, subject: str) -> str:
+def _name_step(sequence: SequenceRecord, subject: str) -> str:
     return f"{TASKS[sequence.kind]} of {subject}"
 
 

@@ -23,9 +23,9 @@ from pcmklog.state.host.boots.shutdowns import SLACK_S, find_host_shutdown
 from pcmklog.state.host.boots.unit_jobs import name_mount
 from pcmklog.state.host.boots.units import CONTROLLED, UnitChange, read_unit_changes
 from pcmklog.state.host.collected.inventory import Inventory, find_inventory
-from pcmklog.state.nodes.units import identify_unit
 from pcmklog.state.placement.needs import list_provided
 from pcmklog.state.resources.outside.units import map_units
+from pcmklog.state.sequences.units import identify_unit
 from pcmklog.store import Store
 from pcmklog.words import clock, day
 

@@ -10,8 +10,8 @@ from pcmklog.rules.checks.setup import MissedOrder, Setup, Trap
 from pcmklog.state.host.boots.unit_jobs import UnitJob, find_phase, read_unit_jobs
 from pcmklog.state.host.boots.unit_order import COROSYNC, PACEMAKER
 from pcmklog.state.host.boots.units import UNIT_NAME, read_unit_changes
-from pcmklog.state.nodes.units import identify_unit
 from pcmklog.state.resources.outside.units import map_units
+from pcmklog.state.sequences.units import identify_unit
 from pcmklog.store import Store
 from pcmklog.words import clock, day
 

@@ -30,7 +30,7 @@ from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.engine.titles import add_recovery
-from pcmklog.state.nodes.failed_starts import find_failed_start
+from pcmklog.state.sequences.failed_starts import find_failed_start
 from pcmklog.state.sequences.model import version_key
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock

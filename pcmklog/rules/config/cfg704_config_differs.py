@@ -40,10 +40,10 @@ from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.network.bound_addresses import find_own_entry
 from pcmklog.state.membership.isolation import find_isolation, find_last_membership
 from pcmklog.state.membership.tenures import date_removals
-from pcmklog.state.nodes.failed_starts import find_last_words, is_file_refused
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.nodes.stacks import PLUGIN
 from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
+from pcmklog.state.sequences.failed_starts import find_last_words, is_file_refused
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 

@@ -39,7 +39,7 @@ from pcmklog.rules.forks._endings import list_endings
 from pcmklog.rules.forks._failed_units import detect_failed_units
 from pcmklog.rules.forks._loops import find_loops, list_loop_endings
 from pcmklog.state.nodes.run_index import find_pid_reuse
-from pcmklog.state.nodes.units import find_unit_failures
+from pcmklog.state.sequences.units import find_unit_failures
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 

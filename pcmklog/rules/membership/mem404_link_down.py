@@ -51,8 +51,8 @@ from pcmklog.state.fencing.episodes import list_fencing_episodes
 from pcmklog.state.membership.links import OF_GUESTS, count_links_left, list_dead_links, list_links_left_down
 from pcmklog.state.membership.member_losses import PlannedStops, is_completed_shutdown
 from pcmklog.state.membership.members import map_member_names
-from pcmklog.state.nodes.failed_starts import find_failed_start
 from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.sequences.failed_starts import find_failed_start
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Query, Row, Store, once
 from pcmklog.words import clock, duration, listing, times

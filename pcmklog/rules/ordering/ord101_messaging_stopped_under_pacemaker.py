@@ -33,9 +33,9 @@ from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
-from pcmklog.state.nodes.failed_starts import find_last_words
 from pcmklog.state.nodes.run_index import list_started_runs
 from pcmklog.state.sequences.daemon_run import DaemonRunRow
+from pcmklog.state.sequences.failed_starts import find_last_words
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock
 

@@ -47,14 +47,14 @@ from pcmklog.state.host.boots.boot_spans import BootSpan, list_boot_spans
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.collected.inventory import find_inventory
 from pcmklog.state.host.commands.kinds import is_command_of_kind
-from pcmklog.state.nodes.failed_starts import find_failed_start
 from pcmklog.state.nodes.left_out import BOOTS
 from pcmklog.state.nodes.run_index import RunIndex, list_started_runs, make_run_lookup
 from pcmklog.state.nodes.switched_off import find_standing_mask
-from pcmklog.state.nodes.units import name_service
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import read_runs
+from pcmklog.state.sequences.failed_starts import find_failed_start
 from pcmklog.state.sequences.readiness import is_pacemaker_seen_by_peer
+from pcmklog.state.sequences.units import name_service
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, listing
 

@@ -41,8 +41,8 @@ from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.forks._failed_units import detect_failed_units
 from pcmklog.rules.ordering._not_joined import detect_not_joined
-from pcmklog.state.nodes.units import find_unit_failures
 from pcmklog.state.sequences.daemon_run import read_runs
+from pcmklog.state.sequences.units import find_unit_failures
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration, times
 

@@ -29,7 +29,7 @@ from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.nodes.run_index import has_pacemaker_started, make_run_lookup
-from pcmklog.state.nodes.units import name_service
+from pcmklog.state.sequences.units import name_service
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 

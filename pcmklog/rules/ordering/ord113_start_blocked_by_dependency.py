@@ -38,7 +38,7 @@ from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.divergence.exits import find_daemon_by_unit
 from pcmklog.state.divergence.jobs import find_blocker
 from pcmklog.state.nodes.run_index import index_starts, list_started_runs
-from pcmklog.state.nodes.units import identify_unit
+from pcmklog.state.sequences.units import identify_unit
 from pcmklog.store import Store
 from pcmklog.words import clock, listing, times
 

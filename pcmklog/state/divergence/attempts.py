@@ -1,50 +1,19 @@
-"""When the cluster software of a node was to start or stop, even if no daemon came far enough to log."""
+"""Find the attempt to start or stop in which the failure of a finding happened."""
 
 from __future__ import annotations
 
-from bisect import bisect_right
-from collections.abc import Iterator, Sequence
 from math import inf
-from typing import Literal, NamedTuple
 
 from pcmklog.model import GRAVE, Finding
 from pcmklog.state.divergence.exits import ROUNDING_S, UNITS
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.nodes.run_index import find_last_run
-from pcmklog.state.nodes.units import list_service_events
+from pcmklog.state.sequences.attempts import Attempt, map_attempts, select_attempt
 from pcmklog.state.sequences.daemon_run import MCP
-from pcmklog.state.sequences.lookup import list_sequences
-from pcmklog.store import Store, once
+from pcmklog.store import Store
 
-SAME_ATTEMPT_S = 20.0  # between the starts of two layers, or two turns of a restart loop
 NEVER_STARTED = ("ORD104", "ORD113")  # findings about a start that may have left no sign
 RESTART_LOOP = "FRK205"
-LONGEST_S = 150.0  # systemd gives a start 90 s by default
-
-
-class Attempt(NamedTuple):
-    """The begin of a start or stop."""
-
-    at: float
-    kind: Literal["startup", "shutdown"]
-
-
-@once
-def map_attempts(store: Store) -> dict[str, list[Attempt]]:
-    """Return for each node the signs that a start or stop began, in order of time."""
-    found: dict[str, list[Attempt]] = {}
-    for node, attempt in sorted(_list_signs(store)):
-        found.setdefault(node, []).append(attempt)
-    return found
-
-
-def _list_signs(store: Store) -> Iterator[tuple[str, Attempt]]:
-    for row in list_sequences(store):
-        if row.kind == "startup":  # a shutdown may be what a failed start ends in
-            yield row.node, Attempt(row.began, row.kind)
-    for event in list_service_events(store, "unit.starting", "unit.started", "unit.start_failed", "unit.stopping"):
-        if event.node and event.ts is not None:
-            yield event.node, Attempt(event.ts, "shutdown" if event.kind == "unit.stopping" else "startup")
 
 
 def find_attempt(store: Store, failure: Finding) -> Attempt | None:
@@ -61,30 +30,10 @@ def find_attempt(store: Store, failure: Finding) -> Attempt | None:
     return attempt
 
 
-def find_next_stop(store: Store, node: str, at: float) -> float:
-    """Return when the cluster of a node was next to stop; what follows belongs to another start."""
-    signs = map_attempts(store).get(node, [])
-    later = signs[bisect_right(signs, at, key=lambda sign: sign.at) :]
-    return next((sign.at for sign in later if sign.kind == "shutdown"), inf)
-
-
 def is_in_startup(store: Store, failure: Finding) -> bool:
     """Return whether something failed while its node was to start."""
     attempt = find_attempt(store, failure) if failure.severity in GRAVE else None
     return attempt is not None and attempt.kind == "startup"
-
-
-def select_attempt(signs: Sequence[Attempt], at: float) -> Attempt | None:
-    """Return the first sign of the start or stop that was under way at a time."""
-    place = bisect_right(signs, at, key=lambda sign: sign.at)
-    if place < len(signs) and signs[place].kind == "startup" and signs[place].at <= at + ROUNDING_S:
-        place += 1
-    found = None
-    for sign in (signs[index] for index in reversed(range(place))):
-        if at - sign.at > LONGEST_S or (found and (sign.kind != found.kind or found.at - sign.at > SAME_ATTEMPT_S)):
-            break
-        found = sign
-    return found
 
 
 def was_asked_to_stop(store: Store, node: str, at: float) -> bool:

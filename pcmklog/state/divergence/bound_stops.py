@@ -12,7 +12,7 @@ from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.boots.unit_order import COROSYNC, PACEMAKER, get_unit_order
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.commands.kinds import is_command_of_kind
-from pcmklog.state.nodes.units import identify_unit, name_service
+from pcmklog.state.sequences.units import identify_unit, name_service
 from pcmklog.store import Store
 
 BOUND_S = 0.02  # from the end of a unit to the stop of one that is bound to it

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from pcmklog.model import Event
 from pcmklog.parsers.result_codes import Code, find_code
 from pcmklog.state.host.logs.records import LogLine
-from pcmklog.state.sequences.daemon_run import parse_int
+from pcmklog.state.sequences.daemon_run import OF_CHILDREN, parse_int
 
 ROUNDING_S = 1.0  # timestamps of whole seconds
 UNITS = {
@@ -28,7 +28,6 @@ OWN_REPORTS = (
     "controller.errors",
     "heartbeat.config_error",
 )
-OF_CHILDREN = ("child.fatal", "child.exited", "child.signalled", "heartbeat.child_exited")
 OF_UNITS = ("unit.main_exited", "unit.control_exited")
 
 

@@ -8,7 +8,6 @@ from typing import Literal, NamedTuple
 
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Line
-from pcmklog.state.divergence.attempts import map_attempts
 from pcmklog.state.divergence.exits import ROUNDING_S
 from pcmklog.state.host.actions.activities import Activity, read_activities
 from pcmklog.state.host.boots.boot_spans import BootSpan, list_boot_spans
@@ -18,9 +17,10 @@ from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.nodes.switched_off import UNDONE_BY, list_switch_offs
-from pcmklog.state.nodes.units import identify_unit, name_service
+from pcmklog.state.sequences.attempts import map_attempts
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import read_runs
+from pcmklog.state.sequences.units import identify_unit, name_service
 from pcmklog.store import Store
 
 WAIT_S = 60.0  # after which a start is no longer just slow

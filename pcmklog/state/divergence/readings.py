@@ -12,11 +12,12 @@ from pcmklog import packaged
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding
 from pcmklog.parsers import daemons
-from pcmklog.state.divergence.attempts import NEVER_STARTED, find_attempt, find_next_stop
+from pcmklog.state.divergence.attempts import NEVER_STARTED, find_attempt
 from pcmklog.state.divergence.exits import ROUNDING_S
 from pcmklog.state.divergence.facts import AT_ONCE_S, collect_facts
 from pcmklog.state.divergence.troubles import Trouble, list_dbus_troubles, list_job_troubles, list_troubles
 from pcmklog.state.host.logs.records import LogLine
+from pcmklog.state.sequences.attempts import find_next_stop
 from pcmklog.store import Store
 from pcmklog.table_keys import read_record
 from pcmklog.words import fill_placeholders

@@ -6,27 +6,24 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from pcmklog.database.near import TimeIndex
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers import daemons
-from pcmklog.state.divergence.attempts import LONGEST_S, SAME_ATTEMPT_S, Attempt, map_attempts
-from pcmklog.state.divergence.exits import OF_CHILDREN, ROUNDING_S, UNITS, DaemonExit, find_daemon_by_unit, read_exit
+from pcmklog.state.divergence.exits import ROUNDING_S, UNITS, DaemonExit, find_daemon_by_unit, read_exit
 from pcmklog.state.divergence.jobs import Blocker, find_blocker, find_cycle, find_late_unit, list_invalid_units
 from pcmklog.state.divergence.missed_starts import REBOOT_S
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.boots.units import UNIT_NAME
 from pcmklog.state.host.logs.lines import LogLine, read_lines
-from pcmklog.state.sequences.daemon_run import read_runs
-from pcmklog.state.sequences.lookup import SequenceRow, has_faults, list_sequences
-from pcmklog.store import Store, once
+from pcmklog.state.sequences.attempts import LONGEST_S, SAME_ATTEMPT_S, Attempt, map_attempts
+from pcmklog.state.sequences.good_runs import index_daemon_ends, list_good_sequences
+from pcmklog.state.sequences.record import SequenceRecord
+from pcmklog.store import Store
 from pcmklog.words import join_in_order
 
 BEFORE_S, AFTER_S = 2.0, 3.0  # systemd complains of a unit when it loads it; a finding may date from the start
 LAG_S = 5.0  # rsyslog dates the lines from before its own start by that start
 OVERTAKING_S = 0.5  # by which the report of an end may precede the last words of the process
-SETTLED_S = 3.0  # for which the daemons of a good startup outlive it
-SURVIVED_S = 10.0  # a run that lasts longer has survived the errors of its startup
 NUMBER = compile_lazily(r"\b(?:0x)?[0-9a-f]{6,}\b|\d+")
 UNIT = compile_lazily(r"\b(corosync|pacemaker)\.service\b|\b(Corosync) Cluster Engine|\b(Pacemaker) High Availability")
 WITHOUT_DBUS = compile_lazily(r"Could not connect to DBus|(?:execd|controld)\S* is unresponsive")
@@ -122,10 +119,10 @@ def mask_numbers(message: str) -> str:
 def read_usual_shapes(store: Store, node: str, attempt: Attempt) -> set[str]:
     """Return the masked lines of the last good start or stop of a node, or else of the nearest one of any node."""
 
-    def rank(row: SequenceRow) -> tuple[bool, bool, float]:
+    def rank(row: SequenceRecord) -> tuple[bool, bool, float]:
         return not row.has_pacemaker, not (row.node == node and row.began < attempt.at), abs(row.began - attempt.at)
 
-    alike = (row for row in _list_good_sequences(store) if row.kind == attempt.kind)
+    alike = (row for row in list_good_sequences(store) if row.kind == attempt.kind)
     others = (row for row in alike if row.node != node or not row.began - AFTER_S <= attempt.at <= row.ended)
     if (good := min(others, key=rank, default=None)) is None:
         return set()
@@ -133,32 +130,8 @@ def read_usual_shapes(store: Store, node: str, attempt: Attempt) -> set[str]:
     return {mask_numbers(line.message) for line in read_lines(store, good.node, good.began - ROUNDING_S, until)}
 
 
-@once
-def _list_good_sequences(store: Store) -> list[SequenceRow]:
-    """Return those that followed their model; a node may have joined although a daemon kept failing."""
-    runs = {run.id: run for run in read_runs(store)}
-
-    def has_lasted(row: SequenceRow) -> bool:
-        parent = runs.get(row.mcp or row.messaging or 0)
-        is_lost = parent is not None and parent.how == "failed"
-        return not (is_lost or _index_ends(store).has(row.node, row.began, min(row.ended + SETTLED_S, row.latest)))
-
-    complete = (row for row in list_sequences(store) if row.outcome == "complete" and not has_faults(store, row))
-    good = [row for row in complete if row.kind == "shutdown" or has_lasted(row)]
-    for row in (row for row in list_sequences(store) if row.kind == "startup" and not row.has_pacemaker):
-        run = runs.get(row.messaging or 0)
-        if run and run.how == "stopped" and (run.last or 0.0) - row.began > SURVIVED_S:
-            good.append(row._replace(ended=row.began + SETTLED_S))  # a Corosync that ran alone
-    return good
-
-
-@once
-def _index_ends(store: Store) -> TimeIndex:
-    return TimeIndex(store.events(*OF_CHILDREN, "unit.main_exited"))
-
-
 def _list_ends(store: Store, node: str, since: float, until: float, lines: Sequence[LogLine]) -> Iterator[Trouble]:
-    events = _index_ends(store).between([node], since, until)
+    events = index_daemon_ends(store).between([node], since, until)
     ends = [(event, end) for event in events if (end := read_exit(event))]
     counts = Counter((end.daemon, end.status, end.signal) for _, end in ends)
     speakers = {daemons.get_role(line.program) for line in lines}

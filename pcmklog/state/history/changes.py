@@ -13,7 +13,6 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.state.config.changes import read_changes
-from pcmklog.state.divergence.attempts import Attempt, map_attempts
 from pcmklog.state.history.change import ANY, Change, is_on, is_within
 from pcmklog.state.host.actions.activities import Activity, read_administration, read_effects, read_undated_effects
 from pcmklog.state.host.changes.gather import read_sessions
@@ -22,6 +21,7 @@ from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.state.host.filters.rules import Edit, list_dropped
 from pcmklog.state.nodes.absences import read_absences
+from pcmklog.state.sequences.attempts import Attempt, map_attempts
 from pcmklog.store import Store, once
 
 MAX_REPEATS = 5  # of a command of unknown effect; one that is run more often is routine

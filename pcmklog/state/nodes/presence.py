@@ -9,13 +9,13 @@ from pcmklog.database.rows import coalesce
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.membership.members import map_node_ids
 from pcmklog.state.nodes.absences import REBOOT_S, Absence, read_absences
-from pcmklog.state.nodes.failed_starts import find_failed_start
 from pcmklog.state.nodes.history import read_node_histories
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
 from pcmklog.state.nodes.run_index import find_last_run, find_running_pacemaker, group_runs
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import DaemonRunRow, read_runs
+from pcmklog.state.sequences.failed_starts import find_failed_start
 from pcmklog.state.sequences.readiness import is_pacemaker_seen_by_peer
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store, once

@@ -9,6 +9,7 @@ from typing import NamedTuple
 from pcmklog.model import Event
 from pcmklog.store import Store, once
 
+OF_CHILDREN = ("child.fatal", "child.exited", "child.signalled", "heartbeat.child_exited")  # reports of their ends
 NO_START = ("refused", "unknown")  # the ends of runs that never began to work
 MCP = "mcp"
 MESSAGING = "messaging"

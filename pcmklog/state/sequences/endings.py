@@ -15,9 +15,9 @@ from typing import NamedTuple
 
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
-from pcmklog.state.nodes.units import FAILURE_KINDS, STARTUP_S, is_severe, name_service
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, NO_START, DaemonRun
 from pcmklog.state.sequences.gaps import Gap
+from pcmklog.state.sequences.units import FAILURE_KINDS, STARTUP_S, is_severe, name_service
 from pcmklog.store import Store
 
 TIMESTAMP_S = 1.0  # seconds that two timestamps of whole seconds may differ

@@ -16,9 +16,9 @@ from pcmklog.state.host.actions.activities import read_activities
 from pcmklog.state.host.boots.unit_jobs import select_jobs
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.logs.lines import read_lines
-from pcmklog.state.nodes.units import identify_unit
 from pcmklog.state.resources.outside.units import map_units
 from pcmklog.state.resources.tables import list_runs
+from pcmklog.state.sequences.units import identify_unit
 from pcmklog.state.storage import listings
 from pcmklog.state.storage.changes import find_uptime, list_storage_changes, map_present, select_events
 from pcmklog.state.storage.providers import SETTLE_S, SLACK_S, name_provider

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 
 from pcmklog import packaged
 from pcmklog.state.host.boots.unit_jobs import UnitJob
-from pcmklog.state.nodes.units import identify_unit
+from pcmklog.state.sequences.units import identify_unit
 
 SETTLE_S = 5.0  # from the end of a login to its disks and maps
 SLACK_S = 1.0

@@ -3,7 +3,8 @@
 import pytest
 
 from pcmklog.state.host.boots.sequence_steps import find_sequence, list_host_steps, list_unit_steps
-from pcmklog.state.sequences.lookup import find_last_good, has_faults, list_sequences
+from pcmklog.state.sequences.good_runs import find_last_good, has_faults
+from pcmklog.state.sequences.record import list_sequences
 from tests.support.logs import COROSYNC_START, COROSYNC_STOP, corosync, loaded, pacemaker_start, pacemaker_stop, text
 
 QUORATE = "[QUORUM] This node is within the primary component and will provide service."

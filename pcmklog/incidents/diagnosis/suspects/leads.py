@@ -42,7 +42,7 @@ from pcmklog.state.config.changes import Change
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.changes.change import HostChange
 from pcmklog.state.host.commands.logged import changes_cluster
-from pcmklog.state.nodes.units import identify_unit
+from pcmklog.state.sequences.units import identify_unit
 
 MAX_SUSPECTS = 3
 FOLLOWED_S = 10.0  # from a lead to the first symptom

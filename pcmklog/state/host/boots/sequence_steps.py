@@ -17,7 +17,7 @@ from pcmklog.model import Line
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.resources.tables import NO_SERVICES, index_services, list_runs
-from pcmklog.state.sequences.lookup import FIRST_STARTS_S, SLACK_S, SequenceRow, list_sequences
+from pcmklog.state.sequences.record import FIRST_STARTS_S, SLACK_S, SequenceRecord, list_sequences
 from pcmklog.store import Row, Store, once
 
 BOOT_TO_STACK_S = 600.0  # from a boot to the start of the cluster stack, at most
@@ -68,7 +68,7 @@ class Span(NamedTuple):
     until: float
 
 
-def find_sequence(store: Store, node: str | None, ts: float, kind: str | None = None) -> SequenceRow | None:
+def find_sequence(store: Store, node: str | None, ts: float, kind: str | None = None) -> SequenceRecord | None:
     """Return the startup or shutdown that a node was in at a time, with the steps of its host; of two the later."""
     own = (one for one in list_sequences(store) if one.node == node and kind in (None, one.kind))
     near = (one for one in own if one.earliest - SLACK_S <= ts <= one.latest)
@@ -76,7 +76,7 @@ def find_sequence(store: Store, node: str | None, ts: float, kind: str | None = 
     return min(inside, key=lambda one: (max(one.began - ts, ts - one.ended, 0.0), -one.began), default=None)
 
 
-def find_span(store: Store, sequence: SequenceRow) -> Span:
+def find_span(store: Store, sequence: SequenceRecord) -> Span:
     """Return the time from the boot to the first starts of resources, or from the first stop to the next boot."""
     since = max(sequence.earliest, sequence.began - NEAR_S)
     if sequence.kind == "startup":
@@ -91,7 +91,7 @@ def find_span(store: Store, sequence: SequenceRow) -> Span:
     return Span(max(sequence.earliest, min(since, host.began - SLACK_S)), min(sequence.latest, host.until))
 
 
-def list_host_steps(store: Store, sequence: SequenceRow) -> list[HostStep]:
+def list_host_steps(store: Store, sequence: SequenceRecord) -> list[HostStep]:
     """Return the steps of the model that are logged around a sequence, and its first or last resource, in order."""
     span = find_span(store, sequence)
     events = _index_events(store).between([sequence.node], *span)
@@ -103,7 +103,7 @@ def list_host_steps(store: Store, sequence: SequenceRow) -> list[HostStep]:
     return sorted(found, key=lambda step: step.ts)
 
 
-def list_unit_steps(store: Store, sequence: SequenceRow) -> list[HostStep]:
+def list_unit_steps(store: Store, sequence: SequenceRecord) -> list[HostStep]:
     """Return the first start or stop of each systemd unit around a sequence, in order; `unit` is its name as logged."""
     begin, *ends = UNIT_ACTIONS[sequence.kind]
     task = TASKS[sequence.kind]
@@ -119,7 +119,7 @@ def list_unit_steps(store: Store, sequence: SequenceRow) -> list[HostStep]:
     return sorted(steps.values(), key=lambda step: step.ts)
 
 
-def _list_storage_steps(store: Store, sequence: SequenceRow, span: Span) -> Iterator[HostStep]:
+def _list_storage_steps(store: Store, sequence: SequenceRecord, span: Span) -> Iterator[HostStep]:
     if store.has("block.*"):
         from pcmklog.state.storage.steps import list_storage_steps  # noqa: PLC0415 - only with storage
 
@@ -127,7 +127,7 @@ def _list_storage_steps(store: Store, sequence: SequenceRow, span: Span) -> Iter
             yield HostStep(step, last.ts, last.event, first.ts if first.ts < last.ts else None)
 
 
-def _find_boot(store: Store, sequence: SequenceRow) -> float | None:
+def _find_boot(store: Store, sequence: SequenceRecord) -> float | None:
     """Return when the host came up for a startup; None if it ran before, or the logs do not show it."""
     since = max(sequence.earliest, sequence.began - BOOT_TO_STACK_S)
     events = _index_events(store).between([sequence.node], since, sequence.began + SAME_BOOT_S)
@@ -149,7 +149,7 @@ def _match_step(model: HostStepModel, events: Sequence[Row], kind: str) -> HostS
     return HostStep(model.step, done.ts, done.id, begun.ts if begun and begun.ts <= done.ts else None)
 
 
-def _find_resource_step(store: Store, sequence: SequenceRow, span: Span) -> HostStep | None:
+def _find_resource_step(store: Store, sequence: SequenceRecord, span: Span) -> HostStep | None:
     """Return the first start of a resource in a startup, or the last stop in a shutdown that got to its end."""
     starts, stops = _index_starts_and_stops(store)
     if sequence.kind == "startup":

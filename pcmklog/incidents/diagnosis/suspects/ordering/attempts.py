@@ -67,12 +67,3 @@ def list_pacemaker_starts(store: Store, node: str, since: float) -> Iterator[Run
         if own := [ts for ts in starts if boot.began <= ts <= boot.ended + FIRST_LINE_S]:
             at = min(*own, boot.ended)
             yield node, at, at
-
-
-def list_good_startups(store: Store, node: str) -> Iterator[Run]:
-    """Yield the starts of Corosync on a node that had their address at once."""
-    down = [one.ts for one in store.events("totem.interface_down", node=node) if one.ts is not None]
-    for run in store.table("life"):
-        is_ready = (run.node, run.role) == (node, "messaging") and run.began is not None and run.ready is not None
-        if is_ready and not any(run.began <= ts <= run.ready for ts in down):
-            yield node, run.began, run.ready

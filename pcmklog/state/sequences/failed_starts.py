@@ -14,17 +14,15 @@ from pcmklog.database.rows import coalesce
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event
 from pcmklog.state.config.config_files import ConfigFile
-from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
-from pcmklog.state.nodes.units import (
+from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRunRow, read_runs
+from pcmklog.state.sequences.units import (
     FAILURE_KINDS,
     STARTUP_S,
     UnitFailure,
-    identify_unit,
     is_severe,
     list_service_events,
     name_service,
 )
-from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRunRow, read_runs
 from pcmklog.store import Row, Store, once
 
 LAST_WORDS_S = 1.5  # from the error to the begin of the stop
@@ -86,20 +84,6 @@ def is_file_refused(store: Store, file: ConfigFile) -> bool:
     errors = store.events("corosync.config_error", node=file.node)
     last = (event.text for event in errors if abs((event.ts or inf) - failed.at) <= ATTEMPT_S)
     return any(row.source == file.source for row in store.table("config_error")) or any(map(UNUSABLE.search, last))
-
-
-def list_good_unit_starts(store: Store, unit: str) -> list[UnitChange]:
-    """Return the starts of a service on all nodes that no failure directly followed."""
-    name = f"{unit}.service"
-    changes, wanted = read_unit_changes(store, None, -inf, inf), identify_unit(name)
-    own = [change for change in changes if change.unit == name or (wanted and identify_unit(change.name) == wanted)]
-    failed = [change for change in own if change.action == "failed"]
-    return [
-        start
-        for start in own
-        if start.action == "started"
-        and not any(end.node == start.node and 0 <= end.ts - start.ts <= SAME_ATTEMPT_S for end in failed)
-    ]
 
 
 @once
