@@ -115,7 +115,7 @@ _CAUTION = Keys("consequence precondition")
 _UNITS = Keys("names descriptions")
 _HOST_STEP = Keys("step kinds text boot")
 _STEP = Keys(
-    "step kinds layer daemon required after before late slow goal quiet goal_of_quiet each_child unexpected",
+    "step kinds layer daemon required after before late recurs slow goal quiet goal_of_quiet each_child unexpected",
     field=WORDS,
 )
 
@@ -152,6 +152,7 @@ FORMS: dict[str, Form] = {
         topics=Names(Keys("signs words")),
     ),
     "incidents/lessons.toml": Keys(reason=Names(Keys("cause prevent of_path"))),
+    "incidents/sequences/faults.toml": Keys(fault=RECORD),
     "incidents/story/story.toml": Keys(
         "consequences milestones", reactions=Names(Keys("links unless text needs_outage"))
     ),
@@ -198,7 +199,6 @@ FORMS: dict[str, Form] = {
     "report/privacy/identity/ordinary.toml": Keys("words users"),
     "report/privacy/secrets/arguments.toml": Keys("takes_names", wrappers=WORDS),
     "report/privacy/secrets/own_words.toml": Keys("clauses states"),
-    "report/sequences/faults.toml": Keys(fault=RECORD),
     "report/upstream.toml": Keys(page=Keys("title book chapter url rules stack")),
     "rules/advice/commands/*": Names(Keys(_SPELLING, needs=_WHEN, variant=Keys(_SPELLING, when=_WHEN), run_with=WORDS)),
     "rules/advice/damages.toml": Names(Keys("state signs otherwise check")),

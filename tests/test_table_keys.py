@@ -41,7 +41,7 @@ LOADERS = {
     "ingest/time/sync/pairs.toml": causal_bounds.load_message_pairs.__wrapped__,
     "parsers/options/*": lambda: [options.load_options.__wrapped__(scope) for scope in options.SCOPES],
     "report/postmortem/paste_implications.toml": paste_implications.load_implications.__wrapped__,
-    "report/sequences/faults.toml": faults.load_fault_models.__wrapped__,
+    "incidents/sequences/faults.toml": faults.load_fault_models.__wrapped__,
     "rules/advice/hazards.toml": hazard_steps.load_words.__wrapped__,
     "rules/advice/runbooks/*": runbook.load_runbooks.__wrapped__,
     "rules/engine/causes.toml": causes.load_graph.__wrapped__,

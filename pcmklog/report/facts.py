@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import shlex
 from collections import Counter
-from collections.abc import Collection, Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from pcmklog.bundle.unread import summarize_incompleteness
@@ -12,12 +12,12 @@ from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.model import INTERNAL_ERROR, ONLY_QUOTED, SEVERITIES
 from pcmklog.report import wording
 from pcmklog.report.data.types import Report as Report  # noqa: PLC0414 - the views import it from here
+from pcmklog.state.sequences.record import BAD_OUTCOMES
 from pcmklog.words import join_first
 
 Row = Mapping[str, Any]
 
 ESTIMATED = ", estimated from its messages"
-BAD_OUTCOMES = frozenset({"incomplete", "failed", "refused", "killed", "crashed"})
 
 NAMED = 8
 """A list of nodes longer than this is cut."""
@@ -186,12 +186,16 @@ def count_starts_and_stops(report: Report, node: object) -> StartStopSummary:
         [row for row in get_rows(report, "sequences") if row.get("node") == node],
         find_last_sequence(report, node),
     )
-    ending = f"{ended.get('kind')} {ended.get('outcome') or 'unknown'}" if ended else wording.UNKNOWN
+    ending = (
+        f"{ended.get('kind')} {name_outcome(ended.get('outcome'), get_rows(ended, 'faults'))}"
+        if ended
+        else wording.UNKNOWN
+    )
     return StartStopSummary(
         _told(mine, "startup"),
         _told(mine, "shutdown"),
         ending,
-        bool(ended) and not _bad(ended or {}),
+        bool(ended) and not is_faulty_sequence(ended or {}),
         (ended or {}).get("outcome") == "complete",
     )
 
@@ -362,7 +366,7 @@ def _sequences(report: Report) -> str:
     found = get_rows(report, "sequences")
     if not found:
         return "no startup or shutdown in these logs"
-    outcomes = [sequence.get("outcome") for sequence in found if not _bad(sequence)]
+    outcomes = [sequence.get("outcome") for sequence in found if not is_faulty_sequence(sequence)]
     verdict = "completed" if any(has_open_error(report, sequence) for sequence in found) else "without problems"
     cut = outcomes.count("cut off")
     unfinished = f", {cut:,} not finished when the log ends" if cut else ""
@@ -370,13 +374,19 @@ def _sequences(report: Report) -> str:
     return f"{total}, {len(outcomes) - cut:,} {verdict}{unfinished}"
 
 
-def _bad(sequence: Row) -> bool:
-    return sequence.get("outcome") in BAD_OUTCOMES or bool(sequence.get("deviations"))
+def name_outcome(outcome: str | None, faults: Sequence[object]) -> str:
+    """Return the outcome of a sequence for a reader: one that sounds harmless is "faulty" beside a fault."""
+    return "faulty" if faults and outcome in ("complete", "cut off") else outcome or "unknown"
+
+
+def is_faulty_sequence(sequence: Row) -> bool:
+    """Return whether a startup or shutdown went wrong: by its outcome, its deviations, or a finding that marks it."""
+    return sequence.get("outcome") in BAD_OUTCOMES or bool(sequence.get("deviations") or sequence.get("faults"))
 
 
 def _told(mine: list[Row], kind: str) -> str:
     some = [sequence for sequence in mine if sequence.get("kind") == kind]
-    failed = sum(sequence.get("outcome") in BAD_OUTCOMES for sequence in some)
+    failed = sum(map(is_faulty_sequence, some))
     return f"{len(some)} ({failed} bad)" if failed else str(len(some))
 
 

@@ -20,7 +20,6 @@ from pcmklog.report import facts, wording
 from pcmklog.report.data.processes import list_processes
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.sequences.comparison import ComparisonTable, StepCell, compare_with_good
-from pcmklog.report.sequences.faults import map_faults
 from pcmklog.report.sequences.listing import list_sequence_entries
 from pcmklog.report.sequences.timing import find_longest_wait, list_timed_sequences
 from pcmklog.state.divergence.readings import list_near_troubles
@@ -123,7 +122,9 @@ def _describe_sequence(done: Examined, report: Report, row: SequenceRecord, entr
     if waterfall:
         good = waterfall["good"]["id"] if waterfall["good"] else None
     else:
-        last = find_last_good(done.store, row, peers, without=map_faults(report))
+        marked = {one["id"] for one in report["sequences"] if one["faults"]}
+        without = {one.id for one in list_sequences(done.store) if one.name in marked}
+        last = find_last_good(done.store, row, peers, without)
         good = f"s{last.id}" if last else None
     table = compare_with_good(report, name, good, waterfall)
     assert table
@@ -168,6 +169,7 @@ def _describe_cell(cell: StepCell, sequence: Row) -> dict[str, Any]:
     return {
         "at": step.get("at"),
         "seconds": wording.measure_seconds(sequence["began"], step.get("at")),
+        "is_coarse": cell.is_coarse,
         "state": "wrong" if cell.mood == "bad" else "done" if step else "unknown",
         "remark": "" if cell.mood == "ok" else cell.words,
         "evidence": step.get("evidence"),

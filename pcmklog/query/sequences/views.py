@@ -13,7 +13,7 @@ from pcmklog.report.facts import Row
 from pcmklog.report.markdown.markup import escape_markdown, format_table
 from pcmklog.report.quotations import format_message
 from pcmklog.report.sequences.process_tree import ProcessBranch, build_process_trees
-from pcmklog.report.sequences.timing import format_offset, format_seconds, name_outcome
+from pcmklog.report.sequences.timing import format_offset, format_seconds
 from pcmklog.report.text.cells import measure_width, pad_to_width, shorten_to_width, wrap_words
 
 LIST_COLUMNS = (
@@ -50,7 +50,7 @@ def describe_software(entry: Row) -> str:
 
 def describe_outcome(entry: Row) -> str:
     """Return the outcome with the steps that went wrong."""
-    outcome = name_outcome(entry["outcome"], entry["findings"])
+    outcome = facts.name_outcome(entry["outcome"], entry["findings"])
     return f"{outcome} ({entry['problem']})" if entry["problem"] else outcome
 
 
@@ -157,7 +157,10 @@ def _tabulate_steps(answer: Row) -> list[Cells]:
     own, good = answer["sequence"], answer["good"]
     rows = [["", "step", "time", own["id"], good["id"] if good else "", "remark"]]
     for step in answer["steps"]:
-        offsets = (format_offset(cell["seconds"]) if cell and cell["at"] else "" for cell in (step, step["good"]))
+        offsets = (
+            format_offset(cell["seconds"], is_coarse=cell["is_coarse"]) if cell and cell["at"] else ""
+            for cell in (step, step["good"])
+        )
         when = _format_clock(step["at"], own["began"]) if step["at"] else ""
         rows.append([MARKS[step["state"]], step["step"], when, *offsets, step["remark"]])
     return rows

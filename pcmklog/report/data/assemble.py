@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from functools import partial
 from math import inf
 from pathlib import PurePosixPath
@@ -18,6 +18,7 @@ from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.line_answers import LineAnswer, answer_lines
 from pcmklog.incidents.open_lines import MAX_LISTED_TEXTS, OpenLine, find_open_lines
+from pcmklog.incidents.sequences.faults import SequenceFault, map_faults
 from pcmklog.incidents.verdict import write_verdict
 from pcmklog.incidents.window import Window
 from pcmklog.ingest.catalog import Catalog
@@ -45,7 +46,7 @@ from pcmklog.report.data.processes import list_processes
 from pcmklog.report.data.reactions import describe_other_reactions
 from pcmklog.report.data.result import decide_result
 from pcmklog.report.data.sections import build_activity_keys
-from pcmklog.report.data.sequences import build_sequence_rows
+from pcmklog.report.data.sequences import add_diagnosed_faults, build_missing_rows, build_sequence_rows
 from pcmklog.report.data.services import list_services, list_unobserved
 from pcmklog.report.data.settings_matrix import list_settings
 from pcmklog.report.data.snapshots import list_hana_secondaries, list_snapshots
@@ -66,6 +67,7 @@ from pcmklog.state.placement.history import summarize_oversized_cibs
 from pcmklog.state.renames import list_node_renames
 from pcmklog.state.resources.left_down import list_down_services
 from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.sequences.record import list_sequences
 from pcmklog.state.unexplained import list_left_down
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import IN_UTC, display_zone, format_iso, in_utc, listing, natural
@@ -115,6 +117,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     )
     answers = (answer for case in doings["questions"] for answer in case["answers"])
     asked = expand_requests(store, lacking, answers, [node["name"] for node in nodes])
+    faults = map_faults(list_sequences(store), findings)
     result: Section = {
         "schema": "pcmklog.report/1",
         "generator": {"name": "pcmklog", "version": __version__},
@@ -124,7 +127,8 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "cluster": _cluster(store, nodes) | ({"name": listing(part.name for part in parts)} if parts else {}),
         "clusters": [],
         "nodes": nodes,
-        "sequences": build_sequence_rows(store),
+        "sequences": build_sequence_rows(store, faults, told),
+        "missing_sequences": build_missing_rows(store, stores, findings),
         "incidents": [*map(build_incident_row, incidents)],
         **describe_impact(store, incidents, left_down),
         "findings": told,
@@ -152,7 +156,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     with use_report_zone(readable):
         stops = [find_stops(own, incidents, window) for own in stores]
         planned = [entry for own in stops for entry in describe_planned(own)]
-        build_waterfall = partial(_build_waterfall, store, readable, parts)
+        build_waterfall = partial(_build_waterfall, store, readable, parts, faults)
         meanings = []
         if not (parts or window):
             with contain_errors(store, "the explanation of single lines"):
@@ -174,6 +178,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         postmortem = build_postmortem(
             readable, outcome, incidents, planned, build_story, build_waterfall, lines=lines, noted=noted
         )
+        add_diagnosed_faults(result["sequences"], findings, postmortem)
         add_planned_work(readable, postmortem, work, verdict.next_step)
         down = [service for own in stores for service in list_down_services(own)]
         postmortem["summary"][:0] = describe_down_services(down, incidents)
@@ -225,13 +230,17 @@ def _add_omissions(store: Store, report: Report, not_covered: list[Entry]) -> No
 
 
 def _build_waterfall(
-    store: Store, report: Report, parts: Sequence[Cluster], incident: IncidentReport
+    store: Store,
+    report: Report,
+    parts: Sequence[Cluster],
+    faults: Mapping[int, Sequence[SequenceFault]],
+    incident: IncidentReport,
 ) -> Waterfall | None:
     from pcmklog.report.postmortem.waterfall import build_waterfall  # noqa: PLC0415 - only an incident needs it
 
     peers = next((part.nodes for part in parts if part.name == incident.cluster), None)
     with contain_errors(store, "the comparison of sequences"):
-        return build_waterfall(store, report, incident, peers)
+        return build_waterfall(store, report, incident, faults, peers)
     return None
 
 

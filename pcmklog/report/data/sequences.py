@@ -1,82 +1,132 @@
-"""The key `sequences`: the startups and shutdowns with their steps, those of their hosts, and their deviations."""
+"""The keys `sequences` and `missing_sequences`: the startups and shutdowns with their steps, deviations and faults."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Mapping, Sequence
 
-from pcmklog.database.rows import sort_rows
 from pcmklog.incidents.findings.evidence import build_evidence_row
-from pcmklog.model import Section
+from pcmklog.incidents.sequences.faults import SequenceFault
+from pcmklog.incidents.sequences.missing import list_missing_sequences
+from pcmklog.model import Finding, Line, Section
+from pcmklog.report.postmortem.types import Postmortem, StepFault
+from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.host.boots.sequence_steps import HostStep, list_host_steps
-from pcmklog.state.sequences.record import list_sequences
-from pcmklog.store import Query, Store
+from pcmklog.state.sequences.record import Step, list_sequences
+from pcmklog.store import Store
 from pcmklog.words import format_iso
 
-STEPS = Query(
-    "select p.*, e.logged from step p left join event e on e.id = p.event order by sequence, n", requires="step"
-)
+DIGITS = "select id, greatest(digits, 0) as digits from event where id in (select unnest(?::bigint[]))"
 
 
-def build_sequence_rows(store: Store) -> list[Section]:
-    """Return all startups and shutdowns in order of time."""
-    sequences, steps, deviations = list_sequences(store), _group_steps(store), _group_deviations(store)
+def build_sequence_rows(
+    store: Store, faults: Mapping[int, Sequence[SequenceFault]], findings: Sequence[Section]
+) -> list[Section]:
+    """Return all startups and shutdowns in order of time; `findings` is the report's key of that name."""
+    sequences = list_sequences(store)
+    lines = _map_lines(store, (step.event for sequence in sequences for step in sequence.steps))
+    first_lines = {finding["id"]: next(iter(finding["evidence"]), None) for finding in findings}
     of_hosts = [list_host_steps(store, sequence) for sequence in sequences]
     host_rows = iter(build_host_step_rows(store, [step for own in of_hosts for step in own]))
     return [
         {
-            "id": f"s{row.id}",
-            "node": row.node,
-            "kind": row.kind,
-            "stack": row.stack,
-            "began": format_iso(row.began),
-            "ended": format_iso(row.ended),
-            "outcome": row.outcome,
-            "steps": steps.get(row.id, []),
+            "id": sequence.name,
+            "node": sequence.node,
+            "kind": sequence.kind,
+            "stack": sequence.stack,
+            "began": format_iso(sequence.began),
+            "ended": format_iso(sequence.ended),
+            "outcome": sequence.outcome,
+            "steps": [_build_step_row(step, lines.get(step.event)) for step in sequence.steps],
             "host_steps": [next(host_rows) for _ in own],
-            "deviations": deviations.get(row.id, []),
+            "deviations": [
+                {"kind": one.kind, "step": one.step, "after": one.after, "seconds": one.seconds}
+                for one in sequence.deviations
+            ],
+            "faults": [_build_fault_row(fault, first_lines[fault.finding.id]) for fault in faults.get(sequence.id, ())],
         }
-        for row, own in zip(sequences, of_hosts, strict=True)
+        for sequence, own in zip(sequences, of_hosts, strict=True)
     ]
+
+
+def build_missing_rows(store: Store, of_clusters: Sequence[Store], findings: Sequence[Finding]) -> list[Section]:
+    """Return the startups and shutdowns that are missing; `of_clusters` has the store of each cluster."""
+    fencings = [fencing for own in of_clusters for fencing in read_fencings(own)]
+    return [
+        {
+            "node": missing.node,
+            "kind": missing.kind,
+            "began": format_iso(missing.signs[0].at),
+            "signs": [*dict.fromkeys(sign.words for sign in missing.signs)],
+            "findings": [sign.finding for sign in missing.signs if sign.finding],
+        }
+        for missing in list_missing_sequences(list_sequences(store), findings, fencings)
+    ]
+
+
+def add_diagnosed_faults(rows: Sequence[Section], findings: Iterable[Finding], postmortem: Postmortem) -> None:
+    """Mark the sequences in which only the diagnosis found a failed step: a resource may fail after the node joined."""
+    by_id, codes = {row["id"]: row for row in rows}, {finding.id: finding.code for finding in findings}
+    for incident in postmortem["incidents"]:
+        chart, finding = incident.get("waterfall"), incident["title"].get("finding")
+        if not (chart and chart.get("is_first_fault") and finding and finding in codes):
+            continue
+        row = by_id[chart["failing"]["id"]]
+        step = next((step for step in chart["failing"]["steps"] if step["failed"]), None)
+        if step and all(fault["finding"] != finding and fault["step"] != step["step"] for fault in row["faults"]):
+            fault = StepFault(
+                step=step["step"],
+                result="failed",
+                at=step["at"],
+                first=None,
+                finding=finding,
+                code=codes[finding],
+                evidence=step["evidence"],
+            )
+            row["faults"].append(fault)
 
 
 def build_host_step_rows(store: Store, steps: Sequence[HostStep]) -> list[Section]:
     """Return steps of a host, each with its log line."""
-    proofs = [*dict.fromkeys(step.proof for step in steps if step.proof is not None)]
-    lines = {proof: found[0] for proof, found in zip(proofs, store.evidences(proofs, most=1), strict=True) if found}
+    lines = _map_lines(store, (step.proof for step in steps if step.proof is not None))
+    events = [proof for proof in lines if isinstance(proof, int)]
+    digits = {row.id: row.digits for row in store.rows(DIGITS, events)} if events else {}
     return [
         {
             "step": step.step,
             "since": format_iso(step.since),
             "at": format_iso(step.ts),
-            "evidence": build_evidence_row(lines[step.proof]) if step.proof in lines else None,
+            "digits": digits.get(step.proof),
+            "evidence": None if step.proof is None else lines.get(step.proof),
         }
         for step in steps
     ]
 
 
-def _group_steps(store: Store) -> dict[int, list[Section]]:
-    steps: dict[int, list[Section]] = {}
-    rows = store.rows(STEPS)
-    events = list(dict.fromkeys(row.event for row in rows if row.event is not None))
-    proofs = dict(zip(events, store.evidences(events, most=1), strict=True))
-    for row in rows:
-        steps.setdefault(row.sequence, []).append(
-            {
-                "step": row.step,
-                "daemon": row.daemon,
-                "pid": row.pid,
-                "at": format_iso(row.ts),
-                "logged_at": format_iso(row.logged),
-                "evidence": next((build_evidence_row(proof) for proof in proofs.get(row.event, ())), None),
-            }
-        )
-    return steps
+def _map_lines(store: Store, proofs: Iterable[int | Line]) -> dict[int | Line, Section]:
+    distinct = [*dict.fromkeys(proofs)]
+    found = zip(distinct, store.evidences(distinct, most=1), strict=True)
+    return {proof: build_evidence_row(lines[0]) for proof, lines in found if lines}
 
 
-def _group_deviations(store: Store) -> dict[int, list[Section]]:
-    deviations: dict[int, list[Section]] = {}
-    for row in sort_rows(store.table("deviation"), "sequence", "n"):
-        deviations.setdefault(row.sequence, []).append(
-            {"kind": row.kind, "step": row.step, "after": row.after, "seconds": row.seconds}
-        )
-    return deviations
+def _build_step_row(step: Step, line: Section | None) -> Section:
+    return {
+        "step": step.step,
+        "daemon": step.daemon,
+        "pid": step.pid,
+        "at": format_iso(step.ts),
+        "digits": step.digits,
+        "logged_at": format_iso(step.logged),
+        "evidence": line,
+    }
+
+
+def _build_fault_row(fault: SequenceFault, line: Section | None) -> StepFault:
+    return {
+        "step": fault.step,
+        "result": fault.model.result,
+        "at": format_iso(fault.at),
+        "first": fault.first,
+        "finding": fault.finding.id,
+        "code": fault.finding.code,
+        "evidence": dict(line) if line and not fault.is_repeated else None,
+    }

@@ -407,6 +407,7 @@ class Report(TypedDict, total=False):  # a whole report has all keys that are no
     rules: dict[str, dict[str, str]]
     # What the cluster did
     sequences: list[Section]
+    missing_sequences: list[Section]
     processes: list[Section]
     memberships: list[Section]
     state: list[Section]

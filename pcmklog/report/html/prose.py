@@ -64,10 +64,15 @@ def format_line_link(place: str | None, at: str | None = None) -> Markup:
     return Markup("".join(f' {name}="{_escape_text(value)}"' for name, value in values.items() if value))  # noqa: S704 - escaped
 
 
-def format_time(iso: str | None, after: str | None = None) -> Markup:
-    """Return HTML for a time that shows its date and zone on hover; it has no date if `after` is on the same day."""
-    shown = _escape_text(wording.format_timestamp(iso, after))
-    title = _escape_text(f"{wording.format_timestamp(iso)} {wording.get_zone_name()}")
+def format_time(iso: str | None, after: str | None = None, *, is_coarse: bool = False) -> Markup:
+    """Return HTML for a time that shows its date and zone on hover; it has no date if `after` is on the same day.
+
+    A time that `is_coarse` is known only to the second.
+    """
+    short, full = wording.format_timestamp(iso, after), wording.format_timestamp(iso)
+    if is_coarse:
+        short, full = short.partition(".")[0], full.partition(".")[0]
+    shown, title = _escape_text(short), _escape_text(f"{full} {wording.get_zone_name()}")
     attributes = f' datetime="{_escape_text(iso)}" title="{title}"' if iso else ""
     return Markup(f"<time{attributes}>{shown}</time>")  # noqa: S704 - escaped
 

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.report import config_changes, facts, wording
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.sequences.timing import build_timed_sequence
+from pcmklog.report.sequences.timing import build_timed_sequence, format_gap, has_whole_second
 
 LINES = 20
 APART = 0.05
@@ -140,7 +140,8 @@ def _ends(wave: list[Row]) -> Iterator[KeyEvent]:
     end = max((row["steps"][-1] for row in wave), key=lambda step: str(step.get("at") or ""))
     yield _step(nodes, begin, f"{kind} begins: {begin.get('step')}", f"{bad}begin:{kind}")
     if len(steps) > len(wave):
-        took = wording.format_exact_duration(wording.measure_seconds(begin.get("at"), end.get("at")))
+        seconds = wording.measure_seconds(begin.get("at"), end.get("at"))
+        took = wording.UNKNOWN if seconds is None else format_gap(seconds, is_coarse=has_whole_second(begin, end))
         yield _step(nodes, end, f"{kind} {said.outcome} after {took}: {end.get('step')}", f"{bad}end:{kind}")
 
 

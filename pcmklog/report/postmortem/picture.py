@@ -10,7 +10,6 @@ from pcmklog.report import facts, node_states, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.timeline import list_marked
 from pcmklog.report.postmortem.types import Bar, Incident, Lane, Mark, Picture
-from pcmklog.report.sequences.faults import map_faults
 from pcmklog.words import natural
 
 MAX_NODES, MAX_SERVICES, MAX_MARKS = 5, 4, 8
@@ -112,12 +111,11 @@ class PictureBuilder:
 
 def _find_failed_joins(report: Report) -> dict[str, list[tuple[int, int]]]:
     """Return for each node the times from a startup that did not join until it joined, or started again."""
-    faults = map_faults(report)
     startups = [row for row in facts.get_rows(report, "sequences") if row.get("kind") == "startup"]
     following: dict[str, int] = {}
     found: dict[str, list[tuple[int, int]]] = {}
     for row in sorted(startups, key=lambda row: -_ms(row["began"])):
-        if any(fault["step"] == JOINED for fault in faults.get(row["id"], ())):
+        if any(fault["step"] == JOINED for fault in row.get("faults", ())):
             joined = (_ms(step["at"]) for step in row["steps"] if step["step"] == JOINED)
             until = next(joined, following.get(row["node"], sys.maxsize))
             found.setdefault(row["node"], []).append((_ms(row["began"]), until))

@@ -218,6 +218,7 @@ class WaterfallStep(TypedDict):
     step: str
     since: str | None
     at: str
+    digits: NotRequired[int | None]  # of its timestamp after the seconds, if that is known
     failed: bool
     evidence: dict[str, Any] | None
 

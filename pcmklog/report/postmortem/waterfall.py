@@ -10,19 +10,19 @@ from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.diagnosis.catalogue import get_entry
 from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.sequences.faults import MAX_STARTUP_S, SequenceFault
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report import facts
 from pcmklog.report.data.sequences import build_host_step_rows
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.types import BrokenOrder, StepFault, Waterfall, WaterfallSequence, WaterfallStep
-from pcmklog.report.sequences.faults import MAX_STARTUP_S, list_step_models, load_fault_models, map_faults
-from pcmklog.report.sequences.timing import add_faults, list_broken_orders, refine_whole_seconds
+from pcmklog.report.sequences.timing import add_faults, list_broken_orders, list_step_models
 from pcmklog.state.host.boots.sequence_steps import TASKS, HostStep, find_sequence, find_span, list_unit_steps
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.resources.operations import select_operations
 from pcmklog.state.sequences.good_runs import find_last_good, has_faults
 from pcmklog.state.sequences.model import StepModel
-from pcmklog.state.sequences.record import SLACK_S, SequenceRecord, list_sequences
+from pcmklog.state.sequences.record import BAD_OUTCOMES, SLACK_S, SequenceRecord, list_sequences
 from pcmklog.store import Store
 
 CONDITIONS = ("CFG", "VER")  # families of findings on what was wrong before anything failed
@@ -53,14 +53,17 @@ class NeededUnit(NamedTuple):
 
 
 def build_waterfall(
-    store: Store, report: Report, incident: IncidentReport, peers: Collection[str] | None = None
+    store: Store,
+    report: Report,
+    incident: IncidentReport,
+    faults: Mapping[int, Sequence[SequenceFault]],
+    peers: Collection[str] | None = None,
 ) -> Waterfall | None:
     """Return the waterfall; None if the incident is not one of a startup or shutdown.
 
     The good sequence is one of the same node or of one of `peers`, by default of any node.
     """
     needs = [*_list_needs(incident)]
-    faults = map_faults(report)
     marked = _find_first_fault(store, incident, faults)
     failing = _find_by_need(store, incident, needs) or marked or _find_faulty(store, incident)
     if failing is None:
@@ -69,7 +72,7 @@ def build_waterfall(
     needs = [need for need in needs if not need.is_holder or failing.kind == "shutdown"]
     resources = [*(need.resource for need in needs), *(incident.root.resources if incident.root.operation else ())]
     columns = _ColumnBuilder(store, report, needs, [*dict.fromkeys(map(strip_instance, resources))][:MAX_RESOURCES])
-    first = columns.build(failing, faults.get(f"s{failing.id}", []))
+    first = columns.build(failing)
     if not first["steps"]:
         return None
     broken = [*_list_broken_needs(failing, needs)]
@@ -88,19 +91,22 @@ def build_waterfall(
 
 
 def _find_first_fault(
-    store: Store, incident: IncidentReport, faults: Mapping[str, Sequence[StepFault]]
+    store: Store, incident: IncidentReport, faults: Mapping[int, Sequence[SequenceFault]]
 ) -> SequenceRecord | None:
     """Return the sequence with the root as a step; if that is a setting or a release, the first startup it broke."""
-    rows = (row for row in list_sequences(store) if f"s{row.id}" in faults)
-    places = {fault["finding"]: row for row in rows for fault in faults[f"s{row.id}"]}
-    if incident.root.id in places or not incident.root.code.startswith(CONDITIONS):
-        return places.get(incident.root.id)
-    broken = [
-        (load_fault_models()[finding.code].is_effect, row.began, row)
-        for finding in incident.findings
-        if (row := places.get(finding.id)) and row.kind == "startup"
-    ]
-    return min(broken)[-1] if broken else None
+    marks = {
+        fault.finding.id: (fault, sequence)
+        for sequence in list_sequences(store)
+        for fault in faults.get(sequence.id, ())
+        if not fault.model.is_secondary
+    }
+    if incident.root.id in marks:
+        return marks[incident.root.id][1]
+    if not incident.root.code.startswith(CONDITIONS):
+        return None
+    own = (marks[finding.id] for finding in incident.findings if finding.id in marks)
+    broken = [(fault, sequence) for fault, sequence in own if sequence.kind == "startup"]
+    return min(broken, key=lambda mark: (mark[0].model.is_effect, mark[1].began))[1] if broken else None
 
 
 def _list_needs(incident: IncidentReport) -> Iterator[NeededUnit]:
@@ -132,7 +138,7 @@ def _find_faulty(store: Store, incident: IncidentReport) -> SequenceRecord | Non
         if ts is None or (sequence := find_sequence(store, node, ts)) is None:
             continue
         until = sequence.ended if sequence.kind == "shutdown" else min(sequence.ended, sequence.began + MAX_STARTUP_S)
-        is_faulty = sequence.outcome in facts.BAD_OUTCOMES or has_faults(store, sequence)
+        is_faulty = sequence.outcome in BAD_OUTCOMES or has_faults(store, sequence)
         if is_faulty and sequence.began - SLACK_S <= ts <= until + SLACK_S:
             return sequence
     return None
@@ -155,11 +161,10 @@ class _ColumnBuilder:
         self.store, self.needs, self.resources = store, needs, resources
         self.rows = {row["id"]: row for row in facts.get_rows(report, "sequences")}
 
-    def build(
-        self, sequence: SequenceRecord, faults: Sequence[StepFault] = (), beside: WaterfallSequence | None = None
-    ) -> WaterfallSequence:
+    def build(self, sequence: SequenceRecord, beside: WaterfallSequence | None = None) -> WaterfallSequence:
         """Return a sequence with the first time of each step; the good one stands `beside` the other."""
-        row = self.rows[f"s{sequence.id}"]
+        row = self.rows[sequence.name]
+        faults: list[StepFault] = [*row["faults"]]
         own = [*self._list_units(sequence, is_failing=beside is None), *self._list_operations(sequence)]
         lines = [step["evidence"] for step in own if step["evidence"]]
         of_host = [_make_step(step) for step in row["host_steps"] if step["evidence"] not in lines]
@@ -220,7 +225,6 @@ def _select_stack_steps(row: Row, models: Sequence[StepModel], also: set[str]) -
     """
     steps = [*{step["step"]: step for step in reversed(row["steps"])}.values()]
     steps.sort(key=row["steps"].index)
-    steps = refine_whole_seconds(steps, models)
     kept = {model.step for model in models} | {one[key] for one in row["deviations"] for key in ("step", "after")}
     before = None
     for step in steps:
@@ -238,6 +242,7 @@ def _make_step(row: Row, *, failed: bool = False) -> WaterfallStep:
         "step": row["step"],
         "since": row.get("since"),
         "at": row["at"],
+        "digits": row.get("digits"),
         "failed": failed,
         "evidence": row.get("evidence"),
     }

@@ -12,14 +12,16 @@ from typing import NamedTuple
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.types import BrokenOrder, Waterfall, WaterfallSequence
-from pcmklog.report.sequences.faults import list_step_models, map_faults
 from pcmklog.report.sequences.timing import (
     TimedSequence,
     add_faults,
     add_host_steps,
     build_timed_sequence,
+    format_offset,
     format_seconds,
+    has_whole_second,
     list_broken_orders,
+    list_step_models,
 )
 
 Hole = tuple[float, float]
@@ -54,6 +56,7 @@ class StepCell(NamedTuple):
     row: Row | None = None  # the step as it was logged
     gap: float | None = None  # seconds since the step before, or the begin
     is_fault: bool = False  # a finding or a broken order shows it
+    is_coarse: bool = False  # the time since the start is known only in whole seconds
 
 
 class ComparisonTable(NamedTuple):
@@ -125,13 +128,13 @@ def compare_with_good(
 
     Its `waterfall` adds the units and resources that the diagnosis found to matter.
     """
-    rows, faults = {row["id"]: row for row in facts.get_rows(report, "sequences")}, map_faults(report)
+    rows = {row["id"]: row for row in facts.get_rows(report, "sequences")}
     if name not in rows:
         return None
     columns = (waterfall["failing"], waterfall["good"]) if waterfall else ()
     others = {column["id"]: column["steps"] for column in columns if column}
     walks = [
-        build_timed_sequence(add_faults(add_host_steps(rows[own], others.get(own, ())), faults.get(own, ())))
+        build_timed_sequence(add_faults(add_host_steps(rows[own], others.get(own, ())), rows[own].get("faults", ())))
         for own in (name, good)
         if own and own in rows
     ]
@@ -222,7 +225,7 @@ def _mark_fault(step: str, cell: StepCell, sequence: Row, broken: Sequence[Broke
 def has_whole_seconds(waterfall: Waterfall) -> bool:
     """Return whether a log has whole seconds only, so that the order of the steps within a second is not known."""
     steps = (step for one in (waterfall["failing"], waterfall["good"]) if one for step in one["steps"])
-    return any((wording.parse_epoch_ms(step["at"]) or 0) % 1000 == 0 for step in steps)
+    return has_whole_second(*steps)
 
 
 def _place_bars(sequences: Sequence[WaterfallSequence]) -> list[dict[str, StepBar]]:
@@ -299,7 +302,9 @@ def _cells(walk: TimedSequence) -> Iterator[tuple[str, StepCell]]:
         offset = wording.measure_seconds(walk.sequence.get("began"), stride.row.get("at"))
         at = wording.parse_epoch_ms(stride.row.get("at"))
         gap = round((offset or 0.0) if stride.gap is None else stride.gap, 3)
-        cell = StepCell("✓", "done", _format_offset(offset), "ok", at, row=stride.row, gap=gap)
+        is_coarse = has_whole_second(walk.first_step, stride.row)
+        after = _format_offset(offset, is_coarse=is_coarse)
+        cell = StepCell("✓", "done", after, "ok", at, row=stride.row, gap=gap, is_coarse=is_coarse)
         if stride.step in notes:
             cell = cell._replace(mark="!", words="; ".join(notes[stride.step]), mood="bad")
         elif stride.long and stride.latest is not None:
@@ -307,9 +312,11 @@ def _cells(walk: TimedSequence) -> Iterator[tuple[str, StepCell]]:
         yield stride.step, cell
 
 
-def _format_offset(seconds: float | None) -> str:
+def _format_offset(seconds: float | None, *, is_coarse: bool) -> str:
     if seconds is None:
         return ""
+    if is_coarse:
+        return format_offset(seconds, is_coarse=True)
     return f"{'-' if seconds < 0 else '+'}{wording.format_exact_duration(abs(seconds))}"
 
 

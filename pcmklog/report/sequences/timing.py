@@ -11,8 +11,8 @@ from typing import Any, NamedTuple
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.types import BrokenOrder, StepFault
-from pcmklog.report.sequences.faults import SLACK_S, list_step_models, map_faults
-from pcmklog.state.sequences.model import StepModel
+from pcmklog.state.sequences.model import StepModel, load_stack_model
+from pcmklog.state.sequences.record import SLACK_S
 from pcmklog.words import natural
 
 Pace = tuple[object, object, str, str]
@@ -53,6 +53,7 @@ class TimedStep(NamedTuple):
     notes: tuple[str, ...]
     usual: float | None = None
     latest: float | None = None
+    is_coarse: bool = False  # this step or the one before has only whole seconds
 
     @property
     def mark(self) -> str:
@@ -83,16 +84,22 @@ class TimedSequence(NamedTuple):
         return f"{self.sequence.get('kind') or 'sequence'} of {self.sequence.get('node') or 'unknown node'}"
 
     @property
+    def first_step(self) -> Row | None:
+        """The first step of the cluster software, from which the times of the others count."""
+        began = self.sequence.get("began") or ""
+        return next((step for step in self.sequence.get("steps") or () if (step.get("at") or "") >= began), None)
+
+    @property
+    def is_coarse(self) -> bool:
+        """Whether its length is known only in whole seconds."""
+        return has_whole_second(self.first_step, *(self.sequence.get("steps") or ())[-1:])
+
+    @property
     def outcome(self) -> str:
         """How it ended, and how far it was from its model."""
         number = len(self.sequence.get("deviations") or ())
-        told = name_outcome(self.sequence.get("outcome"), facts.get_rows(self.sequence, "faults"))
+        told = facts.name_outcome(self.sequence.get("outcome"), facts.get_rows(self.sequence, "faults"))
         return f"{told}, {wording.format_count(number, 'deviation')}" if number else told
-
-
-def name_outcome(outcome: str | None, faults: Sequence[object]) -> str:
-    """Return the outcome of a sequence for a reader: one that sounds harmless is "faulty" beside a fault."""
-    return "faulty" if faults and outcome in ("complete", "cut off") else outcome or "unknown"
 
 
 def list_timed_sequences(report: Report) -> list[TimedSequence]:
@@ -104,9 +111,13 @@ def list_timed_sequences(report: Report) -> list[TimedSequence]:
 
 
 def list_marked_sequences(report: Report) -> list[Row]:
-    """Return the rows of the key `sequences`, each with the faults that findings show."""
-    faults = map_faults(report)
-    return [add_faults(row, faults.get(row.get("id", ""), ())) for row in facts.get_rows(report, "sequences")]
+    """Return the rows of the key `sequences`, each with the steps that only its faults show."""
+    return [add_faults(row, row.get("faults", ())) for row in facts.get_rows(report, "sequences")]
+
+
+def list_step_models(sequence: Row) -> Sequence[StepModel]:
+    """Return the steps that the stack of a sequence has."""
+    return load_stack_model(sequence.get("stack") or "").get_steps(sequence.get("kind"))
 
 
 def find_longest_wait(walk: TimedSequence) -> StepWait | None:
@@ -170,7 +181,7 @@ def add_host_steps(sequence: Row, others: Sequence[Row] = ()) -> dict[str, Any]:
     for step in facts.get_rows(sequence, "steps"):
         stack.setdefault(step["step"], step)
     around = {step["step"]: step for step in (*facts.get_rows(sequence, "host_steps"), *others)}
-    steps = refine_whole_seconds([*stack.values()], list_step_models(sequence))
+    steps = [*stack.values()]
     for step in (step for name, step in around.items() if name not in stack):
         is_early = step["at"] <= sequence["began"]
         later = (
@@ -190,24 +201,6 @@ def _precedes(step: Row, other: Row, *, in_doubt: bool) -> bool:
     return bool(own["line"] < its["line"]) if own and its and own["file"] == its["file"] else in_doubt
 
 
-def refine_whole_seconds(steps: Sequence[Row], models: Sequence[StepModel]) -> list[Row]:
-    """Return the steps in order of time; one with a whole second follows the steps of that second that it waits for.
-
-    Corosync's log often has whole seconds, which would put its stop before that of Pacemaker.
-    """
-    times = {step["step"]: step["at"] for step in steps}
-    orders = [(model.step, then) for model in models for then in model.before]
-    orders += [(first, model.step) for model in models for first in model.after]
-    moved = set()
-    for first, then in orders:
-        second, _, fraction = times.get(then, "").partition(".")
-        if fraction == "000Z" and times.get(first, "").startswith(second) and times[first] > times[then]:
-            times[then] = times[first]
-            moved.add(then)
-    refined = [{**step, "at": times[step["step"]]} for step in steps]
-    return sorted(refined, key=lambda step: (step["at"], step["step"] in moved))
-
-
 def list_broken_orders(sequence: Row) -> list[BrokenOrder]:
     """Return the orders that the deviations and the faults of a sequence show to be broken."""
     deviations = facts.get_rows(sequence, "deviations")
@@ -225,9 +218,26 @@ def format_seconds(seconds: float) -> str:
     return f"{round(seconds, 1 if seconds < 10 else 0):g} s"
 
 
-def format_offset(seconds: float) -> str:
-    """Format the time from one step to another, with its sign."""
+def format_offset(seconds: float, *, is_coarse: bool = False) -> str:
+    """Format the time from one step to another, with its sign; it `is_coarse` if a step has only whole seconds."""
+    seconds = round(seconds) if is_coarse else seconds
     return f"{'-' if round(seconds, 1) < 0 else '+'}{format_seconds(abs(seconds))}"
+
+
+def format_gap(seconds: float, *, is_coarse: bool) -> str:
+    """Format the time between two steps for a table, in whole seconds if a log has no more."""
+    if not is_coarse or seconds >= wording.MINUTE:
+        return wording.format_exact_duration(seconds)
+    return f"{round(seconds)} s" if seconds >= 1 else "< 1 s"
+
+
+def has_whole_second(*steps: Row | None) -> bool:
+    """Return whether the timestamp of one of these steps has no fraction of a second."""
+    return any(
+        step["digits"] == 0 if step.get("digits") is not None else str(step.get("at")).endswith(WHOLE_SECOND)
+        for step in steps
+        if step
+    )
 
 
 def _by_pace(paces: Iterable[tuple[Pace, float]]) -> dict[Pace, list[float]]:
@@ -324,7 +334,7 @@ def build_timed_sequence(sequence: Row) -> TimedSequence:
         for stride in strides
     ]
     orphans = [_lacking(row) for row in lacking]
-    bad = sequence.get("outcome") in facts.BAD_OUTCOMES or bool(sequence.get("deviations") or sequence.get("faults"))
+    bad = facts.is_faulty_sequence(sequence)
     loose = tuple(f"{row.get('step') or 'a step'}: {describe_deviation(row)}" for row in noted)
     return TimedSequence(sequence, tuple(strides + orphans), loose, length, any(_skewed(row) for row in steps), not bad)
 
@@ -346,7 +356,15 @@ def _step(number: int, steps: list[Row], longest: float, noted: list[Row], lacki
     tenths = math.ceil(10 * gap / longest) if gap and gap > 0 else 0
     last = not any(later.get("step") == name for later in steps[number:])
     mine = [describe_deviation(each) for each in _take(noted, "step", name)] if last else []
-    yield TimedStep(number, name, row, gap, min(tenths, 10), tuple(mine))
+    yield TimedStep(
+        number,
+        name,
+        row,
+        gap,
+        min(tenths, 10),
+        tuple(mine),
+        is_coarse=has_whole_second(*steps[max(number - 2, 0) : number]),
+    )
     if last:
         yield from (_lacking(each) for each in _take(lacking, "after", name))
 
@@ -362,4 +380,6 @@ def _lacking(row: Row) -> TimedStep:
 
 
 def _skewed(row: Row) -> bool:
-    return abs(wording.measure_seconds(row.get("at"), row.get("logged_at")) or 0) > SKEWED
+    ahead = wording.measure_seconds(row.get("logged_at"), row.get("at")) or 0
+    is_same_second = row.get("digits") == 0 and 0 <= ahead < 1
+    return abs(ahead) > SKEWED and not is_same_second

@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from pcmklog.incidents.sequences.faults import load_fault_models
 from pcmklog.report import wording
 from pcmklog.report.facts import Report
 from pcmklog.report.postmortem.types import Waterfall
 from pcmklog.report.sequences.comparison import ComparisonTable, StepCell, compare_with_good
-from pcmklog.report.sequences.faults import load_fault_models
-from pcmklog.report.sequences.timing import TimedSequence, format_offset
+from pcmklog.report.sequences.timing import TimedSequence, format_offset, has_whole_second
 from pcmklog.report.text.blocks import Line, StyledText
 from pcmklog.report.text.cells import measure_width, pad_to_width
 from pcmklog.report.text.paragraphs import INDENT
@@ -39,7 +39,7 @@ def write_broken_sequence(report: Report, waterfall: Waterfall, width: int) -> B
     styles = ["head", *("error" if table.rows[place][1][0].mood == "bad" else "" for place in places)]
     shown, models = {table.rows[place][0] for place in places}, load_fault_models()
     faults = (fault for fault in table.walks[0].sequence["faults"] if fault["step"] in shown)
-    whole = {code for code, model in models.items() if model.is_whole}
+    whole = {code for code, own in models.items() if any(model.is_whole for model in own)}
     told = frozenset(fault["finding"] for fault in faults if fault["code"] in whole)
     is_compared = sum(cell.at is not None for place in places for cell in table.rows[place][1][1:]) > 1
     for count in (3, 2) if is_compared else (2,):
@@ -88,5 +88,5 @@ def _describe_cell(cell: StepCell, origin: StepCell) -> str:
     if cell is origin or origin.at is None:
         when = wording.format_timestamp(cell.row["at"], cell.row["at"]).partition(".")[0]
     else:
-        when = format_offset((cell.at - origin.at) / 1000)
+        when = format_offset((cell.at - origin.at) / 1000, is_coarse=has_whole_second(cell.row, origin.row))
     return f"{when}, {cell.words}" if cell.is_fault else when

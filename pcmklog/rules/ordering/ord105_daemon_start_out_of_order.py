@@ -19,79 +19,32 @@ the node then runs no resources. A different order points to a patched or mixed 
 
 from __future__ import annotations
 
-from bisect import bisect_left
 from collections.abc import Iterator
 
-from pcmklog.database.rows import coalesce
-from pcmklog.model import Event, Finding
-from pcmklog.parsers import daemons
+from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.nodes.run_index import list_started_runs
-from pcmklog.state.sequences import get_child_order
-from pcmklog.state.sequences.daemon_run import read_runs
-from pcmklog.store import Row, Store
+from pcmklog.state.sequences.model import FORKED
+from pcmklog.state.sequences.record import list_sequences
+from pcmklog.store import Store
 from pcmklog.words import clock
 
-BURST = 10.0  # seconds in which a parent has forked all of its children
+MIN_FORKS = 3  # fewer may be the restarts of single daemons
 
 
 @rule("ORD105", "daemon-start-out-of-order", "warning", reads=("child.forked",))
 def daemon_start_out_of_order(store: Store) -> Iterator[Finding]:
     """Report startups in which the daemons were not forked in the order of their release."""
-    told: dict[str, list[Event]] = {}
-    for event in store.events("child.forked", "child.exited", "child.signalled", "child.respawned"):
-        if event.node is not None and event.ts is not None:
-            told.setdefault(event.node, []).append(event)
-    for parent in _parents(store):
-        order = get_child_order(parent.role, parent.version)
-        forks = list(_burst(told.get(parent.node, []), parent))
-        if not order or len(forks) < 3:
+    for startup in list_sequences(store):
+        broken = [pair for pair in startup.list_broken_orders() if all(step.step.startswith(FORKED) for step in pair)]
+        forks = {step.step: step.event for step in reversed(startup.steps) if step.step.startswith(FORKED)}
+        if not broken or len(forks) < MIN_FORKS:
             continue
-        wrong = _first_wrong(forks, order)
-        if wrong is None:
-            continue
-        early, late = wrong
+        early, late = broken[0]
         yield Finding(
-            parent.node,
-            f"{early.fields['child']} was started before {late.fields['child']} on {parent.node} "
-            f"at {clock(early.ts)} (Pacemaker {parent.version}).",
+            startup.node,
+            f"{early.step.removeprefix(FORKED)} was started before {late.step.removeprefix(FORKED)} "
+            f"on {startup.node} at {clock(early.ts)} (Pacemaker {startup.version}).",
             at=early.ts,
             until=late.ts if late.ts != early.ts else None,
-            evidence=tuple(dict.fromkeys((early.id, late.id, *(fork.id for fork in forks)))),
+            evidence=tuple(dict.fromkeys((early.event, late.event, *sorted(forks.values())))),
         )
-
-
-def _burst(told: list[Event], parent: Row) -> Iterator[Event]:
-    """The forks of one start, up to the first daemon that comes back or ends; `told` is in the order of time."""
-    seen: set[str] = set()
-    for event in told[bisect_left(told, parent.began - 1, key=lambda event: event.ts or 0.0) :]:
-        if (event.ts or 0.0) > parent.began + BURST:
-            return
-        if (daemons.get_role(event.daemon) == "mcp") != (parent.role == "mcp"):
-            continue
-        role = daemons.get_role(event.fields.get("child", ""))
-        if event.kind != "child.forked" or role in seen:
-            return
-        if role:
-            seen.add(role)
-            yield event
-
-
-def _first_wrong(forks: list[Event], order: tuple[str, ...]) -> tuple[Event, Event] | None:
-    """The first pair of forks in the wrong order: the one that came too early, and the one it overtook."""
-    known = [fork for fork in forks if daemons.get_role(fork.fields["child"]) in order]
-    ranks = [order.index(daemons.get_role(fork.fields["child"])) for fork in known]
-    for n, rank in enumerate(ranks):
-        for m in range(n + 1, len(ranks)):
-            if ranks[m] < rank:
-                return known[n], known[m]
-    return None
-
-
-def _parents(store: Store) -> Iterator[Row]:
-    """The lives that forked all their children themselves, each with the release of Pacemaker."""
-    releases = {node.name: node.pacemaker for node in store.table("node")}
-    adopting = {run.parent for run in read_runs(store) if run.adopted}
-    for run in list_started_runs(store, "mcp", "messaging"):
-        if run.began is not None and run.id not in adopting and (run.role == "mcp" or run.stack == "plugin-v0"):
-            yield run._replace(version=coalesce(run.version if run.role == "mcp" else None, releases.get(run.node)))

@@ -20,101 +20,58 @@ keep running, the shutdown hangs, or the node is fenced.
 
 from __future__ import annotations
 
-from bisect import bisect_left, bisect_right
-from collections import defaultdict
 from collections.abc import Iterator
 
-from pcmklog.model import Event, Finding
-from pcmklog.parsers import daemons
+from pcmklog.database.near import index_by_time
+from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.sequences import get_child_order
-from pcmklog.store import Query, Row, Store
+from pcmklog.state.sequences.model import ENDED, STOPPING
+from pcmklog.state.sequences.record import SLACK_S, SequenceRecord, list_sequences
+from pcmklog.store import Store
 from pcmklog.words import clock
 
-SLACK = 1.0  # seconds: stamps of whole seconds, and two files that cross
-PARENTS = Query(
-    requires="life:stopping",
-    sql="""
-select p.id, p.node, p.role, p.stopping, coalesce(p.ended, p.last) + 1 as until,
-  case when p.role = 'mcp' then coalesce(p.version, n.pacemaker) else n.pacemaker end as version
-from life p join node n on n.name = p.node
-where p.stopping is not null and p.how in ('stopped', 'running', 'exited')
-  and (p.role = 'mcp' or (p.role = 'messaging' and p.stack = 'plugin-v0'))
-  and not exists (
-    select 1 from event e
-    where e.node = p.node and e.ts between p.stopping - 30 and coalesce(p.ended, p.last) + 1
-      and e.kind in ('child.signalled', 'child.forced', 'child.killed_unresponsive', 'child.fatal',
-        'child.respawn_inhibited',
-                     'pacemaker.messaging_lost', 'pacemakerd.lost_messaging')
-  )
-order by p.stopping, p.node
-""",
-)
-ENDED_EARLY = Query(
-    requires="life:stopping",
-    sql="""
-select p.id as parent, c.daemon, c.ended, c.ended_event, k.daemon as controller, k.ended as controller_ended,
-  k.ended_event as controller_event
-from life p join life c on c.parent = p.id join life k on k.parent = p.id and k.role = 'controller'
-where c.role in ('scheduler', 'attrd', 'executor', 'fencer', 'cib')
-  and c.how in ('stopped', 'exited') and coalesce(c.status, 0) = 0 and k.how = 'stopped'
-    and coalesce(k.status, 0) = 0
-  and c.ended between p.stopping and k.ended - ?::double
-qualify row_number() over (partition by p.id order by c.ended, c.id) = 1
-""",
-)
+BEFORE_S = 30.0  # before a shutdown, in which the loss of a daemon explains its order
+_index_losses = index_by_time("""
+select id, node, ts from event
+where kind in ('child.signalled', 'child.forced', 'child.killed_unresponsive', 'child.fatal', 'child.respawn_inhibited',
+  'pacemaker.messaging_lost', 'pacemakerd.lost_messaging')
+""")
 
 
 @rule("ORD106", "daemon-stop-out-of-order", "warning", reads=("child.stopping", "child.exited", "child.stop_confirmed"))
 def daemon_stop_out_of_order(store: Store) -> Iterator[Finding]:
     """Report shutdowns in which the daemons did not stop in the reverse order of the startup."""
-    told: dict[str | None, list[Event]] = defaultdict(list)
-    for event in store.events("child.stopping"):
-        if event.ts is not None:
-            told[event.node].append(event)
-    early = {row.parent: row for row in store.rows(ENDED_EARLY, SLACK)}
-    for parent in store.rows(PARENTS):
-        found = _asked(told[parent.node], parent) or _ended(parent, early.get(parent.id))
-        if found is not None:
-            yield found
+    for shutdown in list_sequences(store):
+        if shutdown.kind != "shutdown" or shutdown.outcome in ("killed", "crashed"):
+            continue
+        finding = _report_early_request(shutdown) or _report_early_end(shutdown)
+        if finding and not _index_losses(store).has(shutdown.node, shutdown.began - BEFORE_S, shutdown.ended + SLACK_S):
+            yield finding
 
 
-def _asked(told: list[Event], parent: Row) -> Finding | None:
-    """What the node said of its children, held against the order; `told` is in the order of time."""
-    order = tuple(reversed(get_child_order(parent.role, parent.version)))
-    first: dict[str, Event] = {}
-    begin = bisect_left(told, parent.stopping - 1, key=_moment)
-    for event in told[begin : bisect_right(told, parent.until, key=_moment)]:
-        role = daemons.get_role(event.fields.get("child", ""))
-        mine = (daemons.get_role(event.daemon) == "mcp") == (parent.role == "mcp")
-        if mine and role in order:
-            first.setdefault(role, event)
-    asked = list(first.items())
-    for n, (role, early) in enumerate(asked):
-        for other, late in asked[n + 1 :]:
-            if order.index(other) < order.index(role):
-                return Finding(
-                    parent.node,
-                    f"{early.fields['child']} was stopped before {late.fields['child']} on {parent.node} "
-                    f"at {clock(early.ts)} (Pacemaker {parent.version}).",
-                    at=early.ts,
-                    evidence=tuple(dict.fromkeys((early.id, late.id, *(event.id for event in first.values())))),
-                )
+def _report_early_request(shutdown: SequenceRecord) -> Finding | None:
+    for early, late in shutdown.list_broken_orders():
+        if early.step.startswith(STOPPING) and late.step.startswith(STOPPING):
+            requests = {step.step: step.event for step in reversed(shutdown.steps) if step.step.startswith(STOPPING)}
+            return Finding(
+                shutdown.node,
+                f"{early.step.removeprefix(STOPPING)} was stopped before {late.step.removeprefix(STOPPING)} "
+                f"on {shutdown.node} at {clock(early.ts)} (Pacemaker {shutdown.version}).",
+                at=early.ts,
+                evidence=tuple(dict.fromkeys((early.event, late.event, *sorted(requests.values())))),
+            )
     return None
 
 
-def _moment(event: Event) -> float:
-    return event.ts or 0.0
-
-
-def _ended(parent: Row, row: Row | None) -> Finding | None:
-    if row is None:
-        return None
-    return Finding(
-        parent.node,
-        f"{row.daemon} on {parent.node} ended at {clock(row.ended)} during a shutdown, "
-        f"before {row.controller} had ended at {clock(row.controller_ended)}.",
-        at=row.ended,
-        until=row.controller_ended,
-        evidence=tuple(event for event in (row.ended_event, row.controller_event) if event is not None),
-    )
+def _report_early_end(shutdown: SequenceRecord) -> Finding | None:
+    for early, late in shutdown.list_broken_orders():
+        if early.step.endswith(ENDED) and late.step.endswith(ENDED):
+            return Finding(
+                shutdown.node,
+                f"{early.step.removesuffix(ENDED)} on {shutdown.node} ended at {clock(early.ts)} during a shutdown, "
+                f"before {late.step.removesuffix(ENDED)} had ended at {clock(late.ts)}.",
+                at=early.ts,
+                until=late.ts,
+                evidence=(early.event, late.event),
+            )
+    return None

@@ -10,9 +10,10 @@ from pcmklog.state.config.config_files import read_files
 from pcmklog.state.divergence.troubles import BEFORE_S, Trouble
 from pcmklog.state.host.peers.peer_files import FileDifference, compare_peer_files
 from pcmklog.state.nodes.run_index import find_last_run, find_running_pacemaker
-from pcmklog.state.sequences.attempts import LONGEST_S, Attempt
+from pcmklog.state.sequences.attempts import Attempt
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING
 from pcmklog.state.sequences.failed_starts import find_failed_start
+from pcmklog.state.sequences.record import LONGEST_S
 from pcmklog.store import Store
 from pcmklog.words import listing
 

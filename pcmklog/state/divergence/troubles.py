@@ -15,9 +15,9 @@ from pcmklog.state.divergence.missed_starts import REBOOT_S
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.boots.units import UNIT_NAME
 from pcmklog.state.host.logs.lines import LogLine, read_lines
-from pcmklog.state.sequences.attempts import LONGEST_S, SAME_ATTEMPT_S, Attempt, map_attempts
+from pcmklog.state.sequences.attempts import SAME_ATTEMPT_S, Attempt, map_attempts
 from pcmklog.state.sequences.good_runs import index_daemon_ends, list_good_sequences
-from pcmklog.state.sequences.record import SequenceRecord
+from pcmklog.state.sequences.record import LONGEST_S, SequenceRecord
 from pcmklog.store import Store
 from pcmklog.words import join_in_order
 

@@ -12,7 +12,8 @@ from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.nodes.intervals import group_intervals
 from pcmklog.state.nodes.node_losses import date_absence
 from pcmklog.state.nodes.run_index import find_last_run, group_runs
-from pcmklog.state.sequences.failed_starts import FailedStart, find_failed_start
+from pcmklog.state.sequences.failed_starts import find_failed_start
+from pcmklog.state.sequences.start_failure import FailedStart
 from pcmklog.store import Store
 
 How = Literal["stopped", "not started", "lost", "separated", "no pacemaker", "failed to start", "not joined"]

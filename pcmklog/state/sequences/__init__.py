@@ -1,10 +1,16 @@
-"""From events to the runs of daemons, and to the startups and shutdowns of each node.
+"""Rebuild the runs of daemons, and the startups and shutdowns of each node, from the events.
 
-Makes the tables `node`, `life`, `boot`, `sequence`, `step`, `deviation` and `membership`, which
-`sql/sequences.sql` describes.  `readiness.py` revises the startups once quorum and resources are known.
+Other code reads a startup or shutdown from `record.py`, and asks `good_runs.py` whether it went well and which one to
+compare it with.  The record is made in these stages:
 
-`lookup.py` gives the sequences as typed rows, with the last good one to compare with, and
-`host/boots/sequence_steps.py` the steps of the host around them.
+1. `run_tracker.py` follows the runs of the daemons.
+2. `reconstruct.py` matches the events with the steps in `models/`, and decides the outcome.
+3. `step_order.py` puts the steps in order, and `order_checks.py` finds the broken orders.
+4. `failed_starts.py` finds the reasons why starts failed, also of `attempts.py` in which no daemon logged anything.
+5. `readiness.py` revises the outcomes once these failures, quorum and resources are known.
+
+The package fills the tables `node`, `life`, `boot`, `sequence`, `step` and `deviation`, which `sql/sequences.sql`
+describes.  `host/boots/sequence_steps.py` has the steps of the host around a sequence.
 """
 
 from __future__ import annotations
@@ -54,11 +60,8 @@ def derive_sequences(store: Store) -> None:
         pacemaker |= any(get_family(event.daemon) == "pacemaker" for event in own)
         writer.add_runs(runs, known.stacks)
         writer.add_boots(node, (boot for boot in tracker.boots if not is_in_gap(boot[1], boot[0].ts, gaps)))
-        writer.add_sequences(
-            reconstruct_sequences(
-                node, runs, events, load_stack_model(known.stack or ""), known.pacemaker, find_coverage(store)
-            )
-        )
+        model = load_stack_model(known.stack or "")
+        writer.add_sequences(reconstruct_sequences(store, node, runs, events, model, known.pacemaker))
     nodes += [build_profile(store, name, [], []) for name in _list_silent_members(store, by_node)]
     if not pacemaker and any(known.stack == "proxmox" for known in nodes):
         for known in nodes:  # of some there is nothing but Corosync's log

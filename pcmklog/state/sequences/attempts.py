@@ -7,12 +7,11 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import Literal, NamedTuple
 
-from pcmklog.state.sequences.record import SLACK_S, list_sequences
+from pcmklog.state.sequences.record import LONGEST_S, SLACK_S, list_sequences
 from pcmklog.state.sequences.units import list_service_events
 from pcmklog.store import Store, once
 
 SAME_ATTEMPT_S = 20.0  # between the starts of two layers, or two turns of a restart loop
-LONGEST_S = 150.0  # systemd gives a start 90 s by default
 
 
 class Attempt(NamedTuple):

@@ -1,4 +1,4 @@
-"""Where the cluster software of a node was started and did not stay up.
+"""Decide whether a start of the cluster software failed, and how.
 
 Corosync unloads its services and "exits normally" on a signal, on request, and when it gives up itself, as over an old
 `config_version` (corosync 3.1.10: the callers of shutdown_request).  Only the lines before tell these apart.
@@ -6,8 +6,8 @@ Corosync unloads its services and "exits normally" on a signal, on request, and 
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from math import inf
-from typing import NamedTuple
 
 from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import coalesce
@@ -15,21 +15,25 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event
 from pcmklog.state.config.config_files import ConfigFile
 from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRunRow, read_runs
+from pcmklog.state.sequences.failed_joins import list_failed_joins
+from pcmklog.state.sequences.start_failure import CMAN, COROSYNC, ENDINGS, PACEMAKER, UNDATED, FailedStart, FailureKind
 from pcmklog.state.sequences.units import (
     FAILURE_KINDS,
     STARTUP_S,
     UnitFailure,
-    is_severe,
+    classify_unit_failure,
+    identify_unit,
     list_service_events,
     name_service,
 )
-from pcmklog.store import Row, Store, once
+from pcmklog.store import Query, Row, Store, once
 
 LAST_WORDS_S = 1.5  # from the error to the begin of the stop
 OVERTAKING_S = 0.1  # by which the report of systemd may precede that error
 ORDER_S = 5.0  # from an order to stop to its begin
 ATTEMPT_S = 2.0  # in which the lines about one failure follow each other
 SAME_ATTEMPT_S = 10.0  # from a start that is reported as good to the exit that still belongs to it
+SBD_WAIT_S = 300.0  # from the begin of pacemakerd's wait for sbd to the timeout of its unit, at most
 UNUSABLE = compile_lazily(
     "parser error|No interfaces defined|requires an explicit nodeid|appears twice|number of links"
 )
@@ -41,16 +45,52 @@ select id, node, ts from event
 where kind in ('corosync.stopped_by_signal', 'corosync.stopped_by_admin', 'system.shutting_down')
   or (kind = 'unit.stopping' and text ilike '%corosync%')
 """)
-
-
-class FailedStart(NamedTuple):
-    """A start of Corosync or Pacemaker that failed; `reason` is the daemon's own, or else its exit status."""
-
-    node: str
-    name: str
-    at: float
-    event: int | None
-    reason: str = ""
+UNFORKED = Query(
+    requires="child.fork_failed",
+    sql="""
+select f.node, f.ts, f.id as event, p.began, p.began_event, p.daemon from event f
+join life p on p.node = f.node and p.began <= f.ts and f.ts <= coalesce(p.ended, f.ts) + 1
+  and p.daemon = f.daemon and p.role in ('mcp', 'messaging')
+where f.kind = 'child.fork_failed' and f.ts - p.began < 30 and not exists (
+  select 1 from event e
+  where e.node = f.node and e.kind = 'controller.state' and e.ts between p.began and f.ts
+    and e.fields->>'to' in ('S_NOT_DC', 'S_IDLE', 'S_POLICY_ENGINE')
+)
+order by f.ts, f.id
+""",
+)
+CMAN_FAILURES = Query(
+    requires="cman.leftovers | cman.start_failed",
+    sql="""
+select c.node, c.ts, c.id, c.kind, c.text from event c
+where (c.kind = 'cman.leftovers' or (c.kind = 'cman.start_failed'
+    and regexp_matches(c.text, '^corosync died|Timed-out waiting|daemon didn.t start|fork of corosync|Error joining')))
+  and not exists (
+    select 1 from event e where e.node = c.node and e.kind in ('cman.config_error', 'corosync.config_error')
+      and abs(e.ts - c.ts) < 15
+  )
+order by c.ts, c.id
+""",
+)
+CMAN_KINDS = {
+    "uncontrolled": FailureKind.CMAN_LEFTOVERS,
+    "Timed-out waiting": FailureKind.CMAN_WITHOUT_QUORUM,
+    "cluster configuration": FailureKind.CMAN_CONFIGURATION,
+}
+TIMED_OUT = Query(
+    requires="unit.timed_out",
+    sql="""
+select node, ts, id, fields->>'unit' as unit from event
+where kind = 'unit.timed_out' and fields->>'unit' in ('corosync.service', 'pacemaker.service')
+  and lower(text) like '%start operation timed out%'
+order by ts, id
+""",
+)
+FORKS = """
+select id, node, ts from event
+where kind in ('child.forked', 'daemon.start_failed', 'messaging.connect_failed', 'child.exited', 'child.signalled')
+"""
+_index_forks = index_by_time(FORKS)
 
 
 def find_last_words(store: Store, run: Row | DaemonRunRow) -> Row | None:
@@ -66,8 +106,10 @@ def find_last_words(store: Store, run: Row | DaemonRunRow) -> Row | None:
 
 
 def find_failed_start(store: Store, node: str, since: float = -inf, until: float = inf) -> FailedStart | None:
-    """Return the last attempt in a time range to start the cluster on a node, if that failed."""
-    own = [one for one in _list_failed_starts(store) if one.node == node and since < one.at <= until]
+    """Return the last attempt in a time range to start the cluster on a node, if the software did not stay up."""
+    own = [
+        one for one in list_failed_starts(store) if one.node == node and one.kind in ENDINGS and since < one.at <= until
+    ]
     if not own:
         return None
     last = max(one.at for one in own)
@@ -87,30 +129,69 @@ def is_file_refused(store: Store, file: ConfigFile) -> bool:
 
 
 @once
-def _list_failed_starts(store: Store) -> list[FailedStart]:
-    """Return the failed starts of all nodes: first those that Corosync tells itself, then those that systemd does."""
-    found = []
+def list_failed_starts(store: Store) -> list[FailedStart]:
+    """Return the failed starts of all nodes.  Corosync's own account of a failure precedes that of systemd."""
+    finders = (
+        _list_corosync_exits,
+        _list_failed_units,
+        list_failed_joins,
+        _list_failed_forks,
+        _list_timeouts,
+        _list_cman_failures,
+    )
+    return [failure for find in finders for failure in find(store)]
+
+
+def _list_corosync_exits(store: Store) -> Iterator[FailedStart]:
+    kind = FailureKind.COROSYNC_EXITED
     for run in read_runs(store):
-        if run.role == MESSAGING and run.began is not None and run.ended is not None:
-            if run.ended - run.began > STARTUP_S:
-                continue
-            if words := find_last_words(store, run):
-                found.append(FailedStart(run.node, "Corosync", words.ts, words.id, words.text.rstrip("!. ")))
-            elif run.how == "failed":
-                found.append(FailedStart(run.node, "Corosync", run.ended, run.ended_event))
-    last_up: dict[tuple[str | None, str | None], float] = {}
-    events = list_service_events(store, "unit.starting", "unit.started", "unit.dependency_failed", *FAILURE_KINDS)
-    for event in sorted(events, key=lambda one: one.ts or 0.0):
-        if event.node is None or event.ts is None or (name := name_service(event)) is None:
+        if run.role != MESSAGING or run.began is None or run.ended is None or run.ended - run.began > STARTUP_S:
             continue
-        if event.kind in ("unit.starting", "unit.started"):
-            last_up[event.node, name] = event.ts
-        elif _is_failed_start(event, last_up.get((event.node, name), -inf)):
+        if words := find_last_words(store, run):
+            yield FailedStart(run.node, COROSYNC, kind, words.ts, words.ts, (words.id,), words.text.rstrip("!. "))
+        elif run.how == "failed":
+            evidence = () if run.ended_event is None else (run.ended_event,)
+            yield FailedStart(run.node, COROSYNC, kind, run.ended, run.ended, evidence)
+
+
+def _list_failed_units(store: Store) -> Iterator[FailedStart]:
+    for event in list_service_events(store, "unit.dependency_failed", *FAILURE_KINDS):
+        name, kind = name_service(event), classify_unit_failure(store, event)
+        if event.node is not None and event.ts is not None and name and kind:
             reason = UnitFailure(event.node, name, [event]).reason if event.kind == "unit.main_exited" else ""
-            found.append(FailedStart(event.node, name, event.ts, event.id, reason))
-    return found
+            yield FailedStart(event.node, name, kind, event.ts, event.ts, (event.id,), reason)
 
 
-def _is_failed_start(event: Event, started: float) -> bool:
-    is_stated = event.kind in ("unit.start_failed", "unit.dependency_failed")
-    return is_stated or (is_severe(event) and (event.ts or 0.0) - started <= STARTUP_S)
+def _list_failed_forks(store: Store) -> Iterator[FailedStart]:
+    for row in store.rows(UNFORKED):
+        near = _index_forks(store).between([row.node], row.ts - 2, row.ts + 5)
+        evidence = [row.event, *(event.id for event in near[:20])]
+        if row.began_event is not None:
+            evidence.append(row.began_event)
+        kind = FailureKind.FORK_FAILED
+        yield FailedStart(row.node, PACEMAKER, kind, row.ts, row.ts, tuple(evidence), subject=row.daemon)
+
+
+def _list_timeouts(store: Store) -> Iterator[FailedStart]:
+    for row in store.rows(TIMED_OUT):
+        name = identify_unit(row.unit) or row.unit
+        at = coalesce(row.ts, UNDATED)
+        failure = FailedStart(row.node, name, FailureKind.UNIT_TIMED_OUT, at, at, (row.id,), subject=row.unit)
+        waits = store.events("pacemakerd.waits_for_sbd", node=row.node) if name == PACEMAKER else ()
+        if wait := next((one for one in waits if "startup" in one.text and _is_last_word(store, one, at)), None):
+            failure = failure._replace(kind=FailureKind.WAITED_FOR_SBD, evidence=(row.id, wait.id))
+        yield failure
+
+
+def _is_last_word(store: Store, wait: Event, until: float) -> bool:
+    """Return whether pacemakerd started no daemon between the begin of a wait and a time soon after it."""
+    if wait.ts is None or not 0 <= until - wait.ts <= SBD_WAIT_S:
+        return False
+    return not _index_forks(store).between([wait.node or ""], wait.ts, until)
+
+
+def _list_cman_failures(store: Store) -> Iterator[FailedStart]:
+    for row in store.rows(CMAN_FAILURES):
+        kind = next((kind for words, kind in CMAN_KINDS.items() if words in row.text), FailureKind.CMAN_FAILED)
+        at = coalesce(row.ts, UNDATED)
+        yield FailedStart(row.node, CMAN, kind, at, at, (row.id,), row.text.rstrip(". "))

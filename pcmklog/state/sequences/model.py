@@ -13,6 +13,12 @@ from pcmklog.words import version_key
 
 __all__ = ["StackModel", "StepModel", "get_child_order", "is_version_in", "load_stack_model", "version_key"]
 
+FORKED, ADOPTED, STOPPING = "forked ", "adopted ", "stopping "
+"""Followed by the name of a daemon, each of these is a step of the models."""
+ENDED = " ended"
+"""After the name of a daemon, it is a step of the models."""
+OUT_OF_ORDER = "out-of-order"
+
 
 @dataclass(frozen=True)
 class StepModel:
@@ -27,12 +33,18 @@ class StepModel:
     slow: float | None = None
     goal: bool = False
     late: bool = False
+    recurs: bool = False
     unexpected: bool = False
     each_child: bool = False
     quiet: str = ""
     goal_of_quiet: bool = False
     daemon: frozenset[str] = frozenset()
     field: Mapping[str, list[str]] = field(default_factory=dict)
+
+    @property
+    def orders(self) -> list[tuple[str, str]]:
+        """The orders that it requires, each as the earlier and the later step."""
+        return [*((earlier, self.step) for earlier in self.after), *((self.step, later) for later in self.before)]
 
 
 @dataclass(frozen=True)
@@ -42,6 +54,10 @@ class StackModel:
     stack: str
     startup: tuple[StepModel, ...]
     shutdown: tuple[StepModel, ...]
+
+    def get_steps(self, kind: str | None) -> tuple[StepModel, ...]:
+        """Return the steps of a `startup`, or else those of a shutdown."""
+        return self.startup if kind == "startup" else self.shutdown
 
 
 def is_version_in(version: str | None, versions: str) -> bool:

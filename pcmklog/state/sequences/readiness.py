@@ -1,11 +1,11 @@
-"""Mark the startups after which a node could not run resources as incomplete: it had no Pacemaker, or no quorum.
+"""Revise the outcome of the startups that failed, or after which the node had no Pacemaker or no quorum.
 
-Their own steps are complete, so this shows only in what followed.  What the logs could not show is not missing.
+Their own steps may be complete, so this shows only in what followed.  What the logs could not show is not missing.
 """
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from math import inf
 from pathlib import PurePosixPath
 
@@ -15,7 +15,9 @@ from pcmklog.parsers import daemons
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.state.sequences.coverage import SLACK_S, find_coverage
 from pcmklog.state.sequences.daemon_run import MCP, DaemonRunRow, read_runs
-from pcmklog.store import Query, Row, Store, once
+from pcmklog.state.sequences.record import SequenceRecord, read_sequences
+from pcmklog.state.sequences.start_failure import COROSYNC, ENDINGS, FailureKind
+from pcmklog.store import Query, Store, once
 
 PACEMAKER_WAIT_S = 30.0  # for so long Corosync may run alone, between two commands
 QUORUM_WAIT_S = 20.0  # for so long a node may wait for its peers
@@ -40,20 +42,34 @@ _index_sightings = index_by_time(SEEN_BY_PEERS)
 
 
 def mark_unready_startups(store: Store) -> None:
-    """Give the outcome `incomplete` and the missing step to each startup that left its node unable to run resources."""
+    """Correct the outcome of each startup that left its node unable to run resources, and add the missing step."""
     runs = {run.id: run for run in read_runs(store)}
+    outcomes: dict[int, str] = {}
     missing: dict[int, str] = {}
-    for startup in store.table("sequence"):
-        if (startup.kind, startup.outcome) != ("startup", "complete"):
+    for startup in read_sequences(store):
+        if startup.kind != "startup" or startup.outcome not in ("complete", "cut off"):
             continue
-        own = [runs[number] for number in (startup.messaging, startup.mcp) if number is not None]
-        until = min((coalesce(run.stopping, run.ended, inf) for run in own), default=startup.ended)
-        if "pacemaker" not in startup.layers and _lacks_pacemaker(store, startup, until):
-            missing[startup.id] = "pacemakerd started"
-        elif _lacks_quorum(store, startup, until):
-            missing[startup.id] = "quorum"
+        if startup.failures:
+            has_exited = any(failure.name == COROSYNC and failure.kind in ENDINGS for failure in startup.failures)
+            outcomes[startup.id] = "failed" if has_exited else "incomplete"
+        if startup.outcome == "complete" and (step := _find_missing_step(store, startup, runs)):
+            outcomes.setdefault(startup.id, "incomplete")
+            missing[startup.id] = step
+    for outcome in sorted({*outcomes.values()}):
+        numbers = [number for number in outcomes if outcomes[number] == outcome]
+        store.execute("update sequence set outcome = ? where list_contains(?, id)", outcome, numbers)
     if missing:
         _write_missing(store, missing)
+
+
+def _find_missing_step(store: Store, startup: SequenceRecord, runs: Mapping[int, DaemonRunRow]) -> str | None:
+    own = [runs[number] for number in (startup.messaging, startup.mcp) if number is not None]
+    until = min((coalesce(run.stopping, run.ended, inf) for run in own), default=startup.ended)
+    if any(failure.kind is FailureKind.CMAN_WITHOUT_QUORUM for failure in startup.failures):
+        return "quorum"
+    if not startup.has_pacemaker and _lacks_pacemaker(store, startup, until):
+        return "pacemakerd started"
+    return "quorum" if _lacks_quorum(store, startup, until) else None
 
 
 def is_pacemaker_seen_by_peer(store: Store, node: str, since: float, until: float) -> bool:
@@ -61,7 +77,7 @@ def is_pacemaker_seen_by_peer(store: Store, node: str, since: float, until: floa
     return _index_sightings(store).has(node, since, until)
 
 
-def _lacks_pacemaker(store: Store, startup: Row, until: float) -> bool:
+def _lacks_pacemaker(store: Store, startup: SequenceRecord, until: float) -> bool:
     """Return whether Corosync ran alone until a time, by a log in which Pacemaker would appear."""
     if startup.stack not in WITH_PACEMAKERD or until - startup.ended < PACEMAKER_WAIT_S:
         return False
@@ -76,7 +92,7 @@ def _lacks_pacemaker(store: Store, startup: Row, until: float) -> bool:
     )
 
 
-def _lacks_quorum(store: Store, startup: Row, until: float) -> bool:
+def _lacks_quorum(store: Store, startup: SequenceRecord, until: float) -> bool:
     """Return whether a node said that it had no quorum, and until a time neither got it nor did without."""
     before = _index_quorum(store).last(startup.node, startup.began) if startup.layers == "pacemaker" else None
     if before and before.kind in HAS_QUORUM:  # a pacemakerd that adopts its children does not log it again
@@ -97,7 +113,7 @@ def _has_run_between(run: DaemonRunRow, since: float, until: float) -> bool:
     return bool(coalesce(run.began, run.last, -inf) <= until and coalesce(run.ended, run.last, inf) >= since)
 
 
-def _has_gap(store: Store, startup: Row, until: float) -> bool:
+def _has_gap(store: Store, startup: SequenceRecord, until: float) -> bool:
     return bool(find_coverage(store).list_gaps(startup.node, startup.began, until))
 
 
@@ -145,7 +161,6 @@ def _index_resources(store: Store) -> TimeIndex:
 
 def _write_missing(store: Store, missing: dict[int, str]) -> None:
     last = {row.sequence: row.n for row in sorted(store.table("deviation"), key=lambda row: row.n)}
-    store.execute("update sequence set outcome = 'incomplete' where list_contains(?, id)", [*missing])
     store.insert(
         "deviation",
         {

@@ -8,16 +8,19 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
-from dataclasses import dataclass, field
 from itertools import pairwise, zip_longest
 from math import inf
 
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.state.sequences.authors import RunAuthors
-from pcmklog.state.sequences.coverage import Coverage
+from pcmklog.state.sequences.coverage import Coverage, find_coverage
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun, parse_int
-from pcmklog.state.sequences.model import StackModel, StepModel, get_child_order, is_version_in
+from pcmklog.state.sequences.draft import Deviation, ObservedStep, SequenceDraft
+from pcmklog.state.sequences.model import FORKED, StackModel, StepModel, is_version_in
+from pcmklog.state.sequences.order_checks import drop_later_repetitions, get_expected_children, list_broken_orders
+from pcmklog.state.sequences.step_order import order_steps, read_stamps
+from pcmklog.store import Store
 from pcmklog.words import fill_placeholders
 
 SAME_STARTUP_S = 900.0  # seconds in which Pacemaker's start still belongs to the start of Corosync
@@ -29,53 +32,9 @@ LATE_STEPS_S = 180.0  # seconds after its goal in which a startup may have late 
 PLACES = {"heartbeat": MESSAGING, "remote": MCP}  # daemons that stand in the place of Corosync or pacemakerd
 
 
-@dataclass
-class ObservedStep:
-    """A step of a startup or shutdown, with the event that shows it."""
-
-    step: str
-    daemon: str
-    pid: int | None
-    ts: float | None
-    event: int
-
-
-@dataclass
-class Deviation:
-    """What differs from the model: missing, out-of-order, unexpected, repeated or slow."""
-
-    kind: str
-    step: str
-    after: str | None = None
-    seconds: float | None = None
-    event: int | None = None
-
-
-@dataclass
-class NodeSequence:
-    """A startup or a shutdown of a node, with its steps and deviations."""
-
-    node: str
-    kind: str
-    stack: str
-    began: float
-    ended: float | None = None
-    outcome: str = "incomplete"
-    layers: tuple[str, ...] = ()
-    version: str | None = None
-    runs: list[DaemonRun] = field(default_factory=list)
-    steps: list[ObservedStep] = field(default_factory=list)
-    deviations: list[Deviation] = field(default_factory=list)
-
-
 def reconstruct_sequences(
-    node: str,
-    runs: Sequence[DaemonRun],
-    events: Sequence[Event],
-    model: StackModel,
-    version: str | None,
-    covered: Coverage,
-) -> list[NodeSequence]:
+    store: Store, node: str, runs: Sequence[DaemonRun], events: Sequence[Event], model: StackModel, version: str | None
+) -> list[SequenceDraft]:
     """Return all startups and shutdowns of a node, in order of time."""
     end_of_log = events[-1].ts or 0.0 if events else 0.0
     sequences = [
@@ -85,24 +44,37 @@ def reconstruct_sequences(
     sequences.sort(key=lambda w: (w.began, w.kind))
     step_kinds = {kind for step in (*model.startup, *model.shutdown) for kind in step.kinds}
     events = [event for event in events if event.ts is not None and event.kind in step_kinds]
-    turns, authors = _map_turns(runs), RunAuthors(runs)
+    turns, authors, children = _map_turns(runs), RunAuthors(runs), _map_children(runs)
     for sequence in sequences:
         sequence.version = next((run.version for run in sequence.runs if run.role == MCP and run.version), version)
-        steps = model.startup if sequence.kind == "startup" else model.shutdown
+        sequence.children = [child for run in sequence.runs for child in children.get(run.id, ())]
         turn = next((turns[run.id] for run in sequence.runs if run.id in turns), (-inf, inf))
-        _match_steps(sequence, steps, events, end_of_log, turn, authors)
+        _match_steps(sequence, model.get_steps(sequence.kind), events, end_of_log, turn, authors)
+    stamps = read_stamps(store, sequences)
+    for sequence in sequences:
+        steps = model.get_steps(sequence.kind)
+        order_steps(sequence, steps, stamps)
         _judge_outcome(sequence, steps)
-        if sequence.outcome == "incomplete" and _is_cut_off(sequence, covered):
+        if sequence.outcome == "incomplete" and _is_cut_off(sequence, find_coverage(store)):
             sequence.outcome = "cut off"
         _find_deviations(sequence, steps)
     return sequences
 
 
+def _map_children(runs: Sequence[DaemonRun]) -> dict[int | None, list[DaemonRun]]:
+    """Return the runs of Pacemaker's daemons by the id of their parent."""
+    children: dict[int | None, list[DaemonRun]] = {}
+    for run in runs:
+        if run.role in daemons.PACEMAKER_CHILDREN:
+            children.setdefault(run.parent, []).append(run)
+    return children
+
+
 # ---------------------------------------------------------------------- windows
 
 
-def _find_startups(node: str, runs: Sequence[DaemonRun], stack: str, end_of_log: float) -> list[NodeSequence]:
-    found: list[NodeSequence] = []
+def _find_startups(node: str, runs: Sequence[DaemonRun], stack: str, end_of_log: float) -> list[SequenceDraft]:
+    found: list[SequenceDraft] = []
     begun = sorted(
         (run for run in runs if _get_layer_role(run, stack) and run.began is not None),
         key=lambda run: (run.began or 0.0, run.role == MCP),  # within one second, the files decide the order of runs
@@ -126,7 +98,7 @@ def _find_startups(node: str, runs: Sequence[DaemonRun], stack: str, end_of_log:
             if place == MESSAGING and stack == "plugin-v0"
             else (MESSAGING if place == MESSAGING else "pacemaker",)
         )
-        found.append(NodeSequence(node, "startup", stack, run.began, layers=layers, runs=[run]))
+        found.append(SequenceDraft(node, "startup", stack, run.began, layers=layers, runs=[run]))
     for sequence, following in zip_longest(found, found[1:]):
         ends = [end for run in sequence.runs for end in (run.stopping, _get_logged_end(run)) if end is not None]
         limit = max(following.began - 0.001, sequence.began) if following is not None else end_of_log
@@ -144,7 +116,7 @@ def _get_logged_end(run: DaemonRun) -> float | None:
     return None if run.how == "lost" and "ended" not in run.events else run.ended
 
 
-def _is_same_startup(sequence: NodeSequence, mcp: DaemonRun) -> bool:
+def _is_same_startup(sequence: SequenceDraft, mcp: DaemonRun) -> bool:
     """Return whether this start of Pacemaker belongs to the start of Corosync that is under way."""
     first = sequence.runs[0]
     if first.role != MESSAGING or any(run.role == MCP for run in sequence.runs) or mcp.began is None:
@@ -153,7 +125,7 @@ def _is_same_startup(sequence: NodeSequence, mcp: DaemonRun) -> bool:
     return alive and mcp.began - sequence.began < SAME_STARTUP_S
 
 
-def _is_awaited(sequence: NodeSequence, messaging: DaemonRun) -> bool:
+def _is_awaited(sequence: SequenceDraft, messaging: DaemonRun) -> bool:
     """Return whether Pacemaker was started first and waits for this start of Corosync."""
     mcp = sequence.runs[0]
     if mcp.role != MCP or len(sequence.runs) > 1 or "waiting" not in mcp.events or messaging.began is None:
@@ -161,8 +133,8 @@ def _is_awaited(sequence: NodeSequence, messaging: DaemonRun) -> bool:
     return (mcp.ended is None or mcp.ended > messaging.began) and messaging.began - sequence.began < COROSYNC_WAIT_S
 
 
-def _find_shutdowns(node: str, runs: Sequence[DaemonRun], stack: str, end_of_log: float) -> list[NodeSequence]:
-    found: list[NodeSequence] = []
+def _find_shutdowns(node: str, runs: Sequence[DaemonRun], stack: str, end_of_log: float) -> list[SequenceDraft]:
+    found: list[SequenceDraft] = []
     asked = sorted(
         (run for run in runs if _get_layer_role(run, stack) and run.stopping is not None),
         key=lambda run: run.stopping or 0.0,
@@ -182,7 +154,7 @@ def _find_shutdowns(node: str, runs: Sequence[DaemonRun], stack: str, end_of_log
             sequence.layers = (*sequence.layers, layer)
         else:
             layers = (layer, "pacemaker") if layer == MESSAGING and stack == "plugin-v0" else (layer,)
-            sequence = NodeSequence(node, "shutdown", stack, run.stopping, layers=layers, runs=[run])
+            sequence = SequenceDraft(node, "shutdown", stack, run.stopping, layers=layers, runs=[run])
             found.append(sequence)
         sequence.ended = max(sequence.ended or 0.0, run.ended if run.ended is not None else end_of_log)
     return found
@@ -205,7 +177,7 @@ def _map_turns(runs: Sequence[DaemonRun]) -> dict[int, tuple[float, float]]:
 
 
 def _match_steps(
-    sequence: NodeSequence,
+    sequence: SequenceDraft,
     models: Sequence[StepModel],
     events: Sequence[Event],
     end_of_log: float,
@@ -228,7 +200,7 @@ def _match_steps(
             if model.layer != MESSAGING and _get_time(event) % 1 and not turn[0] <= _get_time(event) <= turn[1]:
                 continue
             sequence.steps.append(
-                ObservedStep(_name_step(model, event), event.daemon, _get_pid(event), event.ts, event.id)
+                ObservedStep(_name_step(model, event), event.daemon, _get_pid(event), _get_time(event), event.id)
             )
             if done is None and goal is not None and model.step == goal.step:
                 done = _get_time(event)
@@ -241,7 +213,7 @@ def _get_time(event: Event) -> float:
     return event.ts or 0.0
 
 
-def _find_goal(sequence: NodeSequence, models: Sequence[StepModel]) -> StepModel | None:
+def _find_goal(sequence: SequenceDraft, models: Sequence[StepModel]) -> StepModel | None:
     """Return the step that completes the sequence: that of the last layer that was started.
 
     Old releases of Pacemaker do not log it, and another stands for it.
@@ -252,7 +224,7 @@ def _find_goal(sequence: NodeSequence, models: Sequence[StepModel]) -> StepModel
     return goal
 
 
-def _is_step(model: StepModel, event: Event, sequence: NodeSequence) -> bool:
+def _is_step(model: StepModel, event: Event, sequence: SequenceDraft) -> bool:
     if event.kind not in model.kinds or model.layer not in sequence.layers:
         return False
     if model.daemon and event.daemon not in model.daemon:
@@ -274,7 +246,7 @@ def _get_pid(event: Event) -> int | None:
 # ---------------------------------------------------------------------- outcome and deviations
 
 
-def _judge_outcome(sequence: NodeSequence, models: Sequence[StepModel]) -> None:
+def _judge_outcome(sequence: SequenceDraft, models: Sequence[StepModel]) -> None:
     seen = {step.step for step in sequence.steps}
     last = _find_goal(sequence, models)
     goal = last.step if last is not None else None
@@ -285,13 +257,15 @@ def _judge_outcome(sequence: NodeSequence, models: Sequence[StepModel]) -> None:
         sequence.outcome = _judge_shutdown(sequence, refused=refused)
 
 
-def _is_cut_off(sequence: NodeSequence, covered: Coverage) -> bool:
+def _is_cut_off(sequence: SequenceDraft, covered: Coverage) -> bool:
     """Return whether the node's log ends so soon after the last step that the next may lie behind its end."""
-    last = max((step.ts for step in sequence.steps if step.ts is not None), default=sequence.began)
+    if sequence.kind == "startup" and any(run.stopping is not None for run in sequence.runs):
+        return False  # the log goes on with a request to stop
+    last = max((step.ts for step in sequence.steps), default=sequence.began)
     return not covered.covers(last, SILENCE_S, sequence.node)
 
 
-def _judge_startup(sequence: NodeSequence, *, reached: bool) -> str:
+def _judge_startup(sequence: SequenceDraft, *, reached: bool) -> str:
     endings = {run.how for run in sequence.runs}
     if "refused" in endings:
         return "refused"
@@ -304,7 +278,7 @@ def _judge_startup(sequence: NodeSequence, *, reached: bool) -> str:
     return {"killed": "killed", "lost": "crashed"}.get(last.how, "incomplete") if ended_it else "incomplete"
 
 
-def _judge_shutdown(sequence: NodeSequence, *, refused: bool) -> str:
+def _judge_shutdown(sequence: SequenceDraft, *, refused: bool) -> str:
     endings = {run.how for run in sequence.runs}
     if "killed" in endings:
         return "killed"
@@ -315,11 +289,11 @@ def _judge_shutdown(sequence: NodeSequence, *, refused: bool) -> str:
     return "crashed" if "lost" in endings else "incomplete"
 
 
-def _find_deviations(sequence: NodeSequence, models: Sequence[StepModel]) -> None:
-    first = {step.step: step for step in reversed(sequence.steps)}
-    _check_missing(sequence, models, first)
-    _check_order(sequence, models, first)
-    _check_child_order(sequence)
+def _find_deviations(sequence: SequenceDraft, models: Sequence[StepModel]) -> None:
+    _check_missing(sequence, models, sequence.map_first_steps())
+    drop_later_repetitions(sequence, models)
+    first = sequence.map_first_steps()
+    sequence.deviations += list_broken_orders(sequence, models)
     _check_repeats(sequence)
     _check_durations(sequence, models)
     for model in models:
@@ -327,7 +301,7 @@ def _find_deviations(sequence: NodeSequence, models: Sequence[StepModel]) -> Non
             sequence.deviations.append(Deviation("unexpected", model.step, event=first[model.step].event))
 
 
-def _check_missing(sequence: NodeSequence, models: Sequence[StepModel], first: dict[str, ObservedStep]) -> None:
+def _check_missing(sequence: SequenceDraft, models: Sequence[StepModel], first: dict[str, ObservedStep]) -> None:
     """Note the required steps that an unfinished sequence lacks."""
     if sequence.outcome in ("complete", "cut off"):  # what a log ends before is not known to be missing
         return
@@ -339,76 +313,33 @@ def _check_missing(sequence: NodeSequence, models: Sequence[StepModel], first: d
                 roles = {daemons.get_role(step.step.rsplit(" ", 1)[-1]) for step in sequence.steps}
                 sequence.deviations.extend(
                     Deviation("missing", fill_placeholders(model.step, {"child": role}))
-                    for role in _get_child_order(sequence)
+                    for role in get_expected_children(sequence)
                     if role not in roles
                 )
         elif model.step not in first:
             sequence.deviations.append(Deviation("missing", model.step))
 
 
-def _get_child_order(sequence: NodeSequence) -> tuple[str, ...]:
-    return get_child_order(MESSAGING if sequence.stack == "plugin-v0" else MCP, sequence.version)
-
-
-def _check_order(sequence: NodeSequence, models: Sequence[StepModel], first: dict[str, ObservedStep]) -> None:
-    for model in models:
-        step = first.get(model.step)
-        if step is None or step.ts is None:
-            continue
-        pairs = [(earlier, model.step) for earlier in model.after] + [(model.step, later) for later in model.before]
-        for earlier, later in pairs:
-            a, b = first.get(earlier), first.get(later)
-            if a is None or b is None or a.ts is None or b.ts is None:
-                continue
-            if a.ts > b.ts + SLACK_S:
-                sequence.deviations.append(Deviation("out-of-order", later, earlier, round(a.ts - b.ts, 3), b.event))
-
-
-def _check_child_order(sequence: NodeSequence) -> None:
-    """Note forks and stops in another order than the release has; a single respawn is no start."""
-    order = _get_child_order(sequence)
-    prefix = "forked " if sequence.kind == "startup" else "stopping "
-    if sequence.kind == "shutdown":
-        order = tuple(reversed(order))
-    seen = [step for step in sequence.steps if step.step.startswith(prefix)]
-    place = {role: n for n, role in enumerate(order)}
-    known: list[tuple[int, ObservedStep]] = []
-    for step in seen:
-        rank = place.get(daemons.get_role(step.step.removeprefix(prefix)))
-        if rank is None or any(rank == other for other, _ in known):
-            continue
-        if known and rank < max(known, key=lambda k: k[0])[0]:
-            later = max(known, key=lambda k: k[0])[1]
-            sequence.deviations.append(Deviation("out-of-order", later.step, step.step, None, step.event))
-        known.append((rank, step))
-
-
-def _check_repeats(sequence: NodeSequence) -> None:
+def _check_repeats(sequence: SequenceDraft) -> None:
     if sequence.kind != "startup":
         return
     counts: dict[str, int] = {}
     for step in sequence.steps:
         counts[step.step] = counts.get(step.step, 0) + 1
     for name, n in counts.items():
-        if n > 1 and name.startswith("forked "):
+        if n > 1 and name.startswith(FORKED):
             again = [step for step in sequence.steps if step.step == name][1]
             sequence.deviations.append(Deviation("repeated", name, None, None, again.event))
 
 
-def _check_durations(sequence: NodeSequence, models: Sequence[StepModel]) -> None:
+def _check_durations(sequence: SequenceDraft, models: Sequence[StepModel]) -> None:
     limits = {model.step: model.slow for model in models if model.slow}
     before: ObservedStep | None = None
     for step in sequence.steps:
         limit = limits.get(step.step) or next(
             (s for name, s in limits.items() if "<child>" in name and _matches_pattern(name, step.step)), None
         )
-        if (
-            before is not None
-            and limit
-            and step.ts is not None
-            and before.ts is not None
-            and step.ts - before.ts > limit
-        ):
+        if before is not None and limit and step.ts - before.ts > limit:
             sequence.deviations.append(
                 Deviation("slow", step.step, before.step, round(step.ts - before.ts, 3), step.event)
             )

@@ -7,7 +7,7 @@ from itertools import count
 
 from pcmklog.model import Event
 from pcmklog.state.sequences.daemon_run import DaemonRun
-from pcmklog.state.sequences.reconstruct import NodeSequence
+from pcmklog.state.sequences.draft import SequenceDraft
 from pcmklog.store import Store
 
 RUN_COLUMNS = (
@@ -60,7 +60,7 @@ class TableWriter:
         for event, last, last_event in boots:
             self.add_row("boot", node=node, ts=event.ts, event=event.id, last=last, last_event=last_event)
 
-    def add_sequences(self, found: Sequence[NodeSequence]) -> None:
+    def add_sequences(self, found: Sequence[SequenceDraft]) -> None:
         """Add startups and shutdowns with their steps and deviations."""
         for sequence in found:
             number = next(self.numbers)

@@ -9,6 +9,7 @@ from pcmklog.database.near import TimeIndex, index_by_time
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event
 from pcmklog.parsers.result_codes import find_code
+from pcmklog.state.sequences.start_failure import FailureKind
 from pcmklog.store import Store, once
 from pcmklog.words import clock
 
@@ -23,6 +24,7 @@ UNIT_NAMES = {
 MIN_PREFIX_LENGTH = 16  # letters that tell these descriptions from those of other units
 STARTUP_S = 60.0  # a daemon that ends sooner has failed to start
 FAILURE_KINDS = ("unit.start_failed", "unit.failed", "unit.main_exited", "pmxcfs.failed", "stack.unsupported")
+STATED_START_FAILURES = ("unit.start_failed", "unit.dependency_failed", "pmxcfs.failed", "stack.unsupported")
 EPISODE_S = 900.0  # seconds between failures of one story
 BEFORE_S = 120.0  # seconds before a failure in which its start, or a better reason, is looked for
 HARMLESS = ("dependency", "start-limit-hit", "success")
@@ -93,11 +95,10 @@ def find_unit_failures(store: Store) -> list[UnitFailure]:
         known[-1].events.append(event)
     if not found:
         return []
-    starts = list_service_events(store, "unit.starting", "unit.started")
     every = [failure for known in found.values() for failure in known]
     database = TimeIndex(store.events("pmxcfs.database_failed"))
     for failure in every:
-        failure.starting = _was_starting(failure, starts)
+        failure.starting = _was_starting(store, failure)
         if failure.events[0].kind == "pmxcfs.failed" and failure.at is not None:
             failure.events[:0] = database.between([failure.node], failure.at - 1, failure.at)[:1]
     return [failure for failure in every if not _is_explained(store, failure)]
@@ -143,16 +144,28 @@ def is_severe(event: Event) -> bool:
     return event.fields.get("result") not in HARMLESS
 
 
-def _was_starting(failure: UnitFailure, starts: list[Event]) -> bool:
-    """Return whether the last line about the unit before its failure was `Starting`, not `Started`."""
-    if any(event.kind in ("unit.start_failed", "pmxcfs.failed", "stack.unsupported") for event in failure.events):
-        return True
-    before = [
-        event for event in starts
-        if event.node == failure.node and name_service(event) == failure.name
-        and (event.ts or 0.0) <= (failure.at or 0.0)
-    ]  # fmt: skip
-    return bool(before) and before[-1].kind == "unit.starting"
+def classify_unit_failure(store: Store, event: Event) -> FailureKind | None:
+    """Return how the start of a unit failed, according to a message about its failure; None if it had been running."""
+    if event.kind in STATED_START_FAILURES:
+        return FailureKind.UNIT_FAILED
+    start = _index_starts(store).get(name_service(event) or "", TimeIndex(())).last(event.node or "", event.ts or 0.0)
+    if start is None or not is_severe(event):
+        return None
+    if start.kind == "unit.starting":
+        return FailureKind.UNIT_FAILED
+    return FailureKind.UNIT_ENDED_EARLY if (event.ts or 0.0) - start.ts <= STARTUP_S else None
+
+
+def _was_starting(store: Store, failure: UnitFailure) -> bool:
+    is_stated = any(event.kind in STATED_START_FAILURES for event in failure.events)
+    return is_stated or classify_unit_failure(store, failure.events[0]) is FailureKind.UNIT_FAILED
+
+
+@once
+def _index_starts(store: Store) -> dict[str, TimeIndex]:
+    """Return the messages `Starting` and `Started` of each cluster service."""
+    starts = list_service_events(store, "unit.starting", "unit.started")
+    return {name: TimeIndex(event for event in starts if name_service(event) == name) for name in UNIT_NAMES.values()}
 
 
 def _is_explained(store: Store, failure: UnitFailure) -> bool:

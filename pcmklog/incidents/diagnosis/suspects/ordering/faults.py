@@ -32,7 +32,7 @@ from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.nodes.stacks import SYSV
 from pcmklog.state.resources import failures
 from pcmklog.state.resources.failures import find_failures
-from pcmklog.state.sequences.good_runs import list_good_startups
+from pcmklog.state.sequences.good_runs import list_good_corosync_starts
 from pcmklog.store import Row, Store
 
 NO_ROUTE = re.compile(r"(?i)network is unreachable")
@@ -214,7 +214,7 @@ def _find_late_network(failure: Failure) -> Suspect | None:
     if at is None or (began := next((ts for ts in starts if 0 <= at - ts <= STARTUP_S), None)) is None:
         return None
     failed = attempts.read_attempt(store, phase, began, at)
-    good = attempts.read_good_attempts(store, phase, list_good_startups(store, finding.node))
+    good = attempts.read_good_attempts(store, phase, list_good_corosync_starts(store, finding.node))
     missing = _select_foreign(store, Subject(finding, began, began, at), needs.list_missing(failed))
     services = [one for one in needs.drop_needless(missing, failed, good) if not one.mount_point]
     services = [one for one in services if one.done - at >= needs.CLEAR_S] or services  # others just start beside it
@@ -273,7 +273,7 @@ def _was_in_order_later(failure: Failure, job: UnitJob, phase: Phase, name: str)
     alike = (one.at or 0.0 for one in failure.case.by_id.values() if (one.code, one.node) == (own.code, own.node))
     since = max([phase.until, *alike])
     if not failure.is_operation:
-        runs = list_good_startups(store, phase.node)
+        runs = list_good_corosync_starts(store, phase.node)
     elif phase.kind == "boot":
         runs = attempts.list_pacemaker_starts(store, phase.node, since)
     else:

@@ -1,0 +1,168 @@
+"""Find the steps of startups and shutdowns that findings show to have gone wrong, by the entries of `faults.toml`."""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cache
+from itertools import takewhile
+from math import inf
+from typing import NamedTuple
+
+from pcmklog import packaged
+from pcmklog.model import GRAVE, Finding
+from pcmklog.state.sequences.model import ENDED, STOPPING, load_stack_model
+from pcmklog.state.sequences.record import SLACK_S, SequenceRecord
+from pcmklog.table_keys import read_records
+from pcmklog.words import fill_placeholders
+
+MAX_STARTUP_S = 900.0  # a startup that never completes has no end; a later fault is no part of it
+STARTS = ("pacemakerd started", "Corosync started")
+FAILED_OUTCOMES = ("refused", "failed", "crashed")
+EARLY = "<early>"
+
+
+class FaultModel(NamedTuple):
+    """An entry of `faults.toml`."""
+
+    code: str
+    kind: str
+    step: str
+    result: str = ""
+    variants: Sequence[str] = ()
+    unless: Sequence[str] = ()
+    outcomes: Sequence[str] = ()
+    first: Sequence[str] = ()
+    within: float = SLACK_S
+    is_grave: bool = False
+    is_logged: bool = False
+    is_effect: bool = False
+    is_whole: bool = False
+    is_secondary: bool = False
+
+    def matches(self, finding: Finding) -> bool:
+        """Return whether the entry applies to a finding of its code."""
+        if self.is_grave and finding.severity not in GRAVE:
+            return False
+        return finding.variant not in self.unless and (not self.variants or finding.variant in self.variants)
+
+
+class SequenceFault(NamedTuple):
+    """What a finding shows about a step.
+
+    If the entry has a result, the step had that result `at` this time.  Otherwise it was still not done then.  `first`
+    is the step that it had to wait for.  It `is_repeated` in the later turns of a restart loop.
+    """
+
+    step: str
+    at: float | None
+    first: str | None
+    finding: Finding
+    model: FaultModel
+    is_repeated: bool = False
+
+
+@cache
+def load_fault_models() -> dict[str, list[FaultModel]]:
+    """Return the entries by the code of their finding."""
+    table = packaged.table("pcmklog.incidents.sequences", "faults.toml")
+    models: dict[str, list[FaultModel]] = {}
+    for model in read_records(FaultModel, table, "fault", "faults.toml"):
+        models.setdefault(model.code, []).append(model)
+    return models
+
+
+def map_faults(sequences: Sequence[SequenceRecord], findings: Iterable[Finding]) -> dict[int, list[SequenceFault]]:
+    """Return the faults by the id of their sequence.  The primary ones come first, and of these those with a result."""
+    by_node: dict[tuple[str | None, str], list[SequenceRecord]] = {}
+    for sequence in sequences:
+        by_node.setdefault((sequence.node, sequence.kind), []).append(sequence)
+    marks: list[tuple[SequenceRecord, SequenceFault]] = []
+    for finding in findings:
+        if finding.at is None or finding.severity == "info":
+            continue
+        for model in load_fault_models().get(finding.code, ()):
+            own = by_node.get((finding.node, model.kind), [])
+            if model.matches(finding) and (found := [*_list_marks(own, finding, finding.at, model)]):
+                marks += found
+                break
+    faults: dict[int, list[SequenceFault]] = {}
+    for sequence, fault in sorted(marks, key=lambda mark: _rank(mark[1])):
+        faults.setdefault(sequence.id, []).append(fault)
+    return faults
+
+
+def _rank(fault: SequenceFault) -> tuple[bool, bool, float | None, str]:
+    return fault.model.is_secondary, not fault.model.result, fault.finding.at, fault.finding.code
+
+
+def _list_marks(
+    own: Sequence[SequenceRecord], finding: Finding, at: float, model: FaultModel
+) -> Iterator[tuple[SequenceRecord, SequenceFault]]:
+    """Yield the sequence of a finding, and those that failed in the same way one after the other while it lasted."""
+    place = _find_place(own, finding, at, model)
+    if place is None or (fault := _build_fault(own[place], finding, model)) is None:
+        return
+    first = own[place]
+    yield first, fault
+    later = own[place + 1 : bisect_right(own, finding.until or -inf, key=lambda sequence: sequence.began)]
+    for turn in takewhile(lambda turn: _is_repetition(turn, first, finding), later):
+        yield turn, fault._replace(at=turn.ended, is_repeated=True)
+
+
+def _is_repetition(turn: SequenceRecord, first: SequenceRecord, finding: Finding) -> bool:
+    return _cites_failure(finding, turn) or (first.outcome in FAILED_OUTCOMES and turn.outcome == first.outcome)
+
+
+def _cites_failure(finding: Finding, sequence: SequenceRecord) -> bool:
+    return any(failure.event in finding.evidence for failure in sequence.failures)
+
+
+def _find_place(own: Sequence[SequenceRecord], finding: Finding, at: float, model: FaultModel) -> int | None:
+    """Return which sequence began last before a finding and lasted to it, or else began in that second."""
+    following = bisect_right(own, at, key=lambda sequence: sequence.began)
+    for place in range(max(following - 1, 0), min(following + 1, len(own))):
+        sequence = own[place]
+        ended = min(sequence.ended, sequence.began + MAX_STARTUP_S) if model.kind == "startup" else sequence.ended
+        is_inside = sequence.began - min(SLACK_S, model.within) <= at <= ended + model.within
+        has_outcome = not model.outcomes or sequence.outcome in model.outcomes
+        if has_outcome and (is_inside or _cites_failure(finding, sequence)):
+            return place
+    return None
+
+
+def _build_fault(sequence: SequenceRecord, finding: Finding, model: FaultModel) -> SequenceFault | None:
+    at = finding.at if model.result else finding.until
+    if model.step == EARLY:
+        broken = (pair for pair in sequence.list_broken_orders() if pair[0].event in finding.evidence)
+        return next((SequenceFault(early.step, at, late.step, finding, model) for early, late in broken), None)
+    step = _name_step(model, finding, sequence)
+    if step is None or (model.is_logged and not sequence.find_step(step)):
+        return None
+    known = {step_model.step for step_model in load_stack_model(sequence.stack or "").get_steps(sequence.kind)}
+    first = next((name for name in model.first if name in known), model.first[-1] if model.first else None)
+    return SequenceFault(step, at, first, finding, model)
+
+
+def _name_step(model: FaultModel, finding: Finding, sequence: SequenceRecord) -> str | None:
+    if "<awaited>" in model.step:
+        awaited = _find_awaited(sequence)
+        return fill_placeholders(model.step, {"awaited": awaited}) if awaited else "Pacemaker stopped"
+    if model.step == "<started>":
+        return next((step for step in STARTS if sequence.find_step(step)), STARTS[0])
+    if "<resource>" in model.step:
+        return fill_placeholders(model.step, {"resource": finding.resources[0]}) if finding.resources else None
+    return fill_placeholders(model.step, {"daemon": finding.daemon or "a daemon"})
+
+
+def _find_awaited(sequence: SequenceRecord) -> str | None:
+    """Return the daemon after whose signal a shutdown stood still for longest."""
+    times = {step.step: step.ts for step in reversed(sequence.steps)}  # the last step comes first
+    waits, following = {}, inf
+    for step, at in times.items():
+        if step.startswith(STOPPING):
+            daemon = step.removeprefix(STOPPING)
+            ended = times.get(daemon + ENDED, times.get("Pacemaker stopped", inf))
+            waits[daemon] = min(following, ended) - at
+            following = at
+    return max(waits, key=lambda daemon: waits[daemon], default=None)

@@ -1,0 +1,105 @@
+"""What must hold for the startups and shutdowns of every report: all views agree, and findings mark their sequence."""
+
+from datetime import datetime
+from itertools import pairwise
+
+from pcmklog.report.sequences.comparison import compare_with_good
+from pcmklog.report.sequences.listing import list_sequence_entries
+from pcmklog.report.sequences.timing import list_broken_orders, list_step_models, list_timed_sequences
+
+FAMILIES = ("ORD", "FRK", "VER")
+MAX_STARTUP_S = 900.0
+NOT_ABOUT_A_STEP = {
+    "FRK206": "the plugin forks the daemons; only a daemon that hung is a fault",
+    "FRK207": "daemons outlived their parent, whose end is the fault",
+    "FRK211": "an alert agent is no part of a startup",
+    "VER301": "the stack is outdated, but it works",
+    "VER302": "the nodes differ from each other",
+    "VER304": "the versions of the nodes differ",
+    "VER305": "the version has known bugs",
+    "VER307": "the version is outdated",
+    "VER311": "a version has changed",
+    "VER312": "the versions of the nodes differ",
+}
+"""The findings about ordering, forks and versions that need not mark a sequence, each with the reason."""
+
+
+def list_sequence_contradictions(report):
+    """Yield a sentence for each place where two views differ about a startup or shutdown."""
+    if not report.get("sequences") or "missing_sequences" not in report:  # a report that a test has made up
+        return
+    walks = list_timed_sequences(report)
+    entries = list_sequence_entries(walks, report)
+    yield from _list_unmarked_findings(report, entries)
+    outcomes = {entry["id"]: entry["outcome"] for entry in entries}
+    charts = [incident["waterfall"] for incident in report["postmortem"]["incidents"] if incident.get("waterfall")]
+    columns = [column for chart in charts for column in (chart["failing"], chart["good"]) if column]
+    for sequence, walk in zip(report["sequences"], walks, strict=True):
+        name = sequence["id"]
+        own = [column for column in columns if column["id"] == name]
+        if {outcomes[name], *(column["outcome"] for column in own)} != {sequence["outcome"]}:
+            yield f"gives {name} different outcomes"
+        if any(a["at"] > b["at"] for a, b in pairwise(sequence["steps"])):
+            yield f"lists the steps of {name} against the order of their times"
+        views = {
+            "the list of steps": [stride.step for stride in walk.strides if stride.row],
+            "the comparison": [step for step, cells in compare_with_good(report, name, None).rows if cells[0].row],
+            **{"the waterfall": [step["step"] for step in column["steps"]] for column in own},
+        }
+        yield from (f"{view} has the steps of {name} in another order" for view in _list_reordered(sequence, views))
+        if walk.well:
+            yield from (f"{name} went well, but has {then} before {first}" for first, then in _list_reversed(sequence))
+    yield from _list_completed_failures(report)
+
+
+def list_broken_orders_of_report(report):
+    """Return the node and the two steps of each order that any view shows as broken."""
+    of_sequences = [(row["node"], order) for row in report["sequences"] for order in list_broken_orders(row)]
+    charts = [incident["waterfall"] for incident in report["postmortem"]["incidents"] if incident.get("waterfall")]
+    of_charts = [(chart["failing"]["node"], order) for chart in charts for order in chart["broken"]]
+    return {(node, order["first"], order["then"]) for node, order in (*of_sequences, *of_charts)}
+
+
+def _list_reordered(sequence, views):
+    """Yield the views whose order differs from the record; a view dates a step that came too early by its finding."""
+    moved = {fault["step"] for fault in sequence["faults"] if fault["first"]}
+    recorded = [name for name in dict.fromkeys(step["step"] for step in sequence["steps"]) if name not in moved]
+    for view, steps in views.items():
+        shown = [name for name in dict.fromkeys(steps) if name in recorded]
+        if shown != [name for name in recorded if name in shown]:
+            yield view
+
+
+def _list_reversed(sequence):
+    """Yield the orders of the model that the list of steps reverses, although it has whole seconds for one of them."""
+    steps = {step["step"]: (place, step) for place, step in reversed([*enumerate(sequence["steps"])])}
+    for first, then in (pair for model in list_step_models(sequence) for pair in model.orders):
+        if first in steps and then in steps and steps[first][0] > steps[then][0]:
+            one, other = steps[first][1], steps[then][1]
+            is_one_file = one["evidence"]["file"] == other["evidence"]["file"]
+            if 0 in (one["digits"], other["digits"]) and one["at"][:19] == other["at"][:19] and not is_one_file:
+                yield first, then
+
+
+def _list_unmarked_findings(report, entries):
+    marked = {finding for entry in entries for finding in entry["findings"]}
+    for finding in report["findings"]:
+        is_about_step = finding["code"].startswith(FAMILIES) and finding["code"] not in NOT_ABOUT_A_STEP
+        if not is_about_step or finding["id"] in marked or finding["severity"] == "info" or not finding["at"]:
+            continue
+        for sequence in report["sequences"]:
+            if sequence["node"] == finding["node"] and _is_inside(finding["at"], sequence):
+                yield f"{finding['code']} ({finding['variant']}) does not mark {sequence['id']}: {finding['title']}"
+
+
+def _is_inside(at, sequence):
+    """Return whether a time is between the begin and the end of a sequence; at either, it may belong to a neighbour."""
+    at, began, ended = (datetime.fromisoformat(text).timestamp() for text in (at, sequence["began"], sequence["ended"]))
+    return began < at < min(ended, began + MAX_STARTUP_S)
+
+
+def _list_completed_failures(report):
+    for sequence in report["sequences"]:
+        is_marked = any(fault["code"] == "ORD107" for fault in sequence["faults"])
+        if is_marked and sequence["outcome"] in ("complete", "cut off"):
+            yield f"ORD107 says that {sequence['id']} did not complete, but its outcome is {sequence['outcome']}"
