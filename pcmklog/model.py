@@ -45,11 +45,6 @@ class Member:
     file: IO[bytes] | None = None
 
 
-IPMI_KEY = "hexadecimal[_-]kg"
-FENCE_SECRET = (
-    rf"(?:(?:snmp[_-]priv[_-])?passw(?:or)?d|community|{IPMI_KEY}|(?:access|secret|api)[_-]?key|(?:api[_-])?token)"
-)
-"""A pattern for the secret parameters of all fence agents, as names and as long options."""
 UNREAD_CIB, INCOMPLETE_CIB = "cib-unread", "cib-incomplete"
 """The codes of notes on a CIB that cannot be used, and on one of which something was left out."""
 READ_ERROR, UNREAD_FILE = "read-error", "file-unread"

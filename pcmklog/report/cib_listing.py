@@ -8,16 +8,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from functools import lru_cache
 from typing import TYPE_CHECKING
 
-from pcmklog.model import FENCE_SECRET
 from pcmklog.parsers.shells.names import is_made_up_id
 from pcmklog.report.privacy.secrets.bundle_secrets import collect_secrets
-from pcmklog.report.privacy.secrets.masking import HIDDEN, Masker, is_secret, masked
-from pcmklog.report.privacy.secrets.patterns import names_file
+from pcmklog.report.privacy.secrets.masking import HIDDEN, Masker
 from pcmklog.report.wording import format_count
 from pcmklog.state.config.in_force import SavedConfiguration, find_configuration
+from pcmklog.state.config.secret_values import replace_secrets
 from pcmklog.state.placement.history import list_cib_notes
 from pcmklog.store import Store, once
 
@@ -263,20 +261,11 @@ class _Writer:
 
     def _format_value(self, name: str, value: str) -> str:
         """Hide a secret, and quote a value of several words.  Nothing is escaped, so that masks still find it."""
-        if self._masker and value.strip("*") and _is_secret_name(name) and not names_file(name, value):
-            return HIDDEN
-        if not re.search(r"[\s=]", value):
-            return value
-        shown = self._masker.hide(value) if self._masker else value
+        shown = replace_secrets(name, value, HIDDEN) if self._masker else value
+        if shown == HIDDEN or not re.search(r"[\s=]", value):
+            return shown
+        shown = self._masker.hide(shown) if self._masker else shown
         return f"'{shown}'" if '"' in shown else f'"{shown}"'
-
-
-@lru_cache(4096)
-def _is_secret_name(name: str) -> bool:
-    """Return whether a name marks a secret; in the XML, more names do than before an equals sign."""
-    if is_secret(name) or re.fullmatch(FENCE_SECRET, name):
-        return True
-    return HIDDEN in masked(f'<nvpair name="{name}" value="sample"/>')
 
 
 def _split_id(element: Element) -> tuple[str, dict[str, str]]:

@@ -9,7 +9,7 @@ from pcmklog.parsers.cib.model import Resource
 from pcmklog.parsers.software.facts import Software
 from pcmklog.parsers.software.meanings import LineMeaning
 from pcmklog.rules.advice.render import PLACEHOLDER
-from pcmklog.state.config.values import SECRET
+from pcmklog.state.config.secret_values import has_secret
 
 ALWAYS_KNOWN = ("node", "resource")
 SIGNS = {"refusal": ("error:data guard",), "missing": ("error:missing file",)}
@@ -30,7 +30,7 @@ def describe_value(resource: Resource | None, name: str, *, if_unset: bool = Fal
         return ""
     if not (value := resource.parameters.text(name)):
         return f"; {name} is not set" * if_unset
-    return "" if SECRET.search(name) else f'; {name} is "{value}"'
+    return "" if has_secret(name, value) else f'; {name} is "{value}"'
 
 
 def write_step(meaning: LineMeaning, software: Software, values: Mapping[str, str]) -> str:

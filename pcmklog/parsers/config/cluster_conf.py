@@ -14,9 +14,10 @@ from __future__ import annotations
 import re
 from collections import Counter
 
-from pcmklog.model import FENCE_SECRET, ConfigResult, Setting
+from pcmklog.model import ConfigResult, Setting
 from pcmklog.parsers.config import _xml
 from pcmklog.parsers.config._text import COPY, get_file_name
+from pcmklog.parsers.secret_names import is_secret_setting
 
 FILE = "cluster.conf"
 SINGLE = frozenset({
@@ -24,8 +25,6 @@ SINGLE = frozenset({
     "totem", "logging", "quorumd", "dlm", "gfs_controld", "rm", "failoverdomains", "resources",
 })  # fmt: skip
 NAME = re.compile(r"(?:^|[-_.])cluster\.conf(?:\.txt|\.xml)?$")
-# The passwords of fence devices are nobody's business in a report.
-SECRET = re.compile(rf"pass(?:w|phrase)|secret|auth_?key|(?!token$){FENCE_SECRET}", re.IGNORECASE)
 HIDDEN = "(hidden)"
 
 
@@ -56,7 +55,7 @@ class _Reader:
             self.counts[path] += 1
             path = f"{path}[{self.counts[path] - 1}]"
         self.paths.append(path)
-        known = ((name, HIDDEN if SECRET.search(name) else value) for name, value in attributes.items())
+        known = ((name, HIDDEN if is_secret_setting(f"{tag}.{name}") else value) for name, value in attributes.items())
         self.found.extend(Setting(FILE, f"{path}.{name}", value, line) for name, value in known)
 
     def closed(self, _tag: str) -> None:

@@ -22,6 +22,13 @@ LISTING = re.compile(
     r"|drbdadm_dump|drbdsetup_show)(?:[_.][^/!]*)?|env|printenv|environ)$"
 )
 """Outputs that repeat the configuration or the environment of another program."""
+SYSTEM_STATE = re.compile(
+    r"(?:^|[/!])(?:(?:ip(?!_(?:-\w+_)*(?:xfrm|macsec|tunnel|l2tp))|bridge|tc|route|netstat|nstat|ss|arp|ifconfig|ethtool"
+    r"|devlink|networkctl|ldconfig|ldd|lsmod|modinfo|lsblk|lscpu|lspci|lsscsi|ls|df|free|uname|uptime|date|hostnamectl"
+    r"|timedatectl|chronyc|lvs|vgs|pvs|multipath|corosync-(?:cfgtool|quorumtool|cpgtool)|systemctl_list-[\w-]+)"
+    r"(?:_[^/!]*)?|proc/(?:modules|partitions|meminfo|mdstat|net/(?:route|dev|arp|bonding/[^/!]+)))$"
+)
+"""Outputs on the network, devices and libraries.  Their commands print no keys, unlike `ip xfrm`."""
 LISTED_FILE = re.compile(r"# (?:configuration file )?/(?:etc|run|usr|lib)/[\w./@-]+:?")
 """The heading of a file in such a listing."""
 PROCESSES = re.compile(
@@ -31,6 +38,12 @@ PROCESSES = re.compile(
 """Outputs with command lines."""
 UNIT_VARIABLES = re.compile(r"\s*(?:(?:Default)?Environment|SetCredential\w*|StandardInputData)[=:]")
 """A property of a unit that is hidden in the unit's file."""
+
+
+def is_system_state(path: str) -> bool:
+    """Return whether a collector saved the output of a command that prints no secrets."""
+    is_link_of_sos = path.endswith(("/ip_route", "/ip_addr"))
+    return bool(SYSTEM_STATE.search(path)) and (is_link_of_sos or is_plain_output(path))
 
 
 def is_plain_output(path: str) -> bool:

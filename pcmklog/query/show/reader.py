@@ -14,7 +14,7 @@ from pcmklog.bundle.files import SCHEDULER_INPUT, SHELL_HISTORY
 from pcmklog.ingest.files.classify import LOG_NAME
 from pcmklog.query.show.continued import find_values_below, hide_values_in_line, mark_secret_blocks, measure_indent
 from pcmklog.query.show.files import SECRET_KIND, Clean, StoredFile
-from pcmklog.query.show.outputs import LISTED_FILE, LISTING, PROCESSES, UNIT_VARIABLES, is_plain_output
+from pcmklog.query.show.outputs import LISTED_FILE, LISTING, PROCESSES, UNIT_VARIABLES, is_plain_output, is_system_state
 from pcmklog.report.paths import split_path
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.privacy.secrets.arguments import drop_names, guess_in_process
@@ -104,6 +104,8 @@ class FileReader:
             return False
         if name_foreign_file(self.store, file.path):
             return True
+        if is_system_state(file.source.path):
+            return False
         is_readable = is_plain_output(file.source.path) or SHELL_HISTORY.search(file.source.path)
         return _is_unknown_text(file) and bool(differs or UNDER_ETC.search(file.path) or not is_readable)
 

@@ -22,8 +22,9 @@ from pcmklog.query.sql.bounds import ALL, infer_time_bounds
 from pcmklog.query.sql.questions import BATCH, SqlSession, escape_sql_path
 from pcmklog.query.sql.syntax import parse_select
 from pcmklog.query.sql.text_use import may_see_text
+from pcmklog.report.privacy.secrets.configured import is_secret_path
 from pcmklog.report.privacy.secrets.json_values import clean_json
-from pcmklog.report.privacy.secrets.masking import HIDDEN, is_secret
+from pcmklog.report.privacy.secrets.masking import HIDDEN
 from pcmklog.store import Store
 from pcmklog.words import Zone
 
@@ -186,7 +187,7 @@ class BundleSession(SqlSession):
         table = f"filled.{name}"
         if name == "settings":
             paths = self._tables.execute(f"select distinct path from {table}").fetchall()
-            secret = [path for (path,) in paths if is_secret(path)]
+            secret = [path for (path,) in paths if is_secret_path(self._store, path)]
             self._tables.execute(
                 f"update {table} set value = ? where path in (select unnest(?::varchar[])) and trim(value, '*') <> ''",
                 [HIDDEN, secret],

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Section
 from pcmklog.parsers.config.packages import read_differences
+from pcmklog.parsers.secret_names import is_secret_setting
 from pcmklog.store import Query, Store
 
 ANALYSIS = "analysis.txt"
@@ -17,7 +18,7 @@ TOLD = r"""
 (
   file in ('corosync.conf', 'cluster.conf', 'packages', 'pacemaker.env')
   or (file = 'cib.xml' and regexp_matches(path, '^(property\..*|cib\.validate-with|cib\.crm_feature_set)$'))
-) and not regexp_matches(lower(path), 'passw|secret|authkey')
+)
 """
 SETTINGS = Query(
     requires="setting",
@@ -37,6 +38,8 @@ def list_settings(store: Store) -> list[Section]:
     having: dict[str, set[str]] = {}
     values: dict[tuple[str, str], dict[str, str]] = {}
     for row in store.rows(SETTINGS):
+        if is_secret_setting(row.path):
+            continue
         having.setdefault(row.file, set()).add(row.node)
         values.setdefault((row.file, row.path), {}).setdefault(row.node, row.value)  # of two equal files the first
     if "" in having.get("packages", ()):  # crm report may link all nodes to one list although theirs differed

@@ -10,7 +10,8 @@ from typing import TYPE_CHECKING, Any
 
 from pcmklog.model import Evidence
 from pcmklog.report.privacy.secrets.bundle_secrets import collect_secrets
-from pcmklog.report.privacy.secrets.masking import HIDDEN, Masker, hide_spans, is_secret
+from pcmklog.report.privacy.secrets.configured import is_secret_path
+from pcmklog.report.privacy.secrets.masking import HIDDEN, Masker, hide_spans
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
@@ -62,7 +63,7 @@ class Redactor:
         if type(told) in NO_TEXT or isinstance(told, str):
             return self.sentence(told) if isinstance(told, str) else told
         if isinstance(told, dict):
-            secret = VALUES if "file" in told and is_secret(str(told.get("path", ""))) else ()
+            secret = VALUES if "file" in told and is_secret_path(self._store, str(told.get("path", ""))) else ()
             clean = told = self._hide_file_lines(told) if "text" in told or "marked" in told else told
             hide = self.text if "file" in told else self.sentence
             for key, value in told.items():

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from pcmklog.parsers.cib.model import Cib, Resource
 from pcmklog.parsers.cib.parameters import collect_parameters
+from pcmklog.parsers.secret_names import may_name_secret
 from pcmklog.parsers.software.declarations import Declaration, Misfit, find_declaration, list_misfits
 from pcmklog.rules.checks.setup import Setup, Trap, Traps
-from pcmklog.state.config.values import SECRET
+from pcmklog.state.config.secret_values import has_secret
 from pcmklog.words import listing
 
 TYPES = {"boolean": "true or false", "integer": "a number", "second": "a number of seconds"}
@@ -47,7 +48,7 @@ def find_misfits(cib: Cib, resource: Resource) -> list[Misfit]:
 
 def is_secret(misfit: Misfit) -> bool:
     """Return whether the value must not be shown, also where only the right name would show that."""
-    return SECRET.search(f"{misfit.name} {misfit.meant}") is not None
+    return any(has_secret(name, misfit.value) or may_name_secret(name) for name in (misfit.name, misfit.meant))
 
 
 def find_element(cib: Cib, resource: Resource, misfit: Misfit) -> str:

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 from pcmklog.state.config.updates.edit import Edit
-from pcmklog.state.config.values import HIDDEN, RESOURCES, SECRET, SECTIONS, find_owner, name_element, read_values
+from pcmklog.state.config.values import HIDDEN, RESOURCES, SECTIONS, find_owner, hide_value, name_element, read_values
 
 SETS = ("cluster_property_set", "meta_attributes", "instance_attributes", "utilization", "operations")
 AGENTS = ("primitive", "template")  # elements that name an agent
@@ -48,7 +48,7 @@ def _describe_element(edit: Edit, nodes: Mapping[str, str]) -> Iterator[Differen
     kind = _name_tag(edit.tag)
     name = edit.values.get("uname") or (find_owner(edit, nodes) if edit.tag == "node" else edit.id)
     what = f"{kind} {name}".strip()
-    values = {key: value for key, value in edit.values.items() if key not in ("id", "uname")}
+    values = {key: value for key, value in _hide_attributes(edit, edit.values).items() if key not in ("id", "uname")}
     if edit.how == "added":
         details = _list_details(edit)
         text = (":" if edit.tag in AGENTS else ", ").join(details)
@@ -146,8 +146,15 @@ def write_diff(edit: Edit, nodes: Mapping[str, str]) -> Iterator[str]:
             yield f"+ {indent}{_format_element(one, {**old, **one.values}, is_secret=is_secret)}"
 
 
+def _hide_attributes(edit: Edit, attributes: Mapping[str, str]) -> dict[str, str]:
+    """Return the attributes of an element without their secrets."""
+    value_name = (attributes.get("name") or name_element(edit)) if edit.tag == "nvpair" else edit.tag
+    names = {"value": value_name, "options": "options", "run-command": "run-command"}
+    return {key: hide_value(names[key], value) if key in names else value for key, value in attributes.items()}
+
+
 def _format_element(edit: Edit, attributes: Mapping[str, str], *, is_secret: bool) -> str:
-    shown = {"id": edit.id, **attributes} if edit.id else {**attributes}
-    if "value" in shown and (is_secret or SECRET.search(shown.get("name", ""))):
+    shown = ({"id": edit.id} if edit.id else {}) | _hide_attributes(edit, attributes)
+    if "value" in shown and is_secret:
         shown["value"] = HIDDEN
     return f"<{edit.tag}" + "".join(f' {name}="{value}"' for name, value in shown.items()) + ">"

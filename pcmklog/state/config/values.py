@@ -6,8 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple
 
-from pcmklog.model import FENCE_SECRET
-from pcmklog.parsers.software.spelling import is_misspelt_secret
+from pcmklog.state.config.secret_values import replace_secrets
 from pcmklog.state.config.updates.edit import Edit
 from pcmklog.state.host.peers.plain_values import is_plain_value
 
@@ -37,14 +36,13 @@ KINDS: Mapping[str, Kind] = {
 }
 REFERENCES = ("rsc", "with-rsc", "first", "then", "node")
 """Attributes of constraints that name a resource or a node."""
-SECRET = re.compile(rf"pass|pwd|secret|credential|key|{FENCE_SECRET}", re.IGNORECASE)
-"""Names of attributes whose values are never shown."""
 HIDDEN = "(hidden)"
 
 
 class ValueChange(NamedTuple):
     """A value of the configuration that was set, changed or removed; both values of a secret are `HIDDEN`.
 
+    A value that only contains secrets, such as a list of options, has `HIDDEN` instead of each.
     `owner` is the resource or node, and empty for the cluster.  `new` is None if the value was removed.  `old` is None
     if it is not known, or if there was none: then `is_added` is set.  Of an operation, `name` is the attribute
     (`timeout`) and `operation` the action (`monitor`).  `is_meta` says that the value is for Pacemaker, not for the
@@ -99,13 +97,24 @@ def read_values(edit: Edit, nodes: Mapping[str, str]) -> Iterator[ValueChange]:
             continue
         name, operation = (label, "") if edit.tag == "nvpair" else (attribute, label)
         is_added = before is None and not is_gone and (edit.how == "added" or "id" in old)
-        if (
-            SECRET.search(name)
-            or is_misspelt_secret(name)
-            or (kind == "parameter" and _may_be_secret(edit, before, now))
-        ):
+        if kind == "parameter" and _may_be_secret(edit, before, now):
             before, now = (None if value is None else HIDDEN for value in (before, now))
+        else:
+            before, now = _hide_secrets(name, before, now)
         yield ValueChange(find_owner(edit, nodes), name, before, now, edit.id, is_meta, kind, operation, is_added)
+
+
+def hide_value(name: str, value: str) -> str:
+    """Return the value of a parameter with `HIDDEN` instead of each secret."""
+    return replace_secrets(name, value, HIDDEN)
+
+
+def _hide_secrets(name: str, old: str | None, new: str | None) -> tuple[str | None, str | None]:
+    """Hide the secrets in both values of a change.  If either is a secret, or only a secret differs, hide all."""
+    shown_old, shown_new = (value and hide_value(name, value) for value in (old, new))
+    if HIDDEN in (shown_old, shown_new) or (shown_old == shown_new and old != new):
+        return (None if old is None else HIDDEN), (None if new is None else HIDDEN)
+    return shown_old, shown_new
 
 
 def is_named_by_id(element: str, parent: str) -> bool:

@@ -1,5 +1,6 @@
 """A conclusion is written in the page, survives a reload, and leaves it as notes or as a page for the customer."""
 
+import base64
 import re
 
 import pytest
@@ -83,3 +84,22 @@ def test_the_customers_page_has_only_the_story_and_its_cited_lines(reader):
     assert "ready for connections" in text
     assert "Result of start operation for api on app1" in text  # only the timeline cites it
     assert "too late for api" not in text
+
+
+def test_another_local_page_cannot_read_the_draft(reader):
+    write_notes(reader, cause="a confidential cause")
+    reader.reload()
+    assert reader.evaluate("document.getElementById('notes-cause').value") == "a confidential cause"
+    (stored,) = reader.evaluate("Object.values(localStorage)")
+    assert "confidential" not in stored
+    assert b"confidential" not in base64.b64decode(stored)
+
+
+def test_a_draft_in_plain_text_is_taken_over_and_encrypted(reader):
+    reader.open(render_sample(LATE_DATABASE))
+    entry = "`pcmklog ${document.getElementById('raw-lines').dataset.key}`"
+    reader.evaluate(f"localStorage.setItem({entry}, JSON.stringify({{author: 'Ann Earlier', sections: []}}))")
+    for _ in range(2):
+        reader.reload()
+        assert reader.evaluate("document.getElementById('notes-author').value") == "Ann Earlier"
+        assert "Earlier" not in reader.evaluate("JSON.stringify(localStorage)")

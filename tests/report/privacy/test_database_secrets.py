@@ -4,8 +4,9 @@ import tarfile
 
 import pytest
 
+from pcmklog.parsers.secret_names import is_secret_setting
 from pcmklog.parsers.software.declarations import find_declaration, list_declared_agents
-from pcmklog.report.privacy.secrets.masking import HIDDEN, Masker, is_secret, masked
+from pcmklog.report.privacy.secrets.masking import HIDDEN, Masker, masked
 from pcmklog.report.privacy.secrets.search import SecretSearch
 from tests.support.shop import CIB, FAILED, write_shop
 
@@ -58,7 +59,7 @@ def test_a_password_is_hidden_at_its_place_and_known_for_other_lines(line):
 @pytest.mark.parametrize("form", PARAMETERS)
 @pytest.mark.parametrize("name", ["replication_paswd", "psasword", "monpasword", "Pasward", "comunity", "acess-key"])
 def test_a_misspelt_secret_is_hidden(form, name):
-    assert is_secret(f"resources.db.{name}")
+    assert is_secret_setting(f"resources.db.{name}")
     assert Masker().hide_all([form.format(name=name, value="admin")]) == [form.format(name=name, value=HIDDEN)]
 
 

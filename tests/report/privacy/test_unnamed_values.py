@@ -29,6 +29,7 @@ sed -i $ a link app @@ /etc/shop/db.inc
 sed -i '/^link/c\\link /srv/a @@' /etc/shop/db.inc
 sed -i '3i @@' db.inc
 sed -i /@@/d /etc/shop/db.inc
+sed -i s/^@@.*/x/ /etc/shop/db.inc
 sed -i 's/key: .*/key: @@/' /etc/corosync/corosync.conf
 sed -i s/x/@@
 sed s/x/@@/ -i /etc/shop/db.inc
@@ -107,6 +108,12 @@ def test_a_value_is_hidden_by_its_place(form):
         "sed -i s/Require local/Require ip 192.0.2.7/ /etc/apache2/status.conf",
         "sed -i 's/^timeout client .*/timeout client 60s/' /etc/haproxy/haproxy.cfg",
         r"sed -i 's/\/srv\/a/\/srv\/b/' /etc/a/b.conf",
+        r"sed -i 's/^#\?Port .*/Port 2222/' /etc/ssh/sshd_config",
+        r"sed -Ei 's/^[[:space:]]*(maxconn)[[:space:]]+[0-9]+/\1 10/' /etc/haproxy/haproxy.cfg",
+        r"sed -i 's/^http_port [0-9]\{2,5\}/http_port 3129/' /etc/squid/squid.conf",
+        "sed -i '/archive_command/s/^/#/' /etc/postgresql/postgresql.conf",
+        "sed -i s/libssl.so.1.1/libssl.so.3/ /etc/ld.so.preload",
+        "echo 10.1.0.0/16 via 10.0.0.1 dev eth0 metric 100 >> /etc/sysconfig/network-scripts/route-eth0",
         "sed -i $ a maxmemory 128mb /etc/redis/redis.conf",
         "sed -i /^maxmemory/d /etc/redis/redis.conf",
         "sed -i -e 's/token: 5000/token: 1000/' -e s/knet/kent/ /etc/corosync/corosync.conf",

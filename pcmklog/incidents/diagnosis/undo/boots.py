@@ -9,7 +9,7 @@ from math import inf
 from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, make_remedy
 from pcmklog.incidents.diagnosis.undo.guard import Undo, make_undo
 from pcmklog.model import Finding
-from pcmklog.state.config.values import SECRET
+from pcmklog.parsers.secret_names import mentions_secret
 from pcmklog.state.host.commands.mounts import parse_mount
 from pcmklog.state.host.commands.runtime_changes import LostChange, find_other_holder
 from pcmklog.state.host.peers.own_values import find_own_values, identify_node
@@ -46,7 +46,7 @@ def _choose_repeat(store: Store, change: LostChange) -> Undo:
         return Undo("redo-disk-mount")
     # The numbers of nftables' rules do not outlast a boot.
     has_rule_number = not {"handle", "position"}.isdisjoint(call.operands)
-    has_secret = kind == "mount" and SECRET.search(",".join(parse_mount(call).options))  # the report hides it
+    has_secret = kind == "mount" and mentions_secret(",".join(parse_mount(call).options))  # the report hides it
     if _has_relative_path(change) or has_rule_number or has_secret:
         return Undo("redo-change")
     is_own = kind == "address" and change.target in identify_node(store, change.node).addresses
@@ -65,7 +65,7 @@ def _choose_saving(store: Store, change: LostChange, line: FileLine | None) -> t
     if kind == "mount":
         entry = parse_mount(change.call)
         is_named = entry.source.startswith(("/", "UUID=", "LABEL=")) or not entry.may_be_exclusive
-        if entry.source and is_named and not (_has_relative_path(change) or SECRET.search(",".join(entry.options))):
+        if entry.source and is_named and not (_has_relative_path(change) or mentions_secret(",".join(entry.options))):
             return "save-disk-mount" if entry.may_be_exclusive else "save-mount-line", {"line": entry.write_line()}
     if line and kind not in OWN_KINDS and not find_own_values(store, line.text, line.node, change.node, change.file):
         return "save-like-peer", {

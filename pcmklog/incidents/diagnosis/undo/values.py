@@ -16,7 +16,7 @@ from pcmklog.state.config.values import HIDDEN, ValueChange
 def advise_restore(value: ValueChange, finding: Finding, cib: Cib | None, *, is_sure: bool) -> Remedy:
     """Return the step that sets a value back; unless that `is_sure` to be right, the one that checks it."""
     values = {"name": value.name, "resource": value.owner, "fence device": value.owner, "element": value.element_id}
-    values |= {"value": "" if value.old == HIDDEN else value.old or ""}
+    values |= {"value": "" if HIDDEN in (value.old or "") else value.old or ""}
     if value.kind == "operation":
         seconds = ceil(parse_duration_ms(value.old or "") / 1000)
         values |= {"task": value.operation, "operation": value.element_id, "seconds": str(seconds)}
@@ -26,7 +26,7 @@ def advise_restore(value: ValueChange, finding: Finding, cib: Cib | None, *, is_
 def _choose_undo(value: ValueChange, cib: Cib | None) -> str:
     if value.kind != "parameter":
         return "check-change" if not value.old else "restore-timeout" if value.kind == "operation" else "restore-meta"
-    is_secret = value.old == HIDDEN
+    is_secret = HIDDEN in (value.old or "")
     if cib and value.owner in cib.resources and cib.resources[value.owner].is_fence_device:  # pcs has its own command
         return "restore-device-secret" if is_secret else "restore-device-parameter" if value.old else "check-change"
     if value.is_added or is_secret:

@@ -1,5 +1,6 @@
 /* The reader's notes.  The browser keeps them for this very page until they are discarded. */
 import { byId } from "./dom.js";
+import { getEntry, readStored, writeStored } from "./draft-storage.js";
 import { LABELS, formatCitation, formatValue, readPlace } from "./notes-format.js";
 import { findStory } from "./story.js";
 
@@ -11,7 +12,9 @@ import { findStory } from "./story.js";
 /** @type {(() => void)[]} */
 const listeners = [];
 let isStored = true;
-const getKey = () => `pcmklog ${byId("raw-lines").dataset.key}`;
+/** Reading and writing take time, so each waits for the one before it. */
+let storageQueue = Promise.resolve();
+let pendingWrites = 0;
 
 /** The notes with which the report was written; the first section is about the whole case. @returns {Draft} */
 export function readReportNotes() {
@@ -29,8 +32,15 @@ export const draft = readReportNotes();
 /** That of the chosen incident, or else that of the whole case. */
 export const findSection = () => draft.sections.find((one) => one.incident && one.incident === findStory()?.dataset.story) ?? draft.sections[0];
 
-/** Whether a reload would keep all that was written. */
+/** Whether the browser accepted the draft when it was last written. */
 export const isDraftStored = () => isStored;
+
+/** Whether the latest change is still being encrypted. */
+export const isDraftPending = () => pendingWrites > 0;
+
+function notifyListeners() {
+  for (const listener of listeners) listener();
+}
 
 /** Call a function now, and whenever the draft changes. @param {() => void} listener */
 export function followDraft(listener) {
@@ -38,9 +48,12 @@ export function followDraft(listener) {
   listener();
 }
 
-export function loadDraft() {
+export const loadDraft = () => (storageQueue = storageQueue.then(readDraft));
+
+async function readDraft() {
   try {
-    const stored = JSON.parse(localStorage.getItem(getKey()) ?? "{}");
+    const stored = JSON.parse((await readStored()) ?? "{}");
+    if (isDraftPending()) return; /* What was typed meanwhile is newer. */
     Object.assign(draft, readReportNotes());
     draft.author = String(stored.author ?? draft.author);
     for (const { heading, fields } of draft.sections) {
@@ -50,20 +63,20 @@ export function loadDraft() {
   } catch {
     /* Without storage, or with a damaged draft, the editor starts from the report. */
   }
-  for (const listener of listeners) listener();
+  notifyListeners();
 }
 
 export function storeDraft() {
   const text = JSON.stringify(draft);
   const isUnchanged = text === JSON.stringify(readReportNotes());
-  try {
-    if (isUnchanged) localStorage.removeItem(getKey());
-    else localStorage.setItem(getKey(), text);
-    isStored = true;
-  } catch {
-    isStored = isUnchanged;
-  }
-  for (const listener of listeners) listener();
+  pendingWrites += 1;
+  storageQueue = storageQueue.then(async () => {
+    const wasStored = isStored;
+    isStored = await writeStored(isUnchanged ? null : text).then(() => true, () => isUnchanged);
+    pendingWrites -= 1;
+    if (isStored !== wasStored) notifyListeners();
+  });
+  notifyListeners();
 }
 
 /** @param {string} place */
@@ -78,4 +91,4 @@ export function togglePin(place, text) {
 }
 
 /* Another tab of the same page has changed it. */
-addEventListener("storage", (event) => { if (event.key === getKey()) loadDraft(); });
+addEventListener("storage", (event) => { if (event.key === getEntry()) loadDraft(); });

@@ -24,7 +24,7 @@ async function loadLines() {
   } else {
     byId("log-count").textContent = "The lines cannot be unpacked: the file is cut off, or the browser is too old.";
   }
-  connectNotes(table);
+  await connectNotes(table);
   return table;
 }
 

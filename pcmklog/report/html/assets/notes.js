@@ -3,7 +3,7 @@ import { followAddress } from "./address.js";
 import { showConclusions } from "./conclusion.js";
 import { writeCustomerPage } from "./customer.js";
 import { byId, getField, make, makeButton, saveFile } from "./dom.js";
-import { draft, findSection, followDraft, isDraftStored, loadDraft, readReportNotes, storeDraft } from "./draft.js";
+import { draft, findSection, followDraft, isDraftPending, isDraftStored, loadDraft, readReportNotes, storeDraft } from "./draft.js";
 import { LABELS, writeNotes } from "./notes-format.js";
 
 /** @type {Record<string, string>} */
@@ -48,9 +48,9 @@ function discardDraft() {
 }
 
 /** @param {import("./table.js").Table | null} table */
-export function connectNotes(table) {
+export async function connectNotes(table) {
   let saved = "";
-  loadDraft();
+  await loadDraft();
   addFields();
   followAddress(() => {
     about.value = String(draft.sections.indexOf(findSection()));
@@ -71,5 +71,5 @@ export function connectNotes(table) {
     status.textContent = "The saved page has the story in view and its cited lines. Read it before you send it.";
   });
   byId("notes-discard").addEventListener("click", discardDraft);
-  addEventListener("beforeunload", (event) => { if (!isDraftStored() && writeNotes(draft) !== saved) event.preventDefault(); });
+  addEventListener("beforeunload", (event) => { if ((isDraftPending() || !isDraftStored()) && writeNotes(draft) !== saved) event.preventDefault(); });
 }

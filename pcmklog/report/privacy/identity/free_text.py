@@ -11,7 +11,7 @@ from pcmklog import automata, packaged
 from pcmklog.report.privacy.identity.ordinary import is_known_term
 
 PLACEHOLDERS = {"<name>": r"([A-Za-z][\w.-]{2,252}+)", "<words>": r"^(?: [^\s;|&]{1,200}+){0,20}?"}
-BEFORE_PROGRAM = (b"bin/", b"COMMAND=", b"CMD (", b"sudo ", b"\n", b"$ ", b"]# ", b"&& ", b"-c ", b"-c '", b'="')
+BEFORE_PROGRAM = (b"bin/", b"COMMAND=", b"CMD (", b"sudo ", b"\n", b"$ ", b"]# ", b"&& ", b"-c ", b"-c '", b'="', b": ")
 DOTTED = re.compile(rb"(?<![\w.-])[\w-]{1,63}+(?:\.[\w-]{1,63}+)+")
 """A whole word with dots in it."""
 REVERSED_NAME = re.compile(rb"([a-zA-Z]+(?:\.[\w-]{1,63}+)+)(@?)")

@@ -13,6 +13,7 @@ KIND_BY_NAME = {
     "host": re.compile(
         r"(?:host(?:_?name)?s?|(?:host|node)_?(?:list|map)|node_?name|addr(?:ess)?(?:es)?|server(?:_?name)?|portals?"
         r"|(?:^|_)(?:ip|port|plug|proxy|cname|fullname|clientspec|hosts_allow|(?:remote|pve)_node|cluster_nodes)"
+        r"|(?:^|_)(?:upstream|endpoint|gateway|broker|relay|peer)s?"
         r"|ping_targets)$"
     ),
     "user": re.compile(r"(?:user(?:_?name|s)?|login|owner)$"),
@@ -35,7 +36,7 @@ NVPAIR_NAME, NVPAIR_VALUE = (re.compile(rb"""\s%s=\\*["']([^"'\\]+)""" % key) fo
 CIB_CHANGE = re.compile(rb"nvpair\[@id='([^'\n]{1,200})'\]: +@value=([^\n]{1,500}?)(?=, @|$)", re.MULTILINE)
 
 URL = re.compile(r"\b[a-z][a-z0-9+.-]{1,20}://(?:([\w.-]+)(?::[^\s/]*)?@)?([\w.,-]+)", re.IGNORECASE)
-REMOTE_SHARE = re.compile(r"(?:([\w.-]+):|\[[\w:]+\]:|//([\w.-]+))(/[\w./-]*)")
+REMOTE_SHARE = re.compile(r"(?:([\w.,:-]+):|\[[\w:]+\]:|//([\w.-]+))(/[\w./-]*)")
 IPV6 = re.compile(r"(?<![\w.-])[0-9a-f]{0,4}(?::[0-9a-f]{0,4}){2,7}(?![\w.-])", re.IGNORECASE)
 NEXT_KEY = re.compile(r";(?: ?[A-Za-z][\w ]{0,40}=|(?i:initial|user|data|integrated|connect|connection|persist)$)")
 """In a connection string.  A value without quotes was cut at a blank, so a key of two words has only its first."""
@@ -67,7 +68,8 @@ def extract_names(parameter: str, value: str) -> Iterator[tuple[str, str]]:
             yield from [("user", user)] if user else []
     elif kind == "share":
         if share := REMOTE_SHARE.match(value):
-            yield from (("host", host) for host in share.groups()[:2] if host)
+            hosts = re.split("[,:]", share[1] or share[2] or "")  # Ceph lists its monitors, each with a port
+            yield from (("host", host) for host in hosts if host and not host.isdecimal())
             yield from (("share", folder) for folder in share[3].split("/") if NAME.fullmatch(folder))
     elif kind:
         if not parameter.lower().endswith("map"):  # whose entries may be NODE=PLUG

@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
+from pcmklog.parsers.secret_names import NAMES, WORDS
 from pcmklog.report.privacy.secrets.patterns import (
-    NAMES,
     NO_QUOTES,
     REST,
-    WORDS,
     SecretPattern,
     is_level_or_nothing,
     make_secret_pattern,

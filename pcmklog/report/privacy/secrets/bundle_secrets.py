@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import html
 import re
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Collection, Container, Iterator, Sequence
 from functools import lru_cache
 from importlib import resources
 from importlib.resources.abc import Traversable
@@ -17,21 +17,19 @@ from pcmklog.database.rawtext import decompress_frame
 from pcmklog.database.store import IS_BULK
 from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
 from pcmklog.ingest.files.markers import Marker
+from pcmklog.parsers.secret_names import is_secret_setting
 from pcmklog.report.privacy.secrets.arguments import drop_names, guess_in_histories
-from pcmklog.report.privacy.secrets.known_values import STRONG
-from pcmklog.report.privacy.secrets.masking import extract_secrets, is_secret
-from pcmklog.report.privacy.secrets.misspellings import list_misspelt_lines
+from pcmklog.report.privacy.secrets.configured import collect_configured_secrets
+from pcmklog.report.privacy.secrets.known_values import STRONG, ValueInContext
 from pcmklog.report.privacy.secrets.multiline import find_wrapped_secrets
 from pcmklog.report.privacy.secrets.search import SecretSearch
 from pcmklog.store import Store, once
 
 ONE_LINE_FILES = "select id from source where role = 'text' and lines = 1 and regexp_matches(path, ?)"
-CIBS = """
-select s.id, coalesce(min(t.line) filter (t.path = 'node_state[0].id'), s.lines) as last
-from setting t join source s on s.id = t.source where t.path in ('primitive[0].id', 'node_state[0].id')
-group by s.id, s.lines
+CLUSTER_NAMES = """
+select name from node union select path from setting where file = 'hosts'
+union select value from setting where path like 'primitive[%].id'
 """
-"""Each with the line at which its configuration has ended."""
 CHUNKS = """
 select source, first_line, place, size from (
   select source, first_line, place, size, signs | lag(signs, 1, 0) over here | lead(signs, 1, 0) over here as near
@@ -81,11 +79,11 @@ def get_secret_search(_store: Store) -> SecretSearch:
 def _known(store: Store) -> tuple[frozenset[str], frozenset[tuple[int, int]]]:
     """The secrets, and source and first line of the chunks in which each was found first."""
     settings = store.rows("select distinct path, value from setting where value is not null")
-    secret_paths = {*filter(is_secret, {row.path for row in settings})}
+    secret_paths = {*filter(is_secret_setting, {row.path for row in settings})}
     found = {row.value for row in settings if row.path in secret_paths}
     names = {row.value.lower() for row in settings if row.path not in secret_paths}
     names |= {row.name.lower() for row in store.rows("select distinct coalesce(node, host, '') as name from source")}
-    found.update(_read_password_files(store), _read_misspelt_parameters(store))
+    found.update(_read_password_files(store))
     search = get_secret_search(store)
     if not search.has_begun:
         search = _search_flagged_chunks(store)
@@ -95,8 +93,9 @@ def _known(store: Store) -> tuple[frozenset[str], frozenset[tuple[int, int]]]:
         if wrapped := {*find_wrapped_secrets(store, row.source)}:
             found |= wrapped
             chunks.update((row.source, line) for line in row.first_lines)
-    known = (each for value in found if is_distinctive(value, names) for each in _spellings(value))
-    return frozenset(known), frozenset(chunks)
+    cluster_names = {row.name.lower() for row in store.rows(CLUSTER_NAMES) if row.name}
+    configured = select_distinctive(collect_configured_secrets(store, cluster_names), cluster_names)
+    return frozenset(configured | select_distinctive(found, names)), frozenset(chunks)
 
 
 def _read_password_files(store: Store) -> Iterator[str]:
@@ -105,11 +104,11 @@ def _read_password_files(store: Store) -> Iterator[str]:
         yield from (line.strip() for line in store.raw_lines(source.id, 1, 1) if line.strip())
 
 
-def _read_misspelt_parameters(store: Store) -> Iterator[str]:
-    """Yield the secrets of the CIB whose names are misspelt, and so have no word that the scanner looks for."""
-    for cib in store.rows(CIBS):
-        for line in list_misspelt_lines(store.raw_lines(cib.id, 1, cib.last)):
-            yield from extract_secrets(line)
+def select_distinctive(values: Collection[str], names: Container[str] = ()) -> set[str]:
+    """Return the values that can be masked everywhere, in all spellings; a value with its context always can."""
+    in_context: set[str] = {value for value in values if isinstance(value, ValueInContext)}
+    distinctive = (value for value in values if value not in in_context and is_distinctive(value, names))
+    return in_context.union(*map(_spellings, distinctive))
 
 
 def is_distinctive(value: str, names: Container[str] = ()) -> bool:

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-import re
 from functools import cache
 from typing import Any
 
-from pcmklog.model import FENCE_SECRET
 from pcmklog.parsers.cib.model import Cib
-from pcmklog.report.privacy.secrets.masking import Masker, extract_secrets, is_secret
-from pcmklog.report.privacy.secrets.patterns import names_file
+from pcmklog.report.privacy.secrets.masking import Masker, extract_secrets
+from pcmklog.state.config.secret_values import has_secret
 
 
 def hide_secrets(document: dict[str, Any], cib: Cib) -> dict[str, Any]:
@@ -29,12 +27,12 @@ def hide_secrets(document: dict[str, Any], cib: Cib) -> dict[str, Any]:
 def _collect_secrets(cib: Cib) -> set[str]:
     pairs = {(each.get("name"), each.get("value")) for each in cib.elements.values() if each.tag == "nvpair"}
     pairs |= {(name, each.value) for node in cib.nodes.values() for name, each in node.attributes.items()}
-    secret_names = {name for name in {name for name, _ in pairs} if is_secret(name) or re.fullmatch(FENCE_SECRET, name)}
-    found = {value for name, value in pairs if name in secret_names and not names_file(name, value)}
-    found.update(secret for value in {value for _, value in pairs} for secret in extract_secrets(value))
-    if not found:
+    pairs |= {(each.tag, each.get("value")) for each in cib.elements.values() if each.tag == "recipient"}
+    found = {secret for value in {value for _, value in pairs} for secret in extract_secrets(value)}
+    secret_pairs = [pair for pair in pairs if has_secret(*pair)]
+    if not (found or secret_pairs):
         return found
-    from pcmklog.report.privacy.secrets.bundle_secrets import is_distinctive  # noqa: PLC0415 - it imports the store
+    from pcmklog.report.privacy.secrets import bundle_secrets, configured  # noqa: PLC0415 - they import the store
 
     names = {name.lower() for name in (*cib.nodes, *cib.resources)}
-    return {value for value in found if is_distinctive(value, names)}
+    return bundle_secrets.select_distinctive(found | configured.collect_parameter_secrets(secret_pairs, names), names)

@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from pcmklog.model import FENCE_SECRET
+from pcmklog.parsers.secret_names import FENCE_SECRET, NAMES
 from pcmklog.report.privacy.secrets.patterns import (
     FOLLOWS,
-    NAMES,
     OPTION,
     UNLESS_EMPTY,
     SecretPattern,

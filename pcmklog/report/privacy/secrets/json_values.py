@@ -6,7 +6,8 @@ import json
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any
 
-from pcmklog.report.privacy.secrets.masking import HIDDEN, is_secret
+from pcmklog.parsers.secret_names import is_secret_setting
+from pcmklog.report.privacy.secrets.masking import HIDDEN
 
 
 def clean_json(documents: Sequence[str], clean: Callable[[Sequence[str]], list[str]]) -> list[str]:
@@ -47,5 +48,5 @@ def _holds_secret(fields: Mapping[str, Any], key: str) -> bool:
     if not isinstance(value, str) or not value.strip("*"):
         return False
     if key.endswith("value"):
-        return any(isinstance(name, str) and is_secret(name) for other, name in fields.items() if other != key)
-    return is_secret(key)
+        return any(isinstance(name, str) and is_secret_setting(name) for other, name in fields.items() if other != key)
+    return is_secret_setting(key)

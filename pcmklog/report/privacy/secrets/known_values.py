@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterator
+from typing import Self
 
 from pcmklog import automata
 
@@ -19,13 +20,30 @@ def fold_case(text: str) -> str:
     return (text if text.isascii() else UNCASED.sub("\ufffd", text)).lower()
 
 
+class ValueInContext(str):
+    """A secret together with the text before it.  Both have to be found, but only the secret is hidden."""
+
+    __slots__ = ("context_length",)
+    context_length: int
+
+    def __new__(cls, context: str, secret: str) -> Self:
+        joined = super().__new__(cls, context + secret)
+        joined.context_length = len(context)
+        return joined
+
+    def __getnewargs__(self) -> tuple[str, str]:  # type: ignore[override]
+        return self[: self.context_length], self[self.context_length :]
+
+
 class ValueMatcher:
     """Finds any of a set of secret values in a text, ignoring case."""
 
     def __init__(self, values: Collection[str]) -> None:
         self._by_word: dict[str, str] = {}
-        searched = []
-        for value in {*map(fold_case, values)} - {""}:
+        in_context = {fold_case(value): value.context_length for value in values if isinstance(value, ValueInContext)}
+        searched = [*in_context]
+        self._context_lengths = [*in_context.values()]
+        for value in {fold_case(value) for value in values if not isinstance(value, ValueInContext)} - {""}:
             word = max(WORD.findall(value), key=len, default="") if len(values) > MANY and len(value) >= LONG else ""
             if word and word not in self._by_word:
                 self._by_word[word] = value
@@ -35,8 +53,12 @@ class ValueMatcher:
 
     def find(self, low: str) -> Iterator[tuple[int, int]]:
         """Yield begin and end of each value in a text that `fold_case` returned."""
-        for _, begin, end in self._automaton.find_matches_as_indexes(low, overlapping=True) if self._automaton else ():
-            if end - begin >= STRONG or _is_word(low, begin, end):
+        hits = self._automaton.find_matches_as_indexes(low, overlapping=True) if self._automaton else ()
+        for number, begin, end in hits:
+            if number < len(self._context_lengths):
+                if _is_word(low, begin, end):
+                    yield begin + self._context_lengths[number], end
+            elif end - begin >= STRONG or _is_word(low, begin, end):
                 yield begin, end
         for word in WORD.finditer(low) if self._by_word else ():
             if value := self._by_word.get(word[0]):

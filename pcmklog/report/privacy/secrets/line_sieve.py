@@ -12,6 +12,7 @@ from functools import cache
 import numpy as np
 
 from pcmklog import automata
+from pcmklog.parsers.secret_names import IN_NAMES, IN_WORDS
 from pcmklog.report.privacy.secrets import encodings, misspellings, patterns, unnamed
 from pcmklog.report.privacy.secrets.places import PLACES
 
@@ -76,7 +77,7 @@ def _build_finder() -> tuple[automata.BytesAhoCorasick, int]:
     needed = {word for _, way in PLACES if not way.options for word in way.hints or way.needs}
     needed |= {hint.replace(" ", "\n") for _, way in PLACES for hint in way.hints}
     needed -= {patterns.ANY_NAME, patterns.ANY_WORD}
-    names = (patterns.IN_NAMES - {"sess"}).union(patterns.SESSION_IDS, patterns.IN_WORDS)
+    names = (IN_NAMES - {"sess"}).union(patterns.SESSION_IDS, IN_WORDS)
     words = needed.union(names, ("identified",), misspellings.MARKS, unnamed.MARKS, REWRITTEN)
     literals = [word.encode().translate(FOLDED) for word in (*sorted(words), *sorted(options - words))]
     return automata.BytesAhoCorasick(literals, implementation=automata.Implementation.DFA), len(words)

@@ -22,8 +22,8 @@ from itertools import accumulate, groupby
 from typing import TYPE_CHECKING
 
 from pcmklog import automata
-from pcmklog.parsers.software.spelling import is_misspelt_secret
-from pcmklog.report.privacy.secrets import encodings, misspellings, patterns, unnamed
+from pcmklog.parsers.secret_names import IN_NAMES, IN_WORDS, NAMES, WORDS
+from pcmklog.report.privacy.secrets import encodings, misspellings, parameters, patterns, unnamed
 from pcmklog.report.privacy.secrets.known_values import ValueMatcher, fold_case
 from pcmklog.report.privacy.secrets.line_sieve import sieve_texts
 from pcmklog.report.privacy.secrets.own_words import is_own_word
@@ -33,16 +33,14 @@ from pcmklog.report.privacy.secrets.places import PLACES
 if TYPE_CHECKING:
     from pcmklog.store import Store
 
-__all__ = ["HIDDEN", "Masker", "extract_secrets", "hide_spans", "is_secret", "masked"]
+__all__ = ["HIDDEN", "Masker", "extract_secrets", "hide_spans", "masked"]
 
 MAX_LAYERS = 6  # of encodings within each other
 BATCH = 2000  # texts, which together fit into the processor's cache
 COVERED = "*" * len(HIDDEN)
-SETTING_HINT = re.compile("|".join(sorted({*patterns.IN_NAMES, "community", "psk"})))
 CONTINUED = re.compile(r"(?s) ?\\\n(?!```)[ \t]*|(.)")  # a character of a command whose lines are joined
 FENCE = re.compile(r"(?m)\n?^`{3,}$\n?")
 ELEMENT_NAME = re.compile(r"""\sname=\\*["']([\w.-]+)""")
-SETTING_PARTS = re.compile(r"[.\[\]]")
 RESOURCES = "select resource as name from service union select parent from service union select resource from outage"
 
 
@@ -125,26 +123,6 @@ def extract_secrets(text: str) -> set[str]:
     return found
 
 
-def is_secret(name: str) -> bool:
-    """Return whether the value of a setting with this name or path is secret."""
-    if is_misspelt_secret(name.rpartition(".")[2]) and not name.startswith("totem."):  # whose token is a timeout
-        return True
-    if not SETTING_HINT.search(name.lower()):
-        return False
-    return name.lower() == "totem.key" or any(map(_is_secret_part, SETTING_PARTS.split(name)))
-
-
-def _is_secret_parameter(name: str) -> bool:
-    """Return whether the value of an nvpair is hidden where this name stands beside it."""
-    return is_misspelt_secret(name) or compile_pattern(patterns.NAMED).match(f'name="{name}"') is not None
-
-
-@lru_cache(1 << 14)
-def _is_secret_part(part: str) -> bool:
-    """Paths hardly repeat in a large CIB, but their parts do."""
-    return SETTING_HINT.search(part.lower()) is not None and compile_pattern(patterns.SETTING).search(part) is not None
-
-
 def _list_parts(value: str, *, is_certain: bool) -> list[str]:
     """Return a value, and the words in it that may be repeated alone."""
     if not is_certain:
@@ -170,7 +148,7 @@ def _peel(text: str) -> Iterator[tuple[str, tuple[encodings.DecodedText, ...]]]:
 def _find_spans(text: str, known: ValueMatcher | None, store: Store | None) -> Iterator[tuple[int, int]]:
     for plain, layers in _peel(text):
         by_place = ((span.begin, span.end) for span in _match_places(plain))
-        by_default = unnamed.find_unnamed_values(plain, text, store, _is_secret_parameter)
+        by_default = unnamed.find_unnamed_values(plain, text, store)
         for span in (*by_place, *by_default, *(known.find(fold_case(plain)) if known else ())):
             yield reduce(lambda inner, layer: layer.locate(*inner), layers, span)
 
@@ -236,7 +214,7 @@ FEATURE = " cibsecrets "  # of Pacemaker's build, which each start names
 @cache
 def _finder() -> tuple[list[str], dict[str, list[int]], automata.AhoCorasick]:
     """Finds the words or escapes beside any secret, in lower case; with the places that need each."""
-    others = (*misspellings.MARKS, HIDDEN, *patterns.IN_NAMES, *patterns.IN_WORDS, *encodings.MARKS, *unnamed.MARKS)
+    others = (*misspellings.MARKS, HIDDEN, *IN_NAMES, *IN_WORDS, *encodings.MARKS, *unnamed.MARKS)
     needing: dict[str, list[int]] = {word: [] for word in others}
     for number, (_, way) in enumerate(PLACES):
         for word in way.needs:
@@ -274,12 +252,14 @@ def _match_places(text: str) -> list[SecretSpan]:
 def _match_words(text: str, low: str, hits: list[tuple[int, int, int]], found: set[str]) -> list[SecretSpan]:
     """Try the places that need one of the `found` words.  Each secret is covered by asterisks before the next."""
     _, needing, _ = _finder()
-    names = [] if found.isdisjoint(patterns.IN_NAMES) else _names(low, hits)
+    names = [] if found.isdisjoint(IN_NAMES) else _names(low, hits)
     if names:
         found.add(ANY_NAME)
-    if not found.isdisjoint(patterns.IN_WORDS) and compile_pattern(patterns.WORDS).search(low):
+    if not found.isdisjoint(IN_WORDS) and compile_pattern(WORDS).search(low):
         found.add(ANY_WORD)
     spans = [*_find_beside_names(text)] if "value=" in found and not found.isdisjoint((ANY_NAME, ANY_WORD)) else []
+    if "value=" in found:
+        spans += (SecretSpan(*span) for span in parameters.find_named_secrets(text))
     text = _cover(text, spans)
     for number in sorted({number for word in found for number in needing[word]}):
         program, way = PLACES[number]
@@ -306,10 +286,10 @@ def _cover(text: str, spans: list[SecretSpan]) -> str:
 def _names(low: str, hits: list[tuple[int, int, int]]) -> list[int]:
     """Where each of NAMES begins: around the words that were found, of which a long line of XML has few."""
     words, _, _ = _finder()
-    search = compile_pattern(patterns.NAMES).search
+    search = compile_pattern(NAMES).search
     found: list[int] = []
     for number, begin, end in hits:
-        if words[number] in patterns.IN_NAMES:
+        if words[number] in IN_NAMES:
             at, stop = max(begin - patterns.REACH, 0), end + patterns.REACH
             while name := search(low, at, stop):
                 found.append(name.start())
@@ -318,12 +298,10 @@ def _names(low: str, hits: list[tuple[int, int, int]]) -> list[int]:
 
 
 def _find_beside_names(text: str) -> Iterator[SecretSpan]:
-    """Yield the values that stand beside their name: in elements of a CIB, and in its changes as they are logged."""
+    """Yield the values that stand beside their name in an element of XML."""
     for element in patterns.ELEMENT.finditer(text):
-        if compile_pattern(patterns.NAMED).search(element[0]):
+        is_parameter = element[0].startswith("<nvpair ") and " name=" in element[0]
+        if not is_parameter and compile_pattern(patterns.NAMED).search(element[0]):
             name = "".join(ELEMENT_NAME.findall(element[0]))
             spans = patterns.BESIDE.find(element[0], element.start())
             yield from (span for span in spans if not patterns.names_file(name, text[span.begin : span.end]))
-    for line in re.finditer(r".+", text):
-        if compile_pattern(patterns.CHANGE).search(line[0]):
-            yield from patterns.CHANGED.find(line[0], line.start())

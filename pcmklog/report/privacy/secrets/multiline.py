@@ -8,8 +8,9 @@ from itertools import pairwise
 
 from pcmklog.database.wrapped_lines import QUOTE_MARKS
 from pcmklog.lazy_regex import compile_lazily
+from pcmklog.parsers.secret_names import IN_NAMES, NAMES
 from pcmklog.report.privacy.secrets.masking import extract_secrets
-from pcmklog.report.privacy.secrets.patterns import IN_NAMES, KEY_BEGINS, KEY_ENDS, NAMES, is_random, is_unlike_password
+from pcmklog.report.privacy.secrets.patterns import KEY_BEGINS, KEY_ENDS, is_random, is_unlike_password
 from pcmklog.store import Store
 
 KEY_BLOCK = compile_lazily(KEY_BEGINS)

@@ -10,33 +10,13 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import cache
 from typing import NamedTuple
 
-from pcmklog.model import IPMI_KEY
+from pcmklog.parsers.secret_names import NAMES, WORDS
 
 HIDDEN = "[hidden by pcmklog]"
 
-IN_OTHER_LANGUAGES = (
-    "kennwort", "contrase", "mot de passe", "wachtwoord", "senha", "has\u0142o", "heslo", "l\u00f6senord", "salasana",
-    "adgangskode", "\u043f\u0430\u0440\u043e\u043b\u044c", "密码", "密碼", "パスワード", "비밀번호",
-)  # fmt: skip
-"""The word for password, where it does not begin with "passw"."""
-# Parts of names whose value is secret, whatever stands around them, and whole words that also mean other things.
-NAMES = (
-    r"(?:passw|pass-?phrase|pass_phrase|passcode|secret|(?<!load)(?<!import)(?<!condition)credential|bindpw|rootpw|authtok(?!_type)"
-    rf"|{'|'.join(IN_OTHER_LANGUAGES)}|{IPMI_KEY}"
-    r"|(?:store|key)pass(?![a-z])|(?<=[a-z])(?<!by)(?<!com)pass(?=[\"']?=)|csrf\w{0,12}token|token[_-]?value"
-    r"|(?:api-session-|jsession|phpsess)id|wep[_-]?key"
-    r"|(?:auth|api|access|private|account|encrypt(?:ion)?|enc|signing|shared|pre-?shared|master|session|client|hmac"
-    r"|service|app|license|activation|registration|routing|integration)[_-]?key"
-    r"|(?:auth|access|refresh|session|api|bearer|csrf|id|security|vault)[_-]?token)"
-)
-WORDS = r"(?:(?<![a-z0-9])(?:pass|pwd|pw|token|community|psk|sig|signature|otp|cookie)(?![a-z0-9]))"
 REACH = 24  # letters around one of IN_NAMES within which the whole name stands, and what may not follow it
-IN_NAMES = frozenset(
-    ("pass", "secret", "key", "token", "pw", "credential", "authtok", "sess", "hexadecimal", *IN_OTHER_LANGUAGES)
-)
 SESSION_IDS = ("sessid", "sessionid", "session-id")
 """One is in each of NAMES that has no other of IN_NAMES than "sess", which each login has too."""
-IN_WORDS = frozenset(("pass", "pw", "token", "community", "psk", "sig", "otp", "cookie"))
 # A quote is doubled where the text around it is quoted too: in SQL and CSV.  Within a value it is doubled or escaped;
 # a value whose quote is not closed, because its line was cut, goes on to the end.
 IN_QUOTES = r"""(?:(?P=quote){2}|'\\''|'"'"'|(?!(?P=quote))(?>\\.|.))"""
@@ -463,11 +443,7 @@ WAYS = (
 )
 
 
-# <nvpair name="passwd" value="x"/> and nvpair[@id='st1-passwd']:  @value=x
+# <property name="passwd" value="x"/>; the elements and changes of a CIB are read by `parameters`.
 ELEMENT = re.compile(r"<[^<>]+")
 NAMED = rf"""(?i)\b(?:id|name)=\\*["'][^"']{{0,200}}?(?:{NAMES}|{WORDS})[^"']{{0,60}}["']"""
 BESIDE = make_secret_pattern("value=", r"\bvalue=")
-CHANGE = rf"(?i)@(?:id|name)=[^\s,\]]{{0,200}}?(?:{NAMES}|{WORDS})"
-CHANGED = make_secret_pattern("@value=", "@value=", NO_QUOTES + r"(?P<bare>.+?)(?=,\s*@\w+=|$)")
-SETTING = rf"(?i)(?:{NAMES}|(?<![a-z0-9])(?:pass|pwd|community|psk)(?![a-z0-9])|(?-i:[A-Z]_KEY)$)"
-"""Names of settings whose value is secret."""

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from pcmklog.report.privacy.secrets.patterns import NAMES, NO_QUOTES, make_secret_pattern
+from pcmklog.parsers.secret_names import NAMES
+from pcmklog.report.privacy.secrets.patterns import NO_QUOTES, make_secret_pattern
 
 DIRECTIVE = rf"(?:requirepass|masterauth|primaryauth|[\w-]{{0,40}}(?:-pass|{NAMES}\w{{0,9}}))"
 QUOTE = "[\"'`]"

@@ -20,11 +20,12 @@ from pcmklog.ingest.files.markers import (
 from pcmklog.ingest.scanner.matcher import Hits, Matcher, build_matcher
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import FrameSecrets
+from pcmklog.parsers.secret_names import IN_NAMES
 from pcmklog.report.privacy.secrets import multiline
 from pcmklog.report.privacy.secrets.arguments import MAX_COMMAND_CHARS, guess_passwords
 from pcmklog.report.privacy.secrets.line_sieve import may_show_secret, sieve_places
 from pcmklog.report.privacy.secrets.masking import extract_secrets
-from pcmklog.report.privacy.secrets.patterns import IN_NAMES, is_random
+from pcmklog.report.privacy.secrets.patterns import is_random
 from pcmklog.report.privacy.secrets.web import PARAMETER
 
 TELLS = re.compile(rb"""["'=:@,<%\x80-\xff]|\s-|\sis\s|\sto\s|\s\S+$""")

@@ -1,47 +1,36 @@
-"""Places where nothing says whether a value is secret: edits, lines of files, and parameters known only by an id."""
+"""Places where nothing says whether a value is secret: edits, lines of files, and the values of parameters."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from functools import cache, partial
 from typing import TYPE_CHECKING
 
 from pcmklog import automata
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.report.privacy.secrets import logons, stack_traces
+from pcmklog.report.privacy.secrets import logons, parameters, stack_traces
 from pcmklog.report.privacy.secrets.known_values import fold_case
-from pcmklog.state.config.values import is_named_by_id
 from pcmklog.state.host.commands import written_texts
-from pcmklog.state.host.peers.plain_values import Span, is_plain_value
+from pcmklog.state.host.peers.plain_values import Span
 
 if TYPE_CHECKING:
     from pcmklog.store import Store
 
 # ruff: noqa: PLC0415 - few bundles need what reads the store
 
-MARKS = (*written_texts.MARKS, *stack_traces.MARKS, "/etc/")
+MARKS = (*written_texts.MARKS, *stack_traces.MARKS, *parameters.MARKS, "/etc/")
 SIGNS = (stack_traces.CALL, logons.SIGN)
-"""A text in lower case with such a place has one of the marks or signs, or `value=`."""
+"""A text in lower case with such a place has one of the marks or signs."""
 ADVISED = compile_lazily(r"(?m)(?:^ *|(?<=[:.`] ))`[^`]+`(?!\S)")
 """A command of our advice, which has to stay as it is."""
 AUTHORED = compile_lazily(rf"(?ms)^(`{{3,}})\n.*?\n\1$|{ADVISED.pattern.removeprefix('(?m)')}")
 """That, or code in notes; a log line has no such block, even if it decodes to one."""
-CHANGED_PAIR = compile_lazily(
-    r"/instance_attributes\[@id='(?P<set>[^']{1,300})'\]/nvpair\[@id='(?P<id>[^']{1,300})'\]: +"
-    r"(?:@(?!value|name)\w+=\S*, ){0,3}@value=(?P<value>.+?)(?=, @\w+=|$)"
-)
-NAMELESS_PAIR = compile_lazily(
-    r"""<nvpair (?P<set>)id=(?P<quote>\\?["']?)(?P<id>[\w.:-]+)(?P=quote)"""
-    r""" value=(?P=quote)(?P<value>[^<>"]+?)(?P=quote) ?/?>"""
-)
 
 
-def find_unnamed_values(
-    text: str, original: str, store: Store | None, is_secret: Callable[[str], bool]
-) -> Iterator[Span]:
+def find_unnamed_values(text: str, original: str, store: Store | None) -> Iterator[Span]:
     """Yield the values in such places that are not plainly harmless.
 
-    `text` is the `original`, perhaps decoded.  `is_secret` judges the name of a parameter.
+    `text` is the `original`, perhaps decoded.
     """
     kept = AUTHORED if "```\n" in original else ADVISED
     logged = kept.sub(lambda command: "`" * len(command[0]), text) if "`" in text else text
@@ -52,8 +41,8 @@ def find_unnamed_values(
     if stack_traces.CALL.search(low) or _build_finder(stack_traces.MARKS).find_matches_as_indexes(low):
         yield from stack_traces.find_trace_values(logged)
     yield from logons.find_passwords(logged)
-    if "nvpair" in text and "/cib/status" not in text:
-        yield from _find_parameters(logged, store, is_secret)
+    if _build_finder(parameters.MARKS).find_matches_as_indexes(low):
+        yield from parameters.find_parameter_secrets(logged, store)
     if store and "/etc/" in text and " " in text:
         from pcmklog.state.host.peers.quoted_lines import find_hidden_in_quotes
 
@@ -71,21 +60,3 @@ def _is_public(store: Store | None, value: str) -> bool:
     from pcmklog.state.host.peers.named_values import is_public_value
 
     return is_public_value(store, value)
-
-
-def _find_parameters(text: str, store: Store | None, is_secret: Callable[[str], bool]) -> Iterator[Span]:
-    for pair in (*CHANGED_PAIR.finditer(text), *NAMELESS_PAIR.finditer(text)):
-        if names := _list_names(store, pair["id"]):
-            is_hidden = any(map(is_secret, names))
-        else:
-            is_hidden = not (is_named_by_id(pair["id"], pair["set"]) or is_plain_value(pair["value"]))
-        if is_hidden and pair["value"].strip("*"):
-            yield pair.span("value")
-
-
-def _list_names(store: Store | None, element: str) -> set[str]:
-    if store is None:
-        return set()
-    from pcmklog.state.config.pair_names import map_pair_names
-
-    return map_pair_names(store).get(element, set())

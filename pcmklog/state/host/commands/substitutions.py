@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from typing import NamedTuple
 
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.state.config.values import SECRET
+from pcmklog.parsers.secret_names import mentions_secret
 from pcmklog.state.history.change import ANY
 from pcmklog.state.host.commands.options import Call, parse_call
 from pcmklog.state.host.commands.splitting import split_logged
@@ -60,7 +60,7 @@ def parse_substitution(command: str) -> Substitution:
     'token: 5000'
     """
     found = _match_script(command)
-    if found is None or found["address"] or SECRET.search(TOKEN_TIMEOUT.sub("", f"{found['old']} {found['new']}")):
+    if found is None or found["address"] or mentions_secret(TOKEN_TIMEOUT.sub("", f"{found['old']} {found['new']}")):
         return Substitution()
     return _read_script(found)
 

@@ -59,6 +59,9 @@ PART = r"(?>(?:\\+.|#0[14]\d|(?!(?P=mark))[^\\])*)"
 SUBSTITUTION = compile_lazily(
     rf"(?s)s(?P<mark>[^\w\s\\.-])(?P<old>{PART})(?:(?P=mark)(?P<new>{PART})(?:(?P=mark)\w*)?)?"
 )
+SYNTAX = r"(?:\[\[:[a-z]+:\]\]|\[(?:0-9| ?\\t| |#)\]|\\[sbd]|\\?[()?+*.#$=<>]| )*+"
+SELECTED_SETTING = compile_lazily(rf"\^?{SYNTAX}(?P<name>[A-Za-z][A-Za-z_.-]{{0,60}}[A-Za-z]){SYNTAX}")
+"""A pattern that consists of one word and the syntax of regular expressions."""
 INSERTION = compile_lazily(rf"[aic](?:\\|{BLANK})*")
 DELETION = compile_lazily(r"[dp](?![\w./-])|\{")
 INSERTION_END = compile_lazily(r"""["']?(?: -e |(?: /[^\s"']+){1,9}["']?(?:$|[.;] | &&| \w+=)| \S+$|$)""")
@@ -138,15 +141,31 @@ def _parse_step(rest: str, place: int, *, is_first: bool) -> tuple[list[WrittenT
     while address := ADDRESS.match(rest, place):
         # A name alone selects the line of that setting.
         is_name = not address["text"] or (address["text"][0] == "^" and address["text"][1:].replace("_", "").isalpha())
+        is_name = is_name or _selects_line_to_edit(address["text"], rest[address.end() :])
         texts += [] if is_name else [WrittenText(address.span("text"))]
         place = address.end()
     if found := SUBSTITUTION.match(rest, place):
-        texts.append(WrittenText(found.span("old"), found["new"] or ""))
+        if not _keeps_setting(found["old"], found["new"] or ""):
+            texts.append(WrittenText(found.span("old"), found["new"] or ""))
         return texts + [WrittenText(found.span("new"), found["old"])] * bool(found["new"]), found.end()
     if (found := INSERTION.match(rest, place)) and (end := INSERTION_END.search(rest, found.end())):
         return [*texts, WrittenText((found.end(), end.start()))], end.start()
     found = DELETION.match(rest, place)
     return ([*texts, WrittenText((place, place))], found.end()) if found else None
+
+
+def _selects_line_to_edit(address: str, command: str) -> bool:
+    """Return whether an address is the name of a setting, as in `/archive_command/s/^/#/`."""
+    setting = SELECTED_SETTING.fullmatch(address)
+    return setting is not None and "_" in setting["name"] and SUBSTITUTION.match(command) is not None
+
+
+def _keeps_setting(pattern: str, replacement: str) -> bool:
+    """Return whether a substitution only selects a line by its first word and keeps it, as in `s/^#Port.*/Port 22/`."""
+    setting = SELECTED_SETTING.fullmatch(pattern) if pattern.startswith("^") else None
+    if setting is None:
+        return False
+    return replacement.lstrip("# ").startswith((setting["name"], "&", "\\1"))
 
 
 def _parse_editor_call(rest: str) -> FileEdit:

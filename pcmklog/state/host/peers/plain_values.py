@@ -14,7 +14,7 @@ from typing import Literal
 from pcmklog import packaged
 from pcmklog.bundle.files import SECRET_PATH
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.model import IPMI_KEY
+from pcmklog.parsers.secret_names import may_name_secret
 from pcmklog.state.host.peers.known_formats import blank_known_parts
 
 Span = tuple[int, int]
@@ -28,10 +28,6 @@ OPEN_FILE = compile_lazily(
 )
 """Files that have no secret, or only behind a name that says so."""
 SECRET_FILE = compile_lazily(r"(?i)passw|secret|credential|(?:pass|pwd?|key|token|psk|creds?|\bpin)(?![a-z])")
-SECRET_NAME = compile_lazily(
-    r"(?i)(?:pass(?:w(?:or)?d|phrase|code)?|pwd?|secret|key|community|credentials?|psk|auth|login|(?<!totem).token"
-    rf"|(?<![a-z])pin|{IPMI_KEY})$"
-)
 WORD = compile_lazily(
     r"(?:[#\\]0(?:40|1[12])|\\+[nt]|\\+s[*+]?|\\ )|(?P<word>(?:(?![#\\]0(?:40|1[12])|\\{1,4}[nst ])\S)+)"
 )
@@ -43,7 +39,9 @@ NAME = (
 DIRECTIVE = compile_lazily(rf"{NAME}:?")
 ASSIGNED = compile_lazily(rf"""-{{0,2}}({NAME})(?:=(?!=)|":)["']?""")
 OPENING, CLOSING = "\\\"'^#$(<{", "\\\"'$;,)>}"
-PATTERN = compile_lazily(r"\.[*+]|\\+\d|\[[^\[\]]{1,20}\][*+]|\\+[()]?")
+PATTERN = compile_lazily(
+    r"\.\\?[*+]|\\+\d|(?:\[\^?\[:[a-z]+:\]\]|\[[^\[\]]{1,20}\])(?:\\?[*+?]|\\?\{\d+,?\d*\\?\}?)|\\+[()?+]?"
+)
 """Parts of a regular expression, or of its replacement."""
 HOST = (
     r"(?:\d{1,3}(?:\.\d{1,3}){3}|-?\[?(?=[\da-f]*:[\da-f]*:)[\da-f]{0,4}(?::[\da-f]{0,4}){2,7}\]?|localhost|\*"
@@ -57,6 +55,9 @@ NUMBER = compile_lazily(
 INTERFACE = compile_lazily(
     r"(?:(?:eth|em|bond|team|br|virbr|vmbr|vlan|ib)\d{1,4}|(?:en|ib)(?:P\d{1,5})?[ops]\d{1,8}(?:(?:np|[sfduv])\d{1,3}){0,4})"
     r"(?:[.:]\d{1,4})?"
+)
+LIBRARY = compile_lazily(
+    r"[a-z][a-z_+-]{1,40}(?:[.-]?\d{1,3}){0,3}\.(?:so(?:\.\d{1,4}){0,3}|ko|jar)|(?:pg|mod|pam)_[a-z_]{2,30}|[a-z_]{2,30}_module"
 )
 BONDING_MODE = compile_lazily(r"(?:mode=)?(?:active-backup|balance-(?:rr|xor|tlb|alb)|broadcast|802\.3ad)")
 SYNTAX = compile_lazily(r"\W{0,3}|\*+|%[sd]|\*/\d+|-[A-Za-z]|--[a-z-]+|\[[A-Za-z][a-z_-]*\]")
@@ -111,7 +112,7 @@ def is_plain_value(value: str, is_public: IsPublic = lambda _: False) -> bool:
 def _is_plain_part(part: str, is_public: IsPublic) -> bool:
     if _is_never_secret(part) or NUMBER.fullmatch(part) or (part.isdecimal() and int(part) % 1024 == 0):
         return True
-    if INTERFACE.fullmatch(part) or BONDING_MODE.fullmatch(part) or part.lower() in _load_words("words"):
+    if any(form.fullmatch(part) for form in (INTERFACE, BONDING_MODE, LIBRARY)) or part.lower() in _load_words("words"):
         return True
     if {*re.split("[-_]", part.lower().strip("_:"))} <= _load_words("words") | _load_words("switches"):
         return True
@@ -141,15 +142,22 @@ def _split_values(line: str, *, is_first: bool = True) -> Iterator[tuple[Span, b
             continue
         is_last = found is words[-1]
         if (assigned := ASSIGNED.match(word)) and (assigned.end() < len(word) or is_first) and not is_behind_secret:
-            is_behind_secret = bool(SECRET_NAME.search(assigned[1]))
+            is_behind_secret = _names_secret(assigned[1])
             yield (begin + assigned.end(), begin + len(word)), is_behind_secret
         else:
             is_name = not is_last and not is_behind_secret and DIRECTIVE.fullmatch(word.lstrip("-"))
-            names_secret = bool(is_name and SECRET_NAME.search(word.rstrip(":")))
+            names_secret = bool(is_name and _names_secret(word.rstrip(":")))
             if not (names_secret or (is_name and is_first and found[0][0] not in "\"'")):
                 yield (begin, begin + len(word)), is_behind_secret
             is_behind_secret |= names_secret
         is_first = False
+
+
+def _names_secret(name: str) -> bool:
+    """Return whether a setting may hold a secret; a login may include the password, and Corosync's token is a time."""
+    if name in ("token", "totem.token"):
+        return False
+    return name.lower().endswith("login") or may_name_secret(name)
 
 
 @cache

@@ -20,7 +20,7 @@ from pcmklog.incidents.failures.line_ties import names_any
 from pcmklog.incidents.failures.ranking import list_own_lines
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.state.config.origins import find_origin
-from pcmklog.state.config.values import SECRET
+from pcmklog.state.config.secret_values import has_secret
 
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Values
@@ -31,7 +31,9 @@ PASSWORD = re.compile(r"(?i)pass(?:w(?:or)?d)?$")
 
 def select_parameter(parameters: Values, named: Collection[str]) -> str | None:
     """Return the parameter that has one of these values, if it is the only one and no secret."""
-    found = [name for name, one in parameters.items() if one.value.rstrip("/") in named and not SECRET.search(name)]
+    found = [
+        name for name, one in parameters.items() if one.value.rstrip("/") in named and not has_secret(name, one.value)
+    ]
     return found[0] if len(found) == 1 else None
 
 

@@ -1,0 +1,180 @@
+"""Decide whether the name of a parameter, option or variable marks its value as a secret.
+
+This module owns all words that do so.  `rate_name` judges a name whose bounds are known.  The patterns `NAMES` and
+`WORDS` find the least ambiguous of these names in free text, where an ordinary word must not hide what follows it.
+"""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from enum import Enum, auto
+from functools import lru_cache
+
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.parsers.software.spelling import count_edits
+
+
+class Rating(Enum):
+    """What a name says about its value."""
+
+    SECRET = auto()  # any value is a secret: `password`
+    SUSPECT = auto()  # the value is a secret unless it is plainly harmless, such as a path: `ssl_key`
+    UNKNOWN = auto()  # the name says nothing: `options`
+    HARMLESS = auto()  # the value is a name, a place or a quantity: `hostname`
+
+
+IPMI_KEY = "hexadecimal[_-]kg"
+FENCE_SECRET = (
+    rf"(?:(?:snmp[_-]priv[_-])?passw(?:or)?d|community|{IPMI_KEY}|(?:access|secret|api)[_-]?key|(?:api[_-])?token)"
+)
+"""A pattern for the secret parameters of all fence agents, as names and as long options."""
+IN_OTHER_LANGUAGES = (
+    "kennwort", "contrase", "mot de passe", "wachtwoord", "senha", "has\u0142o", "heslo", "l\u00f6senord", "salasana",
+    "adgangskode", "\u043f\u0430\u0440\u043e\u043b\u044c", "密码", "密碼", "パスワード", "비밀번호",
+)  # fmt: skip
+"""The word for password, where it does not begin with "passw"."""
+KEY_KINDS = (
+    r"auth|api|access|private|account|encrypt(?:ion)?|enc|signing|shared|pre-?shared|master|session|client|hmac"
+    r"|service|app|license|activation|registration|routing|integration"
+)
+NAMES = (
+    r"(?:passw|pass-?phrase|pass_phrase|passcode|secret|(?<!load)(?<!import)(?<!condition)credential|bindpw|rootpw|authtok(?!_type)"
+    rf"|{'|'.join(IN_OTHER_LANGUAGES)}|{IPMI_KEY}"
+    r"|(?:store|key)pass(?![a-z])|(?<=[a-z])(?<!by)(?<!com)pass(?=[\"']?=)|csrf\w{0,12}token|token[_-]?value"
+    r"|(?:api-session-|jsession|phpsess)id|wep[_-]?key|(?:in|out|auth|session)cookie"
+    rf"|(?:{KEY_KINDS})[_-]?key"
+    r"|(?:auth|access|refresh|session|api|bearer|csrf|id|security|vault)[_-]?token)"
+)
+"""Parts of names whose value is secret, whatever surrounds them."""
+WORDS = r"(?:(?<![a-z0-9])(?:pass|pwd|pw|token|community|psk|sig|signature|otp|cookie)(?![a-z0-9]))"
+"""Whole words that name a secret, but also mean other things."""
+IN_NAMES = frozenset(
+    ("pass", "secret", "key", "token", "pw", "credential", "authtok", "sess", "hexadecimal", "cookie",
+     *IN_OTHER_LANGUAGES)
+)  # fmt: skip
+"""Each match of NAMES contains one of these."""
+IN_WORDS = frozenset(("pass", "pw", "token", "community", "psk", "sig", "otp", "cookie"))
+"""Each match of WORDS contains one of these."""
+
+SECRET_PART = compile_lazily(
+    rf"{NAMES}|community|geheim|(?:mot|mots)_?de_?passe|losenord|passord|haslo|jelszo|lozinka|palavra_?passe"
+    r"|zugangs_?(?:code|daten|wort)|losungswort|codewor[dt]|secre[dt]|segre[dt]|sekret|hemmelig|credenci|credenzi"
+)
+"""Searched in a name that is written in lower case, without accents, and with an underscore between its words."""
+SECRET_WORD = compile_lazily(
+    r"\w*(?:(?<!by)(?<!com)pass|pw|(?<!old)pwd|psw|pswd?|pwrd|pword|psk|token|cookie|creds?|phrase)"
+    r"|pin|pincode|puk|otp|totp|bearer|jwt|tok|tkn|mdp|parola|parole?|clave|sifre|geslo|mima|sandi|kodeord|regcode"
+)
+SUSPECT_WORD = compile_lazily(
+    r"\w*(?<!mon)(?<!hot)keys?|\w*auth|authentication|authorization|sig|signature|salt|pepper|seed|hash|hmac|nonce"
+    r"|licen[cs]e|lizenz|session|ticket|code|pat|sas|sec|priv|kg|kw|ak|sk|zugang|unlock"
+    r"|\w*(?:schlu|schlue)ssel|cle|clef|jeton|llave|chave|chiave|sleutel|nyckel|klucz|klic|avain|anahtar"
+)
+NOT_SECRET = compile_lazily(
+    r"(?:^|_)(?:(?:op|operation|transition|reservation|res|pr|public|pub|primary|foreign|unique|sort|partition|cache"
+    r"|lookup|host|gpg|sense|object|row|lock|idempotency)_?keys?|(?:rc|exit|return|status|error|http|country)_code"
+    r"|(?:cpu|vcpu|numa|gpio)_pin|(?:proxy|fastcgi|uwsgi|grpc)_pass|(?:no|ask|use|skip)_\w+)$"
+)
+"""Keys that identify something, codes that report something, and switches."""
+PROPERTY_WORD = compile_lazily(
+    r"type|method|mode|prot|proto|protocol|algo|algorithm|backend|plugin|policy|level|profile|prompt|format|version"
+    r"|\w*timeout|interval|delay|wait|ttl|lifetime|length|size|count|retries|limit|port|env|var|enabled?|required"
+    r"|\w*user|username|owner|group|\w*host|hostname|server|ip|\w*addr|address|domain|realm|region|zone"
+)
+"""The last word of a name whose value only describes a secret or its use, as in `auth_type`."""
+PLACE_WORD = compile_lazily(
+    r"\w*(?:file|path|dir|directory|name|list|node|device|address|host|server|user|resource|instance)s?"
+    r"|location|script|binary|bin|config|conf|cfg|home|root|socket|log|dev|disk|lun|volume|vg|lv|pool|share|export"
+    r"|id|ids|uuid|guid|sid|wwn|wwid|iqn|sn|serial|mac|crn|arn|label|tag|map|plug|nic|interface|iface|network|vlan"
+    r"|image|container|service|unit|db|database|schema|queue|cluster|site|project|tenant|account|subscription|table"
+    r"|targets?|portals?|peers?|master|primary|upstream|proxy|gateway|vm|login|email|mail|sender|subject|rsc"
+    r"|attribute|roles?|state|status|score|release|baseline|loc|info|digest|fingerprint|infrastructure"
+    r"|priorities|ciphers|functions|formats|tags"
+)
+"""The last word of a name whose value is a name or a place, as in `password_file`."""
+NAME_WORD = compile_lazily(r"[A-Z]{2,}(?=[A-Z][a-z]{2})|[A-Z]+(?![a-z])|[A-Z]*[^\W\dA-Z_]+")
+SETTING_PARTS = compile_lazily(r"[.\[\]]")
+
+MISSPELLABLE = {
+    **dict.fromkeys(("password", "monpassword", "passphrase", "erlangcookie", "hexadecimalkg"), 2),
+    **dict.fromkeys(("passwd", "testpass", "secret", "secretkey", "accesskey", "apikey", "token", "apitoken"), 1),
+    **dict.fromkeys(("community", "requirepass", "masterauth", "primaryauth"), 1),
+}
+"""How the secret parameters of agents and the secret directives of Redis end, with the edits that a typo may have."""
+OTHER_WORDS = frozenset(("passed", "passport", "taken", "tokens", "woken"))
+
+
+@lru_cache(1 << 14)
+def rate_name(name: str) -> Rating:
+    """Return what the name of a parameter, option or variable says about its value.
+
+    >>> [rate_name(name).name for name in ("smtp_pw", "ssl_key", "password_file", "options", "auth_type")]
+    ['SECRET', 'SUSPECT', 'SUSPECT', 'UNKNOWN', 'HARMLESS']
+    """
+    words = _split_name(name)
+    if not words:
+        return Rating.UNKNOWN
+    joined, last = "_".join(words), words[-1]
+    if PROPERTY_WORD.fullmatch(last):
+        return Rating.HARMLESS
+    has_secret_word = bool(SECRET_PART.search(f"{joined} {name.lower()}")) or any(map(SECRET_WORD.fullmatch, words))
+    if NOT_SECRET.search(joined):
+        return Rating.UNKNOWN if has_secret_word else Rating.HARMLESS
+    if PLACE_WORD.fullmatch(last) and not SECRET_PART.fullmatch(last):
+        return Rating.SUSPECT if has_secret_word else Rating.HARMLESS
+    if has_secret_word or last in MISSPELLABLE or is_misspelt_secret(name):
+        return Rating.SECRET
+    return Rating.SUSPECT if any(map(SUSPECT_WORD.fullmatch, words)) else Rating.UNKNOWN
+
+
+def may_name_secret(name: str) -> bool:
+    """Return whether a name is that of a secret, or suggests one."""
+    return rate_name(name) in (Rating.SECRET, Rating.SUSPECT)
+
+
+def mentions_secret(text: str) -> bool:
+    """Return whether any word of a text, such as a list of mount options, may name a secret."""
+    return any(map(may_name_secret, re.findall(r"[\w-]+", text)))
+
+
+def is_secret_setting(path: str) -> bool:
+    """Return whether any value of a setting is secret; the path may be a bare name.
+
+    >>> [*map(is_secret_setting, ("totem.key", "totem.token", "node[0].attribute.db_pw", "PCMK_authkey_location"))]
+    [True, False, True, False]
+    """
+    parts = SETTING_PARTS.split(path)
+    if "totem" in parts:  # whose token is a timeout
+        return parts[-1] == "key"
+    return path.endswith("_KEY") or any(rate_name(part) is Rating.SECRET for part in parts)
+
+
+@lru_cache(1 << 12)
+def is_misspelt_secret(name: str) -> bool:
+    """Return whether a name ends nearly, but not exactly, like that of a secret.
+
+    >>> [*map(is_misspelt_secret, ("replication_paswd", "acess-key", "token", "secure"))]
+    [True, True, False, False]
+    """
+    parts = name.lower().replace("-", "_").rsplit("_", 2)
+    endings = {parts[-1], "".join(parts[-2:])}
+    is_word = parts[-1] in OTHER_WORDS or not endings.isdisjoint(MISSPELLABLE)
+    return not is_word and any(map(_is_near_secret, endings))
+
+
+@lru_cache(1 << 12)
+def _is_near_secret(ending: str) -> bool:
+    letters = {*ending}
+    return any(
+        count_edits(ending, secret) <= allowed
+        for secret, allowed in MISSPELLABLE.items()
+        if abs(len(ending) - len(secret)) <= allowed and len(letters.difference(secret)) <= allowed
+    )
+
+
+def _split_name(name: str) -> list[str]:
+    """Return the words of a name in lower case, without accents and digits."""
+    if not name.isascii():
+        name = "".join(letter for letter in unicodedata.normalize("NFD", name) if not unicodedata.combining(letter))
+    return [word.lower() for word in NAME_WORD.findall(name)]

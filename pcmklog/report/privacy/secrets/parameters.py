@@ -1,0 +1,120 @@
+"""Find the parameters of the cluster's configuration in a text, and the secrets in their values.
+
+<nvpair id="a" name="smtp_pw" value="x"/>           an element of a CIB, or of a logged change
+<recipient id="a" value="https://..."/>             the recipient of an alert
+nvpair[@id='a']:  @value=x                          a logged change, which has only the id
+pcs resource update mail smtp_pw=x                  a command or a listing
+"""
+
+from __future__ import annotations
+
+import html
+from collections.abc import Iterator
+from itertools import accumulate
+from typing import TYPE_CHECKING, NamedTuple
+
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.parsers.secret_names import Rating, may_name_secret, rate_name
+from pcmklog.state.config.secret_values import find_secrets
+from pcmklog.state.config.values import is_named_by_id
+from pcmklog.state.host.peers.plain_values import Span, is_plain_value
+
+if TYPE_CHECKING:
+    from pcmklog.store import Store
+
+BEFORE_PARAMETERS = (
+    "resource create ", "resource update ", "stonith create ", "stonith update ", " params ", " attributes: ",
+    "alert create ", "alert update ", "alert recipient ",
+)  # fmt: skip
+"""In the commands and listings that have parameters, in lower case."""
+MARKS = ("value=", "<podman ", "<docker ", *BEFORE_PARAMETERS)
+"""A text in lower case that has a parameter contains one of these."""
+ELEMENT = compile_lazily(r"""<(nvpair|recipient|podman|docker)((?:\s+[\w:-]+=(?:"[^"]*"?|'[^']*'?|[^\s<>]*))++)""")
+ATTRIBUTE = compile_lazily(r"""([\w:-]+)=(?:\\?"([^"]*?)(?:\\?"|$)|'([^']*)|([^\s<>]*?)(?=\s|/?$))""")
+COMMAND_ATTRIBUTES = ("options", "run-command")
+CHANGE = compile_lazily(
+    r"(?m)(?:/(?P<kind>\w+)\[@id='(?P<set>[^']{1,300})'\]/)?(?P<tag>nvpair|recipient)\[@id='(?P<id>[^']{1,300})'\]: +"
+    r"(?:@name=(?P<name>[^\s,]+), |@(?!value)\w+=\S*, ){0,3}@value=(?P<value>.+?)(?=, @[\w-]+=|\r?$)"
+)
+COMMAND = compile_lazily(rf"(?i)(?:{'|'.join(BEFORE_PARAMETERS)}).*")
+ARGUMENT = compile_lazily(r"""(?<!\S)(?:([\w.-]+)=(?:"([^"]*)|'([^']*)|(\S+))|(['"])([\w.-]+)=(.*?)(?=\5|$))""")
+ENTITY_OR_TEXT = compile_lazily(r"&#?\w{1,8};|(?s:.)")
+
+
+class Parameter(NamedTuple):
+    """The position of a value in a text, with its name or the id of its element.
+
+    If the value of an agent's parameter has only an id that does not show the name, `is_anonymous` is set.
+    """
+
+    span: Span
+    name: str = ""
+    element_id: str = ""
+    is_anonymous: bool = False
+    is_xml: bool = False
+
+
+def find_parameter_secrets(text: str, store: Store | None) -> Iterator[Span]:
+    """Yield the secrets of all parameters in a text.  The `store` supplies the names that the text lacks."""
+    for parameter in list_parameters(text):
+        offset, value = parameter.span[0], text[slice(*parameter.span)]
+        names = _look_up_names(parameter, store)
+        if not names and parameter.is_anonymous and value.strip("*") and not is_plain_value(value):
+            yield parameter.span
+        for name in names or [parameter.name or parameter.element_id]:
+            spans = _find_in_xml(name, value) if parameter.is_xml and "&" in value else find_secrets(name, value)
+            yield from ((offset + begin, offset + end) for begin, end in spans)
+
+
+def find_named_secrets(text: str) -> Iterator[Span]:
+    """Yield the values whose name alone marks them as secret, so that they can be hidden in other texts too."""
+    for parameter in list_parameters(text):
+        name = parameter.name or parameter.element_id
+        if rate_name(name) is Rating.SECRET and find_secrets(name, text[slice(*parameter.span)]):
+            yield parameter.span
+
+
+def list_parameters(text: str) -> Iterator[Parameter]:
+    """Yield the parameters in the elements, logged changes and commands of a text."""
+    for element in ELEMENT.finditer(text):
+        spans = {found[1]: found.span(found.lastindex or 0) for found in ATTRIBUTE.finditer(text, *element.span(2))}
+        yield from _read_element(element[1], text, spans)
+    for change in CHANGE.finditer(text) if "@value=" in text else ():
+        if change["tag"] == "recipient" or change["name"]:
+            yield Parameter(change.span("value"), change["name"] or "recipient")
+            continue
+        parent = change["set"] or ""
+        is_of_agent = change["kind"] == "instance_attributes" and "/cib/status" not in text
+        is_anonymous = is_of_agent and not is_named_by_id(change["id"], parent)
+        yield Parameter(change.span("value"), change["id"].removeprefix(f"{parent}-"), change["id"], is_anonymous)
+    for command in COMMAND.finditer(text):
+        for argument in ARGUMENT.finditer(text, *command.span()):
+            yield Parameter(argument.span(argument.lastindex or 0), argument[1] or argument[6])
+
+
+def _read_element(tag: str, text: str, spans: dict[str, Span]) -> Iterator[Parameter]:
+    if tag not in ("nvpair", "recipient"):
+        yield from (Parameter(spans[name], name, is_xml=True) for name in COMMAND_ATTRIBUTES if name in spans)
+    elif "value" in spans and (tag == "recipient" or "name" in spans):
+        yield Parameter(spans["value"], text[slice(*spans["name"])] if tag == "nvpair" else tag, is_xml=True)
+    elif "value" in spans and "id" in spans:
+        is_anonymous = "/cib/status" not in text
+        yield Parameter(spans["value"], "", text[slice(*spans["id"])], is_anonymous, is_xml=True)
+
+
+def _look_up_names(parameter: Parameter, store: Store | None) -> set[str]:
+    """Return the names that the bundle has for the id of a parameter."""
+    if store is None or not parameter.element_id:
+        return set()
+    from pcmklog.state.config.pair_names import map_pair_names  # noqa: PLC0415 - few texts need the parsed CIB
+
+    names = map_pair_names(store).get(parameter.element_id, set())
+    return names | {parameter.name} if names and may_name_secret(parameter.name) else names
+
+
+def _find_in_xml(name: str, value: str) -> list[Span]:
+    """Return the secrets in the value of an attribute that has entities such as `&quot;`."""
+    pieces = ENTITY_OR_TEXT.findall(value)
+    offsets = [0, *accumulate(map(len, pieces))]
+    plain = "".join(html.unescape(piece)[:1] or " " for piece in pieces)
+    return [(offsets[begin], offsets[end]) for begin, end in find_secrets(name, plain)]
