@@ -19,7 +19,8 @@ class Rating(Enum):
     """What a name says about its value."""
 
     SECRET = auto()  # any value is a secret: `password`
-    SUSPECT = auto()  # the value is a secret unless it is plainly harmless, such as a path: `ssl_key`
+    REFERENCE = auto()  # the value should say where a secret is kept, but may be the secret: `password_file`
+    SUSPECT = auto()  # the word has other meanings too: `ssl_key`, `auth`
     UNKNOWN = auto()  # the name says nothing: `options`
     HARMLESS = auto()  # the value is a name, a place or a quantity: `hostname`
 
@@ -58,17 +59,17 @@ IN_WORDS = frozenset(("pass", "pw", "token", "community", "psk", "sig", "otp", "
 """Each match of WORDS contains one of these."""
 
 SECRET_PART = compile_lazily(
-    rf"{NAMES}|community|geheim|(?:mot|mots)_?de_?passe|losenord|passord|haslo|jelszo|lozinka|palavra_?passe"
+    rf"{NAMES}|community|snmp_r[ow]$|geheim|(?:mot|mots)_?de_?passe|losenord|passord|haslo|jelszo|lozinka|palavra_?passe"
     r"|zugangs_?(?:code|daten|wort)|losungswort|codewor[dt]|secre[dt]|segre[dt]|sekret|hemmelig|credenci|credenzi"
 )
 """Searched in a name that is written in lower case, without accents, and with an underscore between its words."""
 SECRET_WORD = compile_lazily(
     r"\w*(?:(?<!by)(?<!com)pass|pw|(?<!old)pwd|psw|pswd?|pwrd|pword|psk|token|cookie|creds?|phrase)"
-    r"|pin|pincode|puk|otp|totp|bearer|jwt|tok|tkn|mdp|parola|parole?|clave|sifre|geslo|mima|sandi|kodeord|regcode"
+    r"|pin|pincode|puk|otp|totp|bearer|jwt|tok|tkn|mdp|parola|parole?|clave|sifre|geslo|mima|sandi|kodeord|regcode|kennw|pwort"
 )
 SUSPECT_WORD = compile_lazily(
     r"\w*(?<!mon)(?<!hot)keys?|\w*auth|authentication|authorization|sig|signature|salt|pepper|seed|hash|hmac|nonce"
-    r"|licen[cs]e|lizenz|session|ticket|code|pat|sas|sec|priv|kg|kw|ak|sk|zugang|unlock"
+    r"|licen[cs]e|lizenz|session|ticket|code|pat|sas|priv|private|comm|kg|kw|ak|sk|zugang"
     r"|\w*(?:schlu|schlue)ssel|cle|clef|jeton|llave|chave|chiave|sleutel|nyckel|klucz|klic|avain|anahtar"
 )
 NOT_SECRET = compile_lazily(
@@ -90,7 +91,7 @@ PLACE_WORD = compile_lazily(
     r"|image|container|service|unit|db|database|schema|queue|cluster|site|project|tenant|account|subscription|table"
     r"|targets?|portals?|peers?|master|primary|upstream|proxy|gateway|vm|login|email|mail|sender|subject|rsc"
     r"|attribute|roles?|state|status|score|release|baseline|loc|info|digest|fingerprint|infrastructure"
-    r"|priorities|ciphers|functions|formats|tags"
+    r"|url|uri|priorities|ciphers|functions|formats|tags"
 )
 """The last word of a name whose value is a name or a place, as in `password_file`."""
 NAME_WORD = compile_lazily(r"[A-Z]{2,}(?=[A-Z][a-z]{2})|[A-Z]+(?![a-z])|[A-Z]*[^\W\dA-Z_]+")
@@ -110,7 +111,7 @@ def rate_name(name: str) -> Rating:
     """Return what the name of a parameter, option or variable says about its value.
 
     >>> [rate_name(name).name for name in ("smtp_pw", "ssl_key", "password_file", "options", "auth_type")]
-    ['SECRET', 'SUSPECT', 'SUSPECT', 'UNKNOWN', 'HARMLESS']
+    ['SECRET', 'SUSPECT', 'REFERENCE', 'UNKNOWN', 'HARMLESS']
     """
     words = _split_name(name)
     if not words:
@@ -122,7 +123,7 @@ def rate_name(name: str) -> Rating:
     if NOT_SECRET.search(joined):
         return Rating.UNKNOWN if has_secret_word else Rating.HARMLESS
     if PLACE_WORD.fullmatch(last) and not SECRET_PART.fullmatch(last):
-        return Rating.SUSPECT if has_secret_word else Rating.HARMLESS
+        return Rating.REFERENCE if has_secret_word else Rating.HARMLESS
     if has_secret_word or last in MISSPELLABLE or is_misspelt_secret(name):
         return Rating.SECRET
     return Rating.SUSPECT if any(map(SUSPECT_WORD.fullmatch, words)) else Rating.UNKNOWN
@@ -130,7 +131,7 @@ def rate_name(name: str) -> Rating:
 
 def may_name_secret(name: str) -> bool:
     """Return whether a name is that of a secret, or suggests one."""
-    return rate_name(name) in (Rating.SECRET, Rating.SUSPECT)
+    return rate_name(name) in (Rating.SECRET, Rating.REFERENCE, Rating.SUSPECT)
 
 
 def mentions_secret(text: str) -> bool:

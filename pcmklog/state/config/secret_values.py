@@ -17,11 +17,16 @@ from collections.abc import Iterator
 from functools import lru_cache
 
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.parsers.secret_names import Rating, rate_name
+from pcmklog.parsers.secret_names import Rating, may_name_secret, rate_name
 from pcmklog.state.host.peers.plain_values import Span, is_plain_value
 
-NO_SECRET = compile_lazily(r"(?i)\**|true|false|yes|no|on|off|none|null|\(null\)|\$\{?[A-Z_]+\}?")
-"""A value that a collector has masked, a switch, or a reference to a variable."""
+NO_SECRET = compile_lazily(
+    r"(?i)\**|true|false|yes|no|on|off|none|null|\(null\)"
+    r"|(?-i:\$\{?[A-Z_]+\}?|<[a-z_ -]+>)|@/(?:etc|root|var|opt|home|run)/[\w./-]+"
+)
+"""A value that a collector has masked, a switch, a placeholder, or a reference to a variable or a file."""
+MASK = "[hidden by pcmklog]"
+"""What outputs have instead of a secret.  A redacted copy has it in its input too."""
 PATH = compile_lazily(
     r"@?(?:~|\.{1,2}|\$\{?\w+\}?)?/(?:(?:[a-z.][\w.@:%,-]*|[A-Z]\w{1,9})(?:/[\w.@:%,*-]*)+|[a-z_.-]*\d{0,3})"
 )
@@ -51,9 +56,9 @@ NAME_LETTERS = frozenset("hHuUlnrdiI")
 SNMP = compile_lazily(r"(?i)snmp|trap|-v ?(?:1|2c)\b")
 """In the name or the value, if `-c` is followed by a community."""
 ALGORITHM = compile_lazily(
-    r"(?i)(?:sha|md5|aes|des|rsa)[\d-]*|basic|digest|password|plain|ldap|pam|krb5\w?|kerberos|sys"
+    r"(?i)(?:sha|md5|aes|des|rsa)[\d-]*|basic|digest|password|plain|ldap|pam|krb5\w?|kerberos|sourceip[a-z-]*"
 )
-USER_NAME = compile_lazily(r"(?i)(?:user(?:name|id)?|login|logon|account|^u)$")
+USER_NAME = compile_lazily(r"(?i)(?:user(?:name|id)?|login|logon|account|admin|connect|^u)$")
 AFTER_USER = compile_lazily(r"[\w.@\\-]{1,80}[:%/,](?!/)(?P<secret>[^\s@]{5,}+)")
 BEFORE_HOST = compile_lazily(
     r"""://[^\s/:@]{0,100}:(?!\d{1,5}/)(?P<in_url>[^\s"']{1,300})@"""
@@ -67,12 +72,20 @@ SIGNS = "!#$%^&*+?~"
 GENERATED = compile_lazily(
     r"(?=\w{8})(?:\d*+[A-Za-z]++\d++[A-Za-z]{2}|(?:[A-Za-z]*+\d++[A-Za-z]){2})\w*"  # digits between letters
     r"|[A-Za-z]{5,}\d{3,}|\d{3,}[A-Za-z]{5,}|[A-Za-z]{20,}|[A-Z]{16,}|\d{16,}"
+    r"|(?=[a-z]{12})[a-z]*?[b-df-hj-np-tv-z]{7}[a-z]*"  # too many consonants for words
     r"|(?=\w{10})[A-Z]*(?:[a-z]{1,2}[A-Z]+){3}[A-Za-z]*",  # the case changes too often for words
     re.ASCII,
 )
 WORD_WITH_YEAR = compile_lazily(r"[A-Z][a-z]+[_.@-]\d{4}\W?")
 UUID = compile_lazily(r"(?i)[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}")
+GROUPED = compile_lazily(r"(?=.*\d)[A-Z\d]{4,6}(?:-[A-Z\d]{4,6}){2,}|(?:(?=[a-z]*\d)[a-z\d]{4,6}(?:-|$)){3,}")
+"""A licence key."""
+BEFORE_RECEIVER = compile_lazily(
+    r"snmp://([^\s@]+)@|([^\s@]+)@[\w.-]+:162$|((?=[a-z]*\d[a-z]+\d+[a-z]+\d)[a-z\d]{16,})@"
+)
+"""The community of an SNMP trap, or the generated address of a service that receives alerts by mail."""
 TECHNICAL = compile_lazily(r"(?i)0x[\da-f]{1,16}|(?:sha|aes|utf|tls|iso|latin|cp|java|jdk|python)v?\d+[a-z]{0,4}\d?")
+SHORTEST_KEY = 6  # characters; a shorter value of a parameter such as `auth` selects a method
 SHORTEST = 8  # characters of a password that is recognised by its appearance
 
 KNOWN_VARIABLE = compile_lazily(
@@ -88,6 +101,7 @@ def find_secrets(name: str, value: str) -> tuple[Span, ...]:
     >>> find_secrets("smtp_pw", "tulip"), find_secrets("options", "-v -A tulip"), find_secrets("timeout", "20s")
     (((0, 5),), ((6, 11),), ())
     """
+    value = value.replace(MASK, "*" * len(MASK))
     if _is_wholly_secret(name, value):
         return ((0, len(value)),)
     if name in MAPS_OF_NODES or value.isdecimal():
@@ -126,6 +140,8 @@ def looks_generated(word: str) -> bool:
     >>> [*map(looks_generated, ("kestrel28vx", "Autumn-2031", "p@ss+w0rd", "rsc_SAP_HA1", "db01.example.com"))]
     [True, True, True, False, False]
     """
+    if GROUPED.fullmatch(word):
+        return True
     if len(word) < SHORTEST or _is_harmless(word) or FILE_OR_HOST.fullmatch(word):
         return False
     if WORD_WITH_YEAR.fullmatch(word) or UUID.fullmatch(word):
@@ -159,10 +175,13 @@ def _is_wholly_secret(name: str, value: str) -> bool:
     rating = rate_name(name)
     if rating is Rating.SECRET:
         return not NO_SECRET.fullmatch(value)
-    if rating is not Rating.SUSPECT or (name == "key" and RESERVATION_KEY.fullmatch(value)):
+    if not may_name_secret(name) or (name == "key" and RESERVATION_KEY.fullmatch(value)):
         return False
     is_pin = value.isdecimal() and len(value) > 3 and name.lower().endswith(("code", "key"))
-    return is_pin or not (_is_harmless(value) or _is_url(value))
+    if is_pin or GROUPED.fullmatch(value):
+        return True
+    is_choice = rating is Rating.SUSPECT and len(value) < SHORTEST_KEY
+    return not (is_choice or _is_harmless(value) or _is_url(value))
 
 
 def _is_url(value: str) -> bool:
@@ -179,10 +198,10 @@ def _find_named_values(text: str) -> Iterator[Span]:
     done = 0
     for named in NAMED.finditer(text):
         name = named["assigned"] or named["option"] or named["word"]
-        rating = rate_name(name)
-        is_relevant = rating is Rating.SECRET or (
-            not named["word"] and (rating is Rating.SUSPECT or USER_NAME.search(name))
-        )
+        if named["word"]:
+            is_relevant = rate_name(name) is Rating.SECRET
+        else:
+            is_relevant = may_name_secret(name) or USER_NAME.search(name) is not None
         if named.end() < done or not is_relevant:
             continue
         begin, done = _locate_value(text, named.end())
@@ -220,6 +239,8 @@ def _find_after_user(name: str, value: str, offset: int) -> Iterator[Span]:
 
 
 def _find_in_urls(text: str) -> Iterator[Span]:
+    if receiver := BEFORE_RECEIVER.match(text):
+        yield receiver.span(receiver.lastindex or 0)
     if "@" in text:
         yield from (login.span("in_url" if login["in_url"] else "bare") for login in BEFORE_HOST.finditer(text))
     for url in URL.finditer(text):

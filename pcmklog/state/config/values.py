@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple
 
+from pcmklog.parsers.secret_names import Rating, rate_name
 from pcmklog.state.config.secret_values import replace_secrets
 from pcmklog.state.config.updates.edit import Edit
 from pcmklog.state.host.peers.plain_values import is_plain_value
@@ -112,7 +113,8 @@ def hide_value(name: str, value: str) -> str:
 def _hide_secrets(name: str, old: str | None, new: str | None) -> tuple[str | None, str | None]:
     """Hide the secrets in both values of a change.  If either is a secret, or only a secret differs, hide all."""
     shown_old, shown_new = (value and hide_value(name, value) for value in (old, new))
-    if HIDDEN in (shown_old, shown_new) or (shown_old == shown_new and old != new):
+    is_secret = rate_name(name) is Rating.SECRET or HIDDEN in (shown_old, shown_new)
+    if is_secret or (shown_old == shown_new and old != new):
         return (None if old is None else HIDDEN), (None if new is None else HIDDEN)
     return shown_old, shown_new
 

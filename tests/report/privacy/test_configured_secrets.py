@@ -18,7 +18,7 @@ PARAMETERS = {
     "Zugangscode": "<73019284>",
     "clave": "<turronero>",
     "hsm_pin": "<904417>",
-    "key_value": "<licorice>",
+    "tsig_key": "<licorice>",
     "unheard_of": "<kestrel11vx>",
     "nsupdate_opts": "-y <hmac-sha256:ddns:u8Kq2mZ0xVb7Tn4Lr1Wc9g==>",
     "cmdline_options": "--port 8080 --basic-auth <ops:kestrel21vx>",

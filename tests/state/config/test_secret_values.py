@@ -10,9 +10,10 @@ from pcmklog.state.config.updates.edit import Edit
 from pcmklog.state.config.values import HIDDEN, read_values
 
 MARKED = re.compile("<(.*?)>")
-SECRET_NAMES = """
-passwd snmp_priv_passwd community erlang_cookie smtp_pw adminpw dbPwd MQPASS psw api_tok bot_token apikey key_value tsig_key
-secret_id sas_signature license hsm_pin unlock_code creds passwort kennwort geheimnis schluessel Schlüssel mot_de_passe mdp
+NAMES = """
+passwd snmp_priv_passwd community erlang_cookie smtp_pw adminpw dbPwd MQPASS psw api_tok bot_token apikey tsig_key
+secret_id sas_signature
+license hsm_pin unlock_code creds passwort kennwort geheimnis schluessel Schlüssel mot_de_passe mdp
 contraseña clave senha parola_chiave wachtwoord lösenord haslo heslo şifre пароль 密码 replication_paswd basic_auth
 """
 # Each secret is in angle brackets.
@@ -40,6 +41,8 @@ recipient https://hooks.example.com/services/T01/B02/<aBcDeFgHiJkLmNoPqRsTuVwX>
 recipient https://ping.example.com/<5c1f7e92-11aa-4bcd-9e01-7d20c3f4a5b6>
 recipient https://sms.example.com/send?to=ops&pw=<tulips>&k=<x7k2m9q4w1z8>
 recipient <9f3a7c1e5b8d4f20a6c3e7b1d5f9a248>
+recipient <tulips>@trap01:162
+license_number <4417-2290-1183>
 login ops:<tulips>
 passwd_script </usr/bin/echo tulips>
 unheard_of <kestrel28vx>
@@ -69,7 +72,7 @@ ip fd00:1234:5678:9abc::10
 """
 
 
-@pytest.mark.parametrize("name", SECRET_NAMES.split())
+@pytest.mark.parametrize("name", NAMES.split())
 def test_the_name_marks_an_ordinary_word_as_secret(name):
     assert find_secrets(name, "tulips") == ((0, 6),)
 

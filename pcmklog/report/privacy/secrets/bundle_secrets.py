@@ -27,7 +27,7 @@ from pcmklog.store import Store, once
 
 ONE_LINE_FILES = "select id from source where role = 'text' and lines = 1 and regexp_matches(path, ?)"
 CLUSTER_NAMES = """
-select name from node union select path from setting where file = 'hosts'
+select node as name from source union select path from setting where file = 'hosts'
 union select value from setting where path like 'primitive[%].id'
 """
 CHUNKS = """

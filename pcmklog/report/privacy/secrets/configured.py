@@ -26,6 +26,8 @@ where s.format in ('cib.xml', 'older CIB') or s.id in (select source from settin
 group by s.id, s.lines
 """
 """Each with the line at which its configuration has ended."""
+IS_ANALYSED = "select 1 from duckdb_tables() where table_name = 'node'"
+"""The changes of the CIB are only known once the nodes and their times are."""
 VARIABLE = compile_lazily(r"""[#\s]*(?:export\s+)?(?P<name>[A-Za-z_]\w*)=(?:"([^"]*)"|'([^']*)'|(.*?))\s*(?:\s#.*)?$""")
 """An assignment, also one that is commented out."""
 CONTEXT = compile_lazily(r"\S{1,20}\s{0,3}\Z")
@@ -95,7 +97,7 @@ def _read_changes(store: Store) -> Iterator[tuple[str, str]]:
     """Yield the old and the new values; a change that has only an id is read under each name of that id."""
     values: dict[str, set[str]] = defaultdict(set)
     names: dict[str, set[str]] = defaultdict(set)
-    for update in list_updates(store):
+    for update in list_updates(store) if store.one(IS_ANALYSED) else ():
         for edit in (inner for outer in update.edits for inner in (outer, *outer.inside)):
             if edit.tag in ("nvpair", "recipient"):
                 values[edit.id].update(filter(None, (edit.values.get("value"), (edit.old or {}).get("value"))))

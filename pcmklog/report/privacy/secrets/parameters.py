@@ -34,10 +34,15 @@ ATTRIBUTE = compile_lazily(r"""([\w:-]+)=(?:\\?"([^"]*?)(?:\\?"|$)|'([^']*)|([^\
 COMMAND_ATTRIBUTES = ("options", "run-command")
 CHANGE = compile_lazily(
     r"(?m)(?:/(?P<kind>\w+)\[@id='(?P<set>[^']{1,300})'\]/)?(?P<tag>nvpair|recipient)\[@id='(?P<id>[^']{1,300})'\]: +"
-    r"(?:@name=(?P<name>[^\s,]+), |@(?!value)\w+=\S*, ){0,3}@value=(?P<value>.+?)(?=, @[\w-]+=|\r?$)"
+    r"(?:@(?!value)\w+=\S*, ){0,3}@value=(?P<value>.+?)(?=, @[\w-]+=|\r?$).*"
 )
+CHANGED_NAME = compile_lazily(r" @name=([^\s,]+)")
 COMMAND = compile_lazily(rf"(?i)(?:{'|'.join(BEFORE_PARAMETERS)}).*")
-ARGUMENT = compile_lazily(r"""(?<!\S)(?:([\w.-]+)=(?:"([^"]*)|'([^']*)|(\S+))|(['"])([\w.-]+)=(.*?)(?=\5|$))""")
+ARGUMENT = compile_lazily(
+    r"""(?<!\S)(?:([\w.-]+)=(?:"([^"]*)|'([^']*)|(\S+?)(?=["'`]{0,2}[).,;]{0,2}(?!\S)))"""
+    r"""|(['"])([\w.-]+)=(.*?)(?=\5|$))"""
+)
+"""An assignment, without the quotes and punctuation of a text that cites the command."""
 ENTITY_OR_TEXT = compile_lazily(r"&#?\w{1,8};|(?s:.)")
 
 
@@ -80,8 +85,9 @@ def list_parameters(text: str) -> Iterator[Parameter]:
         spans = {found[1]: found.span(found.lastindex or 0) for found in ATTRIBUTE.finditer(text, *element.span(2))}
         yield from _read_element(element[1], text, spans)
     for change in CHANGE.finditer(text) if "@value=" in text else ():
-        if change["tag"] == "recipient" or change["name"]:
-            yield Parameter(change.span("value"), change["name"] or "recipient")
+        renamed = CHANGED_NAME.search(change[0])
+        if renamed or change["tag"] == "recipient":
+            yield Parameter(change.span("value"), renamed[1] if renamed else "recipient")
             continue
         parent = change["set"] or ""
         is_of_agent = change["kind"] == "instance_attributes" and "/cib/status" not in text

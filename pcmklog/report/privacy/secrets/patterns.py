@@ -11,8 +11,9 @@ from functools import cache
 from typing import NamedTuple
 
 from pcmklog.parsers.secret_names import NAMES, WORDS
+from pcmklog.state.config.secret_values import MASK
 
-HIDDEN = "[hidden by pcmklog]"
+HIDDEN = MASK
 
 REACH = 24  # letters around one of IN_NAMES within which the whole name stands, and what may not follow it
 SESSION_IDS = ("sessid", "sessionid", "session-id")
