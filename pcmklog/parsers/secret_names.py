@@ -43,6 +43,7 @@ NAMES = (
     r"(?:passw|pass-?phrase|pass_phrase|passcode|secret|(?<!load)(?<!import)(?<!condition)credential|bindpw|rootpw|authtok(?!_type)"
     rf"|{'|'.join(IN_OTHER_LANGUAGES)}|{IPMI_KEY}"
     r"|(?:store|key)pass(?![a-z])|(?<=[a-z])(?<!by)(?<!com)pass(?=[\"']?=)|csrf\w{0,12}token|token[_-]?value"
+    r"|(?<=[a-z])(?<!old)pwd?(?=[\"']?=|\[[a-z])"
     r"|(?:api-session-|jsession|phpsess)id|wep[_-]?key|(?:in|out|auth|session)cookie"
     rf"|(?:{KEY_KINDS})[_-]?key"
     r"|(?:auth|access|refresh|session|api|bearer|csrf|id|security|vault)[_-]?token)"

@@ -116,8 +116,8 @@ def find_secrets(name: str, value: str) -> tuple[Span, ...]:
 
 def find_variable_secrets(name: str, value: str) -> tuple[Span, ...]:
     """The same for a variable of a cluster daemon; one that the site added is secret unless it is plainly harmless."""
-    is_known = KNOWN_VARIABLE.fullmatch(name) or rate_name(name) is Rating.HARMLESS
-    if is_known or all(map(_is_plain_argument, value.split())):
+    is_name = rate_name(name) is Rating.HARMLESS and not looks_generated(value)
+    if KNOWN_VARIABLE.fullmatch(name) or is_name or all(map(_is_plain_argument, value.split())):
         return find_secrets(name, value)
     return ((0, len(value)),)
 

@@ -28,7 +28,9 @@ group by s.id, s.lines
 """Each with the line at which its configuration has ended."""
 IS_ANALYSED = "select 1 from duckdb_tables() where table_name = 'node'"
 """The changes of the CIB are only known once the nodes and their times are."""
-VARIABLE = compile_lazily(r"""[#\s]*(?:export\s+)?(?P<name>[A-Za-z_]\w*)=(?:"([^"]*)"|'([^']*)'|(.*?))\s*(?:\s#.*)?$""")
+VARIABLE = compile_lazily(
+    r"""[#\s]*(?:(?:export|readonly|declare|typeset)\s+(?:-\w+\s+)?)?(?P<name>[A-Za-z_]\w*)=(?:"([^"]*)"|'([^']*)'|(.*?))\s*(?:\s#.*)?$"""
+)
 """An assignment, also one that is commented out."""
 CONTEXT = compile_lazily(r"\S{1,20}\s{0,3}\Z")
 CONTEXT_CHARS = 23

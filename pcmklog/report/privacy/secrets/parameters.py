@@ -27,7 +27,8 @@ BEFORE_PARAMETERS = (
     "alert create ", "alert update ", "alert recipient ",
 )  # fmt: skip
 """In the commands and listings that have parameters, in lower case."""
-MARKS = ("value=", "<podman ", "<docker ", *BEFORE_PARAMETERS)
+SETTERS = ("crm_resource -", "crm_attribute -", "attrd_updater -", "resource param ", "node attribute ")
+MARKS = ("value=", "<podman ", "<docker ", " aborted by ", *SETTERS, *BEFORE_PARAMETERS)
 """A text in lower case that has a parameter contains one of these."""
 ELEMENT = compile_lazily(r"""<(nvpair|recipient|podman|docker)((?:\s+[\w:-]+=(?:"[^"]*"?|'[^']*'?|[^\s<>]*))++)""")
 ATTRIBUTE = compile_lazily(r"""([\w:-]+)=(?:\\?"([^"]*?)(?:\\?"|$)|'([^']*)|([^\s<>]*?)(?=\s|/?$))""")
@@ -38,11 +39,21 @@ CHANGE = compile_lazily(
 )
 CHANGED_NAME = compile_lazily(r" @name=([^\s,]+)")
 COMMAND = compile_lazily(rf"(?i)(?:{'|'.join(BEFORE_PARAMETERS)}).*")
-ARGUMENT = compile_lazily(
-    r"""(?<!\S)(?:([\w.-]+)=(?:"([^"]*)|'([^']*)|(\S+?)(?=["'`]{0,2}[).,;]{0,2}(?!\S)))"""
-    r"""|(['"])([\w.-]+)=(.*?)(?=\5|$))"""
-)
+WORD = r"""(?:"([^"]*)|'([^']*)|(\S+?)(?=["'`]{0,2}[).,;]{0,2}(?!\S)))"""
+SET_WORD = compile_lazily(rf"\s*{WORD}")
+ARGUMENT = compile_lazily(rf"""(?<!\S)(?:([\w.-]+)={WORD}|(['"])([\w.-]+)=(.*?)(?=\5|$))""")
 """An assignment, without the quotes and punctuation of a text that cites the command."""
+ABORTED = compile_lazily(
+    r"(?m) aborted by [\w.:-]+(?:,| doing \w+) (?P<name>[\w.-]+)=(?P<value>.+?)"
+    r"(?=: (?:Configuration|Non-status|Transient attribute) change|\r?$)"
+    r"|tag=nvpair, id=[\w.:-]+, name=(?P<old_name>[\w.-]+), value=(?P<old_value>.+?)(?=, magic=|\r?$)"
+)
+"""The controller quotes the change that aborts a transition.  The second form is that of early 1.1 versions."""
+SETTER = compile_lazily(rf"(?:{'|'.join(SETTERS)})[^|;&\n]{{0,2000}}")
+SET_NAME = compile_lazily(
+    r"""(?:\s(?:-[pn] ?|--(?:set-parameter|name)[ =])|(?P<verb>\sset ))["']?(?P<name>[\w.-]+)["']?"""
+)
+SET_VALUE = compile_lazily(r"\s(?:-[vU] ?|--(?:parameter-value|update)[ =])")
 ENTITY_OR_TEXT = compile_lazily(r"&#?\w{1,8};|(?s:.)")
 
 
@@ -96,6 +107,20 @@ def list_parameters(text: str) -> Iterator[Parameter]:
     for command in COMMAND.finditer(text):
         for argument in ARGUMENT.finditer(text, *command.span()):
             yield Parameter(argument.span(argument.lastindex or 0), argument[1] or argument[6])
+    for line in ABORTED.finditer(text) if "abort" in text else ():
+        yield Parameter(line.span(line.lastindex or 0), line["name"] or line["old_name"])
+    for command in SETTER.finditer(text):
+        yield from _read_setter(text, *command.span())
+
+
+def _read_setter(text: str, begin: int, end: int) -> Iterator[Parameter]:
+    """Yield the parameter of a command that takes its name and its value as separate arguments."""
+    named = SET_NAME.search(text, begin, end)
+    if named is None:
+        return
+    before_value = named if named["verb"] else SET_VALUE.search(text, begin, end)
+    if before_value and (value := SET_WORD.match(text, before_value.end())):
+        yield Parameter(value.span(value.lastindex or 0), named["name"])
 
 
 def _read_element(tag: str, text: str, spans: dict[str, Span]) -> Iterator[Parameter]:
