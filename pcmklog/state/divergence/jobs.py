@@ -17,6 +17,7 @@ from pcmklog.state.host.boots.boot_spans import BootSpan, find_last_boot, list_b
 from pcmklog.state.host.boots.units import UNIT_NAME, read_unit_changes
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.store import Store
+from pcmklog.words import fill_placeholders
 
 OWN_LINES_S = 3.0  # before the result of its job, in which a unit says why it failed
 NAMED = r"(?P<name>\S+\.[a-z]+(?= - )|.+?(?=\.*$))"  # by its name, or only by its description
@@ -44,7 +45,7 @@ def name_unit(text: str) -> str:
 
 def _match_job(pattern: str, line: LogLine) -> str:
     is_own = line.program == "systemd" and line.pid in (1, None)
-    found = re.match(pattern.replace("<any>", NAMED), line.message) if is_own else None
+    found = re.match(fill_placeholders(pattern, {"any": NAMED}), line.message) if is_own else None
     return name_unit(found["name"]) if found else ""
 
 
@@ -82,7 +83,7 @@ def _list_reasons(unit: str, lines: Sequence[LogLine]) -> Iterator[tuple[str, Lo
     """Yield what lines say about the failure of a unit, the most exact first."""
     path = "/" + unit.removesuffix(".mount").lstrip("/").replace("-", "/")
     for pattern, how in _get_table()["reasons"].items():
-        own = pattern.replace("<unit>", re.escape(unit)).replace("<path>", re.escape(path))
+        own = fill_placeholders(pattern, {"unit": re.escape(unit), "path": re.escape(path)})
         yield from ((found.expand(how), line) for line in lines if (found := re.match(own, line.message)))
 
 
@@ -90,7 +91,10 @@ def find_cycle(store: Store, node: str, since: float, until: float) -> tuple[lis
     """Return the units of the ordering cycles that systemd logged, if the cluster or what it awaits is among them."""
     table = _get_table()
     found = [
-        (name, line) for line in read_lines(store, node, since, until) if (name := _match_job(table["cycle"], line))
+        (job.removesuffix("/start"), line)
+        for line in read_lines(store, node, since, until)
+        for job in _match_job(table["cycle"], line).split()
+        if job.endswith("/start")
     ]
     names = [*dict.fromkeys(name for name, _ in found)]
     return (names, found[0][1]) if table["awaited"].keys() & names else None
