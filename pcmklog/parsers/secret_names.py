@@ -71,6 +71,7 @@ SECRET_WORD = compile_lazily(
 SUSPECT_WORD = compile_lazily(
     r"\w*(?<!mon)(?<!hot)keys?|\w*auth|authentication|authorization|sig|signature|salt|pepper|seed|hash|hmac|nonce"
     r"|licen[cs]e|lizenz|session|ticket|code|pat|sas|priv|private|comm|kg|kw|ak|sk|zugang"
+    r"|chap|unseal|unlock|encrypt|wallet|keytab|auth(?:info|str|string|data)"
     r"|\w*(?:schlu|schlue)ssel|cle|clef|jeton|llave|chave|chiave|sleutel|nyckel|klucz|klic|avain|anahtar"
 )
 NOT_SECRET = compile_lazily(
@@ -82,7 +83,7 @@ NOT_SECRET = compile_lazily(
 PROPERTY_WORD = compile_lazily(
     r"type|method|mode|prot|proto|protocol|algo|algorithm|backend|plugin|policy|level|profile|prompt|format|version"
     r"|\w*timeout|interval|delay|wait|ttl|lifetime|length|size|count|retries|limit|port|env|var|enabled?|required"
-    r"|\w*user|username|owner|group|\w*host|hostname|server|ip|\w*addr|address|domain|realm|region|zone"
+    r"|owner|group|ip|\w*addr|address|domain|realm|region|zone"
 )
 """The last word of a name whose value only describes a secret or its use, as in `auth_type`."""
 PLACE_WORD = compile_lazily(
@@ -124,10 +125,17 @@ def rate_name(name: str) -> Rating:
     if NOT_SECRET.search(joined):
         return Rating.UNKNOWN if has_secret_word else Rating.HARMLESS
     if PLACE_WORD.fullmatch(last) and not SECRET_PART.fullmatch(last):
-        return Rating.REFERENCE if has_secret_word else Rating.HARMLESS
+        return Rating.REFERENCE if has_secret_word else _rate_place(words)
     if has_secret_word or last in MISSPELLABLE or is_misspelt_secret(name):
         return Rating.SECRET
     return Rating.SUSPECT if any(map(SUSPECT_WORD.fullmatch, words)) else Rating.UNKNOWN
+
+
+def _rate_place(words: list[str]) -> Rating:
+    """Rate a name that ends like that of a place; `session_id` or `auth_info` may still hold a secret."""
+    if not any(map(SUSPECT_WORD.fullmatch, words)):
+        return Rating.HARMLESS
+    return Rating.SUSPECT if words[-1] == "info" else Rating.UNKNOWN
 
 
 def may_name_secret(name: str) -> bool:

@@ -38,10 +38,11 @@ MAPS_OF_NODES = ("pcmk_host_map", "pcmk_delay_base")
 NAME = r"[^\W\d][\w.-]{0,80}+"
 NAMED = compile_lazily(
     rf"""(?<![\w.-])(?:(?:-D|--?)?(?P<assigned>{NAME})(?:\\?["']?\s?=>?[ ]?(?!{NAME}=[^=])|\\?["']:\s*|:\s+)"""
+    rf"""|(?P<prefix>{NAME}):(?=[^\s:/])"""
     rf"""|(?<![^\s"'])(?:--?(?P<option>(?=\w\w){NAME})|(?P<word>{NAME}))\s+(?![-=]))"""
-    r"(?:(?i:bearer|basic|token)\s+(?!-))?"
+    r"(?:(?i:bearer|basic|token)\s+(?!-)|(?<=[Aa]uthorization: )[A-Za-z-]{2,20} (?=[^\s-]))?"
 )
-"""What introduces a value: `name=`, `"name":`, `Header: Bearer`, `--option` or a mere word."""
+"""What introduces a value: `name=`, `"name":`, `name:`, `Header: Bearer`, `--option` or a mere word."""
 VALUE = compile_lazily(
     r"""\\?(["'])(?P<quoted>.*?)(?:\\?\1|$)|\{(?P<braced>[^{}"]+)\}"""
     r"""|(?P<bare>(?:\\ |(?![;,&][\w .-]{1,40}=|;?["']?(?:\s|$)).)+)"""
@@ -58,15 +59,26 @@ SNMP = compile_lazily(r"(?i)snmp|trap|-v ?(?:1|2c)\b")
 ALGORITHM = compile_lazily(
     r"(?i)(?:sha|md5|aes|des|rsa)[\d-]*|basic|digest|password|plain|ldap|pam|krb5\w?|kerberos|sourceip[a-z-]*"
 )
-USER_NAME = compile_lazily(r"(?i)(?:user(?:name|id)?|login|logon|account|admin|connect|^u)$")
+USER_NAME = compile_lazily(r"(?i)(?:user(?:name|id|s|_?list|_?info)?|login(?:_?info)?|logon|account|admin|connect|^u)$")
 AFTER_USER = compile_lazily(r"[\w.@\\-]{1,80}[:%/,](?!/)(?P<secret>[^\s@]{5,}+)")
+LOGINS = compile_lazily(r"[\w.-]{1,80}:[^\s,]+(?:[, ][\w.-]{1,80}:[^\s,]+)+")
+LISTED_PASSWORD = compile_lazily(r":([^\s,]+)")
 BEFORE_HOST = compile_lazily(
     r"""://[^\s/:@]{0,100}:(?!\d{1,5}/)(?P<in_url>[^\s"']{1,300})@"""
-    r"""|(?<![^\s"'=])[\w.-]{1,64}[:/](?!/)(?P<bare>[^\s"'/]{3,300})@(?!sha256:)(?=[\w/])"""
+    r"""|(?:(?<![^\s"'=])|(?<=thin:)|(?<=oci:))[\w.-]{1,64}[:/](?!/)(?P<bare>[^\s"'/]{3,300})@(?!sha256:)(?=[\w/])"""
 )
-URL = compile_lazily(r"""://(?:(?P<user>[^\s/:@"']{1,300})@)?[^\s/?#"']*(?P<rest>[^\s"']*)""")
+URL = compile_lazily(r"""://(?:(?P<user>[^\s/:@"']{1,300})@)?(?P<host>[^\s/?#"']*)(?P<rest>[^\s"']*)""")
 URL_PART = compile_lazily(r"[^/?#&=;@:]{8,}")
+HOST_LABEL = compile_lazily(r"[\w-]{12,}")
+RECEIVER_NAME = compile_lazily(r"(?i)^recipient$|webhook|hook_?(?:url|uri|path|id)")
+HOOK_FOLDER = compile_lazily(r"(?i)/(?:\w*hooks?|ping|push|tokens?|keys?)/")
+"""Whoever knows the address of such a receiver can post to it, so the address itself is the credential."""
+ROUTE_WORD = compile_lazily(r"[A-Za-z][a-z]*(?:[A-Z][a-z]{2,}|[_.-][a-z]+)*\d?")
+HOST_SCHEMES = ("http", "https", "snmp", "smtp", "smtps", "tcp", "udp", "syslog", "amqp", "amqps", "mqtt", "file")
+"""Other schemes of receivers, such as `slack://`, have a token in the place of the host."""
 WORD = compile_lazily(r"""[^\s"',;=(){}\[\]|]+(?:=+(?![^\s"',;]))?""")
+NAME_OR_KEY = compile_lazily(r"""(?<![^\s"',;=])(?!-)[^\s"',;=/@]++(?![/=])""")
+"""A word that is neither an option nor part of a path."""
 SEPARATOR = compile_lazily(r"[_.:/@-]")
 SIGNS = "!#$%^&*+?~"
 GENERATED = compile_lazily(
@@ -76,7 +88,11 @@ GENERATED = compile_lazily(
     r"|(?=\w{10})[A-Z]*(?:[a-z]{1,2}[A-Z]+){3}[A-Za-z]*",  # the case changes too often for words
     re.ASCII,
 )
-WORD_WITH_YEAR = compile_lazily(r"[A-Z][a-z]+[_.@-]\d{4}\W?")
+WORDS_WITH_NUMBER = compile_lazily(
+    r"[A-Z][a-z]+[_.@-]\d{4}\W?|[A-Z][a-z]{2,}(?:[_.-][A-Za-z][a-z]{2,}){1,5}[_.-]?\d{1,6}\W?"
+)
+RANDOM_PART = compile_lazily(r"[A-Za-z\d]{12,}")
+CHARACTER_RUN = compile_lazily(r"[A-Z]?[a-z]+|[A-Z]+|\d+")
 UUID = compile_lazily(r"(?i)[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}")
 GROUPED = compile_lazily(r"(?=.*\d)[A-Z\d]{4,6}(?:-[A-Z\d]{4,6}){2,}|(?:(?=[a-z]*\d)[a-z\d]{4,6}(?:-|$)){3,}")
 """A licence key."""
@@ -86,12 +102,18 @@ BEFORE_RECEIVER = compile_lazily(
 """The community of an SNMP trap, or the generated address of a service that receives alerts by mail."""
 TECHNICAL = compile_lazily(r"(?i)0x[\da-f]{1,16}|(?:sha|aes|utf|tls|iso|latin|cp|java|jdk|python)v?\d+[a-z]{0,4}\d?")
 SHORTEST_KEY = 6  # characters; a shorter value of a parameter such as `auth` selects a method
+LONGEST_MEAN_RUN = 2.5  # characters of one kind in a random string; names have longer syllables
 SHORTEST = 8  # characters of a password that is recognised by its appearance
 
 KNOWN_VARIABLE = compile_lazily(
-    r"(?:PCMK|SBD|COROSYNC|CMAN|CLUSTER|FENCE|FENCED|DLM|LRMD|HA|OCF|CIB|LIBQB|VALGRIND|MALLOC|G|LC|LD)_\w+|LANG|TZ|PATH"
+    r"(?i:(?:PCMK|HA)_(?:log|debug|stderr|trace|blackbox|node|fail_fast|panic|authkey|remote|(?:ca|cert|crl|key)_file|tls"
+    r"|dh_|ipc|cluster_type|quorum_type|stack|schema|valgrind|callgrind|use_logd|cib_timeout|shutdown_delay))\w*"
+    r"|SBD_(?:DEVICE|PACEMAKER|STARTMODE|DELAY_START|WATCHDOG|TIMEOUT_ACTION|MOVE_TO|SYNC_RESOURCE|PIDFILE)\w*"
+    r"|(?:SBD|COROSYNC|CMAN|FENCED|DLM|CONFIG_LOADER|CCSD|GROUPD|NOTIFYD)\w*_(?:OPTS|OPTIONS)|CONFIG_LOADER"
+    r"|(?:LIBQB|VALGRIND|MALLOC|G|LC|LD)_\w+|LANG|TZ|PATH"
 )
-"""The variables of the cluster's daemons and of the libraries that they use."""
+"""The variables of the cluster's daemons and of the libraries that they use.  Sites use the same prefixes for their own."""
+NAMING_VARIABLE = compile_lazily(r"(?i)(?:user|name|host|server|node|group|domain|dev|device|file|dir|mode|type)s?$")
 
 
 @lru_cache(1 << 14)
@@ -106,7 +128,8 @@ def find_secrets(name: str, value: str) -> tuple[Span, ...]:
         return ((0, len(value)),)
     if name in MAPS_OF_NODES or value.isdecimal():
         return ()
-    spans = [*_find_named_values(value), *_find_short_options(name, value), *_find_in_urls(value)]
+    spans = [*_find_named_values(value), *_find_short_options(name, value), *_find_in_urls(name, value)]
+    spans += (word.span() for word in NAME_OR_KEY.finditer(value) if _is_random(word[0]))
     spans += _find_after_user(name, value, 0)
     is_command = value.startswith(("/", "-")) and " " in value
     if is_command or rate_name(name) is Rating.UNKNOWN:
@@ -116,7 +139,7 @@ def find_secrets(name: str, value: str) -> tuple[Span, ...]:
 
 def find_variable_secrets(name: str, value: str) -> tuple[Span, ...]:
     """The same for a variable of a cluster daemon; one that the site added is secret unless it is plainly harmless."""
-    is_name = rate_name(name) is Rating.HARMLESS and not looks_generated(value)
+    is_name = NAMING_VARIABLE.search(name) and not may_name_secret(name) and not looks_generated(value)
     if KNOWN_VARIABLE.fullmatch(name) or is_name or all(map(_is_plain_argument, value.split())):
         return find_secrets(name, value)
     return ((0, len(value)),)
@@ -144,13 +167,23 @@ def looks_generated(word: str) -> bool:
         return True
     if len(word) < SHORTEST or _is_harmless(word) or FILE_OR_HOST.fullmatch(word):
         return False
-    if WORD_WITH_YEAR.fullmatch(word) or UUID.fullmatch(word):
+    if any(map(WORDS_WITH_NUMBER.fullmatch, word.split(":"))) or UUID.fullmatch(word):
         return True
     parts = [part for part in SEPARATOR.split(word) if not TECHNICAL.fullmatch(part)]
     if any(GENERATED.fullmatch(part) or _is_mixed(part) for part in parts):
         return True
     has_sign = any(sign in word[1:] for sign in f"{SIGNS}@")
     return has_sign and _count_kinds(word) > 2
+
+
+def _is_random(word: str) -> bool:
+    """Return whether a word is so unlike any name that it is hidden even where a name is expected."""
+    if _count_kinds(word) < 3 or len(word) < SHORTEST or _is_harmless(word):
+        return False
+    if _count_kinds(word) > 3 and "%" not in word and "$" not in word:
+        return True
+    parts = filter(_is_mixed, RANDOM_PART.findall(word))
+    return any(len(part) / len(CHARACTER_RUN.findall(part)) < LONGEST_MEAN_RUN for part in parts)
 
 
 def _is_mixed(part: str) -> bool:
@@ -197,8 +230,8 @@ def _locate_value(text: str, begin: int) -> Span:
 def _find_named_values(text: str) -> Iterator[Span]:
     done = 0
     for named in NAMED.finditer(text):
-        name = named["assigned"] or named["option"] or named["word"]
-        if named["word"]:
+        name = named["assigned"] or named["option"] or named["word"] or named["prefix"]
+        if named["word"] or named["prefix"]:
             is_relevant = rate_name(name) is Rating.SECRET
         else:
             is_relevant = may_name_secret(name) or USER_NAME.search(name) is not None
@@ -233,25 +266,55 @@ def _is_port_mapping(value: str) -> bool:
 
 def _find_after_user(name: str, value: str, offset: int) -> Iterator[Span]:
     """Yield the password in a value such as `ops:tulip`, where the name only announces a user."""
-    login = AFTER_USER.match(value) if USER_NAME.search(name) else None
+    if not USER_NAME.search(name):
+        return
+    if LOGINS.fullmatch(value):
+        listed = (found for found in LISTED_PASSWORD.finditer(value) if not _is_harmless(found[1]))
+        yield from ((offset + found.start(1), offset + found.end(1)) for found in listed)
+        return
+    login = AFTER_USER.match(value)
     if login and not _is_harmless(login["secret"]) and not value.startswith(f"{login['secret']}:"):
         yield offset + login.start("secret"), offset + login.end("secret")
 
 
-def _find_in_urls(text: str) -> Iterator[Span]:
+def _find_in_urls(name: str, text: str) -> Iterator[Span]:
     if receiver := BEFORE_RECEIVER.match(text):
         yield receiver.span(receiver.lastindex or 0)
     if "@" in text:
         yield from (login.span("in_url" if login["in_url"] else "bare") for login in BEFORE_HOST.finditer(text))
+    is_receiver = RECEIVER_NAME.search(name) is not None
+    if is_receiver and name != "recipient" and "://" not in text:  # a part of an address, as in `webhook_path`
+        yield from (part.span() for part in URL_PART.finditer(text) if looks_generated(part[0]))
     for url in URL.finditer(text):
-        if url["user"] and looks_generated(url["user"]):
+        is_web = text.endswith(("http", "https"), 0, url.start())
+        if url["user"] and (looks_generated(url["user"]) or (is_web and len(url["user"]) >= SHORTEST)):
             yield url.span("user")
-        yield from (part.span() for part in URL_PART.finditer(text, *url.span("rest")) if looks_generated(part[0]))
+        yield from _find_in_path(text, *url.span("rest"), is_receiver=is_receiver)
+        if is_receiver and not text.endswith(HOST_SCHEMES, 0, url.start()):
+            yield from (part.span() for part in URL_PART.finditer(text, *url.span("host")))
+        elif is_receiver:
+            yield from (part.span() for part in HOST_LABEL.finditer(text, *url.span("host")) if _is_token(part[0]))
+
+
+def _find_in_path(text: str, begin: int, end: int, *, is_receiver: bool) -> Iterator[Span]:
+    """Yield the secret parts of the path and the query of a URL.  Of a receiver, only words of the route stay."""
+    folder = HOOK_FOLDER.search(text, begin, end)
+    for part in URL_PART.finditer(text, begin, end):
+        is_in_hook = folder is not None and part.start() >= folder.end() and not text.startswith("=", part.end())
+        is_argument = text[part.start() - 1] in "=:#" and not _is_harmless(part[0])
+        is_no_route = is_argument or not ROUTE_WORD.fullmatch(part[0])
+        if is_in_hook or (is_receiver and is_no_route) or looks_generated(part[0]):
+            yield part.span()
+
+
+def _is_token(label: str) -> bool:
+    """Return whether a label of a host name changes between letters and digits more often than a name does."""
+    return "-" not in label and len(label) / len(CHARACTER_RUN.findall(label) or [label]) < LONGEST_MEAN_RUN
 
 
 def _find_by_appearance(text: str) -> Iterator[Span]:
     """Yield the words that look like passwords, unless what precedes them announces a name."""
-    named = (found for found in NAMED.finditer(text) if not found["word"])
+    named = (found for found in NAMED.finditer(text) if found["assigned"] or found["option"])
     exempt = {found.end() for found in named if rate_name(found["assigned"] or found["option"]) is Rating.HARMLESS}
     exempt.update(found.end() for found in SHORT_OPTION.finditer(text) if found["letter"] in NAME_LETTERS)
     for word in WORD.finditer(text):
