@@ -112,7 +112,7 @@ KNOWN_VARIABLE = compile_lazily(
     r"|(?:SBD|COROSYNC|CMAN|FENCED|DLM|CONFIG_LOADER|CCSD|GROUPD|NOTIFYD)\w*_(?:OPTS|OPTIONS)|CONFIG_LOADER"
     r"|(?:LIBQB|VALGRIND|MALLOC|G|LC|LD)_\w+|LANG|TZ|PATH"
 )
-"""The variables of the cluster's daemons and of the libraries that they use.  Sites use the same prefixes for their own."""
+"""The variables of the daemons and their libraries.  A prefix is not enough, because sites use it too."""
 NAMING_VARIABLE = compile_lazily(r"(?i)(?:user|name|host|server|node|group|domain|dev|device|file|dir|mode|type)s?$")
 
 

@@ -47,6 +47,12 @@ IPMI_PW=<kestrel37vx>
 export SSHPASS='<kestrel38vx>'
 BMC_THING="<liquorice>"
 #BMC_OLD=<peppermint>
+PCMK_fail_fast=no; ILO=<spearmint>
+: ${ILO_OLD:=<wintergreen>}
+SPACED = <horehound>
+LONG="first \\
+<sarsaparilla>"
+# bmc: admin / <kestrel39vx>
 """
 LOGGED = (
     'fence_cisco_ucs[9]: <aaaLogin inName="ucsberta" /> outCookie="1798282422/5c1f7e92-11aa-4bcd-9e01-7d20c3f4a5b6"',
@@ -173,6 +179,7 @@ def test_redaction_replaces_the_hosts_and_users_of_the_configuration(run, plante
         '++ /cib/configuration/resources:  <podman image="shop" options="-e DBPW=@@"/>',
         "notice: Transition 4 aborted by nv9 doing create opts=-v --creds @@: Configuration change",
         "Triggered transition abort (complete=1, tag=nvpair, id=nv1, name=mdp, value=@@, magic=NA, cib=0.6.1)",
+        '++ /cib/configuration/resources:  <primitive id="bmc" description="login ops, pw @@"/>',
         "notice: Setting dbpw[alpha1]: (unset) -> @@",
         "sudo: ops : COMMAND=/usr/sbin/crm_resource -r db -p mdp -v @@",
         "sudo: ops : COMMAND=/usr/sbin/crm resource param db set mdp @@",

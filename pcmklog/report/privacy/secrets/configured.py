@@ -10,6 +10,7 @@ from collections.abc import Container, Iterable, Iterator
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.config import pacemaker_env
 from pcmklog.parsers.secret_names import Rating, is_secret_setting, rate_name
+from pcmklog.report.privacy.secrets.environment import find_loose_secrets, split_line
 from pcmklog.report.privacy.secrets.known_values import ValueInContext
 from pcmklog.report.privacy.secrets.parameters import list_parameters
 from pcmklog.state.config.pair_names import map_pair_names
@@ -28,10 +29,6 @@ group by s.id, s.lines
 """Each with the line at which its configuration has ended."""
 IS_ANALYSED = "select 1 from duckdb_tables() where table_name = 'node'"
 """The changes of the CIB are only known once the nodes and their times are."""
-VARIABLE = compile_lazily(
-    r"""[#\s]*(?:(?:export|readonly|declare|typeset)\s+(?:-\w+\s+)?)?(?P<name>[A-Za-z_]\w*)=(?:"([^"]*)"|'([^']*)'|(.*?))\s*(?:\s#.*)?$"""
-)
-"""An assignment, also one that is commented out."""
 CONTEXT = compile_lazily(r"\S{1,20}\s{0,3}\Z")
 CONTEXT_CHARS = 23
 
@@ -42,9 +39,7 @@ def collect_configured_secrets(store: Store, names: Container[str]) -> set[str]:
     A secret that could also be an ordinary word is returned only together with the text that precedes it.
     """
     found = collect_parameter_secrets({*_read_cibs(store), *_read_changes(store)}, names)
-    for name, value in _read_variables(store):
-        found.update(_list_forms(name, value, find_variable_secrets(name, value), names))
-    return found
+    return found.union(_read_environment(store, names))
 
 
 def collect_parameter_secrets(parameters: Iterable[tuple[str, str]], names: Container[str]) -> set[str]:
@@ -63,12 +58,14 @@ def _list_secret_variables(store: Store) -> frozenset[str]:
     return frozenset(row.path for row in rows if find_variable_secrets(row.path, row.value) == ((0, len(row.value)),))
 
 
-def _list_forms(name: str, value: str, spans: Iterable[Span], names: Container[str]) -> Iterator[str]:
+def _list_forms(
+    name: str, value: str, spans: Iterable[Span], names: Container[str], operator: str = "="
+) -> Iterator[str]:
     """Yield the forms in which other texts may repeat the secrets of a parameter."""
     for begin, end in spans:
         secret = value[begin:end]
         if begin == 0:
-            contexts = [f"{name}=", f'{name}="', f"{name}='", f"name={name}, value="]
+            contexts = [f"{name}{operator}{quote}" for quote in ("", '"', "'")] + [f"name={name}, value="]
         else:
             contexts = CONTEXT.findall(value, max(begin - CONTEXT_CHARS, 0), begin)
         is_timeout = name == "token" and secret.isdecimal()  # Corosync's setting has the same name
@@ -88,7 +85,7 @@ def _read_cibs(store: Store) -> Iterator[tuple[str, str]]:
         line
         for cib in store.rows(CIBS)
         for line in store.raw_lines(cib.id, 1, cib.last)
-        if "value=" in line or "options=" in line
+        if "value=" in line or "options=" in line or "description=" in line
     }
     for line in lines:
         for parameter in list_parameters(line):
@@ -109,8 +106,10 @@ def _read_changes(store: Store) -> Iterator[tuple[str, str]]:
         yield from ((name, value) for name in known for value in own_values)
 
 
-def _read_variables(store: Store) -> set[tuple[str, str]]:
+def _read_environment(store: Store, names: Container[str]) -> Iterator[str]:
     sources = (source for source in store.sources if source.format == pacemaker_env.FILE)
-    lines = {line for source in sources for line in store.raw_lines(source.id, 1, source.lines) if "=" in line}
-    matches = filter(None, map(VARIABLE.match, lines))
-    return {(found["name"], found[found.lastindex or 0]) for found in matches}
+    for line in {line for source in sources for line in store.raw_lines(source.id, 1, source.lines)}:
+        variables, rest = split_line(line)
+        yield from find_loose_secrets(rest)
+        for name, operator, value in variables:
+            yield from _list_forms(name, value, find_variable_secrets(name, value), names, operator)

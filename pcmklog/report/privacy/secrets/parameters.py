@@ -28,10 +28,11 @@ BEFORE_PARAMETERS = (
 )  # fmt: skip
 """In the commands and listings that have parameters, in lower case."""
 SETTERS = ("crm_resource -", "crm_attribute -", "attrd_updater -", "resource param ", "node attribute ")
-MARKS = ("value=", "<podman ", "<docker ", " aborted by ", *SETTERS, *BEFORE_PARAMETERS)
+MARKS = ("value=", ' description="', "<podman ", "<docker ", " aborted by ", *SETTERS, *BEFORE_PARAMETERS)
 """A text in lower case that has a parameter contains one of these."""
 ELEMENT = compile_lazily(r"""<(nvpair|recipient|podman|docker)((?:\s+[\w:-]+=(?:"[^"]*"?|'[^']*'?|[^\s<>]*))++)""")
 ATTRIBUTE = compile_lazily(r"""([\w:-]+)=(?:\\?"([^"]*?)(?:\\?"|$)|'([^']*)|([^\s<>]*?)(?=\s|/?$))""")
+DESCRIPTION = compile_lazily(r'''\sdescription="([^"]+)"''')
 COMMAND_ATTRIBUTES = ("options", "run-command")
 CHANGE = compile_lazily(
     r"(?m)(?:/(?P<kind>\w+)\[@id='(?P<set>[^']{1,300})'\]/)?(?P<tag>nvpair|recipient)\[@id='(?P<id>[^']{1,300})'\]: +"
@@ -95,6 +96,8 @@ def list_parameters(text: str) -> Iterator[Parameter]:
     for element in ELEMENT.finditer(text):
         spans = {found[1]: found.span(found.lastindex or 0) for found in ATTRIBUTE.finditer(text, *element.span(2))}
         yield from _read_element(element[1], text, spans)
+    for description in DESCRIPTION.finditer(text):
+        yield Parameter(description.span(1), "description", is_xml=True)
     for change in CHANGE.finditer(text) if "@value=" in text else ():
         renamed = CHANGED_NAME.search(change[0])
         if renamed or change["tag"] == "recipient":
