@@ -93,7 +93,7 @@ PLACE_WORD = compile_lazily(
     r"|image|container|service|unit|db|database|schema|queue|cluster|site|project|tenant|account|subscription|table"
     r"|targets?|portals?|peers?|master|primary|upstream|proxy|gateway|vm|login|email|mail|sender|subject|rsc"
     r"|attribute|roles?|state|status|score|release|baseline|loc|info|digest|fingerprint|infrastructure"
-    r"|url|uri|priorities|ciphers|functions|formats|tags"
+    r"|url|uri|priorities|ciphers|functions|formats|tags|clientspec"
 )
 """The last word of a name whose value is a name or a place, as in `password_file`."""
 NAME_WORD = compile_lazily(r"[A-Z]{2,}(?=[A-Z][a-z]{2})|[A-Z]+(?![a-z])|[A-Z]*[^\W\dA-Z_]+")

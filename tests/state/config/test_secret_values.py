@@ -67,6 +67,7 @@ recipient <h7Qp2LxV9sKd4Tn1>@acme.example.com
 recipient https://mon01prod.example.com/api/v2/alerts
 repository ssh://deployment@git.example.com/shop
 client_id shop
+clientspec *app01x.example
 auth_user monitor
 InstanceName PRD_HDB00_sapPrd01db
 uuid 5c1f7e92-11aa-4bcd-9e01-7d20c3f4a5b6
