@@ -46,9 +46,15 @@ def split_line(line: str) -> tuple[list[Variable], str]:
 
 
 def find_loose_secrets(text: str) -> Iterator[str]:
-    """Yield the possible secrets outside assignments: in the continuation of a value, or in a comment."""
-    code, _, comment = text.partition("#")
-    words = (word.strip("\"'\\();") for word in code.split())
-    yield from (word for word in words if word and not is_plain_value(word))
-    words = (word.strip("\"'(),.;:") for word in comment.split())
+    """Yield the possible secrets outside assignments: in the continuation of a value, a command or a comment.
+
+    >>> [[*find_loose_secrets(text)] for text in ('tulips"', "ulimit -c unlimited", "# ops / kestrel28vx")]
+    [['tulips'], [], ['kestrel28vx']]
+    """
+    code = text.partition("#")[0].rstrip()
+    is_continuation = code.endswith("\\") or code.count('"') % 2 == 1 or code.count("'") % 2 == 1
+    if is_continuation:
+        words = (word.strip("\"'\\();") for word in code.split())
+        yield from (word for word in words if word and not word.startswith("-") and not is_plain_value(word))
+    words = (word.strip("\"'(),.;:") for word in text.split())
     yield from (word for word in words if "=" not in word and "://" not in word and looks_generated(word))
