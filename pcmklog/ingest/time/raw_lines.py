@@ -35,6 +35,7 @@ CHUNKS_PER_SLICE = 6  # that begin in one slice of time: what is at hand at once
 FEW_PARTS = 8  # of a chunk, whose times are read one by one; those of all its lines take as long
 MAX_TIMED_CHUNKS = 128  # whose times are kept; 24 bytes a line
 YEARLESS = 1000
+MONTHS_BEFORE_FULL_DATE = 5  # gives a timestamp without a year the year that puts it nearest to the date
 COMMON_FORMATS = frozenset(("corosync2", "pacemaker11", "pacemaker2", "syslog", "syslog-iso"))
 """Formats that most logs have: they are known without a look at all, which takes as long as to read 100,000 lines."""
 
@@ -324,9 +325,18 @@ def _read_times(store: Store, chunk: Row, text: bytes, wanted: Sequence[Span], i
 
 
 def _get_block_start(chunk: Row) -> BlockStart:
-    year = (chunk.base_year or 2000) + chunk.first_year if chunk.first_year < YEARLESS else 0
-    month = int(np.datetime64(int(chunk.first_local), "s").astype("datetime64[M]").astype(int) % 12) + 1
-    return BlockStart(chunk.first_local_time, chunk.first_zone, year, month)
+    """Return what completes the timestamps of a chunk.
+
+    Timestamps without a year are read as following the month that is returned. If the chunk begins with a full date,
+    they come from another log and may be older, so that month lies before the date.
+    """
+    month = np.datetime64(int(chunk.first_local), "s").astype("datetime64[M]").astype(int)
+    if chunk.first_year < YEARLESS:
+        year = (chunk.base_year or 2000) + chunk.first_year
+    else:
+        month -= MONTHS_BEFORE_FULL_DATE
+        year = 1970 + int(month // 12)
+    return BlockStart(chunk.first_local_time, chunk.first_zone, year, int(month % 12) + 1)
 
 
 @once_per_bundle

@@ -24,7 +24,7 @@ for _name, _number in MONTHS.items():
 
 
 class BlockStart(NamedTuple):
-    """The first timestamp of a block, which completes the others; `year` is 0 if they have their own."""
+    """The first timestamp of a block, and the year and month from which timestamps without a year continue."""
 
     local_time: float
     utc_offset: float | None
