@@ -24,6 +24,7 @@ from pcmklog.incidents.findings.saved import FINDINGS, INCIDENTS, load_saved_fin
 from pcmklog.incidents.grouping import find_incidents, renumber_findings
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.catalog.proofread import check_user_templates
+from pcmklog.ingest.files.excerpts import describe_long_service_log
 from pcmklog.ingest.files.read import NoClusterLogError, Progress, read_bundle
 from pcmklog.ingest.identity import cluster_stores, clusters, duplicates, node_names, nodes, releases
 from pcmklog.ingest.time import alignment, dates, display
@@ -186,9 +187,12 @@ def _read_files(bundle: Bundle, store: Store, catalog: Catalog, options: Options
         read_bundle(
             bundle, store, catalog, options.get("progress"), options.get("jobs", 0), secrets=get_secret_search(store)
         )
-    except NoClusterLogError:
-        if not is_worth_answering(store):
-            raise
+    except NoClusterLogError as error:
+        if is_worth_answering(store):
+            return
+        if limit := describe_long_service_log(store):
+            raise NoClusterLogError(f"{error} {limit}") from None
+        raise
 
 
 def load_messages(folders: Sequence[Path] = ()) -> Catalog:

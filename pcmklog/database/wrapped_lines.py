@@ -54,7 +54,9 @@ def _join_records(raw: Sequence[str]) -> list[str]:
     data = "\n".join([*raw, ""]).encode(errors="replace")
     layout = detect_layout(data, strip_terminal_codes)
     if "wrapped" not in layout.names:
-        return []
+        from pcmklog.parsers.pasted.wrapped_services import join_service_lines  # noqa: PLC0415 - only for short texts
+
+        return join_service_lines(raw)
     steps = Layout(layout.steps[: layout.names.index("wrapped") + 1])
     text = b"".join(text for _, text in apply_layout(steps, [data], strip_terminal_codes, Context()))
     return text.decode(errors="replace").split("\n")

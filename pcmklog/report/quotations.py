@@ -8,6 +8,7 @@ from collections.abc import Iterable
 from html import unescape
 
 from pcmklog.ingest.shapes.records import match_header
+from pcmklog.parsers.cleanup.copied_lines import repair_characters
 from pcmklog.parsers.timestamps.finder import find_timestamp
 from pcmklog.report import wording
 from pcmklog.report.facts import Report
@@ -37,6 +38,10 @@ def format_message(line: str | None) -> str:
 
 def _format_without_header(line: str) -> str:
     """Return a line that no format fits; that may be syslog with a date in another language."""
+    if not line.isprintable():
+        from pcmklog.parsers.software.meanings import read_service_line  # noqa: PLC0415 - few lines have colours
+
+        line = repair_characters(line) if read_service_line(line) else line
     stamp = find_timestamp(line, time.time())
     if stamp and not line[: stamp.start].strip() and (tag := HOST_AND_PROGRAM.match(line, stamp.end)):
         return wording.format_log_line(f"{tag['program']}: {format_quote(line[tag.end() :].strip())}")

@@ -27,6 +27,10 @@ def read_blocks(stream: IO[bytes], summary: StreamCounts) -> Iterator[bytes]:
     skipping = False
     while data := stream.read(BLOCK_BYTES):
         summary.bytes += len(data)
+        if len(data) < BLOCK_BYTES and not data.endswith(b"\n"):  # a last line without a newline stays in its block
+            more = stream.read(BLOCK_BYTES - len(data))
+            summary.bytes += len(more)
+            data += more or b"\n"
         data = nul_bytes.shorten_runs(data)
         if skipping:
             newline = data.find(b"\n")

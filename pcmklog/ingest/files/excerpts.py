@@ -5,21 +5,75 @@ One line that names a fault is enough there, and edited messages count. A whole 
 
 from __future__ import annotations
 
-from pcmklog.store import Store, once
+from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
+from pcmklog.store import Row, Store, once
 
 MAX_EXCERPT_LINES = 60  # the log of the shortest start of a node has more
+MAX_SHORT_LINES = 500  # up to which every line of the input is searched
 
 
 @once
 def is_excerpt(store: Store) -> bool:
-    """Return whether all logs and texts of a bundle together are an excerpt."""
-    texts = (row for row in store.sources if row.role in ("log", "text") and row.same_as is None)
-    return sum(row.lines or 0 for row in texts) <= MAX_EXCERPT_LINES
+    """Return whether all logs and texts of a bundle together are an excerpt.
+
+    In a single short file, lines from the log of a service do not count, because they show nothing of the cluster.
+    """
+    texts = _list_texts(store)
+    lines = sum(row.lines or 0 for row in texts)
+    if lines <= MAX_EXCERPT_LINES:
+        return True
+    if len(store.sources) > 1 or lines > MAX_SHORT_LINES:
+        return False
+    return lines - _count_service_lines(store, texts[0]) <= MAX_EXCERPT_LINES
 
 
 def is_paste(store: Store) -> bool:
     """Return whether the input is an excerpt in loose files; folders with several files were collected."""
-    if not is_excerpt(store):
-        return False
+    return is_excerpt(store) and _has_loose_files(store)
+
+
+@once
+def may_be_unordered(store: Store) -> bool:
+    """Return whether somebody may have copied the input together from several logs, in any order."""
+    if is_excerpt(store):
+        return True
+    return sum(row.lines or 0 for row in _list_texts(store)) <= MAX_PASTE_LINES and _has_loose_files(store)
+
+
+def describe_long_service_log(store: Store) -> str:
+    """Return why an input that begins as the log of a service is too long to be explained; empty for other input."""
+    from pcmklog.parsers.software.meanings import read_service_line  # noqa: PLC0415 - a cluster log does not need it
+
+    if is_excerpt(store) or not _has_loose_files(store):
+        return ""
+    heads = (store.raw_lines(row.id, 1, MAX_EXCERPT_LINES) for row in _list_texts(store))
+    line = next(filter(None, (read_service_line(text) for head in heads for text in head)), None)
+    if line is None:
+        return ""
+    return (
+        f"The input has lines from the log of {line.software.name}. Without a cluster log, pcmklog explains one such "
+        f"file of up to {MAX_SHORT_LINES} lines, of which at most {MAX_EXCERPT_LINES} may be other text. "
+        "Pass only the lines around the error."
+    )
+
+
+def _list_texts(store: Store) -> list[Row]:
+    return [row for row in store.sources if row.role in ("log", "text") and row.same_as is None]
+
+
+def _has_loose_files(store: Store) -> bool:
     paths = {row.path for row in store.sources}
     return len(paths) == 1 or not any("/" in path for path in paths)
+
+
+def _count_service_lines(store: Store, source: Row) -> int:
+    """Count the lines from the log of a service, including the indented lines that continue them."""
+    from pcmklog.parsers.software.meanings import read_service_line  # noqa: PLC0415 - a cluster log does not need it
+
+    count, is_of_service = 0, False
+    for line in store.whole_lines(source.id):
+        is_continued = is_of_service and line.text[:1].isspace()
+        is_of_service = is_continued or read_service_line(line.text) is not None
+        if is_of_service:
+            count += line.last - line.first + 1
+    return count

@@ -9,6 +9,7 @@ from string import digits
 from typing import Literal, NamedTuple
 
 from pcmklog.lazy_regex import WordIndex, compile_lazily
+from pcmklog.parsers.cleanup.copied_lines import is_added_prefix, repair_characters
 from pcmklog.parsers.software.facts import Software, Table, list_software, read_reasons
 from pcmklog.parsers.user_patterns import compile_pattern
 
@@ -69,10 +70,11 @@ def list_meanings(software: Software, line: str, *, is_of_agent: bool = True) ->
 
 
 class ServiceLine(NamedTuple):
-    """A line of the log file of a service, without its header."""
+    """A line of the log file of a service. `text` is the repaired line, and `message` its part after the header."""
 
     software: Software
     message: str
+    text: str
 
     def find_meaning(self) -> LineMeaning | None:
         """Return the best entry of its service that fits."""
@@ -81,12 +83,12 @@ class ServiceLine(NamedTuple):
 
 def read_service_line(line: str) -> ServiceLine | None:
     """Return whose log file a line is from, by the form of its header; None if no service has that form."""
-    text = line.lstrip("> \t")[:MAX_CHARS]
+    text = repair_characters(line.lstrip("> \t")[:MAX_CHARS])
     owners = (software for software in list_software() if "log_header" in software.wordings)
     for software in sorted(owners, key=lambda owner: bool(owner.service)):  # the others may only inherit it
         header = compile_pattern(software.wordings["log_header"]).search(text)
-        if header and header.start() == 0:
-            return ServiceLine(software, text[header.end() :])
+        if header and is_added_prefix(text[: header.start()]):
+            return ServiceLine(software, text[header.end() :], text[header.start() :])
     return None
 
 

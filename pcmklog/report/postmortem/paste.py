@@ -20,7 +20,7 @@ from pcmklog.incidents.line_answers import ALARMING, LineAnswer
 from pcmklog.incidents.open_lines import NEEDED_UNIT
 from pcmklog.ingest.catalog.meanings import describe_line
 from pcmklog.ingest.files.cluster_talk import reports_trouble
-from pcmklog.ingest.files.excerpts import is_paste
+from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES, is_paste
 from pcmklog.ingest.files.records import is_filler, list_records
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event, Line
@@ -121,7 +121,7 @@ def explain_paste(store: Store, answers: Sequence[LineAnswer], reports: Sequence
     _set_apart(store, lines, reports)
     echoes = {*_find_echoes(lines)}
     gravest = _choose_gravest(store, [one for one in lines if one.record.proof not in echoes], reports)
-    filler = {*_find_filler(store), *_find_implied(lines), *echoes}
+    filler = {*_find_filler(store), *_find_implied(lines), *_find_service_routine(lines), *echoes}
     telling = [one for one in lines if one is gravest or not (one.record.proof in filler or _is_routine(one))] or lines
     service = next((line.service for line in lines if line.service), "")
     known = gravest.of_agent.meaning if gravest and gravest.of_agent else None
@@ -182,23 +182,20 @@ def _read_paste(store: Store, answers: Sequence[LineAnswer]) -> Iterator[_Pasted
         (one.proof, one.message) for one in read_lines(store, None, -inf, inf) if not one.continues
     )
     of_services = {one.proof: read_service_line(one.text) for one in records}
-    system_logs = {source.id for source in store.sources if source.role == "log"}
     if not (events or logged or any(of_services.values()) or any(describe_line("", one.text) for one in records)):
         return
     further = set() if store.table("snapshot") else {*_find_further_lines(records, {*events, *logged})}
     stated = {fact.proof for fact in list_status_facts(store)}
     answered = {record.proof: answer for answer in answers for record in answer.records}
-    if len({one.node for one in records}) > 1 and all(one.ts is not None for one in records if one.proof in events):
+    has_several_nodes = len({record.node for record in records} - {None}) > 1
+    if has_several_nodes and all(one.ts is not None for one in records if one.proof in events):
         records = sorted(records, key=lambda one: inf if one.ts is None else one.ts)
     for record in records:
         answer = answered.get(record.proof)
         if event := events.get(record.proof):
             yield _Pasted(record, event.text, event.kind, answer, event)
         elif found := of_services[record.proof]:
-            # Among lines of syslog, it was given the node and time of the line before.
-            is_borrowed = isinstance(record.proof, Line) and record.proof.source in system_logs
-            alone = Record(record.text, record.proof) if is_borrowed else record
-            yield _Pasted(alone, found.message, "", answer, service=found.software.name)
+            yield _Pasted(record, found.message, "", answer, service=found.software.name)
         elif record.proof in logged:
             yield _Pasted(record, logged[record.proof], "", answer)
         elif record.proof in stated and not (answer and answer.verdict == "known"):
@@ -278,6 +275,16 @@ def _is_same_work(first: _Pasted, second: _Pasted) -> bool:
         return False
     keys = [name_operation(event) for event in (first.event, second.event)]
     return len({(name, task.replace("probe", "monitor"), node) for name, task, node in keys}) == 1
+
+
+def _find_service_routine(lines: Sequence[_Pasted]) -> Iterator[Proof]:
+    """Yield the lines of a service that report no trouble, if there are too many lines to quote all of them."""
+    if len(lines) <= MAX_EXCERPT_LINES:
+        return
+    for line in lines:
+        is_deciding = line.of_agent is not None and line.of_agent.meaning.is_deciding
+        if line.service and not (line.is_trouble or line.answer or is_deciding):
+            yield line.record.proof
 
 
 def _find_filler(store: Store) -> set[Proof]:

@@ -31,6 +31,7 @@ class MergeRule(NamedTuple):
     same_resources: bool = False  # each of its resources must be reported already
     any_zone: bool = False  # times that differ by a time zone are equal
     once: bool = False  # a remark of the same code covers it at any time
+    any_node: bool = False  # its node is not known
 
 
 class Candidate(NamedTuple):

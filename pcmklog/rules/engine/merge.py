@@ -98,7 +98,7 @@ def _has_node(other: Finding, candidate: Candidate) -> bool:
         if candidate.merge.same_resources and other.code == candidate.finding.code and not any(nodes):
             return True  # the same fault of these resources, said of the whole cluster
         return node is None or any(is_same_host(node, name) for name in nodes if name)
-    return candidate.merge.by_any == "fault" or other.node is None or node in nodes
+    return candidate.merge.any_node or candidate.merge.by_any == "fault" or other.node is None or node in nodes
 
 
 def _overlaps(other: Finding, candidate: Candidate) -> bool:

@@ -6,8 +6,9 @@ from collections.abc import Iterable, Sequence
 from math import inf
 
 from pcmklog.ingest.files.cluster_talk import OF_TOOL, is_about_cluster_trouble
-from pcmklog.ingest.files.excerpts import is_excerpt, is_paste
+from pcmklog.ingest.files.excerpts import MAX_SHORT_LINES, is_excerpt, is_paste
 from pcmklog.model import Event, Line
+from pcmklog.parsers.cleanup.copied_lines import repair_characters
 from pcmklog.parsers.explained import has_only_examples
 from pcmklog.parsers.software.meanings import read_service_line
 from pcmklog.rules.known.matching import Match, NoSetup, Proof, Record, is_harmless, match_problems
@@ -18,7 +19,6 @@ from pcmklog.rules.known.wording import fold_text
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.store import Store, once
 
-MAX_SHORT_LINES = 500
 NEARBY_S = 120.0  # around a symptom, in which the lines of its node may confirm a problem or rule it out
 PASTED_S = 900.0  # the same in a short input, for the lines of all nodes
 PLACES = "select source, line, event from witness"
@@ -55,7 +55,7 @@ def _read_text(store: Store) -> list[tuple[Record, list[Line]]]:
         lines = [*store.whole_lines(file.id)]
         for one, speaker in zip(lines, list_speakers(one.text for one in lines), strict=True):
             places = [Line(file.id, at) for at in range(one.first, one.last + 1)]
-            found.append((Record(one.text, places[0], speaker=speaker), places))
+            found.append((Record(repair_characters(one.text), places[0], speaker=speaker), places))
     return found
 
 

@@ -30,6 +30,7 @@ from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
 from pcmklog.rules.engine.lines import CONFIDENCE, EPISODE_GAP_S, MAX_QUOTED_CHARS, QUOTE_CONFIDENCE, shorten_quote
 from pcmklog.rules.engine.suppress import explain_harmless
 from pcmklog.rules.engine.tables import get_advice
+from pcmklog.rules.known.copied_errors import AFTER_FAILURE_S, BEFORE_FAILURE_S, choose_copied_error
 from pcmklog.rules.known.errors import choose_error, find_exception, find_level
 from pcmklog.rules.known.lines import match_short_input, read_short_input
 from pcmklog.rules.known.matching import Proof, Record
@@ -44,6 +45,8 @@ HEADER = compile_lazily(r"\d\d:\d\d:\d\d|\[\d+\]:")
 TRACE_HEADER = compile_lazily(r"^\[\d+\]\{.*?\(\d+\) : ")  # of SAP HANA, up to the file and line of its source
 TAG = compile_lazily(r"(?<!\S)(?P<program>[\w.-]+)(?:\((?P<resource>[^()\s]+)\))?\[\d+\]:\s+(?:[A-Z]+: )?")
 CLAUSE_END = compile_lazily(r":,? |\[ |\] |ocf-exit-reason:")
+COVERING_COPIED_ERROR = ("RSC801", "RSC802", "RSC803", "SYS966")
+"""The diagnosis of a failed operation reports a service's error of the same time."""
 
 
 @rule("SYS966", "known-problem", "error")
@@ -64,6 +67,17 @@ def detect_last(store: Store, evidence: Container[Proof]) -> Iterator[Candidate]
     others = *_quote_unknown(store, evidence), *_quote_service_error(store, evidence), *_quote_ignored(store)
     for finding in sorted([*known, *others], key=lambda one: one.severity != "error"):
         yield Candidate(finding, Origin.LINE, merge)
+    yield from _quote_copied_error(store, evidence)
+
+
+def _quote_copied_error(store: Store, evidence: Container[Proof]) -> Iterator[Candidate]:
+    """Yield the error from a service's log that was copied together with lines of the cluster."""
+    error = choose_copied_error(store)
+    if error is None or error.proof in evidence:
+        return
+    record = next(record for record in read_short_input(store) if record.proof == error.proof)
+    merge = MergeRule(COVERING_COPIED_ERROR, before_s=BEFORE_FAILURE_S, after_s=AFTER_FAILURE_S, any_node=True)
+    yield Candidate(_report_error(record), Origin.LINE, merge)
 
 
 def _quote_unknown(store: Store, evidence: Container[Proof]) -> Iterator[Finding]:
@@ -76,25 +90,29 @@ def _quote_unknown(store: Store, evidence: Container[Proof]) -> Iterator[Finding
     own = (one for one in read_short_input(store) if is_bare or (find_exception(one) and name_speaker(one.text)))
     error = choose_error([one for one in own if one not in matched and one.proof not in evidence])
     if error and (find_level(error) == "error" or not matched) and not _is_excused(store, error):
-        quote = shorten_quote(find_exception(error) or TRACE_HEADER.sub("", " ".join(error.text.split())))
-        lead = "The output ends in an exception" if find_exception(error) else "The output reports"
-        advice, explanation = "send-output", "No known problem fits this line."
-        if line := read_service_line(error.text):
-            lead, advice = f"The log of {line.software.name} reports", "send-cluster-log"
-            explanation = "The log of a service does not show whether an operation of the cluster failed by this."
-            quote = shorten_quote(" ".join(line.message.split()))
-        yield Finding(
-            error.node,
-            f"{lead}: {quote}.",
-            at=error.ts,
-            evidence=(error.proof,),
-            severity=find_level(error) or "error",
-            confidence=QUOTE_CONFIDENCE,
-            quote=quote,
-            explanation=explanation,
-            advice=get_advice("SYS966", advice),
-            variant=KNOWN_LINE,
-        )
+        yield _report_error(error)
+
+
+def _report_error(error: Record) -> Finding:
+    quote = shorten_quote(find_exception(error) or TRACE_HEADER.sub("", " ".join(error.text.split())))
+    lead = "The output ends in an exception" if find_exception(error) else "The output reports"
+    advice, explanation = "send-output", "No known problem fits this line."
+    if line := read_service_line(error.text):
+        lead, advice = f"The log of {line.software.name} reports", "send-cluster-log"
+        explanation = "The log of a service does not show whether an operation of the cluster failed by this."
+        quote = shorten_quote(" ".join(line.message.split()))
+    return Finding(
+        error.node,
+        f"{lead}: {quote}.",
+        at=error.ts,
+        evidence=(error.proof,),
+        severity=find_level(error) or "error",
+        confidence=QUOTE_CONFIDENCE,
+        quote=quote,
+        explanation=explanation,
+        advice=get_advice("SYS966", advice),
+        variant=KNOWN_LINE,
+    )
 
 
 def _quote_service_error(store: Store, evidence: Container[Proof]) -> Iterator[Finding]:

@@ -21,6 +21,7 @@ from pcmklog.incidents.diagnosis.suspects import (
     agents,
     changes,
     consumers,
+    copied_errors,
     deciding_settings,
     declarations,
     differences,
@@ -75,6 +76,7 @@ OF_FAILURES: tuple[Callable[[Failure], Iterable[Suspect | Link]], ...] = (
     second_copies.list_starters,
     boots.list_boot_copies,
     boots.list_late_remote_nodes,
+    copied_errors.list_copied_error,
     agent_lines.advise_on_symptom,
 )
 """A later source goes deeper, so its remedy replaces that of an earlier one; a mere check replaces none."""

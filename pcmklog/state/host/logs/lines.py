@@ -9,6 +9,7 @@ from operator import attrgetter
 from pcmklog.ingest.shapes.records import Record, split_cut_header, split_known_header
 from pcmklog.model import Line
 from pcmklog.parsers import tidy
+from pcmklog.state.host.logs.copied_services import map_copied_service_lines
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.logs.service_logs import ServiceLog, find_service_logs
 from pcmklog.state.host.logs.system_logs import read_system_logs, sift_system_logs
@@ -43,6 +44,9 @@ def read_lines(  # noqa: PLR0913 - the last three narrow the range
         while len(known) >= CACHED_RANGES or sum(map(len, known.values())) > CACHED_LINES:
             del known[next(iter(known))]
         lines = [*read_system_logs(store, node, since, until, limit, skipped_formats=skipped_formats, having=having)]
+        if copied := map_copied_service_lines(store):
+            lines = [line for line in lines if line.proof not in copied]
+            lines += [line for line in copied.values() if since <= line.ts <= until]
         for log in find_service_logs(store):
             if node is None or log.source.node in (node, None):
                 lines += log.read_last(store, since, until, limit)

@@ -1,0 +1,31 @@
+"""Read the lines from a service's log file that somebody copied between the lines of a cluster or system log."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pcmklog.ingest.files.excerpts import is_paste
+from pcmklog.ingest.shapes.records import split_after_timestamp
+from pcmklog.ingest.time.node_clock import get_clock
+from pcmklog.model import Line
+from pcmklog.parsers.software.meanings import read_service_line
+from pcmklog.state.host.logs.records import LogLine
+from pcmklog.store import Row, Store, once
+
+
+@once
+def map_copied_service_lines(store: Store) -> dict[Line, LogLine]:
+    """Return these lines of an excerpt by their place. They have their own time and program, but name no node."""
+    if not is_paste(store):
+        return {}
+    logs = (source for source in store.sources if source.role == "log" and source.same_as is None)
+    return {line.proof: line for source in logs for line in _read_service_lines(store, source)}
+
+
+def _read_service_lines(store: Store, source: Row) -> Iterator[LogLine]:
+    clock = get_clock(store, source.node)
+    for line in store.whole_lines(source.id):
+        service_line = read_service_line(line.text)
+        if service_line and (timestamp := clock.find_timestamp(service_line.text)):
+            record = split_after_timestamp(service_line.text, timestamp, service_line.software.name)
+            yield LogLine(clock.place(timestamp), None, source.path, Line(source.id, line.first), *record)
