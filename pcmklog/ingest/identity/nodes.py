@@ -23,7 +23,6 @@ from pcmklog.ingest.identity import header_hosts, masked_hosts, renamed_hosts
 from pcmklog.ingest.identity.backups import set_named_backups_aside, set_outranked_files_aside
 from pcmklog.ingest.identity.host_keys import ADDRESS, CHAIN, HostKeys, find_namesakes, get_host_keys
 from pcmklog.ingest.time.rotation import (
-    YEARLESS,
     Rotation,
     estimate_base_years,
     find_rotations,
@@ -156,17 +155,6 @@ select distinct source, fields->>'node' as name from raw_event
 where kind in ('node.state', 'cpg.member') and (fields->>'node') <> '' order by all
 """
 # Where timestamps with and without a year stand in one source: the last of these and the first of those.
-HAS_BOTH_FORMS = f"select 1 from raw_event having min(year) < {YEARLESS} and max(year) >= {YEARLESS}"
-MIXED = f"""
-with mixed as (
-  select source, min(line) filter (year >= {YEARLESS}) as dated, max(line) filter (year < {YEARLESS}) as bare
-  from raw_event where local is not null group by source
-)
-select m.source, b.year as turns, b.local as bare, d.year as year, d.local as dated, m.bare < m.dated as before
-from mixed m
-join raw_event b on b.source = m.source and b.line = m.bare
-join raw_event d on d.source = m.source and d.line = m.dated
-"""
 BULK_ROOTS = f"""
 create temp table bulk_root as
 select id, min(id) over (partition by string_split_regex(path, '{BULK_PATH.pattern}')[1]) as first
@@ -215,8 +203,7 @@ def attribute_sources(store: Store) -> None:
     _note_foreign(store, {*by_folder})
     _update_sources(store, "node", {**owners, **_attribute_by_neighbours(sources_of_nodes, owners)})
     _attribute_bulk_files(store, names)
-    mixed = store.rows(MIXED) if store.one(HAS_BOTH_FORMS) else []
-    _update_sources(store, "base_year", estimate_base_years(sources) | infer_years_from_neighbours(mixed))
+    _update_sources(store, "base_year", estimate_base_years(sources) | infer_years_from_neighbours(store))
     found = find_rotations(sources)
     store.insert("rotation", {name: [getattr(pair, name) for pair in found] for name in Rotation._fields})
     store.execute(

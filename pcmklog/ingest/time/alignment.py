@@ -17,6 +17,7 @@ from statistics import median
 from types import MappingProxyType
 from typing import NamedTuple
 
+from pcmklog.ingest.files.excerpts import may_be_unordered
 from pcmklog.ingest.identity.routine import forget_skipped_times
 from pcmklog.ingest.time.sync import causal_bounds
 from pcmklog.ingest.time.sync.causal_order import enforce_causal_order
@@ -40,7 +41,7 @@ from pcmklog.store import Store
 
 ZONED = "select node from node_zone where proof in ('epoch', 'given')"
 ZONE_STEP_S = 900.0  # zones differ by multiples of a quarter of an hour
-MIN_ZONE_S = 1800.0
+MIN_ZONE_S, MAX_ZONE_S = 1800.0, 26 * 3600.0  # zones reach from UTC-12 to UTC+14
 WHOLE_NOISE_S = 2.0  # timestamps of whole seconds: a smaller offset may be the cut of the timestamp
 PRECISE_NOISE_S = 0.05
 
@@ -126,6 +127,8 @@ def align_clocks(store: Store, given: Mapping[str, float] = MappingProxyType({})
         store.script("within")
     fixed = sorted(clocks, key=lambda c: (c.node != reference, c.node not in given, -c.anchors, c.node))
     enforce_causal_order(store, bounds, [c.node for c in fixed])
+    if may_be_unordered(store):
+        store.script("unordered")
 
 
 def _solve(
@@ -175,9 +178,14 @@ def _apply_model(clock: ClockOffset, model: ClockModel, zoned: set[str]) -> Cloc
 
 
 def _extract_zone(ahead: float, *, known: bool) -> float:
-    """Return the part of an offset that is a zone, unless the zones are known."""
+    """Return the part of an offset that is a zone, unless the zones are known.
+
+    >>> _extract_zone(7203.0, known=False), _extract_zone(3 * 86400.0, known=False)
+    (7200.0, 0.0)
+    """
     steps = round(ahead / ZONE_STEP_S) * ZONE_STEP_S
-    return steps if not known and abs(ahead) >= MIN_ZONE_S and abs(ahead - steps) <= ZONE_STEP_S / 6 else 0.0
+    may_be_zone = not known and abs(ahead) >= MIN_ZONE_S and abs(steps) <= MAX_ZONE_S
+    return steps if may_be_zone and abs(ahead - steps) <= ZONE_STEP_S / 6 else 0.0
 
 
 def _compute_offsets(

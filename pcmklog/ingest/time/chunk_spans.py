@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pcmklog.database.rows import add_columns, coalesce
+from pcmklog.ingest.files.excerpts import may_be_unordered
 from pcmklog.ingest.time.node_clock import get_own_clock
 from pcmklog.ingest.time.years import compute_local_time
 from pcmklog.store import Row, Store
@@ -26,6 +27,8 @@ def list_chunk_spans(store: Store, slack: float) -> Iterator[Row]:
             for shown, own in zip(local_times, (chunk.first_zone, chunk.last_zone), strict=True)
         )
         if ends := [end for end in (first, last) if end is not None]:
+            if chunk.lines == log.lines and log.first_ts is not None and may_be_unordered(store):
+                ends += [log.first_ts, log.last_ts]
             wide = clock.swing_s + max(clock.measure_ambiguity(one) for one in local_times if one is not None) + slack
             yield add_columns(
                 chunk, above=log.first_line - 1, path=log.path, format=log.format, node=log.node,

@@ -7,6 +7,7 @@ from datetime import UTC, datetime, timedelta, timezone, tzinfo
 from zoneinfo import ZoneInfo
 
 from pcmklog.database.rows import make_row
+from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.store import Row, Store
 
 # How far the clock was ahead at the event that is nearest to each time; of two equally near that before it.
@@ -34,6 +35,8 @@ class LocalTimes:
         self.nodes: dict[str | None, Row] = {}
         for node in (row.name for row in store.table("node") if row.name in zones or row.name in apart):
             (zone, east), zone_s = zones.get(node, (None, 0.0)), apart.get(node, 0.0)
+            if abs(east + zone_s) >= DAY_S:  # no zone has this offset, so the clock was wrong
+                zone_s = 0.0
             self.nodes[node] = make_row(node=node, zone=None if zone_s else zone, zone_s=zone_s, east=east + zone_s)
 
     def format_times(self, times: Sequence[tuple[str | None, float | None]]) -> list[str | None]:

@@ -13,7 +13,7 @@ from datetime import UTC, datetime, timedelta
 from itertools import pairwise
 from typing import NamedTuple
 
-from pcmklog.store import Row
+from pcmklog.store import Row, Store
 
 YEARLESS = 1000  # below, `last_year` counts the turns of the year
 SLACK_S = 2 * 86400.0  # zones, and timestamps of a clock that was a bit ahead
@@ -25,6 +25,23 @@ ROTATED = re.compile(
     r"(?P<stem>.+?)(?:\.(?P<number>\d{1,3})|[-.](?P<date>(?:19|20)\d\d-?[01]\d-?[0-3]\d)(?:[-_T]?\d{2,6})?)"
     r"(?:\.(?:gz|bz2|xz|zst|txt))?$"
 )
+HALF_YEAR_S = 183 * 86400.0
+NEIGHBOURS = """
+with stamp as not materialized (
+  select source, line, year, local from raw_event where local is not null
+  union all select id, 0, first_year, first_local from source where first_local is not null
+  union all select id, lines + 1, last_year, last_local from source where last_local is not null
+), pair as (
+  select source, line, year, local, lag(year) over lines as year_before, lag(local) over lines as local_before
+  from stamp
+  where source in (select source from stamp group by source having min(year) < $1 and max(year) >= $1)
+  window lines as (partition by source order by line)
+)
+select distinct on (source) source, least(year, year_before) as turns, greatest(year, year_before) as year,
+  if(pair.year < $1, local, local_before) as bare, if(pair.year < $1, local_before, local) as dated
+from pair where (pair.year < $1) <> (year_before < $1) order by source, line
+"""
+"""For each source that has timestamps with and without a year: the first two that follow each other."""
 
 
 class Rotation(NamedTuple):
@@ -77,13 +94,20 @@ def estimate_base_years(sources: list[Row]) -> dict[int, int]:
     return {source: year for source, year in years.items() if year is not None}
 
 
-def infer_years_from_neighbours(rows: Iterable[Row]) -> dict[int, int]:
-    """Return the first line's year for sources in which only some timestamps have one (`nodes.MIXED`)."""
+def infer_years_from_neighbours(store: Store) -> dict[int, int]:
+    """Return the first line's year for sources in which only some timestamps have one.
+
+    A timestamp gets the year that puts it nearest to its neighbour, because copied lines may be in any order.
+    """
     years: dict[int, int] = {}
-    for row in rows:
-        bare, dated = row.bare - _find_new_year(2000), row.dated - _find_new_year(row.year)
-        turned = bare > dated + SLACK_S if row.before else -(bare < dated - SLACK_S)
-        years[row.source] = int(row.year - row.turns - turned)
+    for row in store.rows(NEIGHBOURS, YEARLESS):
+        ahead_s = (row.bare - _find_new_year(2000)) - (row.dated - _find_new_year(row.year))
+        year = row.year
+        if ahead_s > HALF_YEAR_S:
+            year -= 1
+        elif ahead_s < -HALF_YEAR_S:
+            year += 1
+        years[row.source] = int(year - row.turns)
     return years
 
 

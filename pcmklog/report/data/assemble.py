@@ -71,7 +71,6 @@ from pcmklog.store import Query, Row, Store
 from pcmklog.words import IN_UTC, display_zone, format_iso, in_utc, listing, natural
 
 OPTION = {"plugin-v0": 1, "plugin-v1": 2, "cman": 3, "corosync": 4}
-EVENT_SPAN = Query(requires="event", sql="select min(ts) as first, max(ts) as last from event")
 SPEAKERS = {"messaging": "Corosync or CMAN", "mcp": "pacemakerd", "": "the system"}
 
 
@@ -286,10 +285,6 @@ def _bundle(store: Store, bundle: Bundle) -> Section:
         "sum(classified)::bigint as classified, min(first_ts) as first, max(last_ts) as last from source"
     )
     assert total is not None
-    times = [total.first, total.last]
-    if is_excerpt(store) and (pasted := store.rows(EVENT_SPAN)):  # its parts may stand in any order
-        times += pasted[0]
-    known = [each for each in times if each is not None] if total.first is not None else []
     return {
         "name": bundle.name,
         "kind": bundle.kind,
@@ -300,7 +295,7 @@ def _bundle(store: Store, bundle: Bundle) -> Section:
         "parsed": total.parsed or 0,
         "classified": total.classified or 0,
         "is_excerpt": is_excerpt(store),
-        "span": [format_iso(min(known, default=None)), format_iso(max(known, default=None))],
+        "span": [format_iso(total.first), format_iso(total.last)],
     }
 
 
