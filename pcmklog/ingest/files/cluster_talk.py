@@ -13,9 +13,11 @@ COMMANDS = (
     r"|attrd_updater|corosync-[a-z-]+|fence_[a-z_]+|sbd -\w|drbd(?:adm|setup|meta)|dlm_tool|pvecm|ha-manager|ocf-tester"
 )
 DAEMONS = r"corosync|pacemakerd|pacemaker[-_][a-z]+d|sbd|dlm_controld|boothd?|pmxcfs"
+AGENT_HELPERS = r"storage_mon|send_arp|send_ua|findif|tickle_tcp|sfex_(?:daemon|init|stat)"  # of resource-agents
 CLUSTER_THING = compile_lazily(
     rf"(?m)(?:^[ \t>]*|[#$>] |sudo |bin/|: |['`])(?:{COMMANDS})(?![\w-])"
     rf"|(?:[#$] |sudo |bin/)(?:{DAEMONS})(?: -|:|$)|^(?:{DAEMONS}): "
+    rf"|(?:[#$] |sudo |/)(?:{AGENT_HELPERS})(?![\w.-])"
     r"|/ocf/(?:resource\.d|lib)/|\bocf::?(?:heartbeat|pacemaker|linbit|suse):|\bcfs-lock\b"
     r"|\bha_dr_\w+ |\b(?:SAPHanaSR|susTkOver|susChkSrv|susCostOpt)\b|\bOCF_(?:RESKEY|ERR)_|\bocf-exit-reason:"
 )
