@@ -21,6 +21,8 @@ RELEASE = re.compile(r"\d+(?:\.\d+)+")
 NOBODY = "localhost"
 """What a node is called whose logs bear no name."""
 UNNAMED = re.compile(r"(,? according to | on |(?<![\w.-]))localhost(?![\w-]|\.\w)")
+UNNAMED_IN_PROSE = re.compile(r"`[^`]*`|(?<![^\s(])localhost(?![\w/-]|[.:]\w)")
+"""The name as a word of its own, and commands, in which it has to stay."""
 QUOTE_CONTEXT_CHARS = 10
 MINUTES_FROM_S = 120  # a shorter duration is given in seconds
 DAYS_FROM_S = 2 * 86400
@@ -173,6 +175,37 @@ def hosted(sentence: str, quoted: Sequence[str] = ()) -> str:
         return "" if found[1] else "this node" if found.start() else "This node"
 
     return UNNAMED.sub(replace, sentence)
+
+
+def format_node(name: object) -> str:
+    """Return the name of a node for a sentence.
+
+    >>> format_node("db1"), format_node(NOBODY)
+    ('db1', 'this node')
+    """
+    return "this node" if name == NOBODY else str(name)
+
+
+def name_this_node(text: str, quoted: Sequence[str] = (), *, only_as_place: bool = False) -> str:
+    """Replace the placeholder name of a host by "this node", except in commands and in parts of the `quoted` lines.
+
+    If the word may also be a value from the input, `only_as_place` limits this to where it has to be a node.
+
+    >>> name_this_node("localhost is down. On localhost: `ping localhost` (http://localhost, localhost:80)")
+    'This node is down. On this node: `ping localhost` (http://localhost, localhost:80)'
+    >>> name_this_node("On localhost, host was changed to localhost.", only_as_place=True)
+    'On this node, host was changed to localhost.'
+    """
+
+    def replace(found: re.Match[str]) -> str:
+        if found[0] != NOBODY or _is_quoted(text, found.span(), quoted):
+            return found[0]
+        if found.start() == 0 or text.endswith((". ", "\n"), 0, found.start()):
+            return "This node"
+        is_place = text.endswith((" on ", "On ", "logs of "), 0, found.start())
+        return "this node" if is_place or not only_as_place else NOBODY
+
+    return UNNAMED_IN_PROSE.sub(replace, text)
 
 
 def _is_quoted(sentence: str, span: tuple[int, int], lines: Sequence[str]) -> bool:

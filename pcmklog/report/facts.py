@@ -12,7 +12,7 @@ from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.model import INTERNAL_ERROR, ONLY_QUOTED, SEVERITIES
 from pcmklog.report import wording
 from pcmklog.report.data.types import Report as Report  # noqa: PLC0414 - the views import it from here
-from pcmklog.words import join_first
+from pcmklog.words import format_node, join_first
 
 Row = Mapping[str, Any]
 
@@ -119,8 +119,8 @@ def capitalize_sentence(text: object) -> str:
 def format_finding_nodes(finding: Row) -> str:
     """Return the node or nodes that a finding concerns, or `cluster`."""
     if finding.get("node"):
-        return str(finding["node"])
-    return join_names(str(node) for node in finding.get("nodes") or ()) or "cluster"
+        return format_node(finding["node"])
+    return join_names(map(format_node, finding.get("nodes") or ())) or "cluster"
 
 
 def join_names(names: Iterable[str]) -> str:

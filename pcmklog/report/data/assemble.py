@@ -50,6 +50,7 @@ from pcmklog.report.data.services import list_services, list_unobserved
 from pcmklog.report.data.settings_matrix import list_settings
 from pcmklog.report.data.snapshots import list_hana_secondaries, list_snapshots
 from pcmklog.report.data.types import Report
+from pcmklog.report.data.unnamed_node import reword_unnamed_node
 from pcmklog.report.data.verdict import complete_verdict, serialize_verdict
 from pcmklog.report.postmortem.build import BuildStory, add_planned_work, build_postmortem
 from pcmklog.report.postmortem.lines import list_known_problems, write_line_entries
@@ -186,7 +187,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
                 entry for own in stores for entry in describe_other_reactions(own, incidents, window)
             ]
         postmortem["span"] = build_span(stops, incidents, window)
-        return result | {"postmortem": postmortem}
+        return reword_unnamed_node(result | {"postmortem": postmortem})
 
 
 def _add_meanings(

@@ -18,7 +18,7 @@ from pcmklog.rules.advice.table import load_commands
 from pcmklog.state.membership.missing_members import find_node_aliases
 from pcmklog.state.questions.answers import CommandRequest, LogRequest, Request
 from pcmklog.store import Store
-from pcmklog.words import natural
+from pcmklog.words import NOBODY, natural
 
 # crm_report needs a range
 ANY_TIME = {"from": "$(date -d '7 days ago' '+%F %T')", "until": "$(date -d 'now' '+%F %T')"}
@@ -82,7 +82,8 @@ def _spell(
         names = sorted({name for name in _resolve_nodes(request, members) if is_valid("node", name)}, key=natural)
         since, until = request.since, request.until
         span = {"from": times["from", since], "until": times["until", until]} if since and until else {}
-        request = CommandRequest("collect-report", {"nodes": " ".join(names), **(span or ANY_TIME)})
+        nodes = "" if NOBODY in names else " ".join(names)  # the user has to fill in a name that the logs lack
+        request = CommandRequest("collect-report", {"nodes": nodes, **(span or ANY_TIME)})
     choice = load_commands()[request.command].choose(environment)
     if choice is None:
         return None

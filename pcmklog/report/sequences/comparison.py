@@ -21,6 +21,7 @@ from pcmklog.report.sequences.timing import (
     format_seconds,
     list_broken_orders,
 )
+from pcmklog.words import format_node
 
 Hole = tuple[float, float]
 NEAR = 60_000
@@ -190,7 +191,7 @@ def _order_steps(walks: Sequence[TimedSequence], orders: Sequence[Sequence[Broke
 
 
 def _write_title(failing: Row, good: Row | None) -> str:
-    title = f"The {failing['kind']} of {failing['node']}"
+    title = f"The {failing['kind']} of {format_node(failing['node'])}"
     if good is None:
         return f"{title}; these logs have no good one to compare with"
     if good["node"] != failing["node"]:

@@ -13,7 +13,7 @@ from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.types import BrokenOrder, StepFault
 from pcmklog.report.sequences.faults import SLACK_S, list_step_models, map_faults
 from pcmklog.state.sequences.model import StepModel
-from pcmklog.words import natural
+from pcmklog.words import format_node, natural
 
 Pace = tuple[object, object, str, str]
 
@@ -80,7 +80,9 @@ class TimedSequence(NamedTuple):
     @property
     def title(self) -> str:
         """Kind and node: `startup of alpha`."""
-        return f"{self.sequence.get('kind') or 'sequence'} of {self.sequence.get('node') or 'unknown node'}"
+        return (
+            f"{self.sequence.get('kind') or 'sequence'} of {format_node(self.sequence.get('node') or 'unknown node')}"
+        )
 
     @property
     def outcome(self) -> str:
@@ -136,7 +138,7 @@ def describe_good_sequences(report: Report, width: int) -> str:
     named, counted = [], []
     for kind, verb in (("startup", "started"), ("shutdown", "stopped")):
         if own := [walk for walk in good if walk.sequence.get("kind") == kind]:
-            nodes = sorted({str(walk.sequence.get("node")) for walk in own}, key=natural)
+            nodes = sorted({format_node(walk.sequence.get("node")) for walk in own}, key=natural)
             took = f"{'up to ' if own[1:] else ''}{format_seconds(max(walk.length or 0.0 for walk in own))}"
             named.append(f"{verb} well: {', '.join(nodes)}")
             counted.append(f"{wording.format_count(len(own), kind)} ({took})")

@@ -14,6 +14,7 @@ from pcmklog.report.sequences.timing import TimedSequence, format_offset
 from pcmklog.report.text.blocks import Line, StyledText
 from pcmklog.report.text.cells import measure_width, pad_to_width
 from pcmklog.report.text.paragraphs import INDENT
+from pcmklog.words import format_node
 
 MAX_ROWS, GAP = 4, "  "
 FORKED = "forked "  # with a daemon, a step of the stack models
@@ -33,7 +34,7 @@ def write_broken_sequence(report: Report, waterfall: Waterfall, width: int) -> B
     places = _select_rows(table) if table else []
     if table is None or len(places) < 2:
         return BrokenSequence()
-    title = f"{failing['kind'].capitalize()} of {failing['node']} ({failing['id']})"
+    title = f"{failing['kind'].capitalize()} of {format_node(failing['node'])} ({failing['id']})"
     head = [title, failing["node"], *(f"{walk.sequence['node']} ({walk.sequence['id']})" for walk in table.walks[1:])]
     rows = [wording.flatten_texts(head), *(_write_row(table, place, places[0]) for place in places)]
     styles = ["head", *("error" if table.rows[place][1][0].mood == "bad" else "" for place in places)]
