@@ -30,6 +30,10 @@ def write_routine(count):
     ]
 
 
+def write_cluster_routine(count):
+    return [HARMLESS.replace("08:30:03", f"08:{n // 60:02}:{n % 60:02}") for n in range(count)]
+
+
 def analyze_lines(directory, lines, end="\n"):
     (directory / "copied.txt").write_text("\n".join(lines) + end)
     return analyze_briefly([directory / "copied.txt"], jobs=1)
@@ -156,3 +160,14 @@ def test_the_error_is_at_least_a_suspect_for_a_failed_start(tmp_path, lines, num
 )
 def test_the_error_stays_a_finding_next_to_an_unrelated_line(tmp_path, other):
     assert list_reported_lines(analyze_lines(tmp_path, [ERROR, other])) == [1]
+
+
+@pytest.mark.slow
+def test_the_error_stays_a_finding_after_more_cluster_lines_than_an_excerpt_has(tmp_path):
+    assert list_reported_lines(analyze_lines(tmp_path, [*write_cluster_routine(80), ERROR])) == [81]
+
+
+@pytest.mark.slow
+def test_the_error_stays_a_suspect_after_more_cluster_lines_than_an_excerpt_has(tmp_path):
+    report = analyze_lines(tmp_path, [*write_cluster_routine(80), ERROR, write_failed_start("sales")])
+    assert 81 in list_blamed_lines(report)

@@ -32,6 +32,11 @@ def is_paste(store: Store) -> bool:
     return is_excerpt(store) and _has_loose_files(store)
 
 
+def is_short_copy(store: Store) -> bool:
+    """Return whether the input is loose files of only a few screens, which may be more than an excerpt."""
+    return sum(row.lines or 0 for row in _list_texts(store)) <= MAX_SHORT_LINES and _has_loose_files(store)
+
+
 @once
 def may_be_unordered(store: Store) -> bool:
     """Return whether somebody may have copied the input together from several logs, in any order."""

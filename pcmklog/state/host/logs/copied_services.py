@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.ingest.files.excerpts import is_paste
+from pcmklog.ingest.files.excerpts import is_short_copy
 from pcmklog.ingest.shapes.records import split_after_timestamp
 from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.model import Line
@@ -15,8 +15,8 @@ from pcmklog.store import Row, Store, once
 
 @once
 def map_copied_service_lines(store: Store) -> dict[Line, LogLine]:
-    """Return these lines of an excerpt by their place. They have their own time and program, but name no node."""
-    if not is_paste(store):
+    """Return these lines of a short input by their place. They have their own time and program, but no node."""
+    if not is_short_copy(store):
         return {}
     logs = (source for source in store.sources if source.role == "log" and source.same_as is None)
     return {line.proof: line for source in logs for line in _read_service_lines(store, source)}
