@@ -154,7 +154,6 @@ SEEN_MEMBERS = """
 select distinct source, fields->>'node' as name from raw_event
 where kind in ('node.state', 'cpg.member') and (fields->>'node') <> '' order by all
 """
-# Where timestamps with and without a year stand in one source: the last of these and the first of those.
 BULK_ROOTS = f"""
 create temp table bulk_root as
 select id, min(id) over (partition by string_split_regex(path, '{BULK_PATH.pattern}')[1]) as first

@@ -61,6 +61,7 @@ from pcmklog.rule import Rule
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.dropped import report_dropped
 from pcmklog.state.host.collected.collection import describe_omissions, map_omissions, summarize_omissions
+from pcmklog.state.host.logs.span import find_log_span
 from pcmklog.state.membership.missing_members import find_node_aliases
 from pcmklog.state.membership.tenures import date_additions, date_removals
 from pcmklog.state.placement.history import summarize_oversized_cibs
@@ -296,7 +297,7 @@ def _bundle(store: Store, bundle: Bundle) -> Section:
         "parsed": total.parsed or 0,
         "classified": total.classified or 0,
         "is_excerpt": is_excerpt(store),
-        "span": [format_iso(total.first), format_iso(total.last)],
+        "span": [format_iso(end) for end in find_log_span(store, total.first, total.last)],
     }
 
 

@@ -12,6 +12,7 @@ from pcmklog.ingest.scanner.scan import SourceSummary
 from pcmklog.ingest.time.local_time import LocalTimes
 from pcmklog.ingest.time.raw_lines import read_raw_lines
 from pcmklog.store import Store
+from tests.support.reports import analyze_briefly
 
 KNOWN = "node1 corosync[71]:   [TOTEM ] A processor failed, forming new configuration."
 UNKNOWN = "node1 backup[90]: the nightly job has finished"
@@ -57,6 +58,21 @@ def test_the_span_of_an_excerpt_includes_its_latest_and_earliest_events(tmp_path
     (source,) = store.sources
     assert (format_time(source.first_ts), format_time(source.last_ts)) == ("2021-05-06 02:00", "2021-05-06 18:00")
     assert [line.line for line in read_raw_lines(store, source.last_ts - 60, source.last_ts)] == [2]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "lines",
+    [
+        [f"2021-05-06T10:00:00+00:00 {KNOWN}", "May 06 10:05:00 error   Can't open NSS DB directory (13): Denied"],
+        [f"2021-05-06T10:{minute}:00+00:00 {text}" for minute, text in (("01", KNOWN), ("05", UNKNOWN), ("00", KNOWN))],
+    ],
+    ids=["no header", "no event"],
+)
+def test_the_reported_span_includes_lines_that_are_not_recognised(tmp_path, lines):
+    (tmp_path / "excerpt.txt").write_text("\n".join(lines))
+    span = analyze_briefly([tmp_path / "excerpt.txt"], jobs=1)["bundle"]["span"]
+    assert [time[:16] for time in span] == ["2021-05-06T10:00", "2021-05-06T10:05"]
 
 
 def test_a_last_line_without_a_newline_stays_in_its_block():
