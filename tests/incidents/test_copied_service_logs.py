@@ -171,3 +171,32 @@ def test_the_error_stays_a_finding_after_more_cluster_lines_than_an_excerpt_has(
 def test_the_error_stays_a_suspect_after_more_cluster_lines_than_an_excerpt_has(tmp_path):
     report = analyze_lines(tmp_path, [*write_cluster_routine(80), ERROR, write_failed_start("sales")])
     assert 81 in list_blamed_lines(report)
+
+
+def analyze_two_files(directory, cluster_line):
+    paths = [directory / "first.txt", directory / "second.txt"]
+    for path, line in zip(paths, (f"{write_routine(1)[0]}\n{ERROR}", cluster_line), strict=True):
+        path.write_text(f"{line}\n")
+    return analyze_briefly(paths, jobs=1)
+
+
+@pytest.mark.slow
+def test_the_error_in_a_file_of_its_own_is_at_least_a_suspect(tmp_path):
+    assert 2 in list_blamed_lines(analyze_two_files(tmp_path, write_failed_start("sales")))
+
+
+@pytest.mark.slow
+def test_the_error_in_a_file_of_its_own_stays_a_finding(tmp_path):
+    assert list_reported_lines(analyze_two_files(tmp_path, HARMLESS)) == [2]
+
+
+@pytest.mark.slow
+def test_the_error_is_not_a_suspect_for_itself(tmp_path):
+    report = analyze_lines(tmp_path, [ERROR, HARMLESS])
+    assert (list_reported_lines(report), list_blamed_lines(report)) == ([1], [])
+
+
+@pytest.mark.slow
+def test_a_mere_symptom_is_not_a_finding_next_to_cluster_lines(tmp_path):
+    symptom = ERROR.replace(MESSAGE, "FATAL:  the database system is starting up")
+    assert list_reported_lines(analyze_lines(tmp_path, [symptom, HARMLESS])) == []

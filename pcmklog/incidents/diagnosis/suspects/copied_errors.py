@@ -17,6 +17,8 @@ def list_copied_error(failure: Failure) -> Iterator[Suspect]:
     if began is None:
         return
     error = choose_copied_error(failure.store, began - BEFORE_FAILURE_S, (until or began) + AFTER_FAILURE_S)
-    if error and not any(tied.is_cause and tied.line.proof == error.proof for tied in failure.lines):
+    if error is None or error.proof in failure.finding.evidence:
+        return
+    if not any(tied.is_cause and tied.line.proof == error.proof for tied in failure.lines):
         claim = ProgramLogged(program=error.program, quote=error.message, **cite("same time", error.proof, error.ts))
         yield Suspect(POSSIBLE, [claim])

@@ -44,14 +44,21 @@ def read_lines(  # noqa: PLR0913 - the last three narrow the range
         while len(known) >= CACHED_RANGES or sum(map(len, known.values())) > CACHED_LINES:
             del known[next(iter(known))]
         lines = [*read_system_logs(store, node, since, until, limit, skipped_formats=skipped_formats, having=having)]
-        if copied := map_copied_service_lines(store):
-            lines = [line for line in lines if line.proof not in copied]
-            lines += [line for line in copied.values() if since <= line.ts <= until]
+        lines = _correct_copied_lines(store, lines, since, until)
         for log in find_service_logs(store):
             if node is None or log.source.node in (node, None):
                 lines += log.read_last(store, since, until, limit)
         known[key] = _merge(lines)
     return [*known[key]]
+
+
+def _correct_copied_lines(store: Store, lines: list[LogLine], since: float, until: float) -> list[LogLine]:
+    """Give the lines of a service that were copied into a system log their own time and program."""
+    if not (copied := map_copied_service_lines(store)):
+        return lines
+    inserted = (line for line in copied.values() if line.proof.source not in _map_service_logs(store))
+    others = (line for line in lines if line.proof not in copied)
+    return [*others, *(line for line in inserted if since <= line.ts <= until)]
 
 
 def add_earlier_lines(
