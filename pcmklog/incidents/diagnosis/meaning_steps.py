@@ -8,7 +8,7 @@ from pcmklog.incidents.diagnosis.catalogue import get_entry, get_step
 from pcmklog.parsers.cib.model import Resource
 from pcmklog.parsers.software.facts import Software
 from pcmklog.parsers.software.meanings import LineMeaning
-from pcmklog.state.config.values import SECRET
+from pcmklog.state.config.secret_values import has_secret
 from pcmklog.words import PLACEHOLDER, fill_placeholders
 
 ALWAYS_KNOWN = ("node", "resource")
@@ -30,7 +30,7 @@ def describe_value(resource: Resource | None, name: str, *, if_unset: bool = Fal
         return ""
     if not (value := resource.parameters.text(name)):
         return f"; {name} is not set" * if_unset
-    return "" if SECRET.search(name) else f'; {name} is "{value}"'
+    return "" if has_secret(name, value) else f'; {name} is "{value}"'
 
 
 def write_step(meaning: LineMeaning, software: Software, values: Mapping[str, str]) -> str:

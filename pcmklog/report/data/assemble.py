@@ -51,6 +51,7 @@ from pcmklog.report.data.services import list_services, list_unobserved
 from pcmklog.report.data.settings_matrix import list_settings
 from pcmklog.report.data.snapshots import list_hana_secondaries, list_snapshots
 from pcmklog.report.data.types import Report
+from pcmklog.report.data.unnamed_node import reword_unnamed_node
 from pcmklog.report.data.verdict import complete_verdict, serialize_verdict
 from pcmklog.report.postmortem.build import BuildStory, add_planned_work, build_postmortem
 from pcmklog.report.postmortem.lines import list_known_problems, write_line_entries
@@ -61,6 +62,7 @@ from pcmklog.rule import Rule
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.dropped import report_dropped
 from pcmklog.state.host.collected.collection import describe_omissions, map_omissions, summarize_omissions
+from pcmklog.state.host.logs.span import find_log_span
 from pcmklog.state.membership.missing_members import find_node_aliases
 from pcmklog.state.membership.tenures import date_additions, date_removals
 from pcmklog.state.placement.history import summarize_oversized_cibs
@@ -73,7 +75,6 @@ from pcmklog.store import Query, Row, Store
 from pcmklog.words import IN_UTC, display_zone, format_iso, in_utc, listing, natural
 
 OPTION = {"plugin-v0": 1, "plugin-v1": 2, "cman": 3, "corosync": 4}
-EVENT_SPAN = Query(requires="event", sql="select min(ts) as first, max(ts) as last from event")
 SPEAKERS = {"messaging": "Corosync or CMAN", "mcp": "pacemakerd", "": "the system"}
 
 
@@ -192,7 +193,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
                 entry for own in stores for entry in describe_other_reactions(own, incidents, window)
             ]
         postmortem["span"] = build_span(stops, incidents, window)
-        return result | {"postmortem": postmortem}
+        return reword_unnamed_node(result | {"postmortem": postmortem})
 
 
 def _add_meanings(
@@ -295,10 +296,6 @@ def _bundle(store: Store, bundle: Bundle) -> Section:
         "sum(classified)::bigint as classified, min(first_ts) as first, max(last_ts) as last from source"
     )
     assert total is not None
-    times = [total.first, total.last]
-    if is_excerpt(store) and (pasted := store.rows(EVENT_SPAN)):  # its parts may stand in any order
-        times += pasted[0]
-    known = [each for each in times if each is not None] if total.first is not None else []
     return {
         "name": bundle.name,
         "kind": bundle.kind,
@@ -309,7 +306,7 @@ def _bundle(store: Store, bundle: Bundle) -> Section:
         "parsed": total.parsed or 0,
         "classified": total.classified or 0,
         "is_excerpt": is_excerpt(store),
-        "span": [format_iso(min(known, default=None)), format_iso(max(known, default=None))],
+        "span": [format_iso(end) for end in find_log_span(store, total.first, total.last)],
     }
 
 

@@ -23,6 +23,7 @@ from pcmklog.report.sequences.timing import (
     list_broken_orders,
     list_step_models,
 )
+from pcmklog.words import format_node
 
 Hole = tuple[float, float]
 NEAR = 60_000
@@ -193,7 +194,7 @@ def _order_steps(walks: Sequence[TimedSequence], orders: Sequence[Sequence[Broke
 
 
 def _write_title(failing: Row, good: Row | None) -> str:
-    title = f"The {failing['kind']} of {failing['node']}"
+    title = f"The {failing['kind']} of {format_node(failing['node'])}"
     if good is None:
         return f"{title}; these logs have no good one to compare with"
     if good["node"] != failing["node"]:

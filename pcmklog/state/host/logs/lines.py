@@ -9,6 +9,7 @@ from operator import attrgetter
 from pcmklog.ingest.shapes.records import Record, split_cut_header, split_known_header
 from pcmklog.model import Line
 from pcmklog.parsers import tidy
+from pcmklog.state.host.logs.copied_services import map_copied_service_lines
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.logs.service_logs import ServiceLog, find_service_logs
 from pcmklog.state.host.logs.system_logs import read_system_logs, sift_system_logs
@@ -43,11 +44,21 @@ def read_lines(  # noqa: PLR0913 - the last three narrow the range
         while len(known) >= CACHED_RANGES or sum(map(len, known.values())) > CACHED_LINES:
             del known[next(iter(known))]
         lines = [*read_system_logs(store, node, since, until, limit, skipped_formats=skipped_formats, having=having)]
+        lines = _correct_copied_lines(store, lines, since, until)
         for log in find_service_logs(store):
             if node is None or log.source.node in (node, None):
                 lines += log.read_last(store, since, until, limit)
         known[key] = _merge(lines)
     return [*known[key]]
+
+
+def _correct_copied_lines(store: Store, lines: list[LogLine], since: float, until: float) -> list[LogLine]:
+    """Give the lines of a service that were copied into a system log their own time and program."""
+    if not (copied := map_copied_service_lines(store)):
+        return lines
+    inserted = (line for line in copied.values() if line.proof.source not in _map_service_logs(store))
+    others = (line for line in lines if line.proof not in copied)
+    return [*others, *(line for line in inserted if since <= line.ts <= until)]
 
 
 def add_earlier_lines(
