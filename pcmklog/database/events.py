@@ -47,14 +47,14 @@ def open_events(run: Run) -> SqlEventReader:
 
 def select_events(run: Run, condition: str, *values: object) -> Iterator[Event]:
     """Yield the events for which an SQL condition holds, in order of time."""
-    query = f"select {EVENT_COLUMNS} from event where {condition} order by ts nulls first, source, line"
+    query = f"select {EVENT_COLUMNS} from event where {condition} order by ts nulls first, id"
     for row in run(query, values).fetchall():
         yield Event._make((*row[:10], _decode_json(row[10])[0], *row[11:]))
 
 
-def _get_position(event: Event) -> tuple[float, int, int]:
+def _get_position(event: Event) -> tuple[float, int]:
     """Return what `select_events` orders by."""
-    return -inf if event.ts is None else event.ts, event.source, event.line
+    return -inf if event.ts is None else event.ts, event.id
 
 
 def match_kinds(known: Collection[str], wanted: Sequence[str]) -> list[str]:

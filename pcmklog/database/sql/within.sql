@@ -1,23 +1,10 @@
--- Where in its second a line of whole seconds was written: after what stands above it in its file, and of that another
--- witness tells the fraction.
-create temp table below as
-select w.event, max(w.finer) as finer
+-- A timestamp is an interval, and the ids have the order of a node's events within a second.  So an event that follows
+-- one with a later timestamp gets the time of that event.
+update event set ts = above.ts
 from (
-  select w.event, e.digits,
-    max(case when e.digits > 0 and e.logged >= f.logged and e.logged < f.logged + 1 then e.ts end)
-      over (partition by w.source, f.logged order by w.line rows unbounded preceding) as finer
-  from (
-    select * from witness
-    where source in (select o.source from witness o join event p on p.id = o.event where o.rank > 1 and p.digits > 0)
-  ) w
-  join fact f on f.source = w.source and f.line = w.line
-  join event e on e.id = w.event
-  where f.digits = 0
-) w
-where w.digits = 0 and w.finer is not null
-group by w.event;
-
-update event set ts = b.finer + 1e-6
-from below b where b.event = event.id and event.ts < b.finer and b.finer - event.ts < 1;
-
-drop table below;
+  select id, max(ts) over earlier as ts
+  from event where logged is not null and node is not null
+  window earlier as (partition by node, floor(logged) order by id rows unbounded preceding)
+  qualify max(logged) over earlier > logged
+) above
+where above.id = event.id and above.ts > event.ts and above.ts - event.ts < 2;

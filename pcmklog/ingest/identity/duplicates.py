@@ -22,6 +22,7 @@ import numpy as np
 
 from pcmklog.ingest.identity.routine import skip_quiet_routine
 from pcmklog.ingest.time.backlog import BACKLOG_S, order_backlogs
+from pcmklog.ingest.time.event_order import restore_file_order
 from pcmklog.store import Row, Store
 
 WINDOW_S = 2.0  # seconds: a host that is busy with a fault passes a line on to syslog that late
@@ -62,6 +63,8 @@ def merge_duplicate_lines(store: Store) -> None:
         _match_facts(store)
     if store.one("select 1 from fact where logged is null limit 1"):
         store.script("untimed")
+    store.script("event_order")
+    restore_file_order(store)
     store.script("event")
 
 
