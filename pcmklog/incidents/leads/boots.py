@@ -4,20 +4,31 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from pcmklog.database.near import index_by_time
 from pcmklog.incidents.leads.candidates import MAX_LINES, MAX_NODES, shape_of
 from pcmklog.incidents.leads.focus import Focus
 from pcmklog.incidents.leads.lead import BootDiffers, Lead, NewLine
 from pcmklog.incidents.leads.relations import ADDRESS, Relations, rate_relations
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.state.host.boots.boot_spans import BootSpan, list_boot_spans
+from pcmklog.state.host.boots.boot_spans import SLACK_S, BootSpan, list_boot_spans
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.programs import is_kind
-from pcmklog.store import Row, Store
+from pcmklog.store import Query, Row, Store
 
 OTHER_ADDRESS, OTHER_UNITS = 6.0, 2.0  # points
 STARTUP_S = 5.0  # after the begin of a node's startup, in which its daemons log their settings
 ADDRESS_PART = compile_lazily(rb"\.\d{1,3}\.\d{1,3}\.\d")
+FINAL_TARGETS = Query(
+    requires="systemd.target_reached",
+    sql="""
+select id, node, ts from event
+where kind = 'systemd.target_reached' and coalesce(pid, 1) = 1
+  and regexp_matches(fields->>'target', '^(multi-user|graphical|rescue|emergency)', 'i')
+""",
+)
+_index_final_targets = index_by_time(FINAL_TARGETS)
+StartedUnits = dict[str, UnitChange]
 
 
 def list_boot_differences(store: Store, focus: Focus, relations: Relations) -> Iterator[Lead]:
@@ -31,15 +42,34 @@ def list_boot_differences(store: Store, focus: Focus, relations: Relations) -> I
     for node in sorted(focus.nodes)[:MAX_NODES]:
         boots = [boot for boot in list_boot_spans(store, node) if boot.is_exact and boot.began <= focus.last_symptom]
         if len(boots) > 1:
-            before, last = (_map_started(store, node, boot) for boot in boots[-2:])
-            added, missing = sorted(last.keys() - before.keys()), sorted(before.keys() - last.keys())
-            if changes := [*map(last.__getitem__, added), *map(before.__getitem__, missing)]:
+            added, missing = compare_boots(store, node, *boots[-2:])
+            if changes := [*added.values(), *missing.values()]:
                 best = max(changes, key=lambda change: rate_relations(relations.find(change.name)))
                 found, subject = relations.find(best.name), BootDiffers(tuple(added), tuple(missing))
                 yield Lead(subject, OTHER_UNITS + rate_relations(found), boots[-1].began, node, best.proof, (), found)
 
 
-def _map_started(store: Store, node: str, boot: BootSpan) -> dict[str, UnitChange]:
+def compare_boots(store: Store, node: str, earlier: BootSpan, later: BootSpan) -> tuple[StartedUnits, StartedUnits]:
+    """Return the units that only the later boot started, and those that only the earlier boot started.
+
+    If only one of the boots logged its final target, the log of the other has a gap, so it may have started any unit.
+    """
+    before, last = (_map_started(store, node, boot) for boot in (earlier, later))
+    added = {name: last[name] for name in sorted(last.keys() - before.keys())}
+    missing = {name: before[name] for name in sorted(before.keys() - last.keys())}
+    is_earlier_whole, is_later_whole = (_has_final_target(store, node, boot) for boot in (earlier, later))
+    if is_earlier_whole and not is_later_whole:
+        return added, {}
+    if is_later_whole and not is_earlier_whole:
+        return {}, missing
+    return added, missing
+
+
+def _has_final_target(store: Store, node: str, boot: BootSpan) -> bool:
+    return _index_final_targets(store).has(node, boot.began, boot.ended + SLACK_S)
+
+
+def _map_started(store: Store, node: str, boot: BootSpan) -> StartedUnits:
     changes = read_unit_changes(store, node, boot.began, boot.ended, with_mounts=True)
     started = (change for change in changes if change.action in ("started", "finished") and not change.is_base_system)
     return {change.name: change for change in started if not change.name.startswith(("session-", "user", "Session "))}
