@@ -61,7 +61,9 @@ def _list_fencing_changes(store: Store) -> list[StateChange]:
         if row.wanted is None:
             continue
         found.append(StateChange(row.target, "fencing", "pending", row.wanted, row.wanted_event))
-        if row.ended is not None and row.outcome in FENCING_STATES:
+        # A node that boots fast is back before the result is logged, or within the same whole second.
+        is_back = row.returned is not None and row.ended is not None and row.returned <= row.ended
+        if row.ended is not None and row.outcome in FENCING_STATES and not is_back:
             found.append(StateChange(row.target, "fencing", FENCING_STATES[row.outcome], row.ended, row.events[0]))
         if row.returned is not None:
             found.append(StateChange(row.target, "fencing", "none", row.returned, row.returned_event))

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import sys
+from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
+from operator import itemgetter
 
 from pcmklog.report import facts, node_states, wording
 from pcmklog.report.facts import Report, Row
@@ -15,6 +17,7 @@ from pcmklog.words import natural
 
 MAX_NODES, MAX_SERVICES, MAX_MARKS = 5, 4, 8
 JOINED = "joined"  # the step of a startup
+UNCLEAN_STOP = "ORD109"
 MARGIN = 0.15  # of the incident's length, before and after it
 MIN_MARGIN_MS = 3000
 FAR_MS = 120_000  # a statement that lies further from the incident than this, and than its length, is not drawn
@@ -34,6 +37,7 @@ class PictureBuilder:
             if row.get("aspect") == "daemon.controller" and row.get("value") in node_states.DOWN:
                 self.no_pacemaker.setdefault(row["node"], []).append((_ms(row["since"]), _ms(row["until"])))
         self.not_joined = _find_failed_joins(report)
+        self.last_seconds = _find_last_seconds(report, self.views)
 
     def draw(self, row: Row, incident: Incident) -> Picture | None:
         """Return the picture; None where it would show nothing out of order."""
@@ -93,7 +97,9 @@ class PictureBuilder:
                  for member in view.members}  # fmt: skip
         without = self.no_pacemaker.get(name, [])
         unjoined = self.not_joined.get(name, [])
-        edges = {end for turns in near.values() for turn in turns for end in turn[:2]}.union(*without, *unjoined)
+        alive = self.last_seconds.get(name, [])
+        edges = {end for turns in near.values() for turn in turns for end in turn[:2]}
+        edges = edges.union(*without, *unjoined, *alive)
         for begin, end in pairwise(sorted({since, until, *(edge for edge in edges if since < edge < until)})):
             seen = {node: view for node, turns in near.items() for a, b, view in turns if a <= begin < b}
             others = [view.members for node, view in seen.items() if node in peers and node != name and view.members]
@@ -103,7 +109,8 @@ class PictureBuilder:
                     state, text = "degraded", "Pacemaker not joined"
                 yield begin, end, state, text
             elif any(name in members for members in others):
-                yield begin, end, *(("unknown", "no log lines") if self.views.get(name) else ("well", "member"))
+                is_silent = bool(self.views.get(name)) and not any(a <= begin < b for a, b in alive)
+                yield begin, end, *(("unknown", "no log lines") if is_silent else ("well", "member"))
             elif others:
                 yield begin, end, "down", "out of the cluster"
             elif name in self.views and not peers:
@@ -122,6 +129,18 @@ def _find_failed_joins(report: Report) -> dict[str, list[tuple[int, int]]]:
             until = next(joined, following.get(row["node"], sys.maxsize))
             found.setdefault(row["node"], []).append((_ms(row["began"]), until))
         following[row["node"]] = _ms(row["began"])
+    return found
+
+
+def _find_last_seconds(report: Report, views: node_states.Views) -> dict[str, list[tuple[int, int]]]:
+    """Return for each node the times from the last line of its cluster daemons until it went down uncleanly."""
+    found: dict[str, list[tuple[int, int]]] = {}
+    for row in facts.get_rows(report, "findings"):
+        if row.get("code") == UNCLEAN_STOP and row.get("at") and row.get("node") in views:
+            down, turns = _ms(row["at"]), views[row["node"]]
+            place = bisect_left(turns, down, key=itemgetter(0))
+            if place and turns[place - 1][2].look == "unknown":
+                found.setdefault(row["node"], []).append((turns[place - 1][0], down))
     return found
 
 
