@@ -4,6 +4,7 @@ import numpy as np
 import pytest
 
 from pcmklog.analyze import analyze
+from pcmklog.ingest.time.line_order import LoggedLines
 from pcmklog.report import render
 from pcmklog.report.data.lines import selection
 from pcmklog.report.data.lines.messages import find_originals
@@ -34,8 +35,9 @@ def test_only_a_message_in_another_log_of_the_same_node_and_time_is_a_copy():
         ("10.4 lost", 1, "n2", 2, 10.4),
         ("15.1 lost", 1, "n1", 1, 15.1),
     ]
-    *columns, times = zip(*rows, strict=True)
-    assert find_originals(*columns, np.array(times)) == [2, -1, -1, -1, -1]
+    *columns, files, times = zip(*rows, strict=True)
+    lines = LoggedLines(np.array(files), np.arange(len(rows)), np.array(times))
+    assert find_originals(*columns, lines, lines.ts % 1 == 0).tolist() == [2, -1, -1, -1, -1]
 
 
 @pytest.mark.parametrize(("name", "old", "new"), [("port", "Xy7q", "Zk9w"), ("passwd", "(hidden)", "(hidden)")])

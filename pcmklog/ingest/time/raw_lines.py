@@ -48,6 +48,7 @@ class RawLine(NamedTuple):
     """A line as it stands in the bundle; one without a timestamp has the time of the line before it.
 
     `origin` is where its message comes from, if that was asked for; `zone` is the one in which `ts` is shown.
+    If a line `is_coarse`, the logs have only its second, and `ts` is its earliest possible time.
     """
 
     ts: float
@@ -57,6 +58,7 @@ class RawLine(NamedTuple):
     text: str
     origin: str = ""
     zone: Zone = IN_UTC
+    is_coarse: bool = False
 
 
 class LineColumns(NamedTuple):
@@ -157,7 +159,7 @@ def read_line_batches(
 
 def iterate_rows(some: LineColumns, zone: Zone) -> Iterator[RawLine]:
     """Return the lines of a batch one by one."""
-    return map(RawLine._make, zip(*(column.tolist() for column in some), repeat(""), repeat(zone)))
+    return map(RawLine, *(column.tolist() for column in some), repeat(""), repeat(zone))
 
 
 def find_first_and_last(

@@ -74,7 +74,8 @@ class _Page:
     def head(self) -> Iterator[str]:
         """What is shown, what the bars mean, whose clock was corrected, and the names of the columns."""
         line = self.timeline
-        stretch = f"{_day(line.since, self.zone)} {_clock(line.since, self.zone)} to {_until(line)} {self.zone.name}"
+        since = _format_logged_time(line.since, self.zone, is_coarse=line.is_coarse_at(line.since))
+        stretch = f"{_day(line.since, self.zone)} {since} to {_until(line)} {self.zone.name}"
         yield self._in(shorten_to_width(f"{flatten_text(line.bundle)}, {stretch}", self.width), HEAD)
         seen = {_bar(line.state(node, at)) for node in line.nodes for at in self._moments()}
         legend = [f"{self._in(shape, style)} {words}" for name, (shape, style, words) in BARS.items() if name in seen]
@@ -160,7 +161,8 @@ class _Page:
             text = shorten_to_width(_said(entry, self.zone), self.cell - 2) if entry else ""
             shown = self._in(text, _style(entry)) if entry else text
             cells.append(f"{self._in(shape, style)} {shown}{' ' * (self.cell - 2 - measure_width(text))}")
-        return f"{_clock(at, self.zone)} {' '.join(cells)}".rstrip()
+        is_coarse = all(entry.is_coarse for entry in entries.values())
+        return f"{_format_logged_time(at, self.zone, is_coarse=is_coarse):{TIME}} {' '.join(cells)}".rstrip()
 
     def _list(self, at: float, entries: dict[str, TimelineEntry]) -> Iterator[str]:
         """A line for each node that said something at that moment."""
@@ -170,18 +172,21 @@ class _Page:
             text = shorten_to_width(_said(entry, self.zone), max(NARROWEST, self.width - left))
             shown = self._in(text, _style(entry))
             name = pad_to_width(shorten_to_width(self.names.get(node, node), self.name), self.name)
-            yield f"{_clock(at, self.zone)} {bars} {name} {shown}".rstrip()
+            time = _format_logged_time(at, self.zone, is_coarse=entry.is_coarse)
+            yield f"{time:{TIME}} {bars} {name} {shown}".rstrip()
 
     def _finding(self, at: float, finding: Finding) -> str:
         whose = finding.node or ", ".join(finding.nodes) or "cluster"
         text = f"▶ {finding.id} {finding.severity} {finding.code} {whose}: {finding.title}"
         style = FINDING.get(finding.severity or "", "")
-        return f"{_clock(at, self.zone)} {self._in(shorten_to_width(flatten_text(text), self.width - TIME - 1), style)}"
+        time = _format_logged_time(at, self.zone, is_coarse=self.timeline.is_coarse_at(at))
+        return f"{time:{TIME}} {self._in(shorten_to_width(flatten_text(text), self.width - TIME - 1), style)}"
 
     def _change(self, at: float, entry: TimelineEntry) -> str:
         """Who changed the configuration, and then what, for the end may be cut."""
         text = f"± {entry.node}: configuration changed by {entry.author}: {entry.edits}"
-        return f"{_clock(at, self.zone)} {self._in(shorten_to_width(flatten_text(text), self.width - TIME - 1), HEAD)}"
+        time = _format_logged_time(at, self.zone, is_coarse=entry.is_coarse)
+        return f"{time:{TIME}} {self._in(shorten_to_width(flatten_text(text), self.width - TIME - 1), HEAD)}"
 
     def _in(self, text: str, style: str) -> str:
         return f"\x1b[{style}m{text}\x1b[0m" if self.colour and style and text else text
@@ -268,7 +273,8 @@ def format_node_time(entry: TimelineEntry, zone: Zone) -> str | None:
     """Format an entry's time on its node's own clock, `15:03:22.123`; return None if that matches the cluster's."""
     face = entry.logged if entry.face is None else entry.face
     east = (local(entry.ts, zone).utcoffset() or timedelta()).total_seconds()
-    if abs((face - entry.ts - east + 43200) % 86400 - 43200) < DIFFERS_S:
+    behind = (entry.ts + east - face + 43200) % 86400 - 43200
+    if abs(behind) < DIFFERS_S or (entry.is_coarse and 0 < behind < 1):
         return None
     stamp = _millis(datetime.fromtimestamp(round(face, 3), UTC))
     return stamp if entry.digits > 0 else stamp[:8]
@@ -284,7 +290,8 @@ def _corrected(clock: object) -> str:
 
 
 def _until(timeline: Timeline) -> str:
-    day, clock = _day(timeline.until, timeline.zone), _clock(timeline.until, timeline.zone)
+    day = _day(timeline.until, timeline.zone)
+    clock = _format_logged_time(timeline.until, timeline.zone, is_coarse=timeline.is_coarse_at(timeline.until))
     return clock if day == _day(timeline.since, timeline.zone) else f"{day} {clock}"
 
 
@@ -295,6 +302,11 @@ def _day(ts: float, zone: Zone) -> str:
 @lru_cache(16)  # each entry is compared with its neighbours
 def _clock(ts: float, zone: Zone) -> str:
     return _millis(local(round(ts, 3), zone))
+
+
+def _format_logged_time(ts: float, zone: Zone, *, is_coarse: bool) -> str:
+    """Format a time of day, without a fraction if the logs have only its second."""
+    return f"{local(ts, zone):%H:%M:%S}" if is_coarse else _clock(ts, zone)
 
 
 def _millis(at: datetime) -> str:

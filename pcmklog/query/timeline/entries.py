@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import re
-from bisect import bisect_right
+from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from importlib.resources import files
 from itertools import groupby
+from operator import attrgetter
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from duckdb import CoalesceOperator as Coalesce
@@ -35,7 +36,8 @@ CHANGED = "config.changed"
 # Changes of the configuration that people made stand between the lines of the node where they were asked for.
 EDITED = """
 insert into entry by name
-select -c.rowid - 1 as id, c.ts, c.ts as logged, null as face, 3 as digits, c.node, c.tool as daemon, '' as role,
+select -c.rowid - 1 as id, c.ts, c.ts as logged, null as face, if(c.ts % 1 = 0, 0, 3) as digits,
+  c.node, c.tool as daemon, '' as role,
   '' as subsystem, null as pid, 'notice' as level, 3 as severity, 'config.changed' as kind,
   format('{} (changed by {})', c.edits, c.author) as text, c.terms, c.source, s.path as file, c.line
 from edited c join source s on s.id = c.source
@@ -101,6 +103,11 @@ class TimelineEntry(NamedTuple):
     edits: str = ""
     author: str = ""
 
+    @property
+    def is_coarse(self) -> bool:
+        """Whether the logs have only the second of the event; `ts` is then the earliest time that it can have."""
+        return self.digits == 0 or (self.digits < 0 and self.logged % 1 == 0)
+
 
 class ConditionChange(NamedTuple):
     """The condition that a node had from a time on, and whether it was the DC."""
@@ -130,6 +137,12 @@ class Timeline:
     def spells(self) -> dict[str, list[ConditionChange]]:
         """The earlier name of `states`."""
         return self.states
+
+    def is_coarse_at(self, ts: float) -> bool:
+        """Return whether only the second of a time is known, as it is for the entries that have this time."""
+        first = bisect_left(self.entries, ts, key=attrgetter("ts"))
+        same = self.entries[first : bisect_right(self.entries, ts, key=attrgetter("ts"))]
+        return all(entry.is_coarse for entry in same) if same else ts % 1 == 0
 
     def state(self, node: str, ts: float) -> ConditionChange | None:
         """Return the condition of a node at a time; None before anything is known."""

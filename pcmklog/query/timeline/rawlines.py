@@ -12,13 +12,13 @@ from typing import TYPE_CHECKING
 
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.origins import add_origins
-from pcmklog.ingest.time.raw_lines import CHUNKS_PER_SLICE, RawLine, find_first_and_last, iterate_rows, read_raw_lines
+from pcmklog.ingest.time.raw_lines import CHUNKS_PER_SLICE, RawLine, find_first_and_last, read_raw_lines
 from pcmklog.model import Finding
 from pcmklog.query.line_copies import CopyCounter
 from pcmklog.query.timeline.entries import Wanted, resolve_nodes, resolve_time_range, take_incident_as_time
 from pcmklog.query.timeline.rawfilter import build_line_filter, filter_lines
+from pcmklog.query.timeline.whole_seconds import read_placed_lines
 from pcmklog.report.wording import escape_controls, flatten_text
-from pcmklog.state.host.logs.all_lines import read_all_lines
 from pcmklog.store import Store
 from pcmklog.words import Zone, local
 
@@ -41,8 +41,7 @@ def select_lines(
     nodes = resolve_nodes(store.connection.sql(NODES), wanted.nodes) if wanted.nodes else ()
     wanted = take_incident_as_time(store, incidents, wanted)
     since, until = resolve_line_times(store, findings, wanted, incidents)
-    batches = read_all_lines(store, since, until, nodes)
-    found: Iterator[RawLine] = (line for some in batches for line in iterate_rows(some, store.zone))
+    found = read_placed_lines(store, since, until, nodes)
     if wanted.about:
         found, wanted = _about(found, wanted.about), replace(wanted, about=())
     if (asked := build_line_filter(wanted)) is not None:
@@ -92,8 +91,8 @@ def render(lines: Iterable[RawLine]) -> Iterator[str]:
     rest = iter(lines)
     while some := list(islice(rest, SOME)):
         yield "".join(
-            f"{_format_place(line.ts, line.zone, line.node, line.file)}:{line.line}: {escape_controls(line.text)}\n"
-            f"{_origin(line)}"
+            f"{_format_place(line.ts, line.zone, line.node, line.file, is_coarse=line.is_coarse)}:{line.line}: "
+            f"{escape_controls(line.text)}\n{_origin(line)}"
             for line in some
         )
 
@@ -103,6 +102,9 @@ def _origin(line: RawLine) -> str:
 
 
 @lru_cache(64)  # a dense log has many lines in a millisecond
-def _format_place(ts: float, zone: Zone, node: str | None, file: str) -> str:
-    time = local(round(ts, 3), zone).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+def _format_place(ts: float, zone: Zone, node: str | None, file: str, *, is_coarse: bool) -> str:
+    if is_coarse:
+        time = local(ts, zone).isoformat(timespec="seconds").replace("+00:00", "Z") + " " * len(".000")
+    else:
+        time = local(round(ts, 3), zone).isoformat(timespec="milliseconds").replace("+00:00", "Z")
     return f"{time} {flatten_text(node or '-')} {flatten_text(file)}"

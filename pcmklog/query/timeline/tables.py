@@ -58,7 +58,8 @@ def render_markdown(timeline: Timeline) -> str:
         said = _md_finding(row) if isinstance(row, Finding) else _md_entry(row, timeline.zone)
         column = timeline.nodes.index(row.node) if row.node in timeline.nodes else 0
         cells = [said if n == column else "" for n in range(len(timeline.nodes))]
-        lines.append(_md_row([_stamp(_at(row), timeline.zone), *cells]))
+        is_coarse = timeline.is_coarse_at(_at(row)) if isinstance(row, Finding) else row.is_coarse
+        lines.append(_md_row([_stamp(_at(row), timeline.zone, is_coarse=is_coarse), *cells]))
     return "\n".join(lines) + "\n"
 
 
@@ -82,6 +83,7 @@ def _row(entry: TimelineEntry) -> dict[str, Any]:
         "file": entry.file,
         "line": entry.line,
         "text": entry.text,
+        "is_coarse": entry.is_coarse,
     }
 
 
@@ -98,12 +100,15 @@ def _finding(finding: Finding) -> dict[str, Any]:
     }
 
 
-def _stamp(ts: float | None, zone: Zone) -> str:
-    return local(round(ts, 3), zone).isoformat(" ", "milliseconds")[:23] if ts is not None else ""
+def _stamp(ts: float, zone: Zone, *, is_coarse: bool) -> str:
+    if is_coarse:
+        return f"{local(ts, zone):%Y-%m-%d %H:%M:%S}"
+    return local(round(ts, 3), zone).isoformat(" ", "milliseconds")[:23]
 
 
 def _md_entry(entry: TimelineEntry, zone: Zone) -> str:
-    own = "" if abs(entry.logged - entry.ts) < 0.0015 else f"[logged {_stamp(entry.logged, zone)}] "
+    shown, logged = (_stamp(ts, zone, is_coarse=entry.is_coarse) for ts in (entry.ts, entry.logged))
+    own = "" if shown == logged or abs(entry.logged - entry.ts) < 0.0015 else f"[logged {logged}] "
     several = f"{entry.times}× " if entry.times > 1 else ""  # noqa: RUF001 - the sign is meant
     told = f" ({', '.join(entry.findings)})" if entry.findings else ""
     return f"{own}{several}{_md(entry.daemon)} {entry.level}: {_md(entry.text)}{told}"

@@ -29,6 +29,7 @@ class AddedRow(NamedTuple):
     meaning: int = 0
     same_as: str | None = None
     times: int = 1
+    coarse: int = 0
 
 
 def list_added_rows(report: Report, *, with_events: bool) -> dict[tuple[str, int], AddedRow]:
@@ -58,6 +59,7 @@ def list_event_rows(report: Report) -> Iterator[AddedRow]:
             header=ONLY_MESSAGE,
             meaning=RECOGNISED,
             times=events["times"].get(str(row), 1),
+            coarse=numbers["coarse"][row],
             **named,
         )
 

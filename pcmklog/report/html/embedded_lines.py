@@ -18,7 +18,7 @@ from pcmklog.words import listing
 
 MAX_CHARACTERS = 2000  # of a line
 NAMED = ("file", "node", "daemon", "level")  # columns of positions in a list of names
-NUMBERS = (*NAMED, "at", "line", "header", "meaning", "mark", "like", "routine", "original")
+NUMBERS = (*NAMED, "at", "turn", "coarse", "line", "header", "meaning", "mark", "like", "routine", "original")
 NO_LINES: Row = {
     **{name: [] for name in (*NUMBERS, *(f"{name}s" for name in NAMED), "texts", "distance_ms", "cited", "ranges")},
     "meanings": [{"sentence": ""}] * 2,
@@ -191,9 +191,9 @@ def _append_rows(columns: dict[str, Any], rows: Sequence[AddedRow]) -> None:
         names = columns[f"{name}s"] = [*names, *sorted({getattr(row, name) for row in rows} - {*names})]
         positions = {value: position for position, value in enumerate(names)}
         columns[name] += [positions[getattr(row, name)] for row in rows]
-    for name in ("at", "line", "header", "meaning"):
+    for name in ("at", "coarse", "line", "header", "meaning"):
         columns[name] += [getattr(row, name) for row in rows]
-    for name in ("mark", "routine"):
+    for name in ("turn", "mark", "routine"):
         columns[name] += [0] * len(rows)
     places: dict[tuple[str | None, int], int] = {(row.file, row.line): at for at, row in enumerate(rows, first)}
     columns["original"] += [places.get((row.same_as, row.line), -1) for row in rows]

@@ -44,6 +44,7 @@ from event where {{chosen}} order by id
 """  # noqa: S608 - constants
 DETAILS = """
 select e.id, e.node, e.daemon, e.level, e.kind, left(e.text, ?) as text, s.path, s.first_line + e.line - 1 as at_line,
+  e.digits = 0 or (e.digits < 0 and e.logged % 1 = 0) as is_coarse,
   e.logged + coalesce(x.utc_offset, z.utc_offset, 0) as face
 from event e join source s on s.id = e.source left join node_zone z on z.node = e.node
 left join zone_shift x on x.source = e.source and x.line = e.line
@@ -72,6 +73,7 @@ def build_event_log(store: Store, findings: Sequence[Finding], *, application_li
     Columns are texts with a number for each row, parted by blanks: places in the lists beside them, or what their
     names say.  `at` is in milliseconds since the row before; `shift` leads to the milliseconds by which the clock face
     of the writer is ahead of UTC.  `marks` leads from a row that stands on the timeline to its kind.
+    `coarse` is 1 if the logs have only the second of a row.
     """
     by_event = {
         proof: finding.id for finding in reversed(findings) for proof in finding.evidence if isinstance(proof, int)
@@ -141,6 +143,7 @@ def _columns(runs: Runs, rows: Sequence[Row], by_event: Mapping[int, str]) -> Se
         "text": places("texts", (row.text for row in rows)),
         "file": places("files", (row.path for row in rows)),
         "line": " ".join(str(row.at_line) for row in rows),
+        "coarse": " ".join("1" if row.is_coarse else "0" for row in rows),
     }
     return {
         "first": milliseconds[0] if rows else None,

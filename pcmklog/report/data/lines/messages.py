@@ -6,6 +6,7 @@ from collections.abc import Iterable, Sequence
 
 import numpy as np
 
+from pcmklog.ingest.time.line_order import LoggedLines
 from pcmklog.report.data.lines.blocks import strip_variables
 
 SAME_S = 1.0  # between two copies of a message: one log may have whole seconds
@@ -33,29 +34,29 @@ def group_like_messages(messages: Iterable[tuple[str, str]]) -> np.ndarray:
 
 
 def find_originals(
-    texts: Sequence[str], headers: Sequence[int], nodes: Sequence[str], files: Sequence[int], ts: np.ndarray
-) -> list[int]:
+    texts: Sequence[str], headers: Sequence[int], nodes: Sequence[str | None], lines: LoggedLines, is_coarse: np.ndarray
+) -> np.ndarray:
     """Return for each line the row that has the same message in another log of its node, or -1.
 
     A message that was logged twice stays two.  Of its copies, one with fractions of a second is the original.
     """
-    times, originals = ts.tolist(), [-1] * len(texts)
+    coarse, originals = is_coarse.tolist(), [-1] * len(texts)
     keys = [
         hash((node, (text.split(None, words) or [""])[-1].partition(DETAIL)[0].rstrip()))
         for text, words, node in zip(texts, headers, nodes, strict=True)
     ]
-    for copies in _pair_copies(_list_neighbours(np.array(keys), ts), keys, files, times):
-        best = next((row for row in copies if times[row] % 1), copies[0])
+    for copies in _pair_copies(_list_neighbours(np.array(keys), lines), keys, lines.file.tolist(), lines.ts.tolist()):
+        best = next((row for row in copies if not coarse[row]), copies[0])
         for row in copies:
             if row != best:
                 originals[row] = best
-    return originals
+    return np.array(originals, np.int64)
 
 
-def _list_neighbours(keys: np.ndarray, ts: np.ndarray) -> list[int]:
+def _list_neighbours(keys: np.ndarray, lines: LoggedLines) -> list[int]:
     """Return the rows that have an equal message near them, sorted by message and time."""
-    order = np.lexsort((ts, keys))
-    is_near = (np.diff(keys[order]) == 0) & (np.diff(ts[order]) <= SAME_S)
+    order = np.lexsort((lines.line, lines.file, lines.ts, keys))
+    is_near = (np.diff(keys[order]) == 0) & (np.diff(lines.ts[order]) <= SAME_S)
     return [*order[np.pad(is_near, (1, 0)) | np.pad(is_near, (0, 1))].tolist()]
 
 

@@ -17,6 +17,7 @@ from pcmklog.incidents.failures.ranking import is_foreign
 from pcmklog.incidents.failures.tied_lines import reports_trouble
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.line_answers import ALARMING
+from pcmklog.ingest.time.line_order import LoggedLines, find_coarse_lines, place_lines
 from pcmklog.model import Finding, Section
 from pcmklog.report.data.lines.applications import OUTPUT_MARKS, find_application_logs
 from pcmklog.report.data.lines.blocks import (
@@ -120,7 +121,6 @@ def collect_raw_lines(
         "total": total,
         "not_scanned": sum(block.lines for block in skipped),
         "complete_ms": int(left_out.min() * 1000) if len(left_out) else None,
-        "at": np.rint(lines.ts * 1000).astype(np.int64).tolist(),
         "distance_ms": (lines.distance * 1000).astype(np.int64).tolist(),
         "line": (offsets[owner] + lines.index).tolist(),
         **_encode_shared("file", paths, owner),
@@ -130,7 +130,28 @@ def collect_raw_lines(
         "mark": np.where(is_activity[chosen], ACTIVITY, marks).tolist(),
         "texts": kept.texts,
     }
+    raw |= _place_messages(LoggedLines(np.array(raw["file"]), np.array(raw["line"]), lines.ts), kept)
     return raw | _describe_messages(store, raw, kept, np.array([block.is_detail for block in blocks])[owner])
+
+
+def _place_messages(lines: LoggedLines, kept: SelectedLines) -> Section:
+    """Return the columns on time and order.
+
+    `turn` is the position of a line among those of its millisecond, and `coarse` is 1 if only its second is known.
+    """
+    is_coarse = find_coarse_lines(lines, kept.texts)
+    originals = find_originals(kept.texts, np.array(kept.headers)[kept.kinds].tolist(), kept.nodes, lines, is_coarse)
+    placed = place_lines(lines, is_coarse, originals)
+    last_millisecond = np.floor(placed.ts) + 0.999  # rounding must not carry a line into the next second
+    at = np.rint(np.minimum(placed.ts, last_millisecond) * 1000).astype(np.int64)
+    turns = np.empty(len(at), np.int64)
+    turns[placed.order] = _count_earlier(at[placed.order])
+    return {
+        "at": at.tolist(),
+        "turn": turns.tolist(),
+        "coarse": placed.is_coarse.astype(int).tolist(),
+        "original": originals.tolist(),
+    }
 
 
 def _describe_messages(store: Store, raw: Section, kept: SelectedLines, is_detail: np.ndarray) -> Section:
@@ -145,7 +166,6 @@ def _describe_messages(store: Store, raw: Section, kept: SelectedLines, is_detai
     return {
         "header": headers,
         "like": group_like_messages((line.program, line.message) for line in kept.examples)[kept.kinds].tolist(),
-        "original": find_originals(kept.texts, headers, kept.nodes, raw["file"], np.array(raw["at"]) / 1000),
         "routine": ((is_detail | is_debug) & is_quiet & (marks == PLAIN)).astype(int).tolist(),
         **collect_meanings(store, raw, troubled),
     }

@@ -5,7 +5,7 @@ import { byId, escapeControls, findAll, make, makeButton } from "./dom.js";
 import { isPinned, togglePin } from "./draft.js";
 import { NO_FILTERS } from "./filter.js";
 import { findFinding, findMessageStart, formatPlace } from "./table.js";
-import { ZONE, formatTime } from "./time.js";
+import { ZONE, formatLoggedTime, formatTime } from "./time.js";
 
 /** @typedef {import("./table.js").Table} Table */
 
@@ -23,8 +23,8 @@ export function listActions(table, row) {
   return table.at[row] ? actions : actions.slice(1);
 }
 
-/** @param {Table} table @param {number} moment */
-function drawState(table, moment) {
+/** @param {Table} table @param {number} moment @param {number} isCoarse */
+function drawState(table, moment, isCoarse) {
   const now = table.intervals.filter(([since, until]) => since <= moment && moment < until);
   /** @param {string} name @param {string} wanted */
   const list = (name, wanted) => now.filter(([, , node, aspect]) => node === name && aspect === wanted).map((one) => one[4]).join(", ");
@@ -33,7 +33,7 @@ function drawState(table, moment) {
     const state = `${list(node, "view") || "membership not known"}${resources ? ` · runs ${resources}` : ""}`;
     return make("li", table.colours[table.nodes.indexOf(node)], make("span", "on", node), ` ${state}`);
   });
-  return make("div", "moment", make("b", "", `At ${formatTime(moment)} ${ZONE}`), ` ${list("", "remark")}`, make("ul", "", ...rows));
+  return make("div", "moment", make("b", "", `At ${formatLoggedTime(moment, isCoarse)} ${ZONE}`), ` ${list("", "remark")}`, make("ul", "", ...rows));
 }
 
 /** @param {string | undefined} id */
@@ -66,7 +66,7 @@ export function showLine(table, row, moment) {
   /** @type {HTMLElement[]} */
   const parts = row < 0 ? [] : drawLine(table, row);
   if (place && row < 0) parts.push(make("p", "", "This line is not in the page. To see it, run ", make("code", "", writeShowCommand(place))));
-  if (moment && table.members.length) parts.push(drawState(table, moment));
+  if (moment && table.members.length) parts.push(drawState(table, moment, table.at[row] === moment ? table.coarse[row] : 0));
   byId("line").replaceChildren(...parts);
   byId("line").hidden = !parts.length;
 }

@@ -2,7 +2,7 @@
 import { readParameter } from "./address.js";
 import { escapeControls, formatCount, make } from "./dom.js";
 import { findFinding, findMessageStart, weighLevel } from "./table.js";
-import { formatTime } from "./time.js";
+import { formatLoggedTime, formatTime } from "./time.js";
 
 /** @typedef {import("./table.js").Table} Table */
 
@@ -42,7 +42,7 @@ function drawHeader(table, row, hits) {
   const text = table.texts[row];
   const drawName = (/** @type {string} */ name) => (text.includes(name) ? markHits(text, hits, text.indexOf(name), text.indexOf(name) + name.length) : [name]);
   const parts = [
-    make("span", "at", formatTime(table.at[row]).slice(11)),
+    make("span", "at", formatLoggedTime(table.at[row], table.coarse[row]).slice(11)),
     make("span", "on", ...drawName(table.nodes[table.node[row]])),
     make("span", "by", ...drawName(table.daemons[table.daemon[row]].replace(/^pacemaker-/u, ""))),
   ];

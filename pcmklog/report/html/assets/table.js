@@ -4,7 +4,7 @@ import { byId } from "./dom.js";
 /**
  * @typedef {{name: string, group: string, node?: string, note?: string, at?: string, source?: string, summary?: string,
  *   incident?: string, same_as?: string}} FileInfo
- * @typedef {Record<"file" | "node" | "daemon" | "level" | "at" | "line" | "header" | "meaning" | "mark" | "like" | "routine" | "original", number[]>
+ * @typedef {Record<"file" | "node" | "daemon" | "level" | "at" | "turn" | "coarse" | "line" | "header" | "meaning" | "mark" | "like" | "routine" | "original", number[]>
  *   & Record<"files" | "nodes" | "daemons" | "levels" | "texts" | "meanings" | "members", string[]>
  *   & {times: Record<number, number>, evidence: Record<string, Record<number, string>>, documents: FileInfo[], scope: string,
  *     isComplete: boolean, intervals: [number, number, string, string, string][], marked: object[]}} Packed
@@ -22,12 +22,12 @@ export const weighLevel = (level) => LEVELS.indexOf(LEVELS.includes(level) ? lev
 export async function unpackTable() {
   /** @type {Packed} */
   const packed = JSON.parse(await inflate(byId("raw-lines").textContent ?? ""));
-  const { at, line } = packed;
+  const { at, turn, line } = packed;
   for (let row = 1; row < at.length; row += 1) {
     at[row] += at[row - 1];
     line[row] += line[row - 1];
   }
-  const order = [...at.keys()].sort((one, other) => (at[one] || Infinity) - (at[other] || Infinity) || one - other);
+  const order = [...at.keys()].sort((one, other) => (at[one] || Infinity) - (at[other] || Infinity) || turn[one] - turn[other] || one - other);
   const names = [...new Set([...packed.members, ...packed.nodes])];
   const colours = packed.nodes.map((node) => `node-${names.indexOf(node) % COLOURS}`);
   return { ...packed, order, colours, weights: packed.levels.map(weighLevel) };

@@ -16,6 +16,9 @@ export function formatTime(ms) {
   return named ? `${named.format(ms)}${plain.slice(19)}` : plain;
 }
 
+/** The same without the fraction if a log has only the second. @param {number} ms @param {number | boolean} isCoarse */
+export const formatLoggedTime = (ms, isCoarse) => formatTime(ms).slice(0, isCoarse ? 19 : 23);
+
 /** The moment that a typed time means; NaN if it is none. @param {string} typed */
 export function parseTime(typed) {
   const words = typed.trim().replace(" ", "T");
