@@ -19,9 +19,9 @@ select
   coalesce(d.role, '') as role,
   -- of the daemon and of what it says before the detail: equal for the witnesses of one event
   hash(coalesce(a.node, s.node), r.daemon, r.kind, case
-    when contains(r.text, '| ') or contains(r.text, '#011') or ends_with(r.text, ' ') or ends_with(r.text, '.')
+    when contains(r.text, '|') or contains(r.text, '#011') or ends_with(r.text, ' ') or ends_with(r.text, '.')
       or ends_with(r.text, chr(9))
-    then rtrim(replace(split_part(r.text, '| ', 1), '#011', chr(9)), ' .' || chr(9))
+    then rtrim(replace(split_part(split_part(r.text, '| ', 1), ' |', 1), '#011', chr(9)), ' .' || chr(9))
     else r.text
   end) as key,
   length(r.text) as length

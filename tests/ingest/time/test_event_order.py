@@ -67,3 +67,12 @@ def test_every_file_keeps_its_order(tmp_path, seed):
     found = list_numbers(loaded(tmp_path, {f"node1/{name}": log for name, log in logs.items()}))
     for numbers in files.values():
         assert all(found.index(first) < found.index(second) for first, second in pairwise(numbers))
+
+
+def test_a_detail_without_a_blank_does_not_hide_the_precise_copy(tmp_path):
+    message = "node1 pacemaker-execd[82]:  error: Connection to stonith-ng closed "
+    logs = {
+        "node1/a.log": f"Nov  2 10:00:01 {message}\n",
+        "node1/b.log": f"Nov  2 10:00:01.240 {message}|client=0x55\n",
+    }
+    assert [round(event.ts % 60, 3) for event in loaded(tmp_path, logs).events()] == [1.24]

@@ -140,11 +140,11 @@ def central(tmp_path_factory):
 def test_lines_of_a_central_log_are_those_of_their_hosts(run, central):
     shown = run("lines", central, "--year", "2026", "--offset", "node2=3600").stdout.splitlines()
     assert [line.split()[:2] for line in shown] == [
-        ["2026-11-02T10:15:01.000Z", "node1"],
-        ["2026-11-02T10:15:01.000Z", "node2"],
-        ["2026-11-02T10:15:02.000Z", "files"],
-        ["2026-11-02T10:15:03.000Z", "node2"],
-        ["2026-11-02T10:15:04.000Z", "node1"],
+        ["2026-11-02T10:15:01Z", "node1"],
+        ["2026-11-02T10:15:01Z", "node2"],
+        ["2026-11-02T10:15:02Z", "files"],
+        ["2026-11-02T10:15:03Z", "node2"],
+        ["2026-11-02T10:15:04Z", "node1"],
     ]
     one = run("lines", central, "--year", "2026", "--offset", "node2=3600", "--node", "node2").stdout.splitlines()
     assert one == [line for line in shown if " node2 central" in line]
