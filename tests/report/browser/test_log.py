@@ -43,7 +43,7 @@ def test_a_foreign_line_before_the_fault_is_found_among_a_million(reader, tmp_pa
     reader.open(page)
     reader.fill("#log-text", "ups BATTERY")
     (found,) = reader.read(ROWS)
-    assert found.startswith("10:20:00.000 n2 apcupsd UPS rack-2 is on battery")
+    assert found.startswith("10:20:00 n2 apcupsd UPS rack-2 is on battery")
     assert "only 80,000 of the 1,000,084 lines" in reader.read("#log-covered")[0]
     assert reader.read("#log-command") == ["pcmklog lines logs --grep ups --grep BATTERY"]
     reader.fill("#log-text", "")
@@ -67,7 +67,7 @@ def test_the_command_of_a_search_finds_the_same_line_in_the_bundle(reader, small
 def test_the_log_opens_at_the_incident_and_a_hit_leads_to_the_lines_around_it(reader, small):
     reader.open(small[1], query="#log")
     box = reader.locate("#log-rows")
-    assert box["top"] < reader.locate(ROWS, "10:20:05.000")["top"] < box["bottom"]
+    assert box["top"] < reader.locate(ROWS, "10:20:05 ")["top"] < box["bottom"]
     reader.fill("#log-text", "battery")
     reader.click(ROWS)
     reader.click("#line button", "Among all nodes")
