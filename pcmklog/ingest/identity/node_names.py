@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import re
+from collections import defaultdict
 
 from pcmklog.ingest.identity.host_keys import get_host_keys
-from pcmklog.ingest.identity.renamed_hosts import NodeRename, find_renamed_nodes
+from pcmklog.ingest.identity.renamed_hosts import NodeRename, find_renamed_nodes, list_nodelists
+from pcmklog.ingest.identity.wrong_names import find_misnamed_runs
 from pcmklog.store import Store
 
 # Fields whose value is a node; others, such as what a configuration expects, are kept as they were written.
@@ -32,6 +34,14 @@ MARK = "update event set fields = json_merge_patch(coalesce(fields, '{}'), json_
 BEFORE_RENAME = """
 and id < coalesce((select min(n.id) from event n where n.node = event.node and (n.fields->>'node') = ?), ?)
 """
+WRONG_NAME = "wrong_name"
+"""The field with the name that a host used by mistake, in the startup event of that run."""
+IN_RUN = "and node = ? and id >= ? and id < coalesce(?::bigint, id + 1)"
+IS_ACTIVE = """
+select 1 from event where node = ? or (
+  (fields->>'node') = ? and (kind = 'cpg.member' or (kind = 'node.state' and (fields->>'state') = 'member'))
+) limit 1
+"""
 MAX_NAMES = 500  # names; a cluster has some dozen
 
 
@@ -47,6 +57,32 @@ def normalize_node_names(store: Store) -> None:
         if node != row.name:
             fields = POSSIBLE_NODE_FIELDS if node else NODE_FIELDS
             store.execute(REPLACE, fields, re.escape(row.name), node or short, row.name)
+    _correct_wrong_names(store, known)
+
+
+def _correct_wrong_names(store: Store, known: dict[str, str]) -> None:
+    """Give a host the events that it logged under a wrong name.  The name is no node, unless a real one has it."""
+    hosts_by_name: dict[str, set[str]] = defaultdict(set)
+    for run, name in find_misnamed_runs(store, known):
+        values = f"{POSSIBLE_NODE_FIELDS}|source|where", re.escape(name), run.node, name
+        store.execute(REPLACE + IN_RUN, *values, run.node, run.startup, run.next_startup)
+        store.execute(MARK, WRONG_NAME, name, run.startup)
+        hosts_by_name[name].add(run.node)
+    for name, hosts in hosts_by_name.items():
+        if _is_real_node(store, name, hosts, known):
+            continue
+        if len(hosts) == 1:
+            store.execute("update node_alias set node = ? where node = ?", next(iter(hosts)), name)
+        else:
+            store.execute("delete from node_alias where node = ?", name)
+
+
+def _is_real_node(store: Store, name: str, misnamed_hosts: set[str], known: dict[str, str]) -> bool:
+    """Return whether a name has files or events of its own, or a nodelist has it next to a host that used it."""
+    nodelists = ({known.get(listed, listed) for listed in names} for names in list_nodelists(store))
+    if any(name in nodelist and nodelist & misnamed_hosts for nodelist in nodelists):
+        return True
+    return any(source.node == name for source in store.sources) or store.one(IS_ACTIVE, name, name) is not None
 
 
 def _apply_rename(store: Store, rename: NodeRename, name: str) -> None:

@@ -44,6 +44,11 @@ KNOWN_TO_PEERS = """
 select count(distinct fields->>'node') as names from raw_event
 where host <> '' and host not in (select unnest(?::varchar[])) and (fields->>'node') in (?, ?)
 """
+MEMBERS = """
+select distinct host, fields->>'node' as name from raw_event
+where kind in ('node.state', 'cpg.member') and host <> '' and (fields->>'node') <> ''
+"""
+NODE_NAME = re.compile(r"node\[\d+\]\.name$")
 MAX_NAMES = 2  # of one machine; more are those of a central log, or of remote nodes
 
 
@@ -66,10 +71,37 @@ def find_renamed_hosts(store: Store, keys: HostKeys) -> dict[str, str]:
     """Return the name in the cluster of each host that has another one there."""
     found = {}
     for host, nodes in _map_reported(store, keys).items():
-        (node, resources), *others = nodes.items()
-        if node and not others and node.lower() != keys.shorten(host) and store.one(RAN, resources, host):
-            found[host] = node
+        if {*map(str.lower, nodes)} == {keys.shorten(host)}:
+            continue
+        names = _drop_wrong_names(store, keys, host, [*nodes])
+        if len(names) != 1 or names[0].lower() in ("", keys.shorten(host)):
+            continue
+        if store.one(RAN, nodes[names[0]], host):
+            found[host] = names[0]
     return found
+
+
+def _drop_wrong_names(store: Store, keys: HostKeys, host: str, names: list[str]) -> list[str]:
+    """Return the names of a host without those that only the host itself uses, if the cluster knows it by another."""
+    key = keys.shorten(host)
+    members = [(keys.shorten(row.host), keys.shorten(row.name)) for row in _read_members(store)]
+    shared = {name for observer, name in members if observer != key}
+    shared.update(keys.shorten(name) for nodelist in list_nodelists(store) if len(nodelist) > 1 for name in nodelist)
+    accepted = [name for name in names if keys.shorten(name) in shared]
+    if accepted or key in shared or (key, key) in members:
+        return accepted
+    return names
+
+
+@once
+def _read_members(store: Store) -> list[Row]:
+    return store.rows(MEMBERS)
+
+
+def list_nodelists(store: Store) -> list[list[str]]:
+    """Return the node names in each corosync.conf and cluster.conf."""
+    files = group_rows((*store.settings("corosync.conf"), *store.settings("cluster.conf")), "source").values()
+    return [[row.value for row in rows if row.value and NODE_NAME.search(row.path)] for rows in files]
 
 
 def find_renamed_nodes(store: Store, keys: HostKeys) -> list[NodeRename]:
@@ -145,8 +177,7 @@ def _is_one_machine(folders: set[str], *hosts: str) -> bool:
 
 def _are_listed_together(store: Store, keys: HostKeys, old: str, new: str) -> bool:
     """Return whether a configuration has both nodes, as it does if one machine was cloned from the other."""
-    files = group_rows((*store.settings("corosync.conf"), *store.settings("cluster.conf")), "source").values()
-    listed = ({keys.shorten(row.value or "") for row in rows if row.path.endswith("].name")} for rows in files)
+    listed = ({*map(keys.shorten, names)} for names in list_nodelists(store))
     return any({old.lower(), new.lower()} <= names for names in listed)
 
 

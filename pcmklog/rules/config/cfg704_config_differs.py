@@ -5,7 +5,8 @@ Settings of corosync.conf or cluster.conf that must be equal on all nodes and ar
 encryption, timeouts, addresses, ids, quorum settings and service blocks. Settings of a single node, logging, comments
 and order are ignored. If the files do not differ, messages about another configuration are used: `config_version`,
 cluster name, addresses, `compatibility`, or packets without encryption. A node that has been alone since a start,
-beside a peer that ran on, is named as the one with the wrong file.
+beside a peer that ran on, is named as the one with the wrong file. So is a node that started under a name by which the
+cluster does not know it, as happens when the sample corosync.conf of a package replaces the real file.
 
 ## Why it matters
 Nodes may not see each other (encryption, addresses), drop out of the cluster (timeouts), or form two groups that both
@@ -27,10 +28,11 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 from math import inf
 
+from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.model import Finding
 from pcmklog.rule import rule
@@ -38,12 +40,15 @@ from pcmklog.state.config import config_files
 from pcmklog.state.config.shared_settings import SharedSettings, get_shared_value, read_shared_settings
 from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.network.bound_addresses import find_own_entry
-from pcmklog.state.membership.isolation import find_isolation, find_last_membership
+from pcmklog.state.membership.isolation import find_isolation, find_last_membership, find_unseen_fencing
 from pcmklog.state.membership.tenures import date_removals
 from pcmklog.state.nodes.failed_starts import find_last_words, is_file_refused
+from pcmklog.state.nodes.intervals import group_intervals, select_intervals
+from pcmklog.state.nodes.misnamed import find_misnamed_run, list_misnamed_runs
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.nodes.stacks import PLUGIN
-from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
+from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRunRow, read_runs
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
 
@@ -112,6 +117,7 @@ def config_differs(store: Store) -> Iterator[Finding]:
             yield finding
             return
     yield from _said(store)
+    yield from _report_wrong_names(store)
 
 
 def _said(store: Store) -> Iterator[Finding]:
@@ -191,39 +197,86 @@ def _tie_to_exit(store: Store, finding: Finding, own: dict[str, SharedSettings],
 
 def _tie_to_isolation(store: Store, finding: Finding, own: dict[str, SharedSettings], different: list[str]) -> Finding:
     """Return the finding for a node that has been alone since a start; a peer that ran on has the right file."""
-    runs = [run for run in read_runs(store) if run.role == MESSAGING and run.node in own and run.stack != "proxmox"]
-    last_runs = {run.node: run for run in runs}
-    joined = {node: find_last_membership(store, node, inf) for node in last_runs}
-    working = [node for node, run in last_runs.items() if run.how == "running" and joined[node] > (run.began or -inf)]
-    for run in runs:
-        isolation = find_isolation(store, run.node, run.began) if run.began and run.began > joined[run.node] else None
-        for peer in (peer for peer in working if isolation and peer in isolation.peers):
-            pair = {node: own[node] for node in (run.node, peer)}
-            keys = [
-                key for key in different if get_shared_value(own[run.node], key) != get_shared_value(own[peer], key)
-            ]
-            if not any(map(PARTS_NODES.fullmatch, keys)):
-                continue
-            keys.sort(key=lambda key: (not PARTS_NODES.fullmatch(key), run.node not in key))
-            keys.sort(key=lambda key: key != "totem.cluster_name")
-            more = f" and {len(keys) - 2} more" if len(keys) > 2 else ""
-            entry = find_own_entry(store, run.node)
-            is_renamed = (
-                entry and entry.name and f"node {get_host_keys(store).shorten(entry.name)} nodeid" not in own[peer]
-            )
-            last = last_runs[run.node]
-            again = "" if last is run else f", also after a restart at {clock(last.began)}. Its last file has"
-            return replace(
-                finding,
-                node=run.node,
-                title=f"corosync.conf differs on {run.node}, which has been isolated since it started at "
-                f"{clock(run.began)}{again}: {'; '.join(_difference(pair, key) for key in keys[:2])}{more}.",
-                at=run.began,
-                until=last.began if last is not run else None,
-                variant="alone-renamed" if is_renamed else "alone",
-                extra={"working node": peer, "name": entry.name if entry else "", "setting": keys[0]},
-            )
+    for run, peer in _list_lone_starts(store, own):
+        pair = {node: own[node] for node in (run.node, peer)}
+        keys = [key for key in different if get_shared_value(own[run.node], key) != get_shared_value(own[peer], key)]
+        if not any(map(PARTS_NODES.fullmatch, keys)):
+            continue
+        keys.sort(key=lambda key: (not PARTS_NODES.fullmatch(key), run.node not in key))
+        keys.sort(key=lambda key: key != "totem.cluster_name")
+        more = f" and {len(keys) - 2} more" if len(keys) > 2 else ""
+        entry = find_own_entry(store, run.node)
+        is_renamed = entry and entry.name and f"node {get_host_keys(store).shorten(entry.name)} nodeid" not in own[peer]
+        last = find_last_run(store, run.node, MESSAGING, inf) or run
+        again = "" if last.id == run.id else f", also after a restart at {clock(last.began)}. Its last file has"
+        variant = "alone-renamed" if is_renamed else "alone"
+        course = f"has been isolated since it started at {clock(run.began)}"
+        if _has_formed_own_cluster(store, run, own[run.node]):
+            name = f" as {entry.name}" if entry and is_renamed else ""
+            course = f"formed a separate one-node cluster{name} at {clock(run.began)}"
+            variant = "own-cluster-renamed" if is_renamed else "own-cluster"
+        return replace(
+            finding,
+            node=run.node,
+            title=f"corosync.conf differs on {run.node}, which {course}{again}: "
+            f"{'; '.join(_difference(pair, key) for key in keys[:2])}{more}.",
+            at=run.began,
+            until=last.began if last.id != run.id else None,
+            variant=variant,
+            extra={"working node": peer, "name": entry.name if entry else "", "setting": keys[0]},
+        )
     return finding
+
+
+def _list_lone_starts(store: Store, nodes: Collection[str]) -> Iterator[tuple[DaemonRunRow, str]]:
+    """Yield the starts since which a node has been alone, each with a peer whose file is taken to be right."""
+    runs = [run for run in read_runs(store) if run.role == MESSAGING and run.node in nodes and run.stack != "proxmox"]
+    joined = {node: find_last_membership(store, node, inf) for node in nodes}
+    misnamed = {node for node in nodes if find_misnamed_run(store, node, find_coverage(store).find_end())}
+    for run in runs:
+        if run.began is None or run.began <= joined[run.node]:
+            continue
+        if run.node in misnamed and find_misnamed_run(store, run.node, run.began):
+            yield from ((run, peer) for peer in sorted(nodes) if peer not in misnamed)
+        elif isolation := find_isolation(store, run.node, run.began):
+            peers = (peer for peer in isolation.peers if peer in nodes and peer not in misnamed)
+            yield from ((run, peer) for peer in peers if _has_run_on(store, peer, run.began, joined[peer]))
+
+
+def _has_run_on(store: Store, peer: str, at: float, joined: float) -> bool:
+    """Return whether a peer had been in the cluster, and ran on until the end or until the lone node fenced it."""
+    last = find_last_run(store, peer, MESSAGING, inf)
+    if last and last.how == "running" and joined > coalesce(last.began, -inf):
+        return True
+    run = find_last_run(store, peer, MESSAGING, at)
+    if run is None or find_unseen_fencing(store, run) is None:
+        return False
+    return run.began is None or joined > run.began
+
+
+def _has_formed_own_cluster(store: Store, run: DaemonRunRow, settings: SharedSettings) -> bool:
+    """Return whether a node's file lists only one node, and the node had quorum in a run."""
+    listed = [key for key in settings if key.startswith("node ") and key.endswith(" nodeid")]
+    since = coalesce(run.began, inf)
+    states = select_intervals(group_intervals(store, "quorum")[run.node], since, coalesce(run.ended, inf))
+    return len(listed) == 1 and any(state.value == "yes" and state.since >= since for state in states)
+
+
+def _report_wrong_names(store: Store) -> Iterator[Finding]:
+    """Yield the runs under a wrong node name, where the files are not in the bundle or were corrected since."""
+    for node, runs in group_rows(list_misnamed_runs(store), "node").items():
+        first, last = runs[0], runs[-1]
+        yield Finding(
+            node,
+            f"{node} started under the wrong node name {first.name} at {clock(first.since)}, so its cluster "
+            "configuration probably differed from that of the other nodes.",
+            at=first.since,
+            until=last.since if last is not first else None,
+            evidence=tuple(run.event for run in runs[:12]),
+            variant="wrong-name" if last.until == inf else "wrong-name-corrected",
+            extra={"name": first.name},
+            confidence=0.8,
+        )
 
 
 def _date_later_edit(store: Store, own: dict[str, SharedSettings]) -> float | None:

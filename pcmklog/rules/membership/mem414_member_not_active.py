@@ -38,6 +38,7 @@ from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.config.properties import find_change, is_on
 from pcmklog.state.divergence.missed_starts import list_missed_starts
 from pcmklog.state.membership.missing_members import find_node_aliases
+from pcmklog.state.nodes.misnamed import find_wrong_names
 from pcmklog.state.nodes.left_out import LeftOut, find_left_out
 from pcmklog.state.resources.outside.units import find_unmanaged_deaths
 from pcmklog.state.status.status_facts import Stated, group_by_snapshot, has_dated_logs, list_status_facts
@@ -77,7 +78,8 @@ def member_not_active(store: Store) -> Iterator[Finding]:
     missed = {start.node for start in list_missed_starts(store)} if left_out else set()  # ORD104 reports these
     yield from (_report_left_out(one) for one in left_out if one.node not in missed)
     told = {(one.node, "standby" if one.reason in ("standby", *START_STATES) else "offline") for one in left_out}
-    told |= {(name, "offline") for name in find_node_aliases(store)}  # a leftover entry, which CFG711 reports
+    leftovers = find_node_aliases(store) | find_wrong_names(store)  # CFG711 reports their entries
+    told |= {(name, "offline") for name in leftovers}
     facts = list_status_facts(store)
     if maintenance := _report_maintenance(store):
         yield maintenance

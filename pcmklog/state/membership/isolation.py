@@ -5,12 +5,14 @@ from __future__ import annotations
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.database.rows import coalesce
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import coalesce, make_row
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
+from pcmklog.state.nodes.node_losses import find_node_losses
 from pcmklog.state.nodes.run_index import find_last_run
-from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
-from pcmklog.store import Store
+from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRunRow, read_runs
+from pcmklog.store import Store, once
 
 MIN_ALONE_S = 15.0  # in which two running nodes that can talk have found each other
 SLACK_S = 1.0
@@ -44,11 +46,30 @@ def find_isolation(store: Store, node: str, at: float) -> Isolation | None:
     for other in (one for one in read_runs(store) if one.role == MESSAGING and one.node != node):
         # A peer that has seen the node leave may have nothing more to log.
         has_logged_on = ends.get(other.node, -inf) >= left
-        ended = coalesce(other.ended, inf if has_logged_on else -inf)
+        ended = coalesce(find_unseen_fencing(store, other), other.ended, inf if has_logged_on else -inf)
         both_ready = max(views[0].since, coalesce(other.ready, other.began, -inf))
         if min(until, ends[node], ended) - both_ready >= MIN_ALONE_S:
             peers.add(other.node)
     return Isolation(node, run.began, tuple(sorted(peers)), views[0].proof) if peers else None
+
+
+def find_unseen_fencing(store: Store, run: DaemonRunRow) -> float | None:
+    """Return when a run was ended by the fencing of a peer that could not see it; its last line may be much older."""
+    if run.how != "lost" or run.ended is None:
+        return None
+    loss = _index_losses(store).first(run.node, run.ended - SLACK_S)
+    if loss is None or loss.unseen_since is None:
+        return None
+    last_run = find_last_run(store, run.node, MESSAGING, loss.ts)
+    return float(loss.ts) if last_run and last_run.id == run.id else None
+
+
+@once
+def _index_losses(store: Store) -> TimeIndex:
+    return TimeIndex(
+        make_row(id=0, node=loss.node, ts=loss.since, unseen_since=loss.unseen_since)
+        for loss in find_node_losses(store)
+    )
 
 
 def find_last_membership(store: Store, node: str, at: float) -> float:

@@ -18,11 +18,6 @@ where not has_logs and exists (select 1 from node where has_logs)  -- a configur
     join setting b on b.source = br.source and b.path = replace(br.path, '.ring0_addr', '.name') and b.value <> a.value
     join node l on l.name = b.value and l.has_logs
     where a.file = 'corosync.conf' and br.file = a.file and a.value = n.name and a.path like 'nodelist.node[%].name')
-  and not exists (  -- whom pacemakerd calls a member while its node is alone is that node, under a former name
-    select 1 from event e
-    join state s on s.node = e.node and s.aspect = 'members' and s.value in (e.node, n.name)
-      and e.ts between s.since + 2 and s.until - 2
-    where e.kind = 'node.state' and e.role = 'mcp' and (e.fields->>'state') = 'member' and (e.fields->>'node') = n.name)
 order by name
 """,
 )
@@ -36,7 +31,7 @@ def list_members_without_logs(store: Store) -> list[str]:
 
 @once
 def find_node_aliases(store: Store) -> frozenset[str]:
-    """Return the nodes that are only a former or second name of a node whose logs are in the bundle."""
+    """Return the nodes that are only a second name, in a configuration, of a node whose logs are in the bundle."""
     nodes = store.table("node")
     with_files = {row.node for row in store.sources if row.role == "log"}
     without_logs = {row.name for row in nodes if not row.has_logs} - with_files

@@ -22,6 +22,7 @@ from pcmklog.state.nodes.absences import Absence, read_absences, select_departur
 from pcmklog.state.nodes.departures import Departure
 from pcmklog.state.nodes.ends.pauses import find_pauses
 from pcmklog.state.nodes.returns import read_returns
+from pcmklog.state.nodes.unseen_peers import find_separate_start
 from pcmklog.state.onset import Onset, read_timeout
 from pcmklog.state.sequences.daemon_run import parse_boot_duration, parse_int, read_runs
 from pcmklog.store import Query, Row, Store, once
@@ -55,6 +56,7 @@ class NodeLoss(NamedTuple):
 
     From `since` on the logs no longer show that its resources ran.  `onset` is when they ended; it is None if the
     machine ran on and nothing manages them any more.  By `silent_by` it had certainly stopped responding.
+    `unseen_since` is the start of the peer that fenced the running node because it could not see it.
     """
 
     node: str
@@ -63,6 +65,7 @@ class NodeLoss(NamedTuple):
     event: int | None
     last_line: float | None = None
     silent_by: float | None = None
+    unseen_since: float | None = None
 
 
 class _Signs(NamedTuple):
@@ -177,6 +180,13 @@ def _collect_signs(store: Store) -> Iterator[_Signs]:
     yield from (_Signs(boot.node, None, None, boot) for boot in boots.values())
 
 
+def _find_result_end(fencing: FencingRow) -> float:
+    """Return the time after which a line certainly follows the result of a fencing."""
+    if fencing.ended is None:
+        return inf
+    return fencing.ended + 1 if fencing.ended.is_integer() else fencing.ended
+
+
 class _LossDater:
     """Dates losses; holds the rows that they are looked up in."""
 
@@ -208,7 +218,8 @@ class _LossDater:
     def date(self, signs: _Signs, *, search: bool) -> NodeLoss | None:
         """Return the loss; None if Pacemaker carried on there, so that its own log tells what ran."""
         node, row, off = signs.node, signs.departure, signs.off
-        noticed = self._find_noticed(signs)
+        unseen_since = find_separate_start(self._store, signs.fencing, search=search) if signs.fencing else None
+        noticed = self._find_noticed(signs, is_unseen=unseen_since is not None)
         silence = self._find_silence(signs, noticed)
         missed = silence.by if silence else noticed  # a later line shows that the node outlived its loss
         last = self._find_last_line(signs, coalesce(silence and silence.began, missed) if search else None)
@@ -236,7 +247,7 @@ class _LossDater:
         observers = {row.observer} if row else {*self._nodes}
         noticed = noticed if noticed is None or noticed >= since - FENCING_S else None  # it ran on for long
         onset = onset._replace(noticed=noticed, is_coarse=self._precise.isdisjoint(observers))
-        return NodeLoss(node, min(since, onset.latest), onset, signs.event, last, missed)
+        return NodeLoss(node, min(since, onset.latest), onset, signs.event, last, missed, unseen_since)
 
     def _has_risen(self, node: str, noticed: float, off: float) -> bool:
         """Return whether a lost node was silent until it started Corosync anew, and was fenced only then."""
@@ -268,14 +279,23 @@ class _LossDater:
             return False
         return self._link_losses.has(node, last - SLACK_S, last)
 
-    def _find_noticed(self, signs: _Signs) -> float | None:
-        """Return when the cluster found that the node was gone; None if it was fenced as a member."""
-        asked = coalesce(signs.fencing.wanted, signs.fencing.ended) if signs.fencing else None
-        if signs.departure and (asked is None or signs.departure.ts <= asked + SLACK_S):
-            return signs.departure.ts
-        if signs.departure or asked is None:
+    def _find_noticed(self, signs: _Signs, *, is_unseen: bool) -> float | None:
+        """Return when the cluster found that the node was gone; None if the node ran until it was fenced.
+
+        Pacemaker also reports a node as lost because it has fenced that node.  Such a report is no sign of a failure.
+        """
+        fencing = signs.fencing
+        asked = coalesce(fencing.wanted, fencing.ended) if fencing else None
+        if fencing is None or asked is None:
+            return signs.departed
+        until = asked + SLACK_S
+        if is_unseen or not fencing.is_startup:  # the target of another startup fencing may have been down for long
+            until = min(until, _find_result_end(fencing))
+        if signs.departure:
+            return signs.departure.ts if signs.departure.ts <= until else None
+        if is_unseen:
             return None
-        reports = self._reports.between([signs.node], asked - REBOOT_S, asked + SLACK_S)
+        reports = self._reports.between([signs.node], asked - REBOOT_S, until)
         return next((float(row.ts) for row in reports), None)
 
     def _find_silence(self, signs: _Signs, noticed: float | None) -> _Silence | None:

@@ -379,7 +379,8 @@ class Tracker:
         until = max(noticed, absence.lost or noticed) + REACTION_S
         plans = self._planned_starts.between([""], noticed - REACTION_S, until)
         unknown = {name: plan.id for plan in plans if (name := plan.fields.get("rsc")) and name not in self.services}
-        for name in list_taken_over(self._store, loss.node, loss.since, unknown):
+        last_seen = coalesce(loss.unseen_since, loss.since)  # a peer that started apart does not know what ran there
+        for name in list_taken_over(self._store, loss.node, last_seen, unknown):
             service = self._get_service(name)
             service.up(service.running, loss.node, Step(loss.since, unknown[name]), is_found=True)
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pcmklog.ingest.time.daylight_saving import find_utc_offset
+from pcmklog.state.nodes.misnamed import find_wrong_names
 from pcmklog.state.renames import list_node_renames
 from pcmklog.store import Store
 
@@ -40,7 +41,7 @@ def resolve_nodes_and_times(store: Store) -> None:
     store.execute(RUN_ON)
     for table, column in (("snapshot", "dc"), ("snapshot_fact", "node")):
         store.execute(NAMED.format(table=table, column=column))
-    former = [rename.old for rename in list_node_renames(store)]
+    former = [rename.old for rename in list_node_renames(store)] + sorted(find_wrong_names(store))
     named = NAMED.format(table="snapshot_fact", column="name") + " and snapshot_fact.subject in ('node', 'fencing')"
     if former:
         store.execute(named + NOT_LEFT_BEHIND, former)

@@ -6,6 +6,7 @@ Where that is missing or cut, the dates in the lists of rpm give the last change
 from __future__ import annotations
 
 import re
+import shlex
 from collections.abc import Iterator
 from math import inf
 from typing import NamedTuple
@@ -31,6 +32,7 @@ CHANGES = (
     ),
 )
 APT_COMMAND = compile_lazily(r"Commandline: (?:\S*/)?(.+)")
+REPLACED_FILE = compile_lazily(r"conffile (/\S+) install$")  # dpkg's decision about a file that was changed locally
 DATED_LIST = CommandOutput.named("installed-rpms", "package-data", "rpm qa last", "sh c rpm nodigest qa")
 DATED_PACKAGE = compile_lazily(r"(?P<name>\S+)-(?P<version>\d[^\s-]*-[^\s-]+)\.\w+\s+(?P<time>\w[^\t]*)")
 VERBS = {"install": "installed", "upgrade": "upgraded", "update": "updated", "downgrade": "downgraded"}
@@ -113,6 +115,10 @@ def _parse_change(line: LogLine) -> Activity | None:
     if command := APT_COMMAND.match(line.message):
         text = f"somebody ran: {command[1]}"
         return Activity(line.ts, line.node, "command", text, command[1], line.proof, "somebody", is_anonymous=True)
+    if replaced := REPLACED_FILE.match(line.message):
+        text = f"dpkg replaced {replaced[1]} with the version from the package"
+        equivalent = shlex.join(("tee", replaced[1]))
+        return Activity(line.ts, line.node, "command", text, equivalent, line.proof, "dpkg", is_equivalent=True)
     if (found := _match_change(line)) is None:
         return None
     verb = next((past for stem, past in VERBS.items() if found["verb"].lower().startswith(stem)), "removed")

@@ -1,0 +1,55 @@
+"""Startup fencing that hit a running node, which the fencing node could not see.
+
+A node that starts with quorum fences the nodes that it has not seen.  Such a node may have been down for hours.  If it
+logged after that start, or the fencing node had no way to see it, nothing suggests that it was down before its fencing.
+"""
+
+from __future__ import annotations
+
+from math import inf
+
+from pcmklog.database.rows import coalesce
+from pcmklog.database.stamps import load_event_times
+from pcmklog.state.fencing.requests import FencingRow
+from pcmklog.state.nodes.misnamed import find_misnamed_run
+from pcmklog.state.nodes.run_index import find_last_run
+from pcmklog.state.sequences.daemon_run import MESSAGING
+from pcmklog.store import Store
+
+SLACK_S = 2.0  # timestamps of whole seconds, and what clocks differ by
+
+
+def find_separate_start(store: Store, fencing: FencingRow, *, search: bool) -> float | None:
+    """Return when the node that requested a startup fencing had started apart from its running target.
+
+    With `search`, the lines of all programs count as signs of life, and not only the recognised ones.
+    """
+    asked = coalesce(fencing.wanted, fencing.ended)
+    if not fencing.is_startup or not fencing.origin or asked is None:
+        return None
+    own_run = find_last_run(store, fencing.origin, MESSAGING, asked)
+    if own_run is None or own_run.began is None:
+        return None
+    if _has_logged(store, fencing.target, own_run.began + SLACK_S, asked, search=search):
+        return own_run.began
+    if find_misnamed_run(store, fencing.origin, asked) and _has_outlived(store, fencing, own_run.began):
+        return own_run.began
+    return None
+
+
+def _has_logged(store: Store, node: str, since: float, until: float, *, search: bool) -> bool:
+    if coalesce(load_event_times(store)[node].last(before=until), -inf) > since:
+        return True
+    if not search or since >= until:
+        return False
+    from pcmklog.state.host.logs.lines import read_lines  # noqa: PLC0415 - only where a node was fenced at a startup
+
+    return any(line.node == node for line in read_lines(store, node, since, until, limit=1))
+
+
+def _has_outlived(store: Store, fencing: FencingRow, restarted: float) -> bool:
+    """Return whether the target still ran when the fencing node left, so that they did not fail together."""
+    former_run = find_last_run(store, fencing.origin or "", MESSAGING, restarted - SLACK_S)
+    if former_run is None or former_run.ended is None:
+        return False
+    return coalesce(load_event_times(store)[fencing.target].last(before=restarted), -inf) > former_run.ended
