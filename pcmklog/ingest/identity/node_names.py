@@ -36,6 +36,10 @@ and id < coalesce((select min(n.id) from event n where n.node = event.node and (
 """
 WRONG_NAME = "wrong_name"
 """The field with the name that a host used by mistake, in the startup event of that run."""
+# A client of the fencer is written as `pacemaker-controld.65@node1`.
+REPLACE_IN_CLIENT = """
+update event set fields = replace(fields, '@' || ? || '"', '@' || ? || '"') where contains(fields, '@')
+"""
 IN_RUN = "and node = ? and id >= ? and id < coalesce(?::bigint, id + 1)"
 IS_ACTIVE = """
 select 1 from event where node = ? or (
@@ -65,7 +69,9 @@ def _correct_wrong_names(store: Store, known: dict[str, str]) -> None:
     hosts_by_name: dict[str, set[str]] = defaultdict(set)
     for run, name in find_misnamed_runs(store, known):
         values = f"{POSSIBLE_NODE_FIELDS}|source|where", re.escape(name), run.node, name
-        store.execute(REPLACE + IN_RUN, *values, run.node, run.startup, run.next_startup)
+        in_run = run.node, run.startup, run.next_startup
+        store.execute(REPLACE + IN_RUN, *values, *in_run)
+        store.execute(REPLACE_IN_CLIENT + IN_RUN, name, run.node, *in_run)
         store.execute(MARK, WRONG_NAME, name, run.startup)
         hosts_by_name[name].add(run.node)
     for name, hosts in hosts_by_name.items():

@@ -62,6 +62,7 @@ from pcmklog.rules.engine.dropped import report_dropped
 from pcmklog.state.host.collected.collection import describe_omissions, map_omissions, summarize_omissions
 from pcmklog.state.membership.missing_members import find_node_aliases
 from pcmklog.state.membership.tenures import date_additions, date_removals
+from pcmklog.state.nodes.misnamed import list_misnamed_runs
 from pcmklog.state.placement.history import summarize_oversized_cibs
 from pcmklog.state.renames import list_node_renames
 from pcmklog.state.resources.left_down import list_down_services
@@ -308,9 +309,11 @@ def _cluster(store: Store, nodes: list[Section]) -> Section:
     name = store.one(
         Query(
             "select value from setting where path in ('totem.cluster_name', 'cluster.name', 'property.cluster-name') "
-            "and file not like '% backup' order by source, line limit 1",
+            "and file not like '% backup' "
+            "order by list_contains(?::varchar[], coalesce(node, '')), source, line limit 1",
             requires="setting",
-        )
+        ),
+        [run.node for run in list_misnamed_runs(store)],  # their files may be the sample of a package
     )
     stacks = {node["stack"] for node in nodes if node["stack"]}
     stack = stacks.pop() if len(stacks) == 1 else None

@@ -17,6 +17,7 @@ from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.membership.memberships import BATCH_ROWS
 from pcmklog.state.nodes.departures import Departure, list_departures
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
+from pcmklog.state.nodes.misnamed import find_misnamed_run
 from pcmklog.state.nodes.returns import Returns, read_returns
 from pcmklog.state.sequences.daemon_run import NO_START, read_runs
 from pcmklog.store import Row, Store, once
@@ -212,7 +213,7 @@ def _list_joins(store: Store) -> Iterator[Row]:
             quorate = (
                 one for one in group_intervals(store, "quorum")[observer] if one.value == "yes" and one.since >= last
             )
-            signs += [(observer, one.since) for one in quorate if not _has_rival(store, observer, one.since)][:1]
+            signs += [(observer, one.since) for one in quorate if not _is_apart(store, observer, one.since)][:1]
         signs += [(observer, at) for at in _list_starts_before_first_peer(store, observer, own)]
     for node, own in group_intervals(store, "dc").items():  # where the lines of Corosync are missing
         signs += [(node, interval.since) for interval in own if node not in views and interval.value not in NO_VALUE]
@@ -233,7 +234,12 @@ def _list_starts_before_first_peer(store: Store, node: str, views: Sequence[Row]
     spans = [(run.began, run.ended) for run in runs if run.began and run.ended and run.ended < first_peer]
     quorate = [state.since for state in group_intervals(store, "quorum")[node] if state.value == "yes"] if spans else []
     starts = (at for at in quorate if any(began <= at <= ended for began, ended in spans))
-    return [at for at in starts if not _has_rival(store, node, at)]
+    return [at for at in starts if not _is_apart(store, node, at)]
+
+
+def _is_apart(store: Store, node: str, at: float) -> bool:
+    """Return whether a lone node that got quorum formed a separate cluster, so that it has not rejoined."""
+    return find_misnamed_run(store, node, at) is not None or _has_rival(store, node, at)
 
 
 def _has_rival(store: Store, node: str, at: float) -> bool:

@@ -11,6 +11,7 @@ from math import inf
 from pcmklog.database.rows import coalesce
 from pcmklog.database.stamps import load_event_times
 from pcmklog.state.fencing.requests import FencingRow
+from pcmklog.state.nodes.absences import find_absence
 from pcmklog.state.nodes.misnamed import find_misnamed_run
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.sequences.daemon_run import MESSAGING
@@ -32,7 +33,7 @@ def find_separate_start(store: Store, fencing: FencingRow, *, search: bool) -> f
         return None
     if _has_logged(store, fencing.target, own_run.began + SLACK_S, asked, search=search):
         return own_run.began
-    if find_misnamed_run(store, fencing.origin, asked) and _has_outlived(store, fencing, own_run.began):
+    if find_misnamed_run(store, fencing.origin, asked) and not _may_have_failed_together(store, fencing, own_run.began):
         return own_run.began
     return None
 
@@ -47,9 +48,7 @@ def _has_logged(store: Store, node: str, since: float, until: float, *, search: 
     return any(line.node == node for line in read_lines(store, node, since, until, limit=1))
 
 
-def _has_outlived(store: Store, fencing: FencingRow, restarted: float) -> bool:
-    """Return whether the target still ran when the fencing node left, so that they did not fail together."""
-    former_run = find_last_run(store, fencing.origin or "", MESSAGING, restarted - SLACK_S)
-    if former_run is None or former_run.ended is None:
-        return False
-    return coalesce(load_event_times(store)[fencing.target].last(before=restarted), -inf) > former_run.ended
+def _may_have_failed_together(store: Store, fencing: FencingRow, restarted: float) -> bool:
+    """Return whether the fencing node had gone down uncleanly, and the target did not log that loss."""
+    absence = find_absence(store, fencing.origin or "", restarted)
+    return absence is not None and not absence.is_planned and fencing.target not in absence.observers

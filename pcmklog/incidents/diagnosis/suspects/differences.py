@@ -79,11 +79,17 @@ def compare_startup(case: Case, question: WhyNotJoined) -> Suspect | None:
     strength = Strength.FITS if entry or new.is_loopback else Strength.MAY_BREAK
     ruling = judge_condition(Condition(strength, [node], new.ts), describe_lone_start(store, node, new.ts))
     support = cite("inferred", new.proof, new.ts, node)
+    own = find_own_entry(store, node)
+    is_configured = own is not None and new.address in own.addresses
     claim = conclude(
-        "AddressChanged", support, new=new.address, old=old.address if old else None, is_loopback=new.is_loopback
+        "AddressConfigured" if is_configured else "AddressChanged",
+        support,
+        new=new.address,
+        old=old.address if old else None,
+        is_loopback=new.is_loopback,
     )
     values = {"node": node, "new": new.address, "old": old.address if old else "", "path": HOSTS}
-    if (own := find_own_entry(store, node)) and new.address in own.addresses:  # no name was resolved
+    if is_configured:  # no name was resolved
         return Suspect(ruling, [claim])
     if entry is None:
         return Suspect(ruling, [claim], [make_remedy("check-address", node, values)])
