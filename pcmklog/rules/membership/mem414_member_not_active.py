@@ -38,8 +38,8 @@ from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.config.properties import find_change, is_on
 from pcmklog.state.divergence.missed_starts import list_missed_starts
 from pcmklog.state.membership.missing_members import find_node_aliases
-from pcmklog.state.nodes.misnamed import find_wrong_names
 from pcmklog.state.nodes.left_out import LeftOut, find_left_out
+from pcmklog.state.nodes.misnamed import find_wrong_names
 from pcmklog.state.resources.outside.units import find_unmanaged_deaths
 from pcmklog.state.status.status_facts import Stated, group_by_snapshot, has_dated_logs, list_status_facts
 from pcmklog.store import Store
