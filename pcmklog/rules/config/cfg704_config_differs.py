@@ -38,13 +38,14 @@ from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
 from pcmklog.state.config.shared_settings import SharedSettings, get_shared_value, read_shared_settings
+from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.network.bound_addresses import find_own_entry
 from pcmklog.state.membership.isolation import find_isolation, find_last_membership, find_unseen_fencing
 from pcmklog.state.membership.tenures import date_removals
 from pcmklog.state.nodes.failed_starts import find_last_words, is_file_refused
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
-from pcmklog.state.nodes.misnamed import find_misnamed_run, list_misnamed_runs
+from pcmklog.state.nodes.misnamed import MisnamedRun, find_misnamed_run, list_misnamed_runs
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.nodes.stacks import PLUGIN
 from pcmklog.state.sequences.coverage import find_coverage
@@ -264,7 +265,8 @@ def _has_formed_own_cluster(store: Store, run: DaemonRunRow, settings: SharedSet
 
 def _report_wrong_names(store: Store) -> Iterator[Finding]:
     """Yield the runs under a wrong node name, where the files are not in the bundle or were corrected since."""
-    for node, runs in group_rows(list_misnamed_runs(store), "node").items():
+    faults = (run for run in list_misnamed_runs(store) if not _is_installation(store, run))
+    for node, runs in group_rows(faults, "node").items():
         first, last = runs[0], runs[-1]
         yield Finding(
             node,
@@ -277,6 +279,18 @@ def _report_wrong_names(store: Store) -> Iterator[Finding]:
             extra={"name": first.name},
             confidence=0.8,
         )
+
+
+def _is_installation(store: Store, run: MisnamedRun) -> bool:
+    """Return whether a package started its sample before the node was configured, and that run fenced no node."""
+    if run.until == inf or any(_is_fencing_of(row, run) for row in read_fencings(store)):
+        return False
+    earlier = (one for one in read_runs(store) if one.node == run.node and coalesce(one.began, -inf) < run.since)
+    return all(find_misnamed_run(store, run.node, one.began) for one in earlier if one.role == MESSAGING)
+
+
+def _is_fencing_of(fencing: FencingRow, run: MisnamedRun) -> bool:
+    return fencing.origin == run.node and run.since <= coalesce(fencing.wanted, fencing.ended, -inf) < run.until
 
 
 def _date_later_edit(store: Store, own: dict[str, SharedSettings]) -> float | None:

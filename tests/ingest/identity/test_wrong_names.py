@@ -115,6 +115,8 @@ def test_a_replaced_file_leads_to_the_fencing_of_a_quiet_peer(tmp_path, elm_line
     assert list_signs(store) == [("elm", "fencing")]
     root = find_root(report)
     assert (root["code"], root["at"][11:19]) == ("CFG704", "10:01:40")
+    statements = report["incidents"][0]["diagnosis"]["statements"]
+    assert [one["at"][11:19] for one in statements if one["role"] == "before"] == ["10:00:40"]
     assert report["cluster"]["name"] == "tickets"
     assert [absence.rejoined for absence in read_absences(store) if absence.node == "ash"] == [None]
     ((outage,),) = (service["outages"] for service in report["services"])

@@ -153,6 +153,12 @@ def advise_on_unknown_stop(case: Case, question: WhyFound) -> Link | None:
 # ---------------------------------------------------------------------- what touched the cause
 
 
+def _is_copy_of(collected: str, original: str) -> bool:
+    """Return whether a collected file is the one at a path; crm_report omits the directories."""
+    has_same_name = collected.rpartition("/")[2] == original.rpartition("/")[2]
+    return collected.endswith(original) or (has_same_name and original.startswith("/etc/") and "/etc/" not in collected)
+
+
 def find_file_edit(case: Case, question: WhyFound) -> Link | None:
     """Return the last command that wrote the file of its node in which a finding shows a wrong setting."""
     finding = question.finding
@@ -164,6 +170,6 @@ def find_file_edit(case: Case, question: WhyFound) -> Link | None:
     edits = [
         one
         for one in written
-        if one.ts < finding.at and not one.is_comment and any(path.endswith(one.target) for path in paths)
+        if one.ts < finding.at and not one.is_comment and any(_is_copy_of(path, one.target) for path in paths)
     ]
     return Link((cite_activity(edits[-1].activity, "before", "inferred"),)) if edits else None
