@@ -1,7 +1,8 @@
 """Weaken the logs of a bundle as real bundles are weakened: one kind of log is missing, or fractions of seconds are."""
 
 import re
-from datetime import datetime
+from datetime import datetime, timedelta
+from functools import partial
 
 from pcmklog.report.facts import is_faulty_sequence
 from tests.properties.variations import list_logs
@@ -9,14 +10,15 @@ from tests.support.sequence_invariants import FAMILIES, list_broken_orders_of_re
 
 SYSTEM_LOG = re.compile(r"(^|/)(syslog|messages|ha-log|journal)[^/]*$")
 DAEMON_LOG = re.compile(r"(^|/)(corosync|pacemaker)\.log[^/]*$")
-SAME_BEGIN_S = 3.0
+SLACK = timedelta(seconds=2)
 FRACTION = re.compile(rb"(?m)^(.{0,24}?\d\d:\d\d:\d\d)[.,]\d{1,9}")
 
 
-def keep_logs(files, report, wanted):
-    """Return the bundle without its other logs; nothing if a node would have no log left, or none would be removed."""
+def keep_logs(files, report, *, of_daemons):
+    """Return the bundle with or without only the daemons' own logs; nothing if a node would lose all its messages."""
     logs = list_logs(files, report)
-    kept = [name for name in logs if wanted.search(name)]
+    kept = [name for name in logs if bool(DAEMON_LOG.search(name)) == of_daemons]
+    wanted = DAEMON_LOG if of_daemons else SYSTEM_LOG
     sources = [row for row in report["sources"] if row["role"] == "log" and row["classified"]]
     nodes_left = {row["node"] for row in sources if wanted.search(row["path"].replace("!", "/"))}
     if len(kept) == len(logs) or nodes_left != {row["node"] for row in sources}:
@@ -31,8 +33,8 @@ def cut_to_whole_seconds(files, report):
 
 
 WEAKENINGS = {
-    "syslog alone": lambda files, report: keep_logs(files, report, SYSTEM_LOG),
-    "daemon logs alone": lambda files, report: keep_logs(files, report, DAEMON_LOG),
+    "syslog alone": partial(keep_logs, of_daemons=False),
+    "daemon logs alone": partial(keep_logs, of_daemons=True),
     "whole seconds": cut_to_whole_seconds,
 }
 
@@ -62,9 +64,11 @@ def _list_keys(finding):
     return [(finding["code"], node) for node in (finding["node"], *finding.get("nodes", ()))]
 
 
-def _is_same_sequence(one, other):
-    apart = datetime.fromisoformat(one["began"]) - datetime.fromisoformat(other["began"])
-    return (one["node"], one["kind"]) == (other["node"], other["kind"]) and abs(apart.total_seconds()) <= SAME_BEGIN_S
+def _is_same_sequence(weakened, whole):
+    """Return whether a sequence begins within one of the whole bundle; its first steps may be missing."""
+    at, began, ended = (datetime.fromisoformat(text) for text in (weakened["began"], whole["began"], whole["ended"]))
+    is_alike = (weakened["node"], weakened["kind"]) == (whole["node"], whole["kind"])
+    return is_alike and began - SLACK <= at <= ended + SLACK
 
 
 def _describe(sequence):

@@ -44,7 +44,7 @@ def list_sequence_contradictions(report):
         views = {
             "the list of steps": [stride.step for stride in walk.strides if stride.row],
             "the comparison": [step for step, cells in compare_with_good(report, name, None).rows if cells[0].row],
-            **{"the waterfall": [step["step"] for step in column["steps"]] for column in own},
+            **{f"waterfall {n}": [step["step"] for step in column["steps"]] for n, column in enumerate(own, 1)},
         }
         yield from (f"{view} has the steps of {name} in another order" for view in _list_reordered(sequence, views))
         if walk.well:
@@ -76,8 +76,8 @@ def _list_reversed(sequence):
     for first, then in (pair for model in list_step_models(sequence) for pair in model.orders):
         if first in steps and then in steps and steps[first][0] > steps[then][0]:
             one, other = steps[first][1], steps[then][1]
-            is_one_file = one["evidence"]["file"] == other["evidence"]["file"]
-            if 0 in (one["digits"], other["digits"]) and one["at"][:19] == other["at"][:19] and not is_one_file:
+            is_one_daemon = one["daemon"] == other["daemon"]
+            if 0 in (one["digits"], other["digits"]) and one["at"][:19] == other["at"][:19] and not is_one_daemon:
                 yield first, then
 
 

@@ -35,12 +35,15 @@ AFTER_REASON = (7, 8)  # Corosync exits with these directly after logging why (3
 
 def is_troubled(store: Store, line: LogLine) -> bool:
     """Return whether a daemon reports an error of its own, which neither just announces its end nor is harmless."""
-    if line.level not in (*ERROR_LEVELS, "") or not reports_trouble(line) or unwrap(line) != line:
+    if line.level not in (*ERROR_LEVELS, "") or unwrap(line) != line:
+        return False
+    with_level = _add_level(store, line)  # a known error need not have a word for trouble
+    if with_level.level not in (*ERROR_LEVELS, "") or not reports_trouble(with_level):
         return False
     is_summary = not line.level and load_vocabulary("summary").search(line.message)
     if is_summary or load_vocabulary("closing").search(line.message):
         return False
-    return _add_level(store, line).level in (*ERROR_LEVELS, "") and not _is_survivable(store, line, ())
+    return not _is_survivable(store, line, ())
 
 
 def list_fatal_errors(store: Store, finding: Finding) -> list[LogLine]:
@@ -91,7 +94,7 @@ def _is_survivable(store: Store, line: LogLine, survived: Collection[str]) -> bo
 
 
 def _add_level(store: Store, line: LogLine) -> LogLine:
-    """Return a line with the level that its copy in another log has."""
+    """Return a line with the level that its copy in another log, or else its template, has."""
     event = None if line.level else _find_event(store, line)
     return line._replace(level=event.level) if event and event.level else line
 

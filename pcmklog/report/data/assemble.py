@@ -65,6 +65,7 @@ from pcmklog.state.host.collected.collection import describe_omissions, map_omis
 from pcmklog.state.host.logs.span import find_log_span
 from pcmklog.state.membership.missing_members import find_node_aliases
 from pcmklog.state.membership.tenures import date_additions, date_removals
+from pcmklog.state.nodes.misnamed import list_misnamed_runs
 from pcmklog.state.placement.history import summarize_oversized_cibs
 from pcmklog.state.renames import list_node_renames
 from pcmklog.state.resources.left_down import list_down_services
@@ -187,13 +188,17 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         _add_omissions(store, readable, postmortem["not_covered"])
         postmortem["incomplete"] = _summarize_missing_input(store, has_incidents=bool(incidents))
         postmortem["other_stops"] = [entry for own in stops for entry in describe_others(own)]
-        postmortem["reactions"] = []
-        with contain_errors(store, "the list of settings"):
-            postmortem["reactions"] = [
-                entry for own in stores for entry in describe_other_reactions(own, incidents, window)
-            ]
+        postmortem["reactions"] = _list_reactions(store, stores, incidents, window)
         postmortem["span"] = build_span(stops, incidents, window)
         return reword_unnamed_node(result | {"postmortem": postmortem})
+
+
+def _list_reactions(
+    store: Store, of_clusters: Sequence[Store], incidents: Sequence[IncidentReport], window: Window | None
+) -> list[Entry]:
+    with contain_errors(store, "the list of settings"):
+        return [entry for own in of_clusters for entry in describe_other_reactions(own, incidents, window)]
+    return []
 
 
 def _add_meanings(
@@ -314,9 +319,11 @@ def _cluster(store: Store, nodes: list[Section]) -> Section:
     name = store.one(
         Query(
             "select value from setting where path in ('totem.cluster_name', 'cluster.name', 'property.cluster-name') "
-            "and file not like '% backup' order by source, line limit 1",
+            "and file not like '% backup' "
+            "order by list_contains(?::varchar[], coalesce(node, '')), source, line limit 1",
             requires="setting",
-        )
+        ),
+        [run.node for run in list_misnamed_runs(store)],  # their files may be the sample of a package
     )
     stacks = {node["stack"] for node in nodes if node["stack"]}
     stack = stacks.pop() if len(stacks) == 1 else None

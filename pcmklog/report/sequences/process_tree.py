@@ -23,7 +23,7 @@ ENDS = {
     "killed": "killed",
     "refused": "refused to start",
     "failed": "failed to start",
-    "lost": "lost",
+    "lost": "gone, its end is not logged",
     "unknown": "end not known",
 }
 

@@ -102,7 +102,7 @@ def find_last_words(store: Store, run: Row | DaemonRunRow) -> Row | None:
         return None
     until = end + (OVERTAKING_S if run.how == "failed" else 0.0)
     errors = _index_errors(store).between([run.node], max(end - LAST_WORDS_S, coalesce(run.began, -inf)), until)
-    return next((row for row in reversed(errors) if row.kind != "corosync.failed"), None)
+    return next((row for row in reversed(errors) if row.kind not in ("corosync.failed", "corosync.exited")), None)
 
 
 def find_failed_start(store: Store, node: str, since: float = -inf, until: float = inf) -> FailedStart | None:

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from math import inf
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.parsers import daemons
-from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun
-from pcmklog.store import Store, once
+from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, NO_START, DaemonRun
+from pcmklog.store import Row, Store, once
 
 FOLLOWS_S = 3.0  # after Pacemaker's end, in which the init system goes on to the next unit
 HOST_SHUTDOWN_S = 60.0  # by which the shutdown of the host precedes that of Pacemaker, at most
@@ -20,23 +21,43 @@ UNITS = r"\b(corosync|sbd)\.service|Corosync Cluster Engine|Shared-storage based
 def end_unlogged_stops(store: Store, runs: Sequence[DaemonRun]) -> None:
     """Take Corosync and its companions as stopped if they fell silent when their turn came in an orderly shutdown."""
     _refine_whole_seconds(runs)
-    lost = [run for run in runs if run.how == "lost" and run.role not in (MCP, *daemons.PACEMAKER_CHILDREN)]
+    starts = TimeIndex(make_row(id=run.id, node=run.role, ts=run.began) for run in runs if run.how not in NO_START)
+    lost = [run for run in runs if _lacks_end(run, starts)]
     if not lost:
         return
     stopped = (run for run in runs if run.role == MCP and run.how == "stopped" and run.stopping is not None)
     ends = TimeIndex(make_row(id=run.id, node=run.node, ts=run.ended, stopping=run.stopping) for run in stopped)
     for run in lost:
-        if run.ended is None or not (mcp := ends.first(run.node, run.ended - FOLLOWS_S, run.ended + FOLLOWS_S)):
+        mcp = None if run.ended is None else ends.first(run.node, run.ended - FOLLOWS_S, run.ended + FOLLOWS_S)
+        if not (mcp := mcp or _find_last_stop(run, starts, ends)):
             continue
         of_host, of_units = _index_signs(store)
         # A Corosync that logged the begin of its stop and no end may have hung.
         sign = of_units.first(run.node, mcp.ts, mcp.ts + FOLLOWS_S) if run.stopping is None else None
         if sign := sign or of_host.first(run.node, mcp.stopping - HOST_SHUTDOWN_S, mcp.ts + FOLLOWS_S):
-            run.how, run.ended, run.events["ended"] = "stopped", max(run.ended, mcp.ts, sign.ts), sign.id
+            run.how, run.ended, run.events["ended"] = "stopped", max(run.ended or mcp.ts, mcp.ts, sign.ts), sign.id
     mended = {run.id for run in lost if run.how == "stopped"}
     for run in runs:
         if run.role == MESSAGING and run.parent in mended:
             run.parent = None
+
+
+def _lacks_end(run: DaemonRun, starts: TimeIndex) -> bool:
+    """Return whether Corosync or a companion is gone without a message; `starts` has the begins of runs by role."""
+    if run.role in (MCP, *daemons.PACEMAKER_CHILDREN):
+        return False
+    is_replaced = run.role == MESSAGING and run.is_open and starts.after(run.role, run.last or inf) is not None
+    return run.how == "lost" or is_replaced
+
+
+def _find_last_stop(run: DaemonRun, starts: TimeIndex, ends: TimeIndex) -> Row | None:
+    """Return the stop of the last pacemakerd that ran on a Corosync, which may have been silent long before that."""
+    if run.role != MESSAGING or run.last is None or not (successor := starts.after(MESSAGING, run.last)):
+        return None
+    stop = ends.last(run.node, successor.ts)
+    if stop is None or stop.ts < run.last - FOLLOWS_S or starts.has(MCP, stop.ts, successor.ts):
+        return None
+    return stop
 
 
 def _refine_whole_seconds(runs: Sequence[DaemonRun]) -> None:
