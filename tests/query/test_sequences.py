@@ -9,18 +9,20 @@ import pytest
 from pcmklog import compare, pipeline
 from pcmklog.analyze import whois
 from pcmklog.cli.serve.tools import Tools
-from pcmklog.model import PcmklogError
+from pcmklog.incidents.sequences.faults import map_faults
+from pcmklog.incidents.sequences.missing import list_missing_sequences
+from pcmklog.model import Finding, PcmklogError
 from pcmklog.query.sequences.answer import ask_sequences
 from pcmklog.query.sequences.profile import build_sequence_profile
 from pcmklog.query.sequences.requests import is_aimed_at
 from pcmklog.query.sequences.views import describe_outcome, render_sequences
 from pcmklog.query.timeline import Wanted
 from pcmklog.report.sequences.comparison import compare_with_good
-from pcmklog.report.sequences.faults import map_faults
 from pcmklog.report.sequences.listing import list_sequence_entries
 from pcmklog.report.sequences.timing import TimedSequence
 from pcmklog.report.text import summary
 from pcmklog.state.host.commands.logged import Command
+from pcmklog.state.sequences.record import SequenceRecord
 from tests.support.logs import COROSYNC_START, bundle, corosync, pacemaker_start, text
 from tests.support.reports import SAMPLES, examine_once, sample_report
 
@@ -96,21 +98,22 @@ def test_a_command_asks_only_the_nodes_that_it_names(words, nodes):
     assert [node for node in "ab" if is_aimed_at(Command(0, "a", "", words, None), node)] == [*nodes]
 
 
+def make_record(kind, outcome):
+    return SequenceRecord(1, "a", kind, "corosync", 0.0, 0.0, outcome, "messaging", None, None, None)
+
+
 @pytest.mark.parametrize(("last", "missing"), [("shutdown", ["startup"]), ("startup", [])])
 def test_a_start_that_no_daemon_logged_is_listed_as_missing(last, missing):
-    sequence = {"node": "a", "kind": last, "began": "2026-03-01T10:00:00.000Z"}
-    finding = {"id": "f1", "code": "ORD113", "node": "a", "at": "2026-03-01T10:05:00.000Z"}
-    entries = list_sequence_entries([], {"sequences": [sequence], "findings": [finding]})
-    assert [entry["kind"] for entry in entries] == missing
+    finding = Finding("a", "", at=300.0, id="f1", code="ORD113")
+    found = list_missing_sequences([make_record(last, "complete")], [finding], [])
+    assert [one.kind for one in found] == missing
 
 
 @pytest.mark.parametrize(("outcome", "steps"), [("failed", ["Corosync ready"]), ("complete", [])])
 def test_a_blocked_pacemaker_marks_the_startup_in_which_corosync_failed(outcome, steps):
-    at = "2026-03-01T10:00:00.000Z"
-    sequence = {"id": "s1", "node": "a", "kind": "startup", "began": at, "ended": at, "outcome": outcome}
-    finding = {"id": "f1", "code": "ORD113", "severity": "error", "node": "a", "at": at}
-    faults = map_faults({"sequences": [sequence], "findings": [finding]})
-    assert [fault["step"] for fault in faults.get("s1", ())] == steps
+    finding = Finding("a", "", at=0.0, id="f1", code="ORD113", severity="error")
+    faults = map_faults([make_record("startup", outcome)], [finding])
+    assert [fault.step for fault in faults.get(1, ())] == steps
 
 
 def test_a_crash_and_its_fencing_are_one_missing_shutdown():
@@ -141,11 +144,9 @@ def test_steps_of_one_second_are_in_the_order_of_their_lines():
 
 
 def test_the_shutdown_of_pacemaker_does_not_hide_the_crash_of_corosync_that_caused_it():
-    at = "2026-11-22T07:35:08.000Z"
-    shutdown = {"node": "a", "kind": "shutdown", "began": at, "outcome": "complete", "steps": []}
-    crash = {"id": "f1", "code": "FRK203", "node": "a", "daemon": "corosync", "at": at}
-    (entry,) = list_sequence_entries([], {"sequences": [shutdown], "findings": [crash]})
-    assert entry["problem"] == "corosync terminated"
+    crash = Finding("a", "", at=0.0, id="f1", code="FRK203", daemon="corosync")
+    (missing,) = list_missing_sequences([make_record("shutdown", "complete")], [crash], [])
+    assert [sign.words for sign in missing.signs] == ["corosync terminated"]
 
 
 @pytest.mark.parametrize(

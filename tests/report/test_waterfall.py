@@ -5,8 +5,6 @@ import pytest
 from pcmklog.analyze import analyze
 from pcmklog.report import render
 from pcmklog.report.sequences.comparison import build_waterfall_table
-from pcmklog.report.sequences.timing import refine_whole_seconds
-from pcmklog.state.sequences.model import load_stack_model
 from tests.support.logs import COROSYNC_START, COROSYNC_STOP, bundle, corosync, pacemaker_start, pacemaker_stop, text
 
 CONTROLLER = "pacemaker-controld[65]: notice: "
@@ -90,11 +88,3 @@ def test_a_failure_after_the_node_has_joined_has_no_waterfall(tmp_path):
         "node1/messages": text([(60, f"node1 {CONTROLLER}Result of start operation for app on node1: error")]),
     }
     assert get_waterfall(analyze([bundle(tmp_path, files)])) is None
-
-
-@pytest.mark.parametrize(("unloads", "is_in_order"), [("07.000", True), ("07.100", False), ("06.000", False)])
-def test_a_timestamp_of_whole_seconds_shows_no_wrong_order(unloads, is_in_order):
-    times = {"Corosync unloads": unloads, "Pacemaker stopped": "07.773"}
-    steps = [{"step": step, "at": f"2026-11-02T10:00:{at}Z"} for step, at in times.items()]
-    refined = refine_whole_seconds(steps, load_stack_model("corosync").shutdown)
-    assert (refined[0]["step"] == "Pacemaker stopped") is is_in_order

@@ -7,6 +7,7 @@ from datetime import datetime
 from pcmklog.incidents.failures.reasons import classify_reason
 from tests.support.down_invariants import list_untold_outages
 from tests.support.fact_invariants import list_untrue_statements
+from tests.support.sequence_invariants import list_sequence_contradictions
 from tests.support.stack_invariants import list_mistold
 
 SLACK_S = 1.0
@@ -42,6 +43,7 @@ def list_contradictions(report):
         _unearned_all_clear,
         _all_clear_beside_outage,
         _denied_downtime,
+        list_sequence_contradictions,
         list_muddled_answers,
     )
     return [text for check in checks for text in check(report)]

@@ -38,8 +38,8 @@ where m.role = 'messaging' and m.version like '1.%' and m.began is not null and 
     select 1 from event e
     where e.node = m.node and e.ts between m.began - 1 and coalesce(m.ended, 'infinity'::double)
       and (
-        e.kind in ('plugin.started', 'plugin.option', 'plugin.mcp_mode', 'plugin.config_reading', 'cman.started',
-                   'cman.config_read', 'corosync.engine_failed')
+        e.kind in ('plugin.started', 'plugin.mcp_mode', 'cman.started', 'cman.config_read', 'corosync.engine_failed')
+        or (e.kind in ('plugin.option', 'plugin.config_reading') and e.role = 'messaging')  -- pacemakerd logs these too
         or (e.kind = 'corosync.engine_loaded' and regexp_matches(e.text, 'Pacemaker|CMAN|vote'))
         or (e.kind = 'quorum.provider')
       )
