@@ -1,1 +1,1 @@
-"""Startups and shutdowns for all views: `faults` marks their steps, `timing` times them, `comparison` aligns them."""
+"""Lay out startups and shutdowns for all views: `timing` times their steps, and `comparison` aligns them."""

@@ -132,7 +132,8 @@ def find_longest_wait(walk: TimedSequence) -> StepWait | None:
     steps = [step for step in sequence["steps"] if step.get("daemon") or step["at"] <= until]
     names = {step["step"] for step in sequence["steps"]}
     pairs = [(before, step, True) for before, step in pairwise(steps)]
-    pairs += ((last, fault, False) for fault in sequence["faults"] if fault["step"] not in names for last in steps[-1:])
+    awaited = {fault["step"]: fault for fault in reversed(sequence["faults"]) if fault["step"] not in names}
+    pairs += ((last, fault, False) for fault in reversed(awaited.values()) for last in steps[-1:])
     waits = (
         StepWait(step["step"], before["step"], seconds, is_over)
         for before, step, is_over in pairs
