@@ -108,8 +108,7 @@ def read_sequences(store: Store) -> list[SequenceRecord]:
         failures = _assign_failures(own, [failure for failure in list_failed_starts(store) if failure.node == node])
         for before, row, after in zip_longest([None, *own[:-1]], own, own[1:]):
             assert row is not None
-            record = SequenceRecord(
-                *row,
+            record = SequenceRecord(*row)._replace(
                 earliest=min(before.ended, row.began) if before else -inf,
                 latest=after.began if after else inf,
                 steps=tuple(Step._make(step[1:]) for step in steps[row.id]),
