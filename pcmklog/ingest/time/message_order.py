@@ -1,6 +1,6 @@
 """Order messages whose timestamps leave their order open.
 
-A timestamp is an interval: `10:00:07` is any moment of that second, and `10:00:07.845` any moment of that millisecond.
+A timestamp is an interval: `10:00:07` means any time in that second, and `10:00:07.845` any in that millisecond.
 Within its interval, a message follows the messages above it in every file that has a copy of it.  It gets the earliest
 time that this allows, so it never leaves its interval.
 
@@ -20,7 +20,7 @@ Predecessors = dict[int, list[int]]
 
 
 class Intervals(NamedTuple):
-    """Time intervals as columns, in microseconds; `until` is the first moment after an interval."""
+    """Time intervals as columns, in microseconds; `until` is the first time after an interval."""
 
     since: np.ndarray
     until: np.ndarray
