@@ -140,3 +140,17 @@ def test_the_logs_of_a_gap_are_asked_for_once(tmp_path):
     assert [severity for severity, _ in select(report, "LOG002")] == ["warning"]
     assert not report["incidents"]
     assert read(report).count("crm_report --from") == 1
+
+
+@pytest.mark.parametrize(("goes_on_at", "is_gap"), [(22.5, False), (39, True)])
+def test_a_log_that_goes_on_at_once_after_a_lost_burst_has_no_gap(tmp_path, goes_on_at, is_gap):
+    def write(seconds):
+        text = "n1 pacemaker-controld[65]:  notice: Result of probe operation for r{} on n1: Not running\n"
+        return "".join(f"2026-11-02T10:00:{at:06.3f}+00:00 {text.format(round(at * 10))}" for at in seconds)
+
+    other = f"2026-11-02T10:00:{goes_on_at:06.3f}+00:00 n1 systemd[1]: Started corosync.service - Corosync.\n"
+    files = {
+        "n1/messages": write(range(20)) + other + write([40, 41]),
+        "n1/ha-log": write([*range(20), 22.0, 22.1, 22.2, 22.3, 40, 41]),
+    }
+    assert any(finding["code"] == "LOG002" for finding in analyze([bundle(tmp_path, files)])["findings"]) == is_gap

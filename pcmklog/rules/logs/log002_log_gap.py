@@ -92,13 +92,19 @@ with told as (
   select source, avg((line is not null)::integer) as part, count(line) as n from expected group by all
 ), missing as (
   select source, node, heard_before, count(*) - 1 as n, min(ts) as began, max(line) as before_line,
-    min(ts) filter (line is null) as first_missing  -- until then the node may have been quiet
+    min(ts) filter (line is null) as first_missing,  -- until then the node may have been quiet
+    max(ts) filter (line is null) as last_missing
   from expected group by all having n >= ?
 )
 select m.node, m.source, m.n, m.began, e.ts as until, m.before_line, e.line as after_line, f.path
 from missing m join share s using (source) join source f on f.id = m.source
 join expected e on e.source = m.source and e.heard_before = m.heard_before + 1 and e.line is not null
 where s.n > ? and s.part >= 0.5 and e.ts - m.first_missing >= ?
+  and (m.last_missing - m.first_missing >= 1 or not exists (  -- syslog lost the end of a burst, and went on at once
+    select 1 from witness w join event o on o.id = w.event
+    where w.source = m.source and w.line > m.before_line and o.node = m.node
+      and o.ts between m.last_missing and m.last_missing + 1
+  ))
 qualify row_number() over (partition by m.node order by m.n desc, m.began, m.source) = 1
 order by m.began, m.source
 """  # noqa: S608
