@@ -6,10 +6,9 @@ from collections.abc import Iterable, Sequence
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.database.rows import add_columns, coalesce
-from pcmklog.state.resources.tables import NO_SERVICES, Outage, group_by_service
+from pcmklog.database.rows import coalesce
+from pcmklog.state.resources.tables import NO_SERVICES, Outage, choose_reason, group_by_service
 from pcmklog.state.resources.waits import is_stop_unfinished
-from pcmklog.store import Row
 
 REACTION_S = 3.0  # from a finding to the stop that it leads to
 MOMENT_S = 2.0  # what is shorter has one time, and bounds that are closer are not told
@@ -24,27 +23,27 @@ def list_down_meanwhile(outages: Iterable[Outage], since: float | None, until: f
     return tuple(dict.fromkeys(row.parent or row.resource for row in near))
 
 
-def is_lasting(outage: Row) -> bool:
+def is_lasting(outage: Outage) -> bool:
     """Return whether a service is known to be still down when the logs end."""
     return outage.ended is None and not (outage.is_removed or outage.is_partial)
 
 
-def was_cut_off(outage: Row) -> bool:
+def was_cut_off(outage: Outage) -> bool:
     """Return whether a service ran on, on a node that had lost its peers, until it was stopped or the node fenced."""
     is_dated = outage.latest - outage.began <= MOMENT_S < outage.began - coalesce(outage.earliest, inf)
     return bool(outage.sign in ("operation", "fencing") and is_dated)
 
 
-def merge_outages(outages: Iterable[Row]) -> list[Row]:
-    """Return one row for each time that a service was down: a group is back when all its members are.
+def merge_outages(outages: Iterable[Outage]) -> list[Outage]:
+    """Return one outage for each time that a service was down: a group is back when all its members are.
 
-    The rows have the columns of `outage`, and the names of the `resources`.  Open ones are first, then long ones.
+    Each has the outages of its resources as `members`.  Open ones are first, then long ones.
     """
     merged = map(_merge, group_by_service(outages))
     return sorted(merged, key=lambda row: (row.ended is not None, -(row.seconds or 0.0), row.began))
 
 
-def _merge(rows: Sequence[Row]) -> Row:
+def _merge(rows: Sequence[Outage]) -> Outage:
     first, last = rows[0], max(rows, key=lambda row: coalesce(row.ended, inf))
     resources = tuple(dict.fromkeys(row.resource for row in rows))
     is_coarse = first.is_coarse or last.is_coarse
@@ -56,8 +55,8 @@ def _merge(rows: Sequence[Row]) -> Row:
     if any(map(is_stop_unfinished, firsts)):
         stops = [row.noticed for row in firsts if row.cause == "node lost" and row.noticed][:1]  # the loss ended a stop
     waiting = max(rows, key=lambda row: coalesce(row.stalled, -inf))
-    whole = first._replace(
-        resource=first.parent if len(resources) > 1 else first.resource,
+    return first._replace(
+        resource=first.parent if first.parent and len(resources) > 1 else first.resource,
         role="started" if any(row.role == "started" and not row.is_partial for row in rows) else first.role,
         cause=next((row.cause for row in rows if row.cause not in ("stopped", "recovery")), first.cause),
         earliest=first.earliest and min(coalesce(row.earliest, inf) for row in rows),
@@ -74,8 +73,10 @@ def _merge(rows: Sequence[Row]) -> Row:
         is_coarse=is_coarse,
         is_end_seen=last.is_end_seen,
         unseen_on=max((row.unseen_on for row in rows if row.ended == last.ended), key=len),
+        reason=choose_reason(rows),
+        starting_on=next((row.starting_on for row in rows if row.starting_on), None),
+        members=tuple(rows),
     )
-    return add_columns(whole, resources=resources)
 
 
 class Length(NamedTuple):
@@ -86,14 +87,14 @@ class Length(NamedTuple):
     most: float | None
 
 
-def measure_downtime(outages: Iterable[Row]) -> Length | None:
+def measure_downtime(outages: Iterable[Outage]) -> Length | None:
     """Return the length of the outages that are over, or None if none is; the same time counts once."""
-    if not (rows := [row for row in outages if row.ended is not None]):
+    if not (over := [(row, row.ended) for row in outages if row.ended is not None]):
         return None
-    most = _measure_union((coalesce(row.earliest, -inf), row.ended) for row in rows)
+    most = _measure_union((coalesce(row.earliest, -inf), ended) for row, ended in over)
     return Length(
-        _measure_union((row.began, row.ended) for row in rows),
-        _measure_union((row.latest, row.ended) for row in rows if row.is_end_seen),
+        _measure_union((row.began, ended) for row, ended in over),
+        _measure_union((row.latest, ended) for row, ended in over if row.is_end_seen),
         most if most < inf else None,
     )
 

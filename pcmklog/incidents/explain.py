@@ -20,6 +20,7 @@ from pcmklog.incidents.first_failure import list_series
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport, arrange_claims
+from pcmklog.incidents.involved_operations import list_involved_operations
 from pcmklog.incidents.main_cause import choose_main_cause
 from pcmklog.incidents.next_step import add_actions
 from pcmklog.incidents.planned_work import list_absences_at_begin, list_orderly_moves, was_started_by_hand
@@ -34,7 +35,7 @@ from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.resources.open_stops import list_open_stops
 from pcmklog.state.resources.places import find_places
-from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages, list_runs
+from pcmklog.state.resources.tables import FAULTS, NO_SERVICES, Outage, list_outages, list_runs
 from pcmklog.state.resources.waits import split_outages
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.state.status.pasted import map_pasted_states
@@ -114,7 +115,7 @@ def _explain_cluster(
                 moves = list_orderly_moves(store, incident, by_id[incident.headline].node, diagnosis.claims)
         moves = [row for row in moves if not any(row in one.outages for one in own)]
         down = list_down_meanwhile((row for row in others if row not in moves), incident.began, incident.ended)
-        unplanned = (row for row in others if row.cause != "stopped" or any(row in one.outages for one in own))
+        unplanned = (row for row in others if row.reason in FAULTS or any(row in one.outages for one in own))
         is_orderly = bool(down) and not list_down_meanwhile(unplanned, incident.began, incident.ended)
         stops = [row for row in others if _is_left_stopped(store, row, incident)] if is_orderly else []
         is_known = are_services_logged and not incident.outages and _would_show_outage(store, incident)
@@ -160,15 +161,23 @@ def _explain_cluster(
         report = replace(report, impact=impact, returns=returns, state=_doubt_stops(states[incident.id], report))
         series = () if place else (*list_series(report.root, by_id.values()),)
         report = replace(report, main_cause=choose_main_cause(report), series=series)
-        with contain_errors(store, "the search for waits"):
-            outages = *incident.outages, *merge_outages(incident.outages), *(claim.outage for claim in report.outages)
-            report = replace(report, waits=split_outages(store, outages))
+        report = _add_durations(store, report)
         if is_excerpt(store) and not (down or incident.outages):
             with contain_errors(store, "the search for planned stops"):
                 report = _add_open_stops(store, report)
         if diagnosis and has_leads and place < MAX_WITH_LINES:
             report = _add_key_lines(store, report, findings, own)
         yield _add_advice(store, report, has_settings=diagnosis is not None and place < MIN_DIAGNOSED)
+
+
+def _add_durations(store: Store, report: IncidentReport) -> IncidentReport:
+    """Return the report with the waits of its outages, and with the operations that it involves."""
+    with contain_errors(store, "the search for waits"):
+        outages = *report.resource_outages, *(claim.outage for claim in report.outages)
+        report = replace(report, waits=split_outages(store, outages))
+    with contain_errors(store, "the list of operations"):
+        report = replace(report, operations=(*list_involved_operations(store, report),))
+    return report
 
 
 def _add_key_lines(

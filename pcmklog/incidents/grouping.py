@@ -34,7 +34,7 @@ from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.blocked import list_barred
 from pcmklog.state.resources.places import ServiceHistory, read_service_history
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, date_by_request, list_outages
-from pcmklog.store import Row, Store
+from pcmklog.store import Store
 
 if TYPE_CHECKING:
     from pcmklog.incidents.unrelated import Ties
@@ -59,7 +59,7 @@ class Incident:
     headline: str
     root: str
     nodes: tuple[str, ...]
-    outages: tuple[Row, ...] = ()
+    outages: tuple[Outage, ...] = ()
     absences: tuple[Absence, ...] = ()
     recovery: Recovery = field(default_factory=Recovery)
     follows: tuple[str, ...] = ()

@@ -44,7 +44,8 @@ from pcmklog.rules.advice.plan import Plan
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.resources.activities import Wait
 from pcmklog.state.resources.blocked import REPORTING_VARIANTS
-from pcmklog.store import Row
+from pcmklog.state.resources.tables import Outage
+from pcmklog.state.spans import OperationSpan
 from pcmklog.words import natural, told_on
 
 if TYPE_CHECKING:
@@ -96,7 +97,8 @@ class IncidentReport:
     series: tuple[Finding, ...] = ()  # the kills of which its root is one
     main_cause: AnyClaim | None = None  # that the headline and the overview name
     decisions: tuple[ToldDecision, ...] = ()  # the settings behind the cluster's reactions
-    waits: Mapping[Row, list[Wait]] = field(default_factory=dict, compare=False)  # by outage of a resource or group
+    waits: Mapping[Outage, list[Wait]] = field(default_factory=dict, compare=False)  # by outage of a resource or group
+    operations: tuple[OperationSpan, ...] = ()  # of the resources and units that it involves
     cluster: str | None = None
     repairs: tuple[AnyClaim, ...] = ()  # the acts that have removed a cause
     plan: Plan = field(default_factory=Plan)
@@ -130,6 +132,12 @@ class IncidentReport:
     def outages(self) -> list[ServiceDown]:
         """The services that were down."""
         return [claim for claim in self.impact if isinstance(claim, ServiceDown)]
+
+    @property
+    def resource_outages(self) -> list[Outage]:
+        """The outages of its single resources in order of time, as narrowly as the causes bound them."""
+        members = (member for claim in self.outages for member in claim.outage.members)
+        return sorted(members, key=lambda member: (member.began, member.resource, member.role))
 
     @property
     def takeovers(self) -> list[PrimaryLost]:
@@ -190,9 +198,9 @@ class IncidentReport:
 
     @property
     def main_outages(self) -> list[ServiceDown]:
-        """The outages without those of relapses that are over."""
+        """The outages that the cause explains, which leaves out failbacks and the relapses that are over."""
         again = {(name, one.node) for one in self.relapses for name in one.resources}
-        rows = ((claim, claim.outage) for claim in self.outages)
+        rows = ((claim, claim.outage) for claim in self.outages if not claim.is_aftermath)
         return [
             claim
             for claim, row in rows
@@ -300,6 +308,7 @@ class _Parts:
                 is_only_started=not doubted.isdisjoint(row.resources),
                 status=", ".join(sorted({pasted[name] for name in row.resources if name in pasted and not row.ended})),
                 is_earlier=self._is_before_fault(row.ended, is_clean=row.cause == "stopped"),
+                is_aftermath=row.reason == "failback" and (self.root.at or inf) < row.began - EARLIER_S,
                 **cite("logged" if row.basis == "seen" else "inferred", row.began_event, row.began, row.source),
             )
             for row in merge_outages(map(self._bound_by_acts, self.incident.outages))
@@ -324,7 +333,7 @@ class _Parts:
             )
         yield from self._doubt_survivor()
 
-    def _may_have_run(self, outage: Row) -> bool:
+    def _may_have_run(self, outage: Outage) -> bool:
         """Return whether only a failed stop makes an outage, or an agent that could not even be run."""
         own = [finding for finding in self.findings if finding.node == outage.source]
         stops = (finding for finding in own if finding.operation == "stop" and finding.severity in GRAVE)
@@ -345,7 +354,7 @@ class _Parts:
         if split and not split.variant and len(left := {*split.nodes} - fenced) == 1:
             yield RuleStates(text=EITHER_SIDE.format(node=left.pop()), **cite("inferred", split.evidence[0]))
 
-    def _bound_by_acts(self, outage: Row) -> Row:
+    def _bound_by_acts(self, outage: Outage) -> Outage:
         """Return an outage as the acts bound it that hit its resource, or the network of its node."""
         triggers = self.told.trigger if self.root.variant == "died-unmanaged" else ()
         stops = (one.at for one in triggers if isinstance(one, ACTS) and one.node == outage.source and one.at)

@@ -8,7 +8,7 @@ from math import inf
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims.concluded import EffectStands
 from pcmklog.incidents.downtime import MOMENT_S, was_cut_off
-from pcmklog.store import Row
+from pcmklog.state.resources.tables import Outage
 
 DYING_S = 15.0  # from the kill or stop of a process to the line about the end of its unit
 CUT_OFF_S = 120.0  # from the loss of an interface to the cluster's answer
@@ -16,7 +16,7 @@ ENDINGS = ("killed", "stopped")
 NETWORK_PARTS, ADDRESS_PARTS = ("carrier", "interface"), ("carrier", "address")
 
 
-def bound_by_changes(outage: Row, changes: Sequence[EffectStands], stops: Iterable[float] = ()) -> Row:
+def bound_by_changes(outage: Outage, changes: Sequence[EffectStands], stops: Iterable[float] = ()) -> Outage:
     """Return an outage as the causes of its incident bound it; `stops` are further commands that ended its process.
 
     An address is gone at once.  A process may serve on while it ends, and so may its workers.
@@ -42,5 +42,5 @@ def bound_by_changes(outage: Row, changes: Sequence[EffectStands], stops: Iterab
     return outage._replace(earliest=cut) if was_cut_off(outage) and earliest < cut <= outage.began else outage
 
 
-def _begin_at(outage: Row, at: float) -> Row:
+def _begin_at(outage: Outage, at: float) -> Outage:
     return outage._replace(earliest=at, began=at, seconds=outage.ended and outage.ended - at)

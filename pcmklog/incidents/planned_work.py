@@ -15,7 +15,7 @@ from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.absences import Absence, list_absences, read_absences
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.nodes.shutdowns import find_shutdown
-from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages
+from pcmklog.state.resources.tables import MOVES, NO_SERVICES, Outage, list_outages
 from pcmklog.state.sequences.daemon_run import MCP
 from pcmklog.store import Store
 
@@ -79,5 +79,5 @@ def list_orderly_moves(store: Store, incident: Incident, node: str | None, claim
 
 
 def _is_orderly(row: Outage) -> bool:
-    is_done = row.ended and row.is_end_seen and row.target != row.source and (row.seconds or 0.0) <= MOVE_S
-    return bool(is_done and row.cause == "stopped" and row.form not in NO_SERVICES and not row.is_partial)
+    is_done = row.ended and row.is_end_seen and (row.seconds or 0.0) <= MOVE_S
+    return bool(is_done and row.reason in MOVES and row.form not in NO_SERVICES and not row.is_partial)

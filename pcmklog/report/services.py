@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
+from pcmklog.state.resources.tables import FAULTS
 
 CAUSES = {
     "failed": "it failed",
@@ -15,7 +16,21 @@ CAUSES = {
     "no quorum": "its node had no quorum",
     "recovery": "stopped during a recovery",
 }
-REQUESTED = ("stopped", "removed")
+CLEAN_CAUSES = ("stopped", "removed")
+CLEAN_STOPS = {
+    "failure": "an operation of its service failed",
+    "fencing": "its node was fenced",
+    "move": "moved to another node",
+    "failback": "moved back to a node that had rejoined",
+}
+"""The words for an outage that began with a clean stop, by its reason."""
+
+
+def is_orderly(outage: Row) -> bool:
+    """Return whether neither a failure nor a fencing is the reason of an outage.  Older reports have no reason."""
+    if "reason" in outage:
+        return outage["reason"] not in FAULTS
+    return outage.get("cause") in CLEAN_CAUSES
 
 
 def list_failed_services(report: Report) -> list[Row]:
@@ -30,8 +45,8 @@ def list_unaffected_services(report: Report) -> list[Row]:
 
 
 def list_unplanned_outages(service: Row) -> list[Row]:
-    """Return the outages of a service that nobody requested."""
-    return [row for row in facts.get_rows(service, "outages") if row.get("cause") not in REQUESTED and row.get("down")]
+    """Return the outages of a service that a failure or a fencing caused."""
+    return [row for row in facts.get_rows(service, "outages") if not is_orderly(row) and row.get("down")]
 
 
 def describe_placement(service: Row) -> str:
@@ -48,7 +63,10 @@ def describe_placement(service: Row) -> str:
 def _nowhere(service: Row) -> str:
     """Say why the logs leave it on no node: it was stopped on request, or no later start is in them."""
     last = next(reversed(facts.get_rows(service, "outages")), {})
-    if last.get("cause") == "stopped" and last.get("down") and not last.get("up"):
+    if last.get("starting_on"):
+        return f"its start on {last['starting_on']} has no result in these logs"
+    is_clean_stop = last.get("cause") == "stopped" and is_orderly(last) and not last.get("start_requested")
+    if is_clean_stop and last.get("down") and not last.get("up"):
         return f"stopped on request at {wording.format_timestamp(last['down']).split('.')[0]}"
     if last.get("cause") == "removed" and not last.get("up"):
         return CAUSES["removed"]
@@ -60,6 +78,8 @@ def _nowhere(service: Row) -> str:
 def describe_outage(outage: Row) -> str:
     """Describe an outage: `for 4.3 s, from 07:00:07 to 07:00:11 (its node was lost)`."""
     why = CAUSES.get(str(outage.get("cause")), str(outage.get("cause") or ""))
+    if outage.get("cause") == "stopped":
+        why = CLEAN_STOPS.get(str(outage.get("reason")), why)
     why = "if its whole node was paused" if outage.get("down_sign") == "silence" else why
     because = f" ({why})" if why else ""
     what = "not promoted, " if outage.get("role") == "promoted" and outage.get("cause") != "no writes" else ""

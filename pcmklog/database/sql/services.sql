@@ -47,7 +47,9 @@ create table outage (
   is_partial boolean,     -- other copies may have run on nodes whose logs are missing or begin after their start
   stalled double,         -- when its last start elsewhere failed, if `target` was out of the cluster then
   resumed double,         -- when the cluster first asked for a start on `target` after that
-  unseen_on varchar       -- the nodes that may have run it meanwhile and whose logs are missing, separated by spaces
+  unseen_on varchar,      -- the nodes that may have run it meanwhile and whose logs are missing, separated by spaces
+  reason varchar,         -- why its service was down: failure, fencing, move, failback, stop
+  starting_on varchar     -- the node on which its start, or that of its group, has no result when the logs end
 );
 
 -- when a copy of a resource had a role on a node

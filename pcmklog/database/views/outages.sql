@@ -2,7 +2,7 @@ create view outages as
 select
   resource, role, cause, to_timestamp(began) as began, to_timestamp(ended) as ended, round(seconds, 3) as seconds,
   source as from_node, target as to_node, basis, to_timestamp(earliest) as began_earliest,
-  to_timestamp(latest) as began_latest, to_timestamp(noticed) as noticed, to_timestamp(fenced) as fenced
+  to_timestamp(latest) as began_latest, to_timestamp(noticed) as noticed, to_timestamp(fenced) as fenced, reason
 from main.outage;
 
 comment on view outages is 'When a resource ran nowhere, or was promoted nowhere';
@@ -19,3 +19,4 @@ comment on column outages.began_earliest is 'The earliest that it can have gone 
 comment on column outages.began_latest is 'The latest that it can have gone down';
 comment on column outages.noticed is 'When the cluster found it gone; null where the cluster itself stopped it';
 comment on column outages.fenced is 'When the node where it ran had been fenced';
+comment on column outages.reason is 'Why its service was down: failure, fencing, move (an orderly one), failback (to a node that had just rejoined), or stop (a clean one, without a move)';

@@ -14,8 +14,8 @@ if TYPE_CHECKING:
     from pcmklog.state.replication.redundancy import LonePrimary
     from pcmklog.state.replication.takeovers import Takeover
     from pcmklog.state.resources.places import Place
+    from pcmklog.state.resources.tables import Outage
     from pcmklog.state.resources.transitions import Move
-    from pcmklog.store import Row
 
 
 # ---------------------------------------------------------------------- what rules report
@@ -145,15 +145,17 @@ class NoPlace(Claim):
 
 
 class ServiceDown(Claim):
-    """An outage of a resource or a group, a row of `merge_outages`; `is_earlier` if it was over before the fault.
+    """An outage of a resource or a group; `is_earlier` if it was over before the fault.
 
     `is_only_started` says that a finding doubts whether its clients got it back.  One that `may_have_run` was
-    not seen to fail, and could not be stopped on a node that was not fenced.
+    not seen to fail, and could not be stopped on a node that was not fenced.  One that `is_aftermath` is a failback
+    after the fault, which the cause of the incident does not explain.
     """
 
-    outage: Row
+    outage: Outage
     may_have_run: bool = False
     is_earlier: bool = False
+    is_aftermath: bool = False
     is_only_started: bool = False
     status: str = ""  # what undated status output in a paste says of it
 
@@ -181,9 +183,9 @@ class NoOutage(Claim):
 
 
 class ServicesMoved(Claim):
-    """The orderly `outages` with which services left one node, as rows of `merge_outages`."""
+    """The orderly `outages` with which services left one node."""
 
-    outages: tuple[Row, ...]
+    outages: tuple[Outage, ...]
 
 
 class PrimaryLost(Claim):
@@ -216,11 +218,12 @@ class ServiceEndState(Claim):
     place: Place
     incidents: tuple[str, ...]
     may_run_on: str = ""  # the node on which its stop failed
+    second_copy_on: str = ""  # the node on which Pacemaker ended and left it running
 
     @property
     def is_well(self) -> bool:
         """Whether nothing has to be done about it."""
-        return self.place.state in ("running", "stopped", "removed")
+        return self.place.state in ("running", "stopped", "removed") and not self.second_copy_on
 
 
 class NodeEndState(Claim):

@@ -49,7 +49,7 @@ from pcmklog.state.nodes.absences import Absence
 from pcmklog.state.nodes.returns import read_returns
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.procedures.work import list_work
-from pcmklog.state.resources.tables import NO_WRITES, list_outages
+from pcmklog.state.resources.tables import MOVES, NO_WRITES, list_outages
 from pcmklog.state.sequences.daemon_run import MCP
 from pcmklog.store import Row, Store
 
@@ -120,7 +120,7 @@ def _list_moves_back(store: Store, report: IncidentReport, outages: Sequence[Row
     moves = (
         row
         for row in (list_outages(store) if left else ())
-        if (row.resource, row.target) in left and row.cause == "stopped" and row.source != row.target and row.ended
+        if (row.resource, row.target) in left and row.reason in MOVES and row.ended
         if 0 <= row.began - rejoined[row.target or ""] <= MOVE_S and row not in report.incident.outages
     )
     for row in merge_outages(moves):

@@ -59,6 +59,7 @@ from pcmklog.report.postmortem.types import Entry, Paste, Postmortem, Waterfall,
 from pcmklog.rule import Rule
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.dropped import report_dropped
+from pcmklog.state.host.boots.boot_spans import list_boots
 from pcmklog.state.host.collected.collection import describe_omissions, map_omissions, summarize_omissions
 from pcmklog.state.membership.missing_members import find_node_aliases
 from pcmklog.state.membership.tenures import date_additions, date_removals
@@ -102,7 +103,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     activities = [build_activity_keys(part.store, part.findings) for part in parts]
     doings = merge_cluster_sections(parts, activities) if parts else build_activity_keys(store, findings)
     doings["settings"] = [row for own in stores for row in list_settings(own)]
-    doings["services"] = [row for own in stores for row in list_services(own)]
+    doings["services"] = _list_all_services(store, parts, incidents)
     nodes = sorted((node for own in stores for node in _nodes(own)), key=lambda node: natural(node["name"]))
     is_answered = bool(incidents) and all(one.is_answered for one in incidents)
     of_hosts = () if parts else list_missing_host_data(store, incidents)
@@ -146,6 +147,10 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "processes": list_processes(store),
         "snapshots": list_snapshots(store),
         "hana_secondaries": list_hana_secondaries(store),
+        "boots": [
+            {"node": boot.node, "began": format_iso(boot.began), "ended": format_iso(boot.ended)}
+            for boot in list_boots(store)
+        ],
         "not_observed": list_unobserved(store),
     }
     readable = cast("Report", result)
@@ -188,6 +193,13 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             ]
         postmortem["span"] = build_span(stops, incidents, window)
         return result | {"postmortem": postmortem}
+
+
+def _list_all_services(store: Store, parts: Sequence[Cluster], incidents: Sequence[IncidentReport]) -> list[Section]:
+    if not parts:
+        return list_services(store, incidents)
+    by_cluster = group_rows(incidents, "cluster")
+    return [row for part in parts for row in list_services(part.store, by_cluster[part.name])]
 
 
 def _add_meanings(

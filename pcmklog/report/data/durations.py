@@ -12,10 +12,12 @@ from pcmklog.model import Line, Section
 from pcmklog.report.data.waits import name_wait
 from pcmklog.report.wording import parse_epoch_ms
 from pcmklog.state.host.boots.sequence_steps import TASKS, find_span
+from pcmklog.state.host.boots.unit_spans import RUN, pair_unit_changes
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
-from pcmklog.state.resources.activities import Wait, pair_operations
-from pcmklog.state.resources.witnesses import read_witnesses
+from pcmklog.state.resources.activities import Wait
+from pcmklog.state.resources.operation_spans import list_operation_spans
 from pcmklog.state.sequences.lookup import SequenceRow, list_sequences
+from pcmklog.state.spans import OperationSpan
 from pcmklog.store import Store, once
 
 MAX_ROWS, MAX_BARS = 12, 40  # of one kind; of one row
@@ -23,7 +25,6 @@ AROUND_S = 15.0  # of an incident without a picture
 SLOW_S, MOVED_S = 1.0, 5.0  # a unit that took so long, or came so much earlier or later, has a row
 AWAITED_SHARE = 0.25  # of an outage, from which on a wait stands out
 OWN_WAITS = ("stop", "restart")  # are part of every recovery
-UNIT_TASKS = {"starting": "start", "started": "start", "finished": "start", "stopping": "stop", "stopped": "stop"}
 KINDS = ("outage", "fencing", "transition", "operation", "unit")
 
 
@@ -127,16 +128,20 @@ def _make_transition(plan: Section) -> Bar:
 @once
 def _index_operations(store: Store) -> list[Bar]:
     """Return all operations by their ends, each with the length of the last like one that worked."""
-    rows = read_witnesses(store).operations
-    failed = {row.event for row in rows if row.stage != "request" and row.result and not row.ok}
     bars, lengths = [], dict[tuple[str, str], float]()
-    for one in sorted(pair_operations(rows), key=lambda one: one.ended):
-        length = lengths.get((one.subject, one.task))
-        bar = Bar("operation", one.subject, one.node, one.task, one.began, one.ended, one.event, one.event in failed)
-        bars.append(bar._replace(good=(one.began, one.began + length)) if length else bar)
-        if not bar.is_failed and one.seconds:
-            lengths[one.subject, one.task] = one.seconds
+    for span in list_operation_spans(store):
+        if span.task == "monitor" or span.ended is None:
+            continue
+        bar, length = _make_bar("operation", span), lengths.get((span.name, span.task))
+        bars.append(bar._replace(good=(span.first, span.first + length)) if length else bar)
+        if not bar.is_failed and span.seconds:
+            lengths[span.name, span.task] = span.seconds
     return bars
+
+
+def _make_bar(kind: str, span: OperationSpan) -> Bar:
+    is_failed = span.outcome in ("failed", "cancelled")
+    return Bar(kind, span.name, span.node, span.task, span.first, span.last, span.proof, is_failed)
 
 
 def _list_operations(store: Store, since: float, until: float, awaited: Sequence[Section]) -> Iterator[Bar]:
@@ -149,16 +154,8 @@ def _list_operations(store: Store, since: float, until: float, awaited: Sequence
 
 
 def _pair_units(changes: Iterable[UnitChange]) -> Iterator[Bar]:
-    """Yield each start and stop of a unit up to its result; without a logged begin it has no length."""
-    begun: dict[tuple[str, str], UnitChange] = {}
-    for change in changes:
-        if change.action in ("starting", "stopping"):
-            begun[change.node, change.name] = change
-        elif change.action in ("started", "finished", "stopped", "failed"):
-            first = begun.pop((change.node, change.name), change)
-            task, is_failed = UNIT_TASKS.get(first.action), change.action == "failed"
-            if task:
-                yield Bar("unit", change.name, change.node, task, first.ts, change.ts, change.proof, is_failed)
+    """Return each start and stop of a unit up to its result; without a logged begin it has no length."""
+    return (_make_bar("unit", span) for span in pair_unit_changes(changes) if span.task != RUN and span.ended)
 
 
 def _map_first_jobs(store: Store, sequence: SequenceRow) -> dict[str, Bar]:

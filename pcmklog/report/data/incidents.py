@@ -12,8 +12,9 @@ from pcmklog.incidents.headline import write_headline
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.incidents.verdict import date_headline, narrate_incident
-from pcmklog.report.data.services import list_outages
-from pcmklog.report.data.types import DiagnosisRow, EvidenceRow, IncidentRow, OutageRow, TakeoverRow
+from pcmklog.report.data.services import list_incident_outages
+from pcmklog.report.data.types import DiagnosisRow, EvidenceRow, IncidentRow, OperationSpanRow, OutageRow, TakeoverRow
+from pcmklog.state.spans import OperationSpan
 from pcmklog.words import format_iso, natural
 
 
@@ -40,10 +41,23 @@ def build_incident_row(report: IncidentReport) -> IncidentRow:
         "root": incident.root,
         "findings": list(incident.findings),
         "follows": list(incident.follows),
-        "services": cast("list[OutageRow]", list_outages(incident.outages, report.waits)),
+        "services": cast("list[OutageRow]", list_incident_outages(report)),
         "returned": [{"node": name, "at": format_iso(at)} for name, at in sorted(incident.returned.items())],
         "diagnosis": diagnosis,
         "takeovers": [_describe_takeover(claim) for claim in report.takeovers],
+        "operations": [*map(_describe_operation, report.operations)],
+    }
+
+
+def _describe_operation(span: OperationSpan) -> OperationSpanRow:
+    return {
+        "kind": span.kind,
+        "name": span.name,
+        "action": span.task,
+        "node": span.node,
+        "began": format_iso(span.began),
+        "ended": format_iso(span.ended),
+        "outcome": span.outcome,
     }
 
 

@@ -2,37 +2,47 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
+from operator import attrgetter
 
 from pcmklog.database.rows import group_rows
-from pcmklog.incidents.downtime import measure_downtime, merge_outages
+from pcmklog.incidents.downtime import measure_downtime
 from pcmklog.incidents.findings.evidence import build_evidence_row
+from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import describe_length
 from pcmklog.model import Section
 from pcmklog.report.data.types import PeriodRow
 from pcmklog.state.config.properties import list_maintenance_times
-from pcmklog.state.resources import tables
 from pcmklog.state.resources.activities import Wait
 from pcmklog.state.resources.places import Place, find_places
-from pcmklog.state.resources.tables import NO_SERVICES, Run, Service, index_services, list_runs
+from pcmklog.state.resources.tables import (
+    NO_SERVICES,
+    Outage,
+    Run,
+    Service,
+    index_services,
+    list_outages,
+    list_runs,
+    sum_known_downtime,
+)
 from pcmklog.state.resources.waits import split_outages, sum_by_kind
-from pcmklog.store import Row, Store
+from pcmklog.store import Store
 from pcmklog.words import format_iso
 
 MAX_SERVICES = 500  # those that were down longest stand first
 MAX_CITED_RUNS = 750
 
 
-def list_services(store: Store) -> list[Section]:
-    """Return the report key `services`, starting with those that were down longest."""
-    outages: dict[str, list[Section]] = {}
-    own = [row for row in tables.list_outages(store) if row.form not in NO_SERVICES]
-    waits = split_outages(store, own)
-    for row in sorted(own, key=lambda row: (row.began, row.role)):
-        outages.setdefault(row.resource, []).append(serialize_outage(row, waits[row]))
+def list_services(store: Store, reports: Sequence[IncidentReport] = ()) -> list[Section]:
+    """Return the report key `services`, starting with those that were down longest.
+
+    `reports` are the incidents of this cluster.  An outage that belongs to one of them is taken from its report.
+    """
+    own = _list_outage_records(store, reports)
+    waits, outages = split_outages(store, own), group_rows(own, "resource")
     runs = group_rows(sorted(list_runs(store), key=lambda run: run.since or 0.0), "resource")
     found = (row for row in index_services(store).values() if row.form not in NO_SERVICES)
-    rows = sorted(found, key=lambda row: (-row.downtime, row.resource))[:MAX_SERVICES]
+    rows = sorted(found, key=lambda row: (-sum_known_downtime(outages[row.resource]), row.resource))[:MAX_SERVICES]
     proofs = store.evidences([row.event or -1 for row in rows], most=1)
     return [
         {
@@ -40,13 +50,20 @@ def list_services(store: Store) -> list[Section]:
             "form": row.form,
             "parent": row.parent,
             **_describe_place(row, find_places(store)[row.resource]),
-            "downtime_s": round(row.downtime, 3),
-            "outages": outages.get(row.resource, []),
+            "downtime_s": round(sum_known_downtime(outages[row.resource]), 3),
+            "outages": [serialize_outage(outage, waits[outage]) for outage in outages[row.resource]],
             "runs": [_describe_run(run) for run in runs[row.resource]],
             "evidence": [build_evidence_row(line) for line in lines[:1]],
         }
         for row, lines in zip(rows, proofs, strict=True)
     ]
+
+
+def _list_outage_records(store: Store, reports: Sequence[IncidentReport]) -> list[Outage]:
+    identify = attrgetter("resource", "role", "cause", "began_event", "ended")  # what a cause does not narrow
+    of_incidents = {identify(outage): outage for report in reports for outage in report.resource_outages}
+    records = (of_incidents.get(identify(row), row) for row in list_outages(store) if row.form not in NO_SERVICES)
+    return sorted(records, key=attrgetter("began", "role"))
 
 
 def list_run_lines(store: Store) -> list[Section]:
@@ -91,22 +108,23 @@ def _describe_run(run: Run) -> Section:
     }
 
 
-def list_outages(rows: Sequence[Row], waits: Mapping[Row, Sequence[Wait]]) -> list[Section]:
+def list_incident_outages(report: IncidentReport) -> list[Section]:
     """Return the outages of an incident: those of its resources, then those of whole groups, with their `members`."""
-    groups = (row for row in merge_outages(rows) if len(row.resources) > 1)
+    waits, groups = report.waits, (claim.outage for claim in report.outages if len(claim.outage.resources) > 1)
     return [
-        *(serialize_outage(row, waits.get(row, ())) for row in rows),
+        *(serialize_outage(row, waits.get(row, ())) for row in report.resource_outages),
         *(serialize_outage(row, waits.get(row, ())) | {"members": [*row.resources]} for row in groups),
     ]
 
 
-def serialize_outage(row: Row, waits: Sequence[Wait]) -> Section:
-    """Convert a row of the table `outage` to its dictionary in the report."""
+def serialize_outage(row: Outage, waits: Sequence[Wait]) -> Section:
+    """Convert an outage to its dictionary in the report."""
     length, totals = measure_downtime([row]), sum_by_kind(waits, is_coarse=row.is_coarse)
     return {
         "resource": row.resource,
         "role": row.role,
         "cause": row.cause,
+        "reason": row.reason,
         "down": format_iso(row.began),
         "down_earliest": format_iso(row.earliest),
         "down_latest": format_iso(row.latest),
@@ -119,6 +137,8 @@ def serialize_outage(row: Row, waits: Sequence[Wait]) -> Section:
         "unseen_on": row.unseen_on.split(),
         "from": row.source,
         "to": row.target,
+        "start_requested": format_iso(row.requested),
+        "starting_on": row.starting_on,
         "parts": [{"name": kind, "seconds": seconds} for kind, seconds in totals.items()],
         "length": describe_length(row),
     }

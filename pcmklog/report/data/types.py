@@ -86,6 +86,7 @@ class OutageRow(_Move):
     resource: str
     role: str
     cause: str
+    reason: NotRequired[str]  # why its service was down: failure, fencing, move, failback or stop
     down: str
     down_earliest: str | None
     down_latest: str | None
@@ -96,6 +97,8 @@ class OutageRow(_Move):
     min_s: NotRequired[float | None]  # the bounds of `seconds`
     max_s: NotRequired[float | None]
     unseen_on: NotRequired[list[str]]  # the nodes that may have run it meanwhile, and whose logs are missing
+    start_requested: NotRequired[str | None]  # when the cluster first asked to start or promote it again
+    starting_on: NotRequired[str | None]  # the node on which a start has no result when the logs end
     parts: list[OutagePart]
     length: str  # in words
     members: NotRequired[list[str]]  # of a group, in an incident
@@ -221,6 +224,26 @@ class TakeoverRow(TypedDict):
     in_sync_until: str | None  # the last time at which the secondary may have had all writes
 
 
+class OperationSpanRow(TypedDict):
+    """An operation of a resource or a systemd unit.  A time that is not logged is null."""
+
+    kind: str  # resource or unit
+    name: str
+    action: str
+    node: str
+    began: str | None
+    ended: str | None
+    outcome: str | None  # ok, failed or cancelled
+
+
+class BootRow(TypedDict):
+    """A boot of a node.  `ended` is when systemd had started all units, or null if that is not logged."""
+
+    node: str
+    began: str | None
+    ended: str | None
+
+
 class IncidentRow(TypedDict):
     """Findings that belong together, and their effects; `headline`, `root` and `findings` are ids of findings."""
 
@@ -243,6 +266,7 @@ class IncidentRow(TypedDict):
     services: list[OutageRow]
     returned: list[ReturnRow]
     takeovers: NotRequired[list[TakeoverRow]]
+    operations: NotRequired[list[OperationSpanRow]]
     diagnosis: DiagnosisRow | None
 
 
@@ -424,6 +448,7 @@ class Report(TypedDict, total=False):  # a whole report has all keys that are no
     changes: list[Section]
     snapshots: list[Section]
     hana_secondaries: list[Section]
+    boots: NotRequired[list[BootRow]]
     not_observed: NotRequired[list[PeriodRow]]  # the times in maintenance mode
     # For the HTML page: missing with `page=False`, and in the JSON report
     origins: NotRequired[dict[str, list[str]]]

@@ -141,7 +141,7 @@ def _services(report: Report, spot: dict[tuple[int, str, str], int], reach: tupl
                 continue
             until = max(wording.parse_epoch_ms(outage.get("up")) or reach[1], began)
             told = [f"{name} was unavailable", wording.flatten_text(services.describe_outage(outage))]
-            if outage.get("cause") in services.REQUESTED:
+            if services.is_orderly(outage):
                 yield [lane, began, until, "down", "", [f"{name} was stopped", *told[1:]]]
                 continue
             if outage.get("min_s") == 0 < outage.get("seconds", 0) or outage.get("unseen_on"):

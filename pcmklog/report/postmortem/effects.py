@@ -48,6 +48,7 @@ BY_HAND = "; it rejoined only after the cluster was started on it by hand"
 CLUSTERS_VIEW = "Clients may have been served by {resource} between its restarts. As the cluster saw it,"
 ALSO_OUT = "Apart from this incident, {state} If that is not intended, find out why the cluster did not start there."
 EARLIER, LATER = "Before this fault, ", "After the failover, "
+FAILBACK = "In the failback to {node}, "
 
 
 def write_impact(report: IncidentReport) -> list[Entry]:
@@ -62,7 +63,7 @@ def write_impact(report: IncidentReport) -> list[Entry]:
     shared = {} if report.takeovers else _share_sentences(report.main_outages[:MAX_OUTAGES], has_length=has_length)
     for claim in sorted(report.outages, key=lambda claim: id(claim) not in main):
         parts = describe_parts(claim.outage, report.waits.get(claim.outage, ())) if claim in firsts else ""
-        lead = EARLIER * claim.is_earlier if id(claim) in main else LATER
+        lead = _introduce_outage(claim, is_main=id(claim) in main)
         own = (one for one in report.takeovers if _is_part_of(one.takeover.outage, claim.outage))
         data = [*filter(None, map(describe_claim, own))]
         full = " ".join(filter(None, (lead + describe_claim(claim), parts, *data)))
@@ -77,7 +78,7 @@ def write_impact(report: IncidentReport) -> list[Entry]:
         if not outages and (wait := _describe_main_wait(report, claim.outage)):
             words["brief"] += f" {wait}"
             words["for_customer"] += f" {wait}"
-        is_told = (is_in_headline or not is_lasting(claim.outage)) and not claim.may_have_run
+        is_told = (is_in_headline or not is_lasting(claim.outage)) and not (claim.may_have_run or claim.is_aftermath)
         outages.append(words | {"is_minor": True} if outages and is_told and not data else words)
     entries = _limit(outages, MAX_OUTAGES, "outage")
     for one in report.impact:
@@ -94,6 +95,15 @@ def write_impact(report: IncidentReport) -> list[Entry]:
     elif outages and (lack := _describe_absences(report)):
         entries[-1]["for_customer"] = f"{entries[-1].get('for_customer', entries[-1]['text'])} {lack}"
     return entries
+
+
+def _introduce_outage(claim: ServiceDown, *, is_main: bool) -> str:
+    """Return the opening words for an outage that the cause of the incident does not explain."""
+    if claim.is_aftermath:
+        return FAILBACK.format(node=claim.outage.destination)
+    if not is_main:
+        return LATER
+    return EARLIER if claim.is_earlier else ""
 
 
 def _describe_beside_absence(report: IncidentReport, first: Entry) -> str:

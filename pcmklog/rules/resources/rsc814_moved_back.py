@@ -24,7 +24,7 @@ from typing import TYPE_CHECKING
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.placement.history import find_input, load_cib
-from pcmklog.state.resources.failbacks import find_failbacks
+from pcmklog.state.resources.failbacks import find_long_failbacks
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -37,8 +37,8 @@ STICKINESS = 1000  # that the advice sets
 @rule("RSC814", "moved-back", "warning")
 def moved_back(store: Store) -> Iterator[Finding]:
     """Report each such move that a location preference or the missing stickiness explains."""
-    for failback in find_failbacks(store):
-        first, node = failback.outages[0], failback.absence.node
+    for outages in find_long_failbacks(store):
+        first, node = outages[0], outages[0].target or ""
         chosen = find_input(store, first.began + 1) or find_input(store)
         cib = load_cib(store, chosen.source) if chosen else None
         if chosen and cib and (explanation := _explain_move(cib, first.resource, node)):
@@ -50,7 +50,7 @@ def moved_back(store: Store) -> Iterator[Finding]:
                 at=first.began,
                 evidence=(*filter(None, (first.began_event, first.ended_event)), Line(chosen.source, line)),
                 nodes=(first.source, node),
-                resources=tuple(dict.fromkeys(row.resource for row in failback.outages)),
+                resources=tuple(dict.fromkeys(row.resource for row in outages)),
             )
 
 

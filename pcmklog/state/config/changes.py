@@ -17,7 +17,7 @@ from pcmklog.state.config.updates.edit import Edit, list_ids
 from pcmklog.state.config.updates.history import ElementHistory
 from pcmklog.state.config.updates.logged import CibUpdate
 from pcmklog.state.config.values import ValueChange, list_created, list_owners, list_value_changes
-from pcmklog.store import Query, Row, Store
+from pcmklog.store import Query, Row, Store, once
 
 __all__ = ["SLACK_S", "WORD", "Change", "Difference", "ValueChange", "read_changes"]
 
@@ -107,10 +107,26 @@ class Change(NamedTuple):
 @once_per_bundle
 def read_changes(store: Store) -> tuple[Change, ...]:
     """Return all changes in order of time, as far as the logs and the inputs of the scheduler show them."""
+    found: list[Change] = []
+    for change, update in _read_without_commands(store):
+        found.append(_add_command(store, change, update, found) if change.by_hand else change)
+    return tuple(found)
+
+
+@once
+def list_manual_change_times(store: Store) -> list[float]:
+    """Return when a person or a tool changed the configuration.  This reads no log of the hosts."""
+    nodes = {node.name for node in store.table("node")}  # the CIB that a joining node is sent looks like their change
+    changes = (change for change, _ in _read_without_commands(store))
+    return sorted(change.ts for change in changes if change.by_hand and change.tool not in nodes)
+
+
+@once
+def _read_without_commands(store: Store) -> list[tuple[Change, CibUpdate]]:
     users = {f"{row.admin}.{row.epoch}": row for row in store.rows(USERS)}
     nodes = {row.nodeid: row.name for row in store.table("node") if row.nodeid is not None}
     history, seen = ElementHistory(store), set()
-    found: list[Change] = []
+    found: list[tuple[Change, CibUpdate]] = []
     for update in list_updates(store):
         key = update.version.rpartition(".")[0], repr(update.edits)
         if key in seen or len(found) >= MAX_CHANGES:
@@ -118,8 +134,8 @@ def read_changes(store: Store) -> tuple[Change, ...]:
         seen.add(key)
         change = _make_change(update, history.apply(update), users.get(key[0]), nodes)
         if change.differences:
-            found.append(_add_command(store, change, update, found) if change.by_hand else change)
-    return tuple(found)
+            found.append((change, update))
+    return found
 
 
 def _make_change(update: CibUpdate, edits: Sequence[Edit], by: Row | None, nodes: Mapping[str, str]) -> Change:

@@ -11,8 +11,7 @@ from pcmklog.database.rows import group_rows
 from pcmklog.parsers.cib.values import parse_duration_ms
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.nodes.absences import read_absences
-from pcmklog.state.resources.operations import NO_EVENT, ResourceOperation
-from pcmklog.state.resources.witnesses import SAME_S, read_witnesses
+from pcmklog.state.resources.operation_spans import list_operation_spans
 from pcmklog.store import Query, Store, once
 
 WaitKind = Literal[
@@ -105,7 +104,7 @@ class Activities:
 @once
 def index_activities(store: Store) -> Activities:
     """Return what the logs show the cluster doing."""
-    waits = [*pair_operations(read_witnesses(store).operations), *_list_fencings(store)]
+    waits = [*_list_operations(store), *_list_fencings(store)]
     states = store.rows(CONTROLLER_WAITS)
     waits += (Wait(row.kind, row.began, row.ended, node=row.node or "", event=row.id) for row in states)
     waits += (
@@ -116,19 +115,12 @@ def index_activities(store: Store) -> Activities:
     return Activities(waits)
 
 
-def pair_operations(rows: Iterable[ResourceOperation]) -> Iterator[Wait]:
-    """Yield each operation from its request to its result; without a request it has no length.
-
-    A recurring monitor is left out, because its result may be that of a much later run.
-    """
-    requested: dict[tuple[str, str, str], float] = {}
-    for row in (row for row in rows if row.task != "monitor" and row.result != "pending"):
-        key = row.resource, row.task, row.node
-        if row.stage != "request":
-            event = None if row.event == NO_EVENT else row.event
-            yield Wait("operation", requested.pop(key, row.ts), row.ts, *key, event)
-        elif key not in requested or row.ts - requested[key] > SAME_S:  # the DC and the node both log a request
-            requested[key] = row.ts
+def _list_operations(store: Store) -> Iterator[Wait]:
+    """Yield each operation that has a result; without a request it has no length."""
+    for span in list_operation_spans(store):
+        if span.task != "monitor" and span.ended is not None:
+            event = span.proof if isinstance(span.proof, int) else None
+            yield Wait("operation", span.first, span.ended, span.name, span.task, span.node, event)
 
 
 def _list_fencings(store: Store) -> Iterator[Wait]:

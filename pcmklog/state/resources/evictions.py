@@ -12,8 +12,8 @@ from pcmklog.state.attributes.history import find_last_change, get_time, read_hi
 from pcmklog.state.attributes.witnesses import Assignment
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.blocked import find_blockages
-from pcmklog.state.resources.failbacks import was_asked_for
 from pcmklog.state.resources.failures import find_failures
+from pcmklog.state.resources.outage_reasons import was_asked_for
 from pcmklog.state.resources.tables import (
     NO_SERVICES,
     Outage,
@@ -62,7 +62,9 @@ def find_evictions(store: Store) -> list[Eviction]:
         near = [one for one in recent if one.node == first.source and not one.name.startswith(SCORE)]
         near += (one for one in scores if not _is_of_stop(store, one, first))
         eviction = next(filter(None, (_explain_stop(store, rows, one) for one in near)), None)
-        if eviction and not was_asked_for(store, first, first.began) and not _is_blocked(store, eviction):
+        if eviction is None or was_asked_for(store, first.source, date_by_request(store, first).began, first.began):
+            continue
+        if not _is_blocked(store, eviction):
             known = found.get(eviction.change.proof)
             found[eviction.change.proof] = known._replace(outages=(*known.outages, *rows)) if known else eviction
     return [*found.values()]

@@ -56,4 +56,4 @@ def _judge_fate(store: Store, outage: Outage) -> Fate:
         return "removed"
     if state == "unpromoted":
         return "unpromoted"
-    return "stopped" if outage.cause == "stopped" else "down"
+    return "stopped" if outage.is_left_stopped else "down"

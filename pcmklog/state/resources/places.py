@@ -82,8 +82,8 @@ def _list_operations(store: Store) -> list[tuple[str, float, float]]:
 
 
 def find_requested_stops(store: Store) -> dict[str, Outage]:
-    """Return the open outage of each resource that was stopped cleanly and is not seen running since."""
-    stops = (one for one in list_outages(store) if (one.role, one.cause, one.ended) == ("started", "stopped", None))
+    """Return the open outage of each resource that was stopped cleanly and is neither being started nor running."""
+    stops = (one for one in list_outages(store) if one.role == "started" and one.is_left_stopped)
     return {one.resource: one for one in stops if not one.is_removed and not find_places(store)[one.resource].nodes}
 
 
@@ -142,7 +142,7 @@ class ServiceHistory:
             return Place("removed")
         if down is None or self.of_one_node or (down.is_partial and down.ended is None):
             return Place("unknown")
-        is_final = self.without_pacemaker and down.cause == "stopped" and down.ended is None and down.requested is None
+        is_final = self.without_pacemaker and down.is_left_stopped
         is_waiting = down.cause == "node lost" and not (down.requested or down.fenced or down.ended)
         is_final |= is_waiting and self.unfenced.get(down.source, -inf) >= down.began
         return Place("down" if is_final or _is_settled(down, self.settled) else "unknown")

@@ -18,8 +18,9 @@ from pcmklog.state.nodes.absences import find_absence
 from pcmklog.state.nodes.ends.pauses import LOOK_SHARE, Pause, find_pauses
 from pcmklog.state.onset import Onset, Sign
 from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.resources.outage_reasons import assign_reasons
 from pcmklog.state.resources.removals import is_regrouped_in
-from pcmklog.state.resources.tables import IN_PLACE, NO_WRITES, Outage, Run, Service
+from pcmklog.state.resources.tables import IN_PLACE, NO_WRITES, Outage, Run, Service, sum_known_downtime
 from pcmklog.state.resources.tracker import PLANNING_S, REACTION_S, Course, Downtime, Step, Tracker
 from pcmklog.state.resources.witnesses import Sight, read_witnesses
 from pcmklog.state.sequences.coverage import find_coverage
@@ -114,17 +115,18 @@ def _write(store: Store, services: list[Course], config: Config, forms: Mapping[
             for one in _list_outages(service)
         ]  # fmt: skip
         parent = next((keys[key] for key in ("group", *WRAPPERS) if key in keys), None)
-        role_name = "promoted" if form == "promotable" else "started"
-        certain = (one for one in own if one.role == role_name and one.is_end_seen and one.sign != "silence")
-        downtime = sum(one.seconds or 0.0 for one in certain)
-        rows.append(Service(service.name, form, parent, downtime=downtime, **_describe_end(service)))
+        rows.append(Service(service.name, form, parent, downtime=sum_known_downtime(own), **_describe_end(service)))
         outages += own
         for role in (service.running, service.promoted):
             for node in sorted(role.nodes):
                 service.end_run(role, node, None, None)
     store.add("service", rows)
     outages.sort(key=lambda row: (row.began, row.resource))
-    store.add("outage", outages if config else join_dependents(outages))
+    if outages:
+        judged = assign_reasons(store, outages if config else join_dependents(outages))
+        columns = dict(zip(Outage._fields, zip(*judged, strict=True), strict=True))
+        del columns["members"]
+        store.insert("outage", columns)
     store.add("resource_run", [run for service in services for run in service.runs])
 
 

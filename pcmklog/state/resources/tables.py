@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from math import inf
+from operator import attrgetter
 from typing import Literal, NamedTuple
 
 from pcmklog.state.onset import Sign
@@ -14,6 +15,10 @@ NO_SERVICES = ("fencing", "connection")
 NO_WRITES = "no writes"
 IN_PLACE = ("paused", NO_WRITES)
 """The causes of the outages during which a resource kept its node and its role."""
+OutageReason = Literal["failure", "fencing", "move", "failback", "stop"]
+"""Why a service was down.  `outage_reasons.py` decides it."""
+FAULTS = ("failure", "fencing")
+MOVES = ("failback", "move")
 
 
 class Service(NamedTuple):
@@ -34,7 +39,10 @@ class Service(NamedTuple):
 
 
 class Outage(NamedTuple):
-    """A time in which no instance of a resource ran, or none was promoted."""
+    """A time in which no instance of a resource ran, or none was promoted.
+
+    The outage of a whole service is the same record, with the outages of its resources as `members`.
+    """
 
     resource: str
     form: str
@@ -63,6 +71,25 @@ class Outage(NamedTuple):
     stalled: float | None = None
     resumed: float | None = None
     unseen_on: str = ""
+    reason: OutageReason = "failure"
+    starting_on: str | None = None
+    members: tuple[Outage, ...] = ()  # not in the table
+
+    @property
+    def resources(self) -> tuple[str, ...]:
+        """The resources that were down."""
+        return tuple(dict.fromkeys(member.resource for member in self.members or (self,)))
+
+    @property
+    def destination(self) -> str | None:
+        """The node on which it came back, or on which it is being started."""
+        return self.target or self.starting_on
+
+    @property
+    def is_left_stopped(self) -> bool:
+        """Whether it was stopped cleanly, and the cluster has not tried to start it since."""
+        is_clean = self.cause == "stopped" and self.reason == "stop"
+        return is_clean and self.ended is None and self.requested is None and self.starting_on is None
 
     def covers(self, ts: float) -> bool:
         """Return whether the resource was down at a time."""
@@ -98,22 +125,41 @@ def index_services(store: Store) -> dict[str, Service]:
 @once
 def list_outages(store: Store) -> list[Outage]:
     """Return the outages of all resources in order of time."""
-    return [*map(Outage._make, store.table("outage"))]
+    return [Outage(*row) for row in store.table("outage")]
 
 
 def date_by_request(store: Store, outage: Outage) -> Outage:
     """Return an outage as if it began with the request for its stop: its reason is to be sought at that time."""
     if outage.sign != "slow stop" or outage.began_event is None:
         return outage
-    return outage._replace(began=_load_stop_requests(store)[outage.began_event] or outage.began)
+    return outage._replace(began=_load_stop_requests(store).get(outage.began_event, outage.began))
 
 
 @once
-def _load_stop_requests(store: Store) -> dict[int, float | None]:
-    numbers = [
-        row.began_event for row in list_outages(store) if row.sign == "slow stop" and row.began_event is not None
-    ]
-    return {number: event.ts for number, event in store.known(numbers).items()}
+def _load_stop_requests(store: Store) -> dict[int | None, float]:
+    return find_stop_requests(store, list_outages(store))
+
+
+def find_stop_requests(store: Store, outages: Iterable[Outage]) -> dict[int | None, float]:
+    """Return when each slow stop was requested, by the `began_event` of its outage."""
+    numbers = [row.began_event for row in outages if row.sign == "slow stop" and row.began_event is not None]
+    events = store.known(numbers) if numbers else {}
+    return {number: event.ts for number, event in events.items() if event.ts is not None}
+
+
+def choose_reason(members: Iterable[Outage]) -> OutageReason:
+    """Return the reason of a service whose resources were down together: the first fault, or else a move."""
+    reasons = [member.reason for member in sorted(members, key=attrgetter("began"))]
+    for wanted in (FAULTS, ("failback",), ("move",)):
+        if matching := [reason for reason in reasons if reason in wanted]:
+            return matching[0]
+    return "stop"
+
+
+def sum_known_downtime(outages: Iterable[Outage]) -> float:
+    """Return for how many seconds a resource lacked its highest role, as far as the logs show both ends."""
+    own = (row for row in outages if row.role == ("promoted" if row.form == "promotable" else "started"))
+    return sum(row.seconds or 0.0 for row in own if row.is_end_seen and row.sign != "silence")
 
 
 def group_by_service(outages: Iterable[Outage]) -> list[list[Outage]]:

@@ -12,7 +12,7 @@ from pcmklog.state.nodes.absences import find_absence
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.placement.history import find_input
 from pcmklog.state.resources.places import find_requested_stops
-from pcmklog.state.resources.tables import NO_SERVICES, Outage
+from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 
@@ -24,13 +24,19 @@ def list_unrestarted(store: Store) -> list[Outage]:
     """Return their outages in order of time, if the logs would show a start on any node."""
     stops = (row for row in find_requested_stops(store).values() if row.form not in NO_SERVICES)
     rows = sorted((row for row in stops if not (row.unseen_on or row.is_partial)), key=lambda row: row.began)
-    if not rows or is_excerpt(store) or any(row.requested for row in rows):
+    if not rows or is_excerpt(store) or any(map(_was_tried_again, list_outages(store))):
         return []
     newest, last = find_input(store), max(coalesce(row.stopped, inf) for row in rows)
     has_status = newest is not None and newest.has_status and coalesce(newest.ts, inf) >= rows[0].began - REQUEST_S
     if has_status or not find_coverage(store).covers(last, REQUEST_S):
         return []
     return _select_unasked(store, rows)
+
+
+def _was_tried_again(outage: Outage) -> bool:
+    """Return whether a service is still down after a clean stop although the cluster asked for its start."""
+    is_open_stop = (outage.role, outage.cause, outage.ended) == ("started", "stopped", None)
+    return is_open_stop and outage.form not in NO_SERVICES and outage.requested is not None
 
 
 def _select_unasked(store: Store, rows: Sequence[Outage]) -> list[Outage]:

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from itertools import pairwise
 from math import inf
+from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.database.near import index_by_time
+from pcmklog.database.rows import group_rows
 from pcmklog.model import Line
 from pcmklog.state.sequences.daemon_run import parse_boot_duration
 from pcmklog.store import Query, Row, Store
@@ -48,6 +51,24 @@ def _make_span(row: Row) -> BootSpan:
     if row.duration:
         began, ended = row.ts - parse_boot_duration(row.duration) - SLACK_S, row.ts
     return BootSpan(began, ended, row.id, bool(row.duration), Line(row.source, row.line))
+
+
+class Boot(NamedTuple):
+    """A boot of a node.  `ended` is when systemd had started all units, or None if that is not logged."""
+
+    node: str
+    began: float
+    ended: float | None
+
+
+def list_boots(store: Store) -> list[Boot]:
+    """Return the boots of all nodes in order of time."""
+    boots = []
+    for node, rows in group_rows(store.table("boot"), "node").items():
+        for began, following in pairwise([*sorted(row.ts for row in rows if row.ts is not None), inf]):
+            ends = (span.ended for span in list_boot_spans(store, node, began, following) if span.is_exact)
+            boots.append(Boot(node, began, next((ended for ended in ends if ended < following), None)))
+    return sorted(boots, key=attrgetter("began", "node"))
 
 
 def find_last_boot(store: Store, node: str) -> BootSpan | None:

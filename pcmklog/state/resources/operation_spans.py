@@ -1,0 +1,58 @@
+"""Pair the request for each operation of a resource with its result."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from operator import attrgetter
+
+from pcmklog.state.resources.operations import NO_EVENT, ROUNDING_S, ResourceOperation
+from pcmklog.state.resources.witnesses import SAME_S, read_witnesses
+from pcmklog.state.spans import OperationSpan, Outcome
+from pcmklog.store import Store, once
+
+EXPECTED_RESULTS = {"probe": ("not running", "promoted"), "monitor": ("promoted",)}
+"""The results other than `ok` that are no failure, by the task."""
+
+
+@once
+def list_operation_spans(store: Store) -> list[OperationSpan]:
+    """Return the operations of all resources, in the order of their last logged time."""
+    return sorted(pair_requests(read_witnesses(store).operations), key=attrgetter("last"))
+
+
+def pair_requests(rows: Iterable[ResourceOperation]) -> Iterator[OperationSpan]:
+    """Yield the operations in the order of their results, and then the requests that have no result.
+
+    A recurring monitor counts only if it failed.  It has no start time, because its request may be much older.
+    """
+    requests: dict[tuple[str, str, str], ResourceOperation] = {}
+    answered: dict[tuple[str, str, str], float] = {}
+    for row in rows:
+        key = row.resource, row.task, row.node
+        if row.result == "pending":
+            continue
+        if row.stage == "request":
+            is_repeated = key in requests and row.ts - requests[key].ts <= SAME_S  # the DC and the node both log it
+            if row.task != "monitor" and not is_repeated:
+                requests[key] = row
+        elif row.task != "monitor" or _judge_result(row) == "failed":
+            request, answered[key] = requests.pop(key, None), row.ts
+            yield OperationSpan(
+                "resource", *key, request.ts if request else None, row.ts, _judge_result(row), _cite(row)
+            )
+    for key, request in requests.items():
+        # With whole seconds, the DC's request may be sorted behind the result.
+        if key not in answered or request.ts - answered[key] > ROUNDING_S:
+            yield OperationSpan("resource", *key, request.ts, None, None, _cite(request))
+
+
+def _judge_result(row: ResourceOperation) -> Outcome | None:
+    if row.result is None:
+        return None
+    if row.result == "cancelled":
+        return "cancelled"
+    return "ok" if row.ok or row.result in EXPECTED_RESULTS.get(row.task, ()) else "failed"
+
+
+def _cite(row: ResourceOperation) -> int | None:
+    return None if row.event == NO_EVENT else row.event

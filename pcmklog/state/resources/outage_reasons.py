@@ -1,0 +1,150 @@
+"""Decide why each outage happened: a failure, a fencing, an orderly move, a failback, or a stop.
+
+The `cause` of an outage says how one resource went down.  The reason belongs to the service, so a group member that
+is stopped cleanly because another member has failed has the reason `failure`.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections.abc import Iterable, Sequence
+from functools import cached_property
+from math import inf
+from operator import attrgetter
+
+from pcmklog.database.near import has_time_between
+from pcmklog.database.rows import coalesce, group_rows
+from pcmklog.state.config.changes import list_manual_change_times
+from pcmklog.state.nodes.absences import Absence, read_absences
+from pcmklog.state.resources.operation_spans import list_operation_spans
+from pcmklog.state.resources.tables import Outage, OutageReason, choose_reason, find_stop_requests
+from pcmklog.state.resources.tracker import MOVE_S
+from pcmklog.state.spans import OperationSpan
+from pcmklog.store import Store
+
+JOIN_S = 60.0  # from the return of a node to the failback
+CHANGE_S = 5.0  # from a change of the configuration to the move that it asks for
+IDLE_S = 20.0  # the longest time without any operation between the stop and the start of one move
+SLACK_S = 1.0  # for timestamps of whole seconds
+STARTING_TASKS = ("start", "promote")
+
+
+def assign_reasons(store: Store, outages: Sequence[Outage]) -> list[Outage]:
+    """Return the outages with `reason` and `starting_on`.  They must be in order of time."""
+    judge = _Judge(store, outages)
+    previous: dict[tuple[str, str], Outage] = {}
+    judged = []
+    for row in outages:
+        outage = row._replace(starting_on=judge.find_pending_start(row))
+        judged.append(outage._replace(reason=judge.find_reason(outage, previous.get((outage.resource, outage.role)))))
+        previous[outage.resource, outage.role] = outage
+    groups = group_rows(judged, "parent")
+    return [_share_with_group(outage, groups[outage.parent]) if outage.parent else outage for outage in judged]
+
+
+def find_return_before(store: Store, node: str | None, at: float) -> Absence | None:
+    """Return the absence from which a node had come back just before a time."""
+    own = (absence for absence in read_absences(store) if absence.node == node)
+    return next((absence for absence in own if -SLACK_S <= at - coalesce(absence.rejoined, inf) <= JOIN_S), None)
+
+
+def was_asked_for(store: Store, node: str, since: float, until: float) -> bool:
+    """Return whether a manual change came with a move away from a node, or whether that node left the cluster."""
+    if has_time_between(list_manual_change_times(store), since - CHANGE_S, since + SLACK_S):
+        return True
+    departures = (absence.left for absence in read_absences(store) if absence.node == node)
+    return any(since - SLACK_S <= left <= until + JOIN_S for left in departures)
+
+
+class _Judge:
+    """Finds the reason that the outage of one resource has by itself."""
+
+    def __init__(self, store: Store, outages: Sequence[Outage]) -> None:
+        self._store = store
+        self._stop_requests = find_stop_requests(store, outages)
+        self._spans = list_operation_spans(store) if outages else []
+        self._starts = group_rows((span for span in self._spans if span.task in STARTING_TASKS), "name", "task")
+
+    def find_pending_start(self, outage: Outage) -> str | None:
+        """Return the node on which the last start or promotion of an open outage has no result."""
+        if outage.ended is not None or outage.is_removed:
+            return None
+        last = self._list_starts(outage, inf)[-1:]
+        return last[0].node if last and last[0].ended is None else None
+
+    def find_reason(self, outage: Outage, previous: Outage | None) -> OutageReason:
+        """Return the reason of an outage.  `previous` is the outage that the resource had before."""
+        if outage.cause == "removed":
+            return "stop"
+        if outage.cause != "stopped":
+            return "fencing" if outage.sign == "fencing" else "failure"
+        starts = self._list_starts(outage, min(coalesce(outage.ended, inf), outage.began + MOVE_S))
+        if any(start.outcome == "failed" for start in starts):
+            return "failure"
+        if not self._is_move(outage):
+            return "stop"
+        return "failback" if previous and self._is_failback(outage, previous) else "move"
+
+    def _list_starts(self, outage: Outage, until: float) -> Sequence[OperationSpan]:
+        starts = self._starts[outage.resource, "promote" if outage.role == "promoted" else "start"]
+        first = bisect_left(starts, outage.began, key=attrgetter("last"))
+        return starts[first : bisect_right(starts, until, key=attrgetter("last"))]
+
+    def _is_move(self, outage: Outage) -> bool:
+        """Return whether the cluster went on from the stop to a start on another node, without waiting for anyone."""
+        if outage.destination in (None, outage.source):
+            return False
+        stopped = coalesce(outage.stopped, outage.began)
+        if outage.requested is None:  # the log has only results, so the gap includes the start itself
+            return bool(coalesce(outage.ended, stopped) - stopped <= MOVE_S)
+        return bool(outage.requested - stopped - self._busy_time.measure(stopped, outage.requested) <= IDLE_S)
+
+    def _is_failback(self, move: Outage, previous: Outage) -> bool:
+        """Return whether a move only reverses the previous outage because the former node is back."""
+        if (previous.source, previous.target) != (move.destination, move.source):
+            return False
+        began = self._stop_requests.get(move.began_event, move.began)
+        if find_return_before(self._store, move.destination, began) is None:
+            return False
+        return not was_asked_for(self._store, move.source, began, coalesce(move.ended, began))
+
+    @cached_property
+    def _busy_time(self) -> _BusyTime:
+        return _BusyTime((span.first, span.last) for span in self._spans)
+
+
+class _BusyTime:
+    """The periods in which at least one operation was running."""
+
+    def __init__(self, periods: Iterable[tuple[float, float]]) -> None:
+        self._ends, self._lengths, self._totals = [-inf], [0.0], [0.0]
+        for began, ended in sorted(periods):
+            if (length := ended - max(began, self._ends[-1])) > 0:
+                self._ends.append(ended)
+                self._lengths.append(length)
+                self._totals.append(self._totals[-1] + length)
+
+    def measure(self, since: float, until: float) -> float:
+        """Return for how many seconds of a time range an operation was running."""
+        return self._sum_until(until) - self._sum_until(since)
+
+    def _sum_until(self, at: float) -> float:
+        place = bisect_left(self._ends, at)
+        if place == len(self._ends):
+            return self._totals[-1]
+        return self._totals[place] - min(self._lengths[place], self._ends[place] - at)
+
+
+def _share_with_group(outage: Outage, group: Sequence[Outage]) -> Outage:
+    """Return a clean stop with the reason of the members of its group that went down together with it."""
+    if outage.cause != "stopped":
+        return outage
+    first = bisect_left(group, outage.began - MOVE_S, key=attrgetter("began"))
+    last = bisect_right(group, outage.began + MOVE_S, key=attrgetter("began"))
+    together = [member for member in group[first:last] if member.covers(outage.began) or outage.covers(member.began)]
+    if outage.ended is not None:
+        return outage._replace(reason=choose_reason([*together, outage]))
+    # A member that stays down has no part in a move or recovery that the others have completed.
+    unfinished = [outage, *(member for member in together if member.ended is None)]
+    starting_on = next((member.starting_on for member in unfinished if member.starting_on), None)
+    return outage._replace(reason=choose_reason(unfinished), starting_on=starting_on)
