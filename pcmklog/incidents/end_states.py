@@ -21,6 +21,7 @@ from pcmklog.state.nodes.absences import Absence
 from pcmklog.state.nodes.away import list_quorum_losses
 from pcmklog.state.nodes.history import read_node_histories
 from pcmklog.state.nodes.presence import NodeState, find_node_states, is_being_fenced, lacks_pacemaker
+from pcmklog.state.resources.occupancy import find_second_copies
 from pcmklog.state.resources.places import Place, find_places, find_requested_stops
 from pcmklog.state.resources.tables import NO_SERVICES
 from pcmklog.state.sequences.coverage import find_coverage
@@ -70,7 +71,7 @@ def _list_services(
     alike: dict[tuple[str, Place], list[str]] = {}
     for name in (one for one in affected if places[one].tool or one not in map_pasted_states(store)):
         alike.setdefault((services[name].parent or name, places[name]), []).append(name)
-    members = group_rows(services.values(), "parent")
+    members, copies = group_rows(services.values(), "parent"), find_second_copies(store)
     for (parent, place), names in alike.items():
         is_whole = len(names) > 1 and all(
             row.resource in names or row.nodes == [*place.nodes] for row in members[parent]
@@ -81,6 +82,7 @@ def _list_services(
                 name=name,
                 resources=tuple(resources),
                 place=place,
+                second_copy_on=next((copies[member].node for member in resources if member in copies), ""),
                 incidents=tuple(dict.fromkeys(one for resource in resources for one in affected[resource])),
                 **cite("not in the logs" if place.state == "unknown" else "logged", last.event, last.since),
             )

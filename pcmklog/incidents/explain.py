@@ -176,7 +176,7 @@ def _add_durations(store: Store, report: IncidentReport) -> IncidentReport:
         outages = *report.resource_outages, *(claim.outage for claim in report.outages)
         report = replace(report, waits=split_outages(store, outages))
     with contain_errors(store, "the list of operations"):
-        report = replace(report, operations=(*list_involved_operations(store, report),))
+        return replace(report, operations=(*list_involved_operations(store, report),))
     return report
 
 

@@ -32,6 +32,7 @@ from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.nodes.absences import Absence, list_absences
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.blocked import list_barred
+from pcmklog.state.resources.occupancy import find_second_copies
 from pcmklog.state.resources.places import ServiceHistory, read_service_history
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, date_by_request, list_outages
 from pcmklog.store import Store
@@ -102,7 +103,7 @@ class History(NamedTuple):
     list_absences: Callable[[Iterable[str], float, float], list[Absence]] = lambda *_: []
     load_ties: Callable[[], Ties] = dict
     load_services: Callable[[], ServiceHistory] = lambda: ServiceHistory({}, {})
-    lasting: frozenset[str] = frozenset()  # the findings that keep a node out up to the end
+    lasting: frozenset[str] = frozenset()  # the findings that keep a node out, or a second copy running, up to the end
     barred: Sequence[Outage] = ()
     is_device: Callable[[str], bool] = lambda _resource: False  # for fencing
     date_by_request: Callable[[Outage], Outage] = lambda outage: outage
@@ -123,9 +124,14 @@ def find_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
     )
     of_stack = (one for one in findings if not one.code.startswith("SYS"))  # a stopped node may fill its disk, too
     lasting = {} if is_excerpt(store) else find_lasting_faults(store, of_stack)
-    return group_findings(
-        findings, history._replace(lasting=frozenset().union(*lasting.values()), barred=list_barred(store))
-    )
+    unresolved = frozenset(_list_second_copy_findings(store, findings)).union(*lasting.values())
+    return group_findings(findings, history._replace(lasting=unresolved, barred=list_barred(store)))
+
+
+def _list_second_copy_findings(store: Store, findings: Iterable[Finding]) -> list[str]:
+    """Return the findings that cite the start of a second copy which still runs in the end."""
+    starts = {twice.events[1] for twice in find_second_copies(store).values()}
+    return [finding.id for finding in findings if not starts.isdisjoint(finding.evidence)]
 
 
 def _load_ties(store: Store) -> Ties:

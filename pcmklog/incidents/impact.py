@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from pcmklog.incidents.lessons import find_lesson
 from pcmklog.model import Finding
 from pcmklog.rules.engine.tables import Impact, find_table
-from pcmklog.words import clock, dated, listing
+from pcmklog.words import clock, dated, fill_placeholders, listing
 
 PLAIN_WORD = re.compile(r"(?!systemd)[a-z]+ ")  # the name of a program, file or option keeps its spelling
 
@@ -44,6 +44,5 @@ def describe_effect(group: Sequence[Finding], names: str = "", *, is_opening: bo
         return f"{first.name.replace('-', ' ') or first.code} on {names}"
     if is_opening and PLAIN_WORD.match(template):
         template = template[0].upper() + template[1:]
-    return dated(
-        template.format(nodes=names, at=clock(get_time_of_effect(first)), was="was" if len(nodes) < 2 else "were")
-    )
+    phrase = template.format(nodes=names, at=clock(get_time_of_effect(first)), was="was" if len(nodes) < 2 else "were")
+    return dated(fill_placeholders(phrase, first.extra))

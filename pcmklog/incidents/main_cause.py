@@ -53,7 +53,7 @@ def name_main_cause(report: IncidentReport, subject: str = "") -> str:
     if (cause := report.main_cause) is None or has_several_harms(report):
         return ""
     if _is_one_barrier(report, cause):
-        return _name_barriers(_list_node_barriers(report))
+        return _add_shutdowns(report, _name_barriers(_list_node_barriers(report)))
     if isinstance(cause, concluded.EffectStands) and cause.user == subject:
         cause = replace(cause, user="it")
     if concluded.is_misstep(cause) and any(fault.operation == "start" for fault in report.findings):
@@ -88,6 +88,16 @@ def _name_barriers(reasons: Sequence[Reason]) -> str:
     if kinds == {"ban"} and all(one.role == STARTED for one in reasons):
         return f"location constraints forbid a start on {nodes}"
     return f"no node was left to run on: {'; '.join(one.text for one in reasons)}" if reasons else ""
+
+
+def _add_shutdowns(report: IncidentReport, barriers: str) -> str:
+    """Return the barriers together with the nodes whose orderly shutdown took the last place from the services."""
+    hosts = {row.source for row in report.incident.outages if row.cause == "stopped"}
+    hosts -= {reason.node for reason in _list_node_barriers(report)}
+    stopped = sorted({away.node for away in report.incident.absences if away.is_planned and away.node in hosts})
+    if not (barriers and stopped):
+        return barriers
+    return f"{listing(stopped)} {'were' if stopped[1:] else 'was'} shut down, and {barriers}"
 
 
 def _rank_generality(claim: AnyClaim) -> int:

@@ -29,7 +29,7 @@ OCCASIONS = {"no response": "stopped responding", "fencing": "was fenced"}
 def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndState], because: str = "") -> str:
     """Return in a few words which services are still down, or else which were; nothing if the logs do not tell."""
     end = f" because {because}." if because else "."
-    claims = [claim for claim in outages if not claim.is_earlier and not claim.outage.is_partial]
+    claims = [claim for claim in outages if claim.is_of_fault and not claim.outage.is_partial]
     is_doubted = all(claim.may_have_run for claim in claims)
     rows = [claim.outage for claim in claims]
     rows = [row for row in rows if row.sign != "silence"]

@@ -369,6 +369,8 @@ def describe_end_states(states: Iterable[EndState]) -> Iterator[str]:
             words = f"{'are' if others else 'is'} blocked, and may still run on {first.may_run_on}"
         elif isinstance(first, observed.ServiceEndState):
             words = _describe_place(first.place, is_plural=bool(others))
+            if first.second_copy_on:
+                words += f", and may also still run on {first.second_copy_on}"
         else:
             has_ended = first.has_failed and first.state.state == "stopped"  # nobody asked it to stay down
             state = first.state._replace(state="no corosync") if has_ended else first.state
@@ -379,7 +381,8 @@ def describe_end_states(states: Iterable[EndState]) -> Iterator[str]:
 def _identify_state(claim: EndState) -> object:
     """Return all that the words for a state depend on."""
     if isinstance(claim, observed.ServiceEndState):
-        return claim.place if claim.place.nodes else (claim.place.state, claim.may_run_on)
+        place = claim.place if claim.place.nodes else (claim.place.state, claim.may_run_on)
+        return place, claim.second_copy_on
     state, absence = claim.state, claim.state.absence
     if state.state in ("member", "separated", "down") and absence:
         return "node", state.state, state.is_pacemaker_unseen, state.is_waiting

@@ -4,12 +4,19 @@ from functools import partial
 
 import pytest
 
+from pcmklog.incidents.impact import describe_effect
+from tests.support.outage_invariants import list_outage_disagreements, list_stated_lengths
+from tests.support.paths import RULE_SAMPLES
+from tests.support.reports import sample_report
 from tests.support.shop import (
+    CIB,
     FAILED,
     LOST,
     analyze_shop,
     boot,
     controller,
+    corosync,
+    examine_shop,
     fence,
     join,
     result,
@@ -104,6 +111,14 @@ def test_an_incident_has_the_start_and_end_of_its_operations(analyze):
     assert [row["outcome"] for row in incident["operations"]] == ["failed", *["ok"] * 4, None, "ok"]
 
 
+def test_a_stop_that_a_reset_cut_short_has_no_end(analyze):
+    stopping = (305, "n1", "systemd[1]: Stopping app.service - App...")
+    started = (344, "n1", "systemd[1]: Started app.service - App.")
+    (incident,) = analyze(stopping, *LOST, *start_shop(326, "n2"), *boot(340), started, *join(350, "d"))["incidents"]
+    jobs = [row for row in incident["operations"] if row["kind"] == "unit"]
+    assert [(row["action"], row["outcome"]) for row in jobs] == [("stop", None), ("start", "ok")]
+
+
 @pytest.mark.parametrize("is_finished", [True, False])
 def test_a_boot_ends_when_systemd_says_so(analyze, is_finished):
     finished = (349, "n1", "systemd[1]: Startup finished in 2s (kernel) + 7s (userspace) = 9s.")
@@ -112,3 +127,55 @@ def test_a_boot_ends_when_systemd_says_so(analyze, is_finished):
     (row,) = report["boots"]
     assert (row["node"], row["began"][14:19]) == ("n1", "05:40")
     assert row["ended"] == ("2026-11-02T10:05:49.000Z" if is_finished else None)
+
+
+def test_the_cause_of_a_failure_does_not_explain_the_failback(tmp_path):
+    location = '<constraints><rsc_location id="home" rsc="shop" node="n1" score="500"/></constraints>'
+    failover = *stop(300, "n1", "vip", rc=1), *LOST, *start_shop(326, "n2"), *boot(340), *join(350, "d")
+    lines = *failover, *stop_shop(352, "n2"), *start_shop(363, "n1")
+    report = analyze_shop(tmp_path, *lines, more={"n2/cib.xml": CIB.replace("<constraints/>", location)})
+    assert [(row["incident"], row["reason"]) for row in report["impact"]] == [("i1", "failure"), ("i1", "failback")]
+    assert [length["exact"] for _, length in list_stated_lengths(report["incidents"][0]["sentence"])] == ["28 s"]
+    assert "failback" in report["postmortem"]["incidents"][0]["impact"][0]["brief"]
+
+
+@pytest.mark.parametrize(
+    ("sentence", "is_true"),
+    [
+        ("shop was down for 10 to 30 s because db failed.", True),
+        ("Node n1 failed. a, b and shop were down (shop the longest, for 10 to 30 s).", True),
+        ("shop was down for 10 to 29 s because db failed.", False),
+        ("shop was down for up to 30 s.", False),
+        ("shop was down for 2 min 10 s.", False),
+        ("mail was down for 10 to 30 s.", False),
+    ],
+)
+def test_the_check_compares_the_duration_in_a_headline_with_the_record(sentence, is_true):
+    outage = {"incident": "i1", "service": "shop", "up": "then", "seconds": 20.0, "min_s": 10.2, "max_s": 29.8}
+    report = {"incidents": [{"id": "i1", "sentence": sentence, "services": []}], "impact": [outage], "services": []}
+    assert (list_outage_disagreements(report) == []) == is_true
+
+
+def test_a_second_copy_that_nobody_stopped_keeps_the_incident_open():
+    report = sample_report(RULE_SAMPLES / "RSC806/bad-left-running")
+    assert report["incidents"][0]["open"]
+    assert {(row["state"], row["well"]) for row in report["present"]["services"]} == {("running", False)}
+
+
+def test_a_silent_peer_without_logs_is_not_reported_as_a_failed_link(tmp_path):
+    link_down = corosync(303, "n2", "[KNET  ] link: host: 1 link: 0 is down")
+    link_up = corosync(1, "n2", "[KNET  ] rx: host: 1 link: 0 is up")
+    examined = examine_shop(tmp_path, link_up, link_down, *LOST, *start_shop(326, "n2"), nodes=("n2",))
+    (finding,) = (one for one in examined.findings if one.code == "MEM404")
+    assert describe_effect([finding]).startswith("n1 stopped responding")
+
+
+def test_a_missing_program_is_reported_for_all_nodes_that_lack_it(analyze):
+    def fail(at, node):
+        text = (
+            f"Result of start operation for db on {node}: not installed (Setup problem: couldn't find command: shopd)"
+        )
+        return controller(at, node, f"{text} | graph action confirmed; call=7 key=db_start_0 rc=5")
+
+    (incident,) = analyze(*stop_shop(100, "n1"), fail(104, "n2"), fail(106, "n1"))["incidents"]
+    assert "shopd is not installed on n1 and n2" in incident["sentence"]

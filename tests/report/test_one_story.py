@@ -13,6 +13,7 @@ from pcmklog.query.choice import choose_window
 from pcmklog.query.notes.parse import parse_notes
 from pcmklog.query.timeline import Wanted
 from pcmklog.report import render
+from tests.support.outage_invariants import list_outage_disagreements
 from tests.support.page import driven
 from tests.support.paths import SAMPLES
 from tests.support.reports import examine_once
@@ -49,6 +50,17 @@ def test_the_terminal_lists_every_incident_by_time_and_then_tells_the_most_urgen
     assert sum(int(count or 1) for *_, count in rows) == len(whole["incidents"])
     assert re.search(r"02:27:56 cache was down for 28 s: redis-server was masked on riga", screen)
     assert re.findall(r"(?m)^(i\d+) (?:critical|error): ", screen) == ["i1"]
+
+
+def test_the_services_have_the_outages_as_their_causes_bound_them(whole):
+    assert list_outage_disagreements(whole) == []
+    killed = next(row for row in whole["services"] if row["resource"] == "portal-httpd")["outages"][4]
+    assert (round(killed["min_s"]), round(killed["max_s"])) == (5, 11)
+
+
+def test_a_headline_names_all_nodes_that_could_not_run_the_services(whole):
+    (sentence,) = (row["sentence"] for row in whole["incidents"] if "standby" in row["sentence"])
+    assert {"bern", "oslo", "riga"} <= {*re.findall(r"\w+", sentence)}
 
 
 def test_beyond_25_lines_the_rest_is_counted_but_an_open_incident_stays(whole):

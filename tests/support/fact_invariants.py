@@ -8,6 +8,7 @@ from pcmklog.incidents.sentences import NO_OUTAGE
 from pcmklog.report.postmortem.types import list_entries
 from pcmklog.report.privacy.secrets.masking import HIDDEN
 from pcmklog.state.fencing.requests import DONE_OUTCOMES
+from tests.support.outage_invariants import list_outage_disagreements
 
 FENCED = re.compile(r"(?:^|\. )(\S+) was fenced\b")
 TRIED = re.compile(r"[Tt]he fencing of (\S+) (?:waited|took|timed out)\b")
@@ -18,7 +19,13 @@ CUT_LINE = 250  # characters, from which on a report may have only a part of a l
 
 def list_untrue_statements(report):
     """Return a sentence for each statement against which the report's own rows speak."""
-    checks = (_fencings_without_row, _outages_beside_none, _wrong_totals, _quotes_without_line)
+    checks = (
+        _fencings_without_row,
+        _outages_beside_none,
+        _wrong_totals,
+        _quotes_without_line,
+        list_outage_disagreements,
+    )
     return [text for check in checks for text in check(report)]
 
 

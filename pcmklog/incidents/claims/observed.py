@@ -159,6 +159,11 @@ class ServiceDown(Claim):
     is_only_started: bool = False
     status: str = ""  # what undated status output in a paste says of it
 
+    @property
+    def is_of_fault(self) -> bool:
+        """Whether it belongs to the harm of the incident's fault, so that a headline may count it."""
+        return not (self.is_earlier or self.is_aftermath)
+
 
 class NoOutage(Claim):
     """The incident has no outage; without `are_services_logged`, none could have been found.

@@ -19,7 +19,13 @@ from pcmklog.incidents.steps.action import (
     list_started,
     render_step,
 )
-from pcmklog.incidents.steps.lasting_harms import Harm, list_barriers, list_stray_copies, list_ways_back
+from pcmklog.incidents.steps.lasting_harms import (
+    Harm,
+    list_barriers,
+    list_second_copies,
+    list_stray_copies,
+    list_ways_back,
+)
 from pcmklog.incidents.steps.stack import advise_on_stack
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import AdviceStep, Finding
@@ -44,7 +50,8 @@ def complete_actions(store: Store, report: IncidentReport, chosen: Sequence[Acti
         strays = [one._replace(restores=True) for one in strays]
     given = [one.step.command_lines for one in ways_back if one.step.commands]
     chosen = [one for one in chosen if one.step.command_lines not in given]
-    actions = [*(one._replace(is_stopgap=True) for one in ways_back), *chosen, *strays]
+    copies = _undo_harms(store, report, list_second_copies(report), chosen)
+    actions = [*copies, *(one._replace(is_stopgap=True) for one in ways_back), *chosen, *strays]
     started = list_started(actions)
     if not any(one.step.has_guide and one.restores for one in actions):
         actions += _advise_starts(store, report, started)

@@ -6,7 +6,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims.concluded import EffectStands, ParameterChanged
+from pcmklog.incidents.claims.observed import ServiceEndState
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.main_cause import has_several_harms
@@ -24,6 +26,10 @@ if TYPE_CHECKING:
     from pcmklog.state.placement.explain import Placement, Reason
 
 WAY_BACK = "[reads] The quickest way to recover is to let <service> return to <node>, where it last ran."
+SECOND_COPY = (
+    "[reads] Check on <node> itself whether a second copy of <services> is still running. "
+    "The cluster's status cannot show that copy, because Pacemaker has ended on <node>."
+)
 CLEAR_MOVES = "@clear-moves"
 FAILED = ("fail-count", "hard-error", "fatal-error")
 SWITCHED_OFF = ("standby", "maintenance", "unmanaged", "target-role", "stop-all", "health")
@@ -45,6 +51,13 @@ def list_stray_copies(store: Store, report: IncidentReport) -> Iterator[Harm]:
         Harm("@goal unit-stopped form=stray resource=<resource>", stray._asdict())
         for stray in list_strays(store, _list_resources(report))
     )
+
+
+def list_second_copies(report: IncidentReport) -> Iterator[Harm]:
+    """Yield a step for each node on which Pacemaker ended and left services running that now run elsewhere too."""
+    states = (state for state in report.state if isinstance(state, ServiceEndState) and state.second_copy_on)
+    for node, own in group_rows(states, "second_copy_on").items():
+        yield Harm(SECOND_COPY, {"node": node, "services": listing(state.name for state in own)})
 
 
 def has_replication_gap(store: Store, report: IncidentReport) -> bool:

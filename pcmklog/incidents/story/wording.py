@@ -103,7 +103,7 @@ def _describe_alike(findings: list[Finding]) -> str:
 def summarize_harm(report: IncidentReport, *repeats: IncidentReport) -> str:
     """Return what happened in an incident and its repeats in a few words, for a table."""
     outages = (claim for one in (report, *repeats) for claim in one.outages)
-    down = "; ".join(_summarize_outages(claim.outage for claim in outages if not claim.is_earlier))
+    down = "; ".join(_summarize_outages(claim.outage for claim in outages if claim.is_of_fault))
     headline = next(one for one in report.findings if one.id == report.incident.headline)
     if down and headline.resources:  # it is about one of them
         return down
@@ -113,7 +113,7 @@ def summarize_harm(report: IncidentReport, *repeats: IncidentReport) -> str:
 
 def name_harm(report: IncidentReport, *repeats: IncidentReport) -> str:
     """Return the services that were down in the fewest words, or else the fault."""
-    rows = [claim.outage for one in (report, *repeats) for claim in one.outages if not claim.is_earlier]
+    rows = [claim.outage for one in (report, *repeats) for claim in one.outages if claim.is_of_fault]
     rows = [row for row in rows if row.role == "started"] or rows
     if not rows:
         return _summarize_finding(_name_all_daemons(_find_first_symptom(report), report))
@@ -141,7 +141,7 @@ def name_harm_and_length(report: IncidentReport, *repeats: IncidentReport) -> st
     reports = report, *repeats
     if not repeats and (harm := describe_harm(report.main_outages, report.state)):
         return harm.removesuffix(".")
-    rows = [claim.outage for one in reports for claim in one.outages if not claim.is_earlier]
+    rows = [claim.outage for one in reports for claim in one.outages if claim.is_of_fault]
     harm, remarks = name_harm(*reports), [f"{len(reports)} incidents"] if repeats else []
     if len(rows) == 1 and rows[0].ended is not None:
         harm += f" for {format_outage_length(rows[0])}"

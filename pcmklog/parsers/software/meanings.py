@@ -22,7 +22,7 @@ SORTS: Mapping[Sort, str] = {
     "error": "an error of the service itself",
 }
 NO_UNIT = re.compile(r"systemd unit (\S+) not found")  # Pacemaker's library of services
-NO_PROGRAM = re.compile(r"couldn't find command: (\S+)")  # check_binary of resource-agents
+NO_PROGRAM = re.compile(r"couldn't find command: ([^\s)]+)")  # check_binary of resource-agents
 PREFIX = compile_lazily(r"(?:ocf-exit-reason:|(?:ERROR|CRIT|WARNING|INFO|DEBUG): *)*")
 MAX_CHARS = 1000  # of a line that are searched
 

@@ -23,6 +23,7 @@ from pcmklog.incidents.outage_sentences import (
     describe_harm,
     describe_outage_briefly,
     explain_range,
+    format_outage_length,
     group_alike,
 )
 from pcmklog.incidents.sentences import (
@@ -39,7 +40,7 @@ from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.resources.tables import Outage
 from pcmklog.state.resources.waits import select_main_waits
 from pcmklog.store import Row
-from pcmklog.words import clock, listing
+from pcmklog.words import clock, list_first, listing
 
 MAX_OUTAGES = 6
 MAX_STATES = 8
@@ -73,13 +74,15 @@ def write_impact(report: IncidentReport) -> list[Entry]:
             "for_customer": whole,
             "brief": shared.get(id(claim), brief),
         }
-        if not shared.get(id(claim), brief):  # an earlier sentence has it too
+        is_mentioned = claim.is_aftermath and claim.outage.ended is not None and bool(main)
+        if is_mentioned or not shared.get(id(claim), brief):  # an earlier sentence has it too
             omit_from_summary(words)
         if not outages and (wait := _describe_main_wait(report, claim.outage)):
             words["brief"] += f" {wait}"
             words["for_customer"] += f" {wait}"
-        is_told = (is_in_headline or not is_lasting(claim.outage)) and not (claim.may_have_run or claim.is_aftermath)
+        is_told = (is_in_headline or not is_lasting(claim.outage)) and not claim.may_have_run
         outages.append(words | {"is_minor": True} if outages and is_told and not data else words)
+    _mention_failbacks(report, outages)
     entries = _limit(outages, MAX_OUTAGES, "outage")
     for one in report.impact:
         if not isinstance(one, ServiceDown | PrimaryLost) and (text := describe_claim(one)):
@@ -104,6 +107,15 @@ def _introduce_outage(claim: ServiceDown, *, is_main: bool) -> str:
     if not is_main:
         return LATER
     return EARLIER if claim.is_earlier else ""
+
+
+def _mention_failbacks(report: IncidentReport, outages: list[Entry]) -> None:
+    """Add the failbacks to the first outage of a summary.  The headline omits them, and later entries may not fit."""
+    if not (report.main_outages and outages):
+        return
+    failbacks = [claim.outage for claim in report.outages if claim.is_aftermath and claim.outage.ended is not None]
+    if lengths := [f"{row.resource} for {format_outage_length(row)}" for row in failbacks]:
+        outages[0]["brief"] += f" The failback then interrupted {list_first(lengths, MAX_NODES)}."
 
 
 def _describe_beside_absence(report: IncidentReport, first: Entry) -> str:

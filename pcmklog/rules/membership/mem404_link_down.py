@@ -411,6 +411,7 @@ def _finding(store: Store, moments: list[list[Event]], known: dict[str, str], lo
     fallen = _cards(store).between(observers, first - 10, first + 5)
     cards = [row.id for row in fallen]
     card = next((row for row in fallen if row.ts <= first and row.name and not row.name.startswith(OF_GUESTS)), None)
+    variant = ""
     if silent and _fencing(store).has(peer := next(iter(peers)), first - EPISODE, first - 0.5):
         or_peer = f", while {peer} was being fenced"
     elif card:
@@ -418,6 +419,7 @@ def _finding(store: Store, moments: list[list[Event]], known: dict[str, str], lo
     elif silent and not again and _lost(store).between(observers, first - FALLS, first + LEAVES):  # no link was left
         what = f"{next(iter(peers))} stopped answering {listing(observers)}"
         or_peer = f": it was down or cut off (link {listing(links)} went down; no logs from that node)"
+        variant = "peer-silent"
     return Finding(
         subject,
         f"{what} at {clock(get_real_time(first))}{again}{or_peer}.",
@@ -427,6 +429,8 @@ def _finding(store: Store, moments: list[list[Event]], known: dict[str, str], lo
             :40
         ],
         nodes=tuple(dict.fromkeys((*observers, *peers))),
+        variant=variant,
+        extra={"peer": next(iter(peers))} if variant else {},
     )
 
 

@@ -211,6 +211,9 @@ def _describe_absent(
             return NodeState(node, "unknown" if is_restarted else "separated", absence)
         if corosync.how not in ("running", "lost"):
             is_whole = corosync.how == "stopped" and not _has_lost_corosync(store, node, corosync)
-            return NodeState(node, "stopped" if is_whole else "no corosync", absence, corosync.ended)
+            if not is_whole:
+                return NodeState(node, "no corosync", absence, corosync.ended)
+            ends = (run.ended for run in (corosync, pacemaker) if run and run.ended is not None)
+            return NodeState(node, "stopped", absence, max(ends, default=None))  # Pacemaker may have ended last
     # Only the log of a peer that goes on would show that it rejoined.
     return NodeState(node, "down" if max(others, default=-inf) >= absence.left else "unknown", absence)

@@ -11,6 +11,7 @@ from __future__ import annotations
 from bisect import bisect_left
 from collections.abc import Mapping
 from itertools import pairwise
+from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows, make_row
@@ -19,7 +20,7 @@ from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.resources.operations import ResourceOperation, select_operations
 from pcmklog.state.resources.tables import Run, list_runs
 from pcmklog.state.sequences.coverage import Coverage, find_coverage
-from pcmklog.store import Query, Row, Store
+from pcmklog.store import Query, Row, Store, once
 
 SLACK_S = 2.0  # timestamps of whole seconds, and clocks
 PRECISE_SLACK_S = 0.2  # what clocks differ by where timestamps have fractions, beside their known error
@@ -100,6 +101,23 @@ def find_double_starts(store: Store) -> tuple[list[DoubleStart], int]:
         places[run.node] = run
     covered = find_coverage(store)
     return [twice for twice in found if _is_certain(twice, covered)], len(starts)
+
+
+@once
+def find_second_copies(store: Store) -> dict[str, DoubleStart]:
+    """Return the resources that an ending Pacemaker left running, and that still run twice when the logs end."""
+    if not store.has("controller.resource_active_at_stop"):
+        return {}
+    left = [twice for twice in find_double_starts(store)[0] if twice.left and twice.until is None]
+    if not left:
+        return {}
+    last_down = {node: ts for node, ts, is_machine in _list_ends(store) if is_machine}
+    last_result = {(row.resource, row.node): row.ts for row in select_operations(store, "stage = 'result'")}
+    return {
+        twice.resource: twice
+        for twice in left
+        if max(last_down.get(twice.node, -inf), last_result.get((twice.resource, twice.node), -inf)) < twice.ts
+    }
 
 
 def _find_survivors(store: Store) -> dict[Run, Row]:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
+from math import inf
 from operator import attrgetter
 
 from pcmklog.state.resources.operations import NO_EVENT, ROUNDING_S, ResourceOperation
@@ -21,7 +22,7 @@ def list_operation_spans(store: Store) -> list[OperationSpan]:
 
 
 def pair_requests(rows: Iterable[ResourceOperation]) -> Iterator[OperationSpan]:
-    """Yield the operations in the order of their results, and then the requests that have no result.
+    """Yield the operations.  A request whose result is not logged has no end.
 
     A recurring monitor counts only if it failed.  It has no start time, because its request may be much older.
     """
@@ -32,18 +33,29 @@ def pair_requests(rows: Iterable[ResourceOperation]) -> Iterator[OperationSpan]:
         if row.result == "pending":
             continue
         if row.stage == "request":
-            is_repeated = key in requests and row.ts - requests[key].ts <= SAME_S  # the DC and the node both log it
-            if row.task != "monitor" and not is_repeated:
-                requests[key] = row
+            earlier = requests.get(key)
+            if row.task == "monitor" or (earlier and row.ts - earlier.ts <= SAME_S):  # the DC and the node both log it
+                continue
+            if earlier and earlier.observer == row.observer and _lacks_result(earlier, answered):
+                yield _make_unfinished(earlier)
+            requests[key] = row
         elif row.task != "monitor" or _judge_result(row) == "failed":
             request, answered[key] = requests.pop(key, None), row.ts
             yield OperationSpan(
                 "resource", *key, request.ts if request else None, row.ts, _judge_result(row), _cite(row)
             )
-    for key, request in requests.items():
-        # With whole seconds, the DC's request may be sorted behind the result.
-        if key not in answered or request.ts - answered[key] > ROUNDING_S:
-            yield OperationSpan("resource", *key, request.ts, None, None, _cite(request))
+    yield from (_make_unfinished(request) for request in requests.values() if _lacks_result(request, answered))
+
+
+def _lacks_result(request: ResourceOperation, answered: Mapping[tuple[str, str, str], float]) -> bool:
+    """Return whether no result came just before a request: with whole seconds, the two may be sorted wrongly."""
+    return request.ts - answered.get((request.resource, request.task, request.node), -inf) > ROUNDING_S
+
+
+def _make_unfinished(request: ResourceOperation) -> OperationSpan:
+    return OperationSpan(
+        "resource", request.resource, request.task, request.node, request.ts, None, None, _cite(request)
+    )
 
 
 def _judge_result(row: ResourceOperation) -> Outcome | None:

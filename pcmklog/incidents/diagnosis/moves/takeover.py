@@ -144,7 +144,7 @@ def _explain_blockage(case: Case, blockage: Blockage, *, has_older_cause: bool) 
     liftable = [
         Blocker(reason, _date_reason(store, blockage, reason)) for reason in roots if reason.kind not in NODE_GONE
     ]
-    recent, older = ([one.what for one in part] for part in split_blockers(liftable, blockage.at))
+    recent, older = _split_roots(case, blockage, liftable)
     is_stated = bool(liftable) or not list_nodes_away(store, blockage.at or inf)
     causes = [reason for reason in roots if reason in (older or recent or roots) and is_stated]
     del causes[MAX_ALIKE if all(one.kind in OF_ALL_NODES for one in causes) else MAX_ROOTS :]
@@ -192,6 +192,27 @@ def _explain_blockage(case: Case, blockage: Blockage, *, has_older_cause: bool) 
     told = {one.evidence for one in lack.claims}
     claims = [one for one in claims if not (one.family == "AttributeChanged" and one.evidence in told)]
     return Link((*claims, *lack.claims), (*origins, *failed.questions, *said.questions), remedies)
+
+
+def _split_roots(case: Case, blockage: Blockage, blockers: Sequence[Blocker]) -> tuple[list[Reason], list[Reason]]:
+    """Return the roots that came with the outage, and the older ones.
+
+    A standby of another node did not take the service down, so it counts as older even if it is only seconds old.
+    """
+    recent, older = split_blockers(blockers, blockage.at)
+    down = (row for row in case.incident.outages if row.resource in blockage.resources)
+    hosts = {row.source for row in down if row.covers(blockage.at or inf)}
+    came_with, were_before = [], []
+    for blocker in (*older, *recent):
+        if isinstance(reason := blocker.what, Away):
+            continue
+        is_elsewhere = reason.kind == "standby" and bool(hosts) and reason.node not in hosts
+        is_earlier = (blocker.since or inf) < (blockage.at or -inf)
+        if blocker in older or (older and is_elsewhere and is_earlier):
+            were_before.append(reason)
+        else:
+            came_with.append(reason)
+    return came_with, were_before
 
 
 def _follow_failures(case: Case, blockage: Blockage, reasons: Sequence[Reason]) -> Link:

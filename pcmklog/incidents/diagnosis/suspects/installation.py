@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents.claims.base import cite
@@ -13,9 +14,11 @@ from pcmklog.incidents.diagnosis.rulings import PROVEN, Suspect
 from pcmklog.incidents.diagnosis.undo.guard import Undo, make_undo
 from pcmklog.incidents.failures.footprints import find_agent_file
 from pcmklog.model import Event, Finding
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.software.meanings import NO_PROGRAM, NO_UNIT
 from pcmklog.state.placement.history import load_placement
 from pcmklog.state.resources.blocked import Blockage
+from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.store import Store
 from pcmklog.words import listing
@@ -25,6 +28,7 @@ if TYPE_CHECKING:
     from pcmklog.state.placement.explain import Reason
 
 NO_FILE = "No such file or directory"  # alone or behind the agent's name, it is the executor's word on the agent
+SAME_ATTEMPT_S = 60.0  # in which the cluster tries one node after the other
 UNIT_SUFFIXES = (".service", ".socket", ".mount", ".timer", ".path", ".target")
 
 
@@ -65,10 +69,29 @@ def list_missing_software(failure: Failure) -> Iterator[Suspect]:
             claim = conclude(
                 "NotInstalled", support, resource=failure.name, part=missing.part, name=missing.name, peer=peer
             )
-            remedy = _advise(missing, failure.finding, failure.node, peer)
+            nodes = failure.node
+            if others := _list_other_nodes_lacking(failure, missing):
+                nodes, peer = listing(sorted({failure.node or "", *others})), "" if peer in others else peer
+                values = dict(claim.values) | {"node": nodes, "on": f" on {nodes}", "peer": peer}
+                claim = replace(claim, values=tuple(values.items()))
+            remedy = _advise(missing, failure.finding, nodes, peer)
             yield Suspect(PROVEN, [claim], [remedy], gives_way=True)
     if (event := find_execution_error(failure)) and failure.resource and (path := find_agent_file(failure.resource)):
         yield _suspect_agent_file(failure, event, path)
+
+
+def _list_other_nodes_lacking(failure: Failure, missing: Missing) -> set[str]:
+    """Return the other nodes on which the same resource missed the same program or unit at that time."""
+    at = failure.finding.at
+    if at is None or failure.node is None:
+        return set()
+    return {
+        other.node
+        for other in find_failures(failure.store)
+        if other.node != failure.node and strip_instance(other.rsc) == failure.name
+        if other.ts is not None and abs(other.ts - at) <= SAME_ATTEMPT_S
+        if name_missing(None, other.reason, is_not_installed=True) == missing
+    }
 
 
 def find_execution_error(failure: Failure) -> Event | None:

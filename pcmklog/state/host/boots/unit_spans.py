@@ -13,15 +13,25 @@ RUN = "run"
 
 
 def pair_unit_changes(changes: Iterable[UnitChange]) -> Iterator[OperationSpan]:
-    """Yield the starts, stops and failures in the order of their results, and then the jobs that have no result."""
+    """Yield the starts, stops and failures of units.  A job whose result is not logged has no end."""
     begun: dict[tuple[str, str], UnitChange] = {}
     for change in changes:
-        if change.action in ("starting", "stopping"):
+        if change.action not in TASKS and change.action != "failed":
+            continue
+        first = begun.pop((change.node, change.name), None)
+        is_begin = change.action in ("starting", "stopping")
+        is_result = not is_begin and (first is None or TASKS.get(change.action) in (None, TASKS[first.action]))
+        if first and not is_result:  # the job was replaced, or the node was reset
+            yield _make_unfinished(first)
+            first = None
+        if is_begin:
             begun[change.node, change.name] = change
-        elif change.action in ("started", "finished", "stopped", "failed"):
-            first = begun.pop((change.node, change.name), None)
-            task, began = TASKS.get((first or change).action, RUN), first.ts if first else None
-            outcome: Outcome = "failed" if change.action == "failed" else "ok"
-            yield OperationSpan("unit", change.name, task, change.node, began, change.ts, outcome, change.proof)
-    for change in begun.values():
-        yield OperationSpan("unit", change.name, TASKS[change.action], change.node, change.ts, None, None, change.proof)
+            continue
+        task, began = TASKS.get((first or change).action, RUN), first.ts if first else None
+        outcome: Outcome = "failed" if change.action == "failed" else "ok"
+        yield OperationSpan("unit", change.name, task, change.node, began, change.ts, outcome, change.proof)
+    yield from map(_make_unfinished, begun.values())
+
+
+def _make_unfinished(begin: UnitChange) -> OperationSpan:
+    return OperationSpan("unit", begin.name, TASKS[begin.action], begin.node, begin.ts, None, None, begin.proof)
