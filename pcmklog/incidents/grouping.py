@@ -230,7 +230,7 @@ class _Draft:
 
     def _list_ends(self, incident: Incident) -> list[float | None]:
         """Return when each thing that an incident took away was back, as `judge_recovery` takes it."""
-        ends = [row.ended for row in incident.outages if row.ended is not None]
+        ends: list[float | None] = [row.ended for row in incident.outages if row.ended is not None]
         ends += (None if row.unseen_on else inf for row in incident.outages if is_lasting(row))
         ends += (one.rejoined or inf for one in incident.absences if one.rejoined or not one.is_planned)
         for fault in () if incident.outages else self.owner.faults:

@@ -48,7 +48,7 @@ def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndS
         return ""
     if len(rows) > len(names):
         return f"{who} {'were' if is_plural else 'was'} down {'repeatedly' if is_plural else times(len(rows))}{end}"
-    return _describe_lengths(rows) + end if any(row.seconds >= MOMENT_S for row in rows) else ""
+    return _describe_lengths(rows) + end if any((row.seconds or 0.0) >= MOMENT_S for row in rows) else ""
 
 
 def _describe_lengths(rows: Sequence[Row]) -> str:

@@ -159,7 +159,7 @@ def choose_reason(members: Iterable[Outage]) -> OutageReason:
 def sum_known_downtime(outages: Iterable[Outage]) -> float:
     """Return for how many seconds a resource lacked its highest role, as far as the logs show both ends."""
     own = (row for row in outages if row.role == ("promoted" if row.form == "promotable" else "started"))
-    return sum(row.seconds or 0.0 for row in own if row.is_end_seen and row.sign != "silence")
+    return sum((row.seconds or 0.0 for row in own if row.is_end_seen and row.sign != "silence"), 0.0)
 
 
 def group_by_service(outages: Iterable[Outage]) -> list[list[Outage]]:
