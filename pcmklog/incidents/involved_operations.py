@@ -26,9 +26,12 @@ ROUTINE_TASKS = ("probe", "notify")
 
 
 def list_involved_operations(store: Store, report: IncidentReport) -> list[OperationSpan]:
-    """Return the operations in order of time.  If there are too many, the failed and the longest ones are kept."""
+    """Return the operations in order of time.  If there are too many, the failed and the longest ones are kept.
+
+    An incident without a diagnosis has none, which limits the cost for a bundle with very many incidents.
+    """
     incident = report.incident
-    if incident.began is None or incident.ended is None:
+    if report.diagnosis is None or incident.began is None or incident.ended is None:
         return []
     moves = [outage for claim in report.impact if isinstance(claim, ServicesMoved) for outage in claim.outages]
     outages = [*(claim.outage for claim in report.outages), *moves]

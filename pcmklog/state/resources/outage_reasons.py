@@ -17,7 +17,7 @@ from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.state.config.changes import list_manual_change_times
 from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.resources.operation_spans import list_operation_spans
-from pcmklog.state.resources.tables import Outage, OutageReason, choose_reason, find_stop_requests
+from pcmklog.state.resources.tables import MOVES, Outage, OutageReason, choose_reason, find_stop_requests
 from pcmklog.state.resources.tracker import MOVE_S
 from pcmklog.state.spans import OperationSpan
 from pcmklog.store import Store
@@ -143,7 +143,9 @@ def _share_with_group(outage: Outage, group: Sequence[Outage]) -> Outage:
     last = bisect_right(group, outage.began + MOVE_S, key=attrgetter("began"))
     together = [member for member in group[first:last] if member.covers(outage.began) or outage.covers(member.began)]
     if outage.ended is not None:
-        return outage._replace(reason=choose_reason([*together, outage]))
+        reason = choose_reason([*together, outage])
+        is_restarted_in_place = reason in MOVES and outage.target == outage.source
+        return outage if is_restarted_in_place else outage._replace(reason=reason)
     # A member that stays down has no part in a move or recovery that the others have completed.
     unfinished = [outage, *(member for member in together if member.ended is None)]
     starting_on = next((member.starting_on for member in unfinished if member.starting_on), None)
