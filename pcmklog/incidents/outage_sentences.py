@@ -29,7 +29,7 @@ OCCASIONS = {"no response": "stopped responding", "fencing": "was fenced"}
 def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndState], because: str = "") -> str:
     """Return in a few words which services are still down, or else which were; nothing if the logs do not tell."""
     end = f" because {because}." if because else "."
-    claims = [claim for claim in outages if not claim.is_earlier and not claim.outage.is_partial]
+    claims = [claim for claim in outages if claim.is_of_fault and not claim.outage.is_partial]
     is_doubted = all(claim.may_have_run for claim in claims)
     rows = [claim.outage for claim in claims]
     rows = [row for row in rows if row.sign != "silence"]
@@ -48,7 +48,7 @@ def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndS
         return ""
     if len(rows) > len(names):
         return f"{who} {'were' if is_plural else 'was'} down {'repeatedly' if is_plural else times(len(rows))}{end}"
-    return _describe_lengths(rows) + end if any(row.seconds >= MOMENT_S for row in rows) else ""
+    return _describe_lengths(rows) + end if any((row.seconds or 0.0) >= MOMENT_S for row in rows) else ""
 
 
 def _describe_lengths(rows: Sequence[Row]) -> str:

@@ -24,7 +24,7 @@ with marked as (
   select *, row_number() over mine as n, sum(is_milestone::int) over mine as stretch,
     ts < max(case when is_milestone then ts end) over mine + ?::double as trails
   from marked
-  window mine as (partition by node order by ts nulls first, source, line rows unbounded preceding)
+  window mine as (partition by node order by ts nulls first, id rows unbounded preceding)
 )
 select id from placed where is_milestone or is_informative
 union
