@@ -11,6 +11,8 @@ from tests.support.sequence_invariants import FAMILIES, list_broken_orders_of_re
 SYSTEM_LOG = re.compile(r"(^|/)(syslog|messages|ha-log|journal)[^/]*$")
 DAEMON_LOG = re.compile(r"(^|/)(corosync|pacemaker)\.log[^/]*$")
 SLACK = timedelta(seconds=2)
+SAME_FAULT = {"ORD113": "ORD104"}
+"""Both say that Pacemaker was not started; which one does depends on whether the start of Corosync is logged."""
 FRACTION = re.compile(rb"(?m)^(.{0,24}?\d\d:\d\d:\d\d)[.,]\d{1,9}")
 
 
@@ -61,7 +63,10 @@ def list_false_faults(whole, weakened):
 
 
 def _list_keys(finding):
-    return [(finding["code"], node) for node in (finding["node"], *finding.get("nodes", ()))]
+    return [
+        (SAME_FAULT.get(finding["code"], finding["code"]), node)
+        for node in (finding["node"], *finding.get("nodes", ()))
+    ]
 
 
 def _is_same_sequence(weakened, whole):

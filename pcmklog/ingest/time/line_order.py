@@ -6,7 +6,7 @@ Such a line gets the time of a more precise copy of its message.  Without one, i
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 import numpy as np
@@ -50,21 +50,37 @@ def find_coarse_lines(lines: LoggedLines, texts: Sequence[str]) -> np.ndarray:
     return is_coarse
 
 
-def place_lines(lines: LoggedLines, is_coarse: np.ndarray, originals: np.ndarray) -> Placement:
+def find_earliest_times(lines: LoggedLines, known: Sequence[Mapping[int, float]]) -> np.ndarray:
+    """Return the earliest time of each line; `known` has, for each file, the lines that are later than they seem."""
+    earliest = lines.ts.copy()
+    for file, times in enumerate(known):
+        if times:
+            rows = np.flatnonzero((lines.file == file) & np.isin(lines.line, [*times]))
+            earliest[rows] = [times[line] for line in lines.line[rows].tolist()]
+    return earliest
+
+
+def place_lines(
+    lines: LoggedLines, is_coarse: np.ndarray, originals: np.ndarray, earliest: np.ndarray | None = None
+) -> Placement:
     """Order the lines so that each file keeps its order and a copy follows its original.
 
-    `originals` has for each line the row of the most precise copy of its message, or -1.
+    `originals` has for each line the row of the most precise copy of its message, or -1.  `earliest` may put a line
+    later within its second.
     """
     since = np.rint(lines.ts * SECOND_US).astype(np.int64)
     stamps = Intervals(since, since + np.where(is_coarse, SECOND_US, 1))
     is_copy = (originals >= 0) & (since <= since[originals]) & (since[originals] < stamps.until)
-    leaders = np.lexsort((lines.line, lines.file, since))
+    begins = (
+        since if earliest is None else np.clip(np.rint(earliest * SECOND_US).astype(np.int64), since, stamps.until - 1)
+    )
+    leaders = np.lexsort((lines.line, lines.file, begins))
     leaders = leaders[~is_copy[leaders]]
     messages = np.empty(len(since), np.int64)
     messages[leaders] = np.arange(len(leaders))
     messages[is_copy] = messages[originals[is_copy]]
     order, times = order_messages(
-        Intervals(since[leaders], stamps.until[leaders]), Copies(messages, lines.file, lines.line, stamps)
+        Intervals(begins[leaders], stamps.until[leaders]), Copies(messages, lines.file, lines.line, stamps)
     )
     own_ranks = np.argsort(order)[messages]
     ranks = _keep_file_order(lines, own_ranks)

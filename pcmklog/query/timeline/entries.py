@@ -22,6 +22,7 @@ from pcmklog.query.timeline import fields
 from pcmklog.query.timeline.topics import load_topics
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.nodes.conditions import Condition, track_node_views
+from pcmklog.state.sequences.late_lines import list_late_lines
 from pcmklog.store import Row, Store
 from pcmklog.words import IN_UTC, Zone
 
@@ -43,6 +44,16 @@ select -c.rowid - 1 as id, c.ts, c.ts as logged, null as face, if(c.ts % 1 = 0, 
 from edited c join source s on s.id = c.source
 """
 EDITS = "select -rowid - 1 as id, edits, author from edited"
+# Whole-second lines follow the steps that a startup or shutdown has before them.
+PLACED_LATE = """
+update entry set ts = moved.earliest from (
+  select e.id, max(l.earliest) as earliest from entry e join (
+    select unnest(?::integer[]) as source, unnest(?::bigint[]) as line, unnest(?::double[]) as second,
+      unnest(?::double[]) as earliest
+  ) l on l.source = e.source and l.second = e.ts and l.line <= e.line
+  group by e.id
+) moved where moved.id = entry.id
+"""
 SPAN = "select min(ts) as first, max(ts) as last from event"
 SPAN_OF_LINES = "select min(first_ts) as first, max(last_ts) as last from source where role = 'log'"
 
@@ -243,6 +254,9 @@ def _prepare(store: Store, findings: Sequence[Finding]) -> None:
         [place.source for place, _ in lines], [place.line for place, _ in lines], [name for _, name in lines],
     )  # fmt: skip
     store.script("timeline")
+    if late := list_late_lines(store):
+        sources, _, numbers, seconds, earliest = map(list, zip(*late, strict=True))
+        store.execute(PLACED_LATE, sources, numbers, seconds, earliest)
     _insert_changes(store)
 
 

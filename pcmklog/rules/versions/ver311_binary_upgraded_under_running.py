@@ -34,6 +34,7 @@ from pcmklog.state.releases.compatibility import Product, judge_releases
 from pcmklog.state.releases.installed import PRODUCTS
 from pcmklog.state.releases.restarts import list_pending_restarts
 from pcmklog.state.sequences.model import version_key
+from pcmklog.state.sequences.record import list_sequences
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock
 
@@ -115,8 +116,16 @@ def _stayed(store: Store, before: Row, after: Row) -> Iterator[str]:
     lives = index_messaging_runs(store)
     for node in lives.nodes:
         life = lives.find_first(node, after.ts)
-        if node != after.node and life is not None and (life.began or 0.0) < before.ts:
+        if node == after.node or life is None or (life.began or 0.0) >= before.ts:
+            continue
+        if life.began is not None or not _was_shut_down(store, node, before.ts, after.ts):
             yield node
+
+
+def _was_shut_down(store: Store, node: str, since: float, until: float) -> bool:
+    """Return whether a shutdown began in a time range; a Corosync whose start is not logged may have run only later."""
+    shutdowns = (one for one in list_sequences(store) if (one.node, one.kind) == (node, "shutdown"))
+    return any(since < shutdown.began < until for shutdown in shutdowns)
 
 
 def _plugin(store: Store, starts: list[Row]) -> Iterator[Finding]:

@@ -13,6 +13,7 @@ from pcmklog.query.timeline import rawlines, render
 from pcmklog.query.timeline.entries import Wanted, build_timeline
 from pcmklog.report.html import page
 from tests.support.logs import bundle
+from tests.support.paths import SAMPLES
 from tests.support.reports import unpack_lines
 
 DETAIL_LOG, SYSLOG = "n1/var/log/pacemaker/pacemaker.log", "n1/var/log/messages"
@@ -87,3 +88,19 @@ def test_every_file_keeps_its_order_even_if_the_files_contradict_each_other(seed
         assert all(first < second for first, second in pairwise(placed.order[files[placed.order] == file]))
     assert (np.diff(placed.ts[placed.order]) >= 0).all()
     assert np.allclose(placed.ts[~placed.is_coarse], messages[~placed.is_coarse] / 40)
+
+
+@pytest.mark.slow
+def test_all_views_of_lines_show_corosync_unloading_after_pacemaker_has_stopped():
+    """Corosync's log has whole seconds, and no other file has these lines."""
+    done = examine([SAMPLES / "ordering/late-database.tar.xz"], jobs=1)
+    wanted = Wanted(since="2026-12-26 10:50:19", until="2026-12-26 10:50:20", nodes=["app2"])
+    listed = "".join(rawlines.render(rawlines.select_lines(done.store, [], wanted))).splitlines()
+    timeline = [entry.text for entry in build_timeline(done.store, "bundle", [], wanted).entries]
+    raw = build_report(done)["raw_lines"]
+    of_page = [
+        text for _, _, text in sorted(zip(raw["at"], raw["turn"], raw["texts"], strict=True)) if "10:50:19" in text
+    ]
+    steps = ("Shutdown complete", "shut down by sysadmin", "Unloading all Corosync service engines")
+    for texts in (listed, timeline, [text for text in of_page if " app2 " in text]):
+        assert [*dict.fromkeys(step for text in texts for step in steps if step in text)] == [*steps]

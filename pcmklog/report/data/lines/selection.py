@@ -17,7 +17,7 @@ from pcmklog.incidents.failures.ranking import is_foreign
 from pcmklog.incidents.failures.tied_lines import reports_trouble
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.line_answers import ALARMING
-from pcmklog.ingest.time.line_order import LoggedLines, find_coarse_lines, place_lines
+from pcmklog.ingest.time.line_order import LoggedLines, find_coarse_lines, find_earliest_times, place_lines
 from pcmklog.model import Finding, Section
 from pcmklog.report.data.lines.applications import OUTPUT_MARKS, find_application_logs
 from pcmklog.report.data.lines.blocks import (
@@ -35,6 +35,7 @@ from pcmklog.report.data.lines.messages import count_header_words, find_original
 from pcmklog.state.host.actions.activities import SAME_ACTIVITY_S, read_activities
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.logs.routine import Routine
+from pcmklog.state.sequences.late_lines import map_earliest_times
 from pcmklog.store import Store
 
 BEFORE_S, AFTER_S = 300.0, 120.0  # around each finding of an incident
@@ -130,18 +131,20 @@ def collect_raw_lines(
         "mark": np.where(is_activity[chosen], ACTIVITY, marks).tolist(),
         "texts": kept.texts,
     }
-    raw |= _place_messages(LoggedLines(np.array(raw["file"]), np.array(raw["line"]), lines.ts), kept)
+    logged = LoggedLines(np.array(raw["file"]), np.array(raw["line"]), lines.ts)
+    known = [map_earliest_times(store).get(path, {}) for path in raw["files"]]
+    raw |= _place_messages(logged, kept, find_earliest_times(logged, known))
     return raw | _describe_messages(store, raw, kept, np.array([block.is_detail for block in blocks])[owner])
 
 
-def _place_messages(lines: LoggedLines, kept: SelectedLines) -> Section:
+def _place_messages(lines: LoggedLines, kept: SelectedLines, earliest: np.ndarray) -> Section:
     """Return the columns on time and order.
 
     `turn` is the position of a line among those of its millisecond, and `coarse` is 1 if only its second is known.
     """
     is_coarse = find_coarse_lines(lines, kept.texts)
     originals = find_originals(kept.texts, np.array(kept.headers)[kept.kinds].tolist(), kept.nodes, lines, is_coarse)
-    placed = place_lines(lines, is_coarse, originals)
+    placed = place_lines(lines, is_coarse, originals, earliest)
     last_millisecond = np.floor(placed.ts) + 0.999  # rounding must not carry a line into the next second
     at = np.rint(np.minimum(placed.ts, last_millisecond) * 1000).astype(np.int64)
     turns = np.empty(len(at), np.int64)
