@@ -69,7 +69,10 @@ def find_single_date(report: Mapping[str, Any]) -> str:
 
 
 def format_timestamp(iso: str | None, after: str | None = None) -> str:
-    """Format a time as `2026-11-22 06:46:37.632`, without the date if `after` is on the same day."""
+    """Format a time as `2026-11-22 06:46:37.632`, without the date if `after` is on the same day.
+
+    A full second has no fraction, because its log almost certainly has none.
+    """
     zone = display_zone().rules
     at, before = _format_day_and_clock(iso, zone), _format_day_and_clock(after, zone)
     if at is None:
@@ -83,7 +86,7 @@ def _format_day_and_clock(iso: str | None, zone: tzinfo) -> tuple[str, str] | No
     if (at := parse_utc_time(iso)) is None:
         return None
     local = at.astimezone(zone)
-    return local.date().isoformat(), local.time().isoformat("milliseconds")
+    return local.date().isoformat(), local.time().isoformat("milliseconds" if local.microsecond else "seconds")
 
 
 def format_time_range(first: str | None, last: str | None) -> str:
