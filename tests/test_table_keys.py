@@ -13,12 +13,12 @@ import pytest
 from pcmklog import packaged
 from pcmklog.incidents.diagnosis import catalogue
 from pcmklog.incidents.diagnosis.moves import releases
+from pcmklog.incidents.sequences import faults
 from pcmklog.ingest import catalog
 from pcmklog.ingest.time.sync import causal_bounds
 from pcmklog.model import PcmklogError
 from pcmklog.parsers import options
 from pcmklog.report.postmortem import paste_implications
-from pcmklog.report.sequences import faults
 from pcmklog.rules.advice import hazard_steps, runbook
 from pcmklog.rules.engine import causes, patterns, suppress
 from pcmklog.state.divergence import readings

@@ -37,8 +37,8 @@ FLOOR = Path(__file__).with_name("floor.json")
 FAMILIES = ("ORD", "FRK", "VER")
 SURE = 0.9  # confidence
 AT_ONCE = 2
-COMPARED_KEYS = ("bundle", "sources", "findings")
-"""What `tests/properties/reductions.py` needs of the report on a whole bundle."""
+COMPARED_KEYS = ("sequences", "missing_sequences", "dropped", "postmortem", "bundle", "sources", "findings")
+"""What `reductions.py` and `weakenings.py` in `tests/properties` need of the report on a whole bundle."""
 
 
 @dataclass(frozen=True)

@@ -22,6 +22,13 @@ NOT_ABOUT_A_STEP = {
     "VER312": "the versions of the nodes differ",
 }
 """The findings about ordering, forks and versions that need not mark a sequence, each with the reason."""
+AFTERMATH = {("FRK204", "without-parent")}
+"""A variant that follows from the end of pacemakerd, and has only the latest possible time."""
+ABOUT_ONE_KIND = {
+    "startup": ("ORD103", "ORD104", "ORD105", "ORD107", "ORD113"),
+    "shutdown": ("FRK208", "ORD102", "ORD106", "ORD108", "ORD115"),
+}
+"""These may lie within a sequence of the other kind, such as a startup whose last step was not logged."""
 
 
 def list_sequence_contradictions(report):
@@ -87,7 +94,10 @@ def _list_unmarked_findings(report, entries):
         is_about_step = finding["code"].startswith(FAMILIES) and finding["code"] not in NOT_ABOUT_A_STEP
         if not is_about_step or finding["id"] in marked or finding["severity"] == "info" or not finding["at"]:
             continue
-        for sequence in report["sequences"]:
+        if (finding["code"], finding["variant"]) in AFTERMATH:
+            continue
+        kinds = [kind for kind, codes in ABOUT_ONE_KIND.items() if finding["code"] in codes] or [*ABOUT_ONE_KIND]
+        for sequence in (row for row in report["sequences"] if row["kind"] in kinds):
             if sequence["node"] == finding["node"] and _is_inside(finding["at"], sequence):
                 yield f"{finding['code']} ({finding['variant']}) does not mark {sequence['id']}: {finding['title']}"
 
@@ -101,5 +111,6 @@ def _is_inside(at, sequence):
 def _list_completed_failures(report):
     for sequence in report["sequences"]:
         is_marked = any(fault["code"] == "ORD107" for fault in sequence["faults"])
-        if is_marked and sequence["outcome"] in ("complete", "cut off"):
+        has_joined = any(step["step"] == "joined" for step in sequence["steps"])  # as a second controller may have
+        if is_marked and not has_joined and sequence["outcome"] in ("complete", "cut off"):
             yield f"ORD107 says that {sequence['id']} did not complete, but its outcome is {sequence['outcome']}"

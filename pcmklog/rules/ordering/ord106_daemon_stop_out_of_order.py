@@ -42,7 +42,7 @@ where kind in ('child.signalled', 'child.forced', 'child.killed_unresponsive', '
 def daemon_stop_out_of_order(store: Store) -> Iterator[Finding]:
     """Report shutdowns in which the daemons did not stop in the reverse order of the startup."""
     for shutdown in list_sequences(store):
-        if shutdown.kind != "shutdown" or shutdown.outcome in ("killed", "crashed"):
+        if shutdown.outcome in ("killed", "crashed"):
             continue
         finding = _report_early_request(shutdown) or _report_early_end(shutdown)
         if finding and not _index_losses(store).has(shutdown.node, shutdown.began - BEFORE_S, shutdown.ended + SLACK_S):

@@ -137,7 +137,9 @@ def _is_part_of(failure: FailedStart, row: Row) -> bool:
     if row.kind != "startup":
         return False
     if "pacemaker" in row.layers:
-        return bool(row.outcome != "complete" and failure.at <= row.ended + SLACK_S)
+        # Old versions do not log the join, so their startup reaches its goal although the controller goes on waiting.
+        has_outlasted_goal = failure.at < failure.until and failure.until > row.ended + SLACK_S
+        return bool((row.outcome != "complete" or has_outlasted_goal) and failure.at <= row.ended + SLACK_S)
     was_up = failure.name == COROSYNC and failure.kind is FailureKind.UNIT_ENDED_EARLY
     is_of_unlogged_parent = failure.until > failure.at  # a controller waited, so Pacemaker has a startup of its own
     return not was_up and not is_of_unlogged_parent and failure.at - row.began <= LONGEST_S
