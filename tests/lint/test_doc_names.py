@@ -9,7 +9,8 @@ PAGES = [name for name in map(str, FILES) if name.endswith(".md")]
 READERS_FOLDER = "site/"
 NOT_OURS = {
     "accepted.toml", "reports/case.db.postmortem.md", "reports/out/",  # the reader makes them
-    "systemReplicationStatus.py", "--force", "--full", "--lifetime", "--output-format", "--password", "--type",
+    "systemReplicationStatus.py", "--basic-auth", "--force", "--full", "--lifetime", "--output-format", "--password",
+    "--type",
 }  # fmt: skip
 """An option of another program needs no entry if the page writes the program before it."""
 

@@ -80,17 +80,12 @@ def compare_startup(case: Case, question: WhyNotJoined) -> Suspect | None:
     ruling = judge_condition(Condition(strength, [node], new.ts), describe_lone_start(store, node, new.ts))
     support = cite("inferred", new.proof, new.ts, node)
     own = find_own_entry(store, node)
-    is_configured = own is not None and new.address in own.addresses
-    claim = conclude(
-        "AddressConfigured" if is_configured else "AddressChanged",
-        support,
-        new=new.address,
-        old=old.address if old else None,
-        is_loopback=new.is_loopback,
-    )
-    values = {"node": node, "new": new.address, "old": old.address if old else "", "path": HOSTS}
-    if is_configured:  # no name was resolved
+    before = old.address if old else None
+    if own is not None and new.address in own.addresses:  # no name was resolved
+        claim = conclude("AddressConfigured", support, new=new.address, old=before, is_loopback=new.is_loopback)
         return Suspect(ruling, [claim])
+    claim = conclude("AddressChanged", support, new=new.address, old=before, is_loopback=new.is_loopback)
+    values = {"node": node, "new": new.address, "old": old.address if old else "", "path": HOSTS}
     if entry is None:
         return Suspect(ruling, [claim], [make_remedy("check-address", node, values)])
     difference = next((one for one in compare_peer_files(store, node) if one.path == HOSTS), None)

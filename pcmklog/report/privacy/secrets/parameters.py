@@ -30,7 +30,7 @@ BEFORE_PARAMETERS = (
 SETTERS = ("crm_resource -", "crm_attribute -", "attrd_updater -", "resource param ", "node attribute ")
 MARKS = ("value=", ' description="', "<podman ", "<docker ", " aborted by ", *SETTERS, *BEFORE_PARAMETERS)
 """A text in lower case that has a parameter contains one of these."""
-ELEMENT = compile_lazily(r"""<(nvpair|recipient|podman|docker)((?:\s+[\w:-]+=(?:"[^"]*"?|'[^']*'?|[^\s<>]*))++)""")
+ELEMENT = compile_lazily(r"""<(nvpair|recipient|podman|docker)((?>(?:\s+[\w:-]+=(?:"[^"]*"?|'[^']*'?|[^\s<>]*))+))""")
 ATTRIBUTE = compile_lazily(r"""([\w:-]+)=(?:\\?"([^"]*?)(?:\\?"|$)|'([^']*)|([^\s<>]*?)(?=\s|/?$))""")
 DESCRIPTION = compile_lazily(r'''\sdescription="([^"]+)"''')
 COMMAND_ATTRIBUTES = ("options", "run-command")

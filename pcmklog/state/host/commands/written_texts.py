@@ -59,7 +59,7 @@ PART = r"(?>(?:\\+.|#0[14]\d|(?!(?P=mark))[^\\])*)"
 SUBSTITUTION = compile_lazily(
     rf"(?s)s(?P<mark>[^\w\s\\.-])(?P<old>{PART})(?:(?P=mark)(?P<new>{PART})(?:(?P=mark)\w*)?)?"
 )
-SYNTAX = r"(?:\[\[:[a-z]+:\]\]|\[(?:0-9| ?\\t| |#)\]|\\[sbd]|\\?[()?+*.#$=<>]| )*+"
+SYNTAX = r"(?>(?:\[\[:[a-z]+:\]\]|\[(?:0-9| ?\\t| |#)\]|\\[sbd]|\\?[?+*.#$=<>()]| )*)"
 SELECTED_SETTING = compile_lazily(rf"\^?{SYNTAX}(?P<name>[A-Za-z][A-Za-z_.-]{{0,60}}[A-Za-z]){SYNTAX}")
 """A pattern that consists of one word and the syntax of regular expressions."""
 INSERTION = compile_lazily(rf"[aic](?:\\|{BLANK})*")

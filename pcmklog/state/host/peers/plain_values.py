@@ -40,7 +40,7 @@ DIRECTIVE = compile_lazily(rf"{NAME}:?")
 ASSIGNED = compile_lazily(rf"""-{{0,2}}({NAME})(?:=(?!=)|":)["']?""")
 OPENING, CLOSING = "\\\"'^#$(<{", "\\\"'$;,)>}"
 PATTERN = compile_lazily(
-    r"\.\\?[*+]|\\+\d|(?:\[\^?\[:[a-z]+:\]\]|\[[^\[\]]{1,20}\])(?:\\?[*+?]|\\?\{\d+,?\d*\\?\}?)|\\+[()?+]?"
+    r"\.\\?[*+]|\\+\d|(?:\[\^?\[:[a-z]+:\]\]|\[[^\[\]]{1,20}\])(?:\\?[*+?]|\\?\{\d+,?\d*\\?\}?)|\\+[+?()]?"
 )
 """Parts of a regular expression, or of its replacement."""
 HOST = (
