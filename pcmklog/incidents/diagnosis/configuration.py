@@ -23,6 +23,8 @@ ANYWHERE = "/etc"
 SOUGHT = ("host", "address", "path", "word", "port")  # the most telling first
 LOCAL = ("127.0.0.1", "::1", "0.0.0.0", "::", "localhost", "emerg", "alert", "crit", "error", "warn")  # noqa: S104
 """What many lines name without being about it."""
+UNIT_RESULTS = ("failed", "signal", "exit-code", "core-dump", "timeout", "dependency", "resources", "start-limit-hit")
+"""The states and results that systemd puts in quotation marks; no configuration contains them."""
 AGENTS = ("/usr/lib/ocf/", "/etc/init.d/")  # a shell begins its errors with the path of the script
 MIN_NAME_CHARS = 5
 
@@ -64,11 +66,13 @@ def select_search_word(message: str) -> str:
     'status'
     >>> select_search_word("/usr/lib/ocf/resource.d/site/shopd: 16: kill: No such process")
     ''
+    >>> select_search_word("shopd.service: Failed with result 'signal'.")
+    ''
     >>> "mariadbd" in select_search_word("/usr/sbin/mariadbd: unknown variable 'innodb_log=64M'")
     False
     """
     things = (one for one in list_named_things(SPEAKER.sub(" ", message)) if one.kind in SOUGHT)
-    things = (one for one in things if one.value not in LOCAL and not one.value.startswith(AGENTS))
+    things = (one for one in things if one.value not in (*LOCAL, *UNIT_RESULTS) and not one.value.startswith(AGENTS))
     if (best := min(things, key=lambda one: SOUGHT.index(one.kind), default=None)) is None:
         return ""
     name = posixpath.basename(best.value)

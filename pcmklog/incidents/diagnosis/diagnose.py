@@ -55,6 +55,7 @@ from pcmklog.incidents.open_failures import OF_ONE_RESOURCE
 from pcmklog.incidents.trace import identify
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.advice.guard import continue_sentence
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.user_causes import USER_CAUSES
 from pcmklog.state.fencing.agents import is_fence_device
@@ -511,7 +512,15 @@ def _add_known_remedies(chosen: Sequence[Remedy], known: Sequence[Remedy]) -> tu
             return tuple(chosen)
         return (*known, *(one for one in chosen if one not in own))
     place = next((at for at, one in enumerate(chosen) if not (one.is_specific and one.is_proven)), len(chosen))
-    return (*chosen[:place], *known, *chosen[place:])
+    later = [_make_last_resort(one) for one in chosen[place:]] if known else chosen[place:]
+    return (*chosen[:place], *known, *later)
+
+
+def _make_last_resort(remedy: Remedy) -> Remedy:
+    """Return a remedy as it reads after the checks for known problems; a general one counts only if none applies."""
+    if remedy.is_specific:
+        return remedy
+    return replace(remedy, step=continue_sentence("If no check above finds the cause,", remedy.step))
 
 
 # ---------------------------------------------------------------------- where no cause is found

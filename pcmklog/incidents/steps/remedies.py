@@ -25,6 +25,7 @@ from pcmklog.incidents.steps.action import (
     render_step,
 )
 from pcmklog.incidents.steps.done import clears_failure
+from pcmklog.incidents.steps.free_space import protect_database_files
 from pcmklog.incidents.trace import get_recorder
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
@@ -91,7 +92,7 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
         offer = get_recorder(store, report.incident.id).find_offer(remedy)
         origin = *([offer.source] if offer else ()), *remedy.entries
         yield Action(
-            step,
+            protect_database_files(store, step, remedy, finding),
             nodes,
             restores,
             guards_data=guards_data,

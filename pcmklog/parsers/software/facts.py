@@ -58,6 +58,7 @@ class Software:
     optional: Sequence[str] = ()  # parameters that are declared as required, but that some release does without
     needs_monitor: bool = True
     monitor_harm: str = ""
+    full_disk: str = ""  # the warning before a step that frees disk space
     fencing: Mapping[str, str] = field(default_factory=dict)
     arguments: Mapping[str, str] = field(default_factory=dict)
     wordings: Mapping[str, str] = field(default_factory=dict)

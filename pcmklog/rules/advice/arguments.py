@@ -21,6 +21,7 @@ from pcmklog.parsers.resource_names import parse_operation_key
 from pcmklog.parsers.software.facts import find_software
 from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.fencing.sbd_disks import list_sbd_disks
+from pcmklog.state.nodes.run_index import find_running_pacemaker
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store, once
@@ -175,6 +176,13 @@ def _find_node(known: Arguments) -> Iterable[str | None]:
     return [known.finding.node] if known.finding.node != NOBODY else []
 
 
+def _find_working_node(known: Arguments) -> Iterable[str]:
+    """Find a node on which Pacemaker still runs when the logs end, and which the finding is not about."""
+    affected = {known.finding.node, *known.finding.nodes}
+    others = sorted(row.name for row in known.store.table("node") if row.name not in affected)
+    return (name for name in others if find_running_pacemaker(known.store, name))
+
+
 def _find_resource(known: Arguments) -> Iterable[str]:
     return (INSTANCE.sub("", SERVICE_TYPE.sub("", name)) for name in known.resources())
 
@@ -280,6 +288,7 @@ TYPES: Mapping[str, ArgumentType] = {
     "map": ArgumentType(rf"{NAME}(?:;{NAME})*"),  # stands between single quotes
     "companions": ArgumentType(rf"{NAME}(?: {NAME})*"),
     "peer": ArgumentType(NAME, lambda known: (name for name in known.fields("node") if name != known.finding.node)),
+    "working node": ArgumentType(NAME, _find_working_node),
     "resource": ArgumentType(NAME, _find_resource),
     "provider": ArgumentType(NAME, _find_provider),
     "agent": ArgumentType(NAME, _find_agent),

@@ -55,6 +55,7 @@ OTHERS = compile_lazily(
     r"|node ?name|no nodeid in cluster\.conf|No nodeid specified|resolves to localhost|Received config version",
     re.IGNORECASE,
 )
+KEY_FILE = compile_lazily(r"/authkey\b")
 HOST_NAME = compile_lazily(r"[A-Za-z][\w.-]*")
 ECHOES = """
 select id, node, ts from event
@@ -100,8 +101,8 @@ def parse_error(store: Store) -> Iterator[Finding]:
             finding = replace(
                 finding, title=f"Corosync failed to start on {first.node} at {clock(first.ts)}: {_reason(first)}."
             )
-        if first.kind == "corosync.key_unreadable":
-            finding = _advise_on_key(finding, first)
+        if key_error := next(filter(_is_about_key, group), None):
+            finding = _advise_on_key(finding, key_error)
         mended = add_recovery(store, finding, [first])
         is_over = mended is not finding and not find_failed_start(store, first.node or "")
         yield (
@@ -110,9 +111,13 @@ def parse_error(store: Store) -> Iterator[Finding]:
     yield from _broken_files(store, told)
 
 
+def _is_about_key(error: Event) -> bool:
+    return error.kind.startswith("corosync.key_") or KEY_FILE.search(error.text) is not None
+
+
 def _advise_on_key(finding: Finding, error: Event) -> Finding:
     """Return a finding with the step for the key file that its error names."""
-    path = re.search(r"(?<= )/[\w./-]+(?=:)", error.text)
+    path = re.search(r"(?<= )/[\w./-]*\w", error.text)
     if path is None or path[0].endswith("/authkey"):
         return replace(finding, advice=get_advice("CFG701", "no-key"))
     return replace(finding, advice=get_advice("CFG701", "other-key"), extra={"path": path[0]})

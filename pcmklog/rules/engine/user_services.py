@@ -29,7 +29,7 @@ LISTS = (
     "attributes",
     "optional",
 )
-TEXTS = ("service", "provider", "binary", "test", "parameter", "monitor_harm", "source")
+TEXTS = ("service", "provider", "binary", "test", "parameter", "monitor_harm", "full_disk", "source")
 TABLES = {
     "account": ("parameter", "default"),
     "settings": ("file", "folder"),

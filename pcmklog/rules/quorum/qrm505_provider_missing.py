@@ -28,6 +28,7 @@ select source, min(line) as line from setting
 where file = 'corosync.conf' and node = ? and path like 'quorum.%'
 group by source
 """
+NO_VOTES = "nodelist or quorum.expected_votes"  # also if the nodelist has no entry for this node
 ECHOES = "select id from event where node = ? and kind = 'corosync.failed' and ts between ? and ?::double + 2 limit 4"
 
 
@@ -55,7 +56,15 @@ def provider_missing(store: Store) -> Iterator[Finding]:
                 *(row.id for row in store.rows(ECHOES, node, events[0].ts, events[-1].ts)),
                 *(Line(row.source, row.line) for row in store.rows(QUORUM, node)),
             ),
+            variant=_choose_variant(events),
         )
+
+
+def _choose_variant(events: list[Event]) -> str:
+    """Return the variant for a provider that is configured but failed to load; empty if none is configured."""
+    if any(NO_VOTES in event.text for event in events):
+        return "no-votes"
+    return "not-loaded" if any(event.kind == "quorum.provider_failed" for event in events) else ""
 
 
 def _what(events: list[Event]) -> str:

@@ -8,7 +8,8 @@ If an operation of that resource fails there within two minutes, that failure is
 The database may refuse or hold all writes while the cluster shows it as healthy. No node takes over.
 
 ## What to do
-1. [changes] Check whether the database takes writes, and mend on its node what the line reports. See the free space:
+1. [changes] Check whether the database accepts writes, and fix the reported problem on its node. If a file system is
+   full, do not delete the database's data files or transaction logs. Check the free space:
    @show-free-space
 """
 

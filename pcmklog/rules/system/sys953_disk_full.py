@@ -10,7 +10,8 @@ Pacemaker cannot save its configuration, resource agents fail, and logs have gap
 daemons cannot communicate with each other.
 
 ## What to do
-1. [changes] Free space on <node>; see which file system is full, and whether space or inodes are used up:
+1. [changes] Free space on <node>, but do not delete the data files or transaction logs of any database. Check which
+   file system has run out of space or inodes:
    @show-free-space
 2. [changes] Find the largest files. Typical are core files, debug logs, pe-input files without limit, and old `qb-*` in
    /dev/shm (delete those only while the cluster is stopped on <node>):

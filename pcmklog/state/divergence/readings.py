@@ -51,6 +51,7 @@ class Reading(NamedTuple):
     because: str
     step: str = ""
     step_if_running: str = ""
+    unit_setting: str = ""
     note: str = ""
     pattern: str = ""
     signals: Sequence[int] = ()
@@ -102,7 +103,10 @@ def load_readings() -> list[Reading]:
     """Return the entries in the order in which they are tried."""
     steps, rows = get_table()["steps"], get_table()["reading"].items()
     return [
-        own._replace(step=steps.get(own.step, own.step), step_if_running=steps.get(f"{own.step}-if-running", ""))
+        own._replace(
+            step=fill_placeholders(steps.get(own.step, own.step), {"unit setting": own.unit_setting}),
+            step_if_running=steps.get(f"{own.step}-if-running", ""),
+        )
         for own in (read_record(Reading, row, f"readings.toml, [reading.{name}]", name=name) for name, row in rows)
     ]
 

@@ -11,13 +11,15 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.diagnosis.catalogue import Remedy
 from pcmklog.incidents.diagnosis.questions import Case, Link
+from pcmklog.incidents.diagnosis.undo.missing import find_missing_name, mention_similar_name, offer_supply, refers_to
 from pcmklog.incidents.failures.fatal_errors import is_troubled
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.grades import ACTS, gives_reason, is_root_cause, is_symptom
 from pcmklog.incidents.stuck_nodes import is_given_up
 from pcmklog.model import Finding
-from pcmklog.state.divergence.readings import find_divergence
+from pcmklog.state.divergence.readings import Divergence, find_divergence
 from pcmklog.state.nodes.run_index import find_running_pacemaker
+from pcmklog.store import Store
 
 
 def explain_divergence(case: Case, failure: Finding, claims: Sequence[AnyClaim]) -> Link | None:
@@ -41,4 +43,16 @@ def explain_divergence(case: Case, failure: Finding, claims: Sequence[AnyClaim])
     elif "shutdown" in found.values and not find_running_pacemaker(store, failure.node):
         step += "\n@goal node-runs when='When the node is to run again'"
     values = {name: text.replace("`", "'") for name, text in found.values.items()}
-    return Link((claim,), remedies=(Remedy(failure.node or "", step, values, failure=failure),))
+    remedy = Remedy(failure.node or "", step, values, failure=failure)
+    return Link((claim,), remedies=(_offer_missing(store, remedy, found),))
+
+
+def _offer_missing(store: Store, remedy: Remedy, found: Divergence) -> Remedy:
+    """Return a step with the alternative for a missing file that only this node's corosync.conf refers to."""
+    missing, node = find_missing_name(found.trouble.line.message), found.trouble.line.node
+    if not (missing and node and remedy.step):
+        return remedy
+    edit = found.values["edit"] if "edit" in found.reading.needs else ""
+    if not refers_to(edit, missing):
+        return mention_similar_name(store, remedy, node, missing)
+    return offer_supply(store, remedy, node, missing, "supply-missing-key" if "keyfile" in edit else "supply-missing")

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from pcmklog.incidents import grades
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import ProgramLogged
-from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, name_subject
+from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, make_remedy, name_subject
 from pcmklog.incidents.diagnosis.configuration import (
     ANYWHERE,
     has_configuration,
@@ -35,6 +35,7 @@ from pcmklog.incidents.diagnosis.reach import is_in_any
 from pcmklog.incidents.diagnosis.ruled_out import lacks_logs
 from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.diagnosis.suspects.owners.parameters import select_parameter
+from pcmklog.incidents.diagnosis.undo.missing import find_missing_name, mention_similar_name
 from pcmklog.incidents.failures.fatal_errors import list_fatal_errors
 from pcmklog.incidents.failures.line_ties import load_vocabulary
 from pcmklog.incidents.failures.ranking import MIN_CAUSE, Telling, find_systemd_stop, find_telling_lines
@@ -128,9 +129,21 @@ def quote_program(case: Case, question: WhyFound) -> Link | None:
         if any(is_in_any(value, [claims[0].quote]) for value in untried):  # it never worked, so nothing broke it
             claims = (replace(claims[0], stands_alone=True), *claims[1:])
     is_symptom = further.has_cause and lines[0].is_symptom and not names_obstacle(lines[0].line.message)
-    is_symptom |= further.has_cause and is_about_rival(lines[0].line.message, subject)
-    remedies = (advise_on_line(case, subject, lines),) if further.has_cause and not is_symptom else ()
+    remedies = _advise_on_error(case, subject, lines, is_symptom=is_symptom) if further.has_cause else ()
     return Link(claims, (further,), remedies)
+
+
+def _advise_on_error(case: Case, subject: Subject, lines: Sequence[Telling], *, is_symptom: bool) -> tuple[Remedy, ...]:
+    """Return the step for the error with which something failed; a mere symptom has none."""
+    error, finding = lines[0].line.message, subject.finding
+    if is_about_rival(error, subject):
+        return (make_remedy("wrong-program", finding, {"path": extract_arguments(error)["path"]}),)
+    if is_symptom:
+        return ()
+    remedy = advise_on_line(case, subject, lines)
+    if finding.node and (missing := find_missing_name(error)):
+        return (mention_similar_name(case.store, remedy, finding.node, missing),)
+    return (remedy,)
 
 
 def is_explained(case: Case, finding: Finding) -> bool:

@@ -16,6 +16,7 @@ from pcmklog.incidents.diagnosis.reach import Hit, Strength, find_hit
 from pcmklog.incidents.diagnosis.undo.edits import advise_commenting, advise_revert, get_command
 from pcmklog.incidents.diagnosis.undo.effects import Damage, advise_undo, name_place
 from pcmklog.incidents.diagnosis.undo.guard import Undo, is_exact, make_undo
+from pcmklog.incidents.diagnosis.undo.missing import find_missing_name, offer_supply, refers_to
 from pcmklog.incidents.diagnosis.undo.network import invert_network_change
 from pcmklog.incidents.diagnosis.undo.values import advise_following, advise_restore
 from pcmklog.incidents.end_states import JOIN_S
@@ -24,6 +25,7 @@ from pcmklog.incidents.failures.harm import Harm
 from pcmklog.model import Finding
 from pcmklog.parsers.software.facts import find_software
 from pcmklog.rules.advice.guard import PATH_MISSED, continue_sentence
+from pcmklog.state.history.change import Change
 from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.history.witnesses import list_twins
 from pcmklog.state.host.actions.job_effects import list_job_effects, list_last_runs
@@ -63,7 +65,8 @@ def advise_change(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure: 
     elif change.value and hits[0].need.part == "old value" and failure.resource:
         yield advise_following(change.value, failure.finding, failure.resource)
     elif change.value:
-        yield advise_restore(change.value, failure.finding, case.load_cib(), is_sure=is_cause and best.end.at == inf)
+        remedy = advise_restore(change.value, failure.finding, case.load_cib(), is_sure=is_cause and best.end.at == inf)
+        yield _offer_missing(failure, remedy, change)
     elif is_cause and (change.activity.kind == "job" or change.kind == "swept"):
         yield _mark_missed(_advise_sparing(failure, harm, hits[0]), hits[0])
     elif is_cause and (best.end.at == inf or best.end.by or get_entry(change.kind).is_sudden):
@@ -72,10 +75,20 @@ def advise_change(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure: 
         special = get_entry(f"{hit.change.kind}-{harm.name.lower()}")
         for one in _advise_undo(failure, harm, hit):
             remedy = replace(one, step=special.step or one.step, prevention=special.prevent or one.prevention)
-            yield _mention_repair(_mark_missed(remedy, hit), left, harm)
+            yield _mention_repair(_mark_missed(_offer_missing(failure, remedy, hit.change), hit), left, harm)
     elif best.end.at == inf and hits[0].strength > Strength.TOUCHES and change.kind != "installed":
         check = make_remedy("check-effect", about, values)
         yield replace(check, step=get_entry(hits[0].change.kind).test or check.step)
+
+
+def _offer_missing(failure: Failure, remedy: Remedy, change: Change) -> Remedy:
+    """Return the step that reverts a change, with the alternative if the change introduced a name that is missing."""
+    if not (failure.node and remedy.is_proven):
+        return remedy
+    for missing in filter(None, map(find_missing_name, failure.errors)):
+        if refers_to(change.new, missing) and not refers_to(change.old, missing):
+            return offer_supply(failure.store, remedy, failure.node, missing)
+    return remedy
 
 
 def _mention_repair(remedy: Remedy, verdict: Verdict, harm: Harm) -> Remedy:

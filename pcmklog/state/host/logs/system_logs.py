@@ -32,6 +32,8 @@ ROUTINE = {
 """The formats of detail logs, and what marks their routine lines."""
 AGENT_OUTPUT = (b" output [", b":stdout [", b":stderr [")
 LEADING_TIME = re.compile(rb"(?:[A-Z][a-z]{2} [ 0-3]\d |\d{4}-\d\d-\d\dT)\d\d:\d\d:\d\d(?:\.\d{1,6})?")
+CATALOG_MARKS = (b"--", "░░".encode())
+"""Begin each line of the general explanation that `journalctl --catalog` prints below a message."""
 NO_RECORD = Record("", None, "", "")
 
 
@@ -77,7 +79,8 @@ class SplitChunk:
             node = chunk.node if owner < 0 else lines.nodes[owner]
             if node in EMPTY_HOSTS:  # no line of the cluster names the host
                 node = find_host(text) or node
-            record = self._split_header(text) or self._find_record_above(index).continue_with(self._decode(index))
+            record = NO_RECORD if self._is_catalog_text(index) else self._split_header(text)
+            record = record or self._find_record_above(index).continue_with(self._decode(index))
             line = self._split[index] = LogLine(lines.ts.item(index), node, chunk.path, lines.get_proof(index), *record)
         return line
 
@@ -94,6 +97,16 @@ class SplitChunk:
 
     def _decode(self, index: int) -> str:
         return self._get_text(index).decode(errors="replace")
+
+    def _is_catalog_text(self, index: int) -> bool:
+        """Return whether a line belongs to an explanation from systemd's catalog, which begins with its subject."""
+        for above in range(index, max(index - MAX_CONTINUED, -1), -1):
+            mark, _, rest = self._get_text(above).partition(b" ")
+            if mark not in CATALOG_MARKS or rest.startswith((b"Boot ", b"Reboot ")):
+                return False
+            if rest.startswith(b"Subject: "):
+                return True
+        return False
 
     def _split_header(self, text: bytes) -> Record | None:
         time = LEADING_TIME.match(text)
