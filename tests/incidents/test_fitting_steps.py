@@ -1,11 +1,19 @@
 """The steps of an incident agree with what the input shows."""
 
+from dataclasses import replace
+
 import pytest
 
+from pcmklog.model import Finding
+from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
+from pcmklog.rules.advice.environment import detect_environment
+from pcmklog.rules.advice.table import load_commands
 from tests.incidents.diagnosis.scenes import SHOP, operate, ran, tell
 from tests.rules.checks.cibs import primitive
 from tests.support.diagnosis import line
 from tests.support.failed_daemons import COROSYNC, end_unit, fail_corosync, read_screen
+from tests.support.logs import loaded
+from tests.support.stories import story, write
 
 pytestmark = pytest.mark.slow
 
@@ -14,6 +22,11 @@ NOT_EXECUTED = "systemd[1]: widgetd.service: Failed at step EXEC spawning /opt/s
 INCLUDE_EDIT = "sed -i s,/etc/widgetd/old.inc,/etc/widgetd/tuning.inc, /etc/widgetd/a.conf"
 NOT_INCLUDED = 'widgetd[700]: fatal: cannot open "/etc/widgetd/tuning.inc": No such file or directory'
 FULL = 'FATAL: could not write to file "spool/17": No space left on device'
+ADDRESSES = """1: lo: <LOOPBACK,UP,LOWER_UP> mtu 65536 state UNKNOWN
+    inet 127.0.0.1/8 scope host lo
+2: eth0: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 state UP
+    inet 192.0.2.2/24 scope global eth0
+"""
 NO_NODE = (
     "[QUORUM] Quorum provider: corosync_votequorum failed to initialize.",
     "[SERV  ] Service engine 'corosync_quorum' failed to load for reason 'configuration error: nodelist or "
@@ -49,6 +62,24 @@ def test_a_missing_unit_can_be_supplied(tmp_path):
     steps = advise(tmp_path, error, ran(500, edit), files={"n2/etc/systemd/system/stores.service": "[Unit]\n"})
     assert "install store.service on n2" in steps
     assert "n2 has stores.service" in steps
+
+
+def test_a_parameter_that_refers_to_a_missing_file_can_be_kept(tmp_path):
+    prefix = "pacemaker-based[111]:  info: "
+    path = "/cib/configuration/resources/primitive[@id='shop']/instance_attributes[@id='shop-instance_attributes']"
+    changed = [
+        line(at, f"{prefix}{text}")
+        for at, epoch, name in ((50, 5, "old"), (500, 6, "tuning"))
+        for text in (
+            f"Diff: --- 0.{epoch}.0 2",
+            f"Diff: +++ 0.{epoch + 1}.0 (null)",
+            f"+  {path}/nvpair[@id='shop-instance_attributes-config']:  @value=/etc/widgetd/{name}.inc",
+        )
+    ]
+    resources = primitive("shop", "ocf:site:widgetd", {"config": "/etc/widgetd/tuning.inc"})
+    steps = advise(tmp_path, NOT_INCLUDED, "".join(changed[:3]), "".join(changed[3:]), resources=resources)
+    assert "/etc/widgetd/old.inc" in steps
+    assert "install /etc/widgetd/tuning.inc on n2" in steps
 
 
 def test_a_peer_that_has_the_missing_file_is_mentioned(tmp_path):
@@ -111,9 +142,37 @@ def test_a_provider_that_the_error_names_is_not_added(tmp_path):
     assert "quorumtool" not in steps
 
 
+def test_corosync_3_gets_no_command_of_cman(tmp_path):
+    store = loaded(tmp_path, {"paste.txt": "".join(f"May 14 11:40:09 n1 corosync[70]:   {text}\n" for text in NO_NODE)})
+    environment = replace(detect_environment(store), facts={})
+    assert load_commands()["show-quorum"].choose(environment).alternatives == ()
+
+
+@pytest.mark.parametrize(("ip", "is_route"), [("192.0.2.50", True), ("198.51.100.50", False)])
+def test_the_addresses_of_the_node_choose_between_a_route_and_a_parameter(tmp_path, ip, is_route):
+    steps = advise(
+        tmp_path,
+        "IPaddr2(shop)[700]: ERROR: Unable to find nic or netmask.",
+        resources=primitive("shop", "ocf:heartbeat:IPaddr2", {"ip": ip}),
+        files={"n2/sos_commands/networking/ip_-d_address": ADDRESSES},
+    )
+    assert ("`ip route add 192.0.2.0/24 dev eth0 scope link src 192.0.2.2`" in steps) == is_route
+    assert ("cidr_netmask" in steps) != is_route
+
+
+def test_the_working_node_is_filled_in(tmp_path):
+    write(tmp_path, [own for own in story("corosync3") if own.second < 100 and own.node == 1])
+    store = loaded(
+        tmp_path, {"node2/messages": "Nov 22 10:00:05 node2 corosync[32]:   [MAIN  ] parse error in config: x\n"}
+    )
+    finding = Finding("node2", "")
+    assert Arguments(EvidenceEvents(store, [finding]), finding).get("working node") == "node1"
+
+
 def test_a_wrong_program_gets_a_repair(tmp_path):
     error = "nginx(shop)[700]: ERROR: httpd: Syntax error on line 80 of /etc/apache2/apache2.conf: bad directory"
     steps = advise(tmp_path, error, resources=primitive("shop", "ocf:heartbeat:nginx"))
+    assert "parameter httpd of shop" in steps
     assert "--show-metadata ocf:heartbeat:nginx" in steps
     assert "Correct or remove line 80" not in steps
 

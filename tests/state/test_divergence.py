@@ -41,6 +41,18 @@ def end(at=1.0, *, is_silent=True, **how):
         ([log("odd"), end(signal=11)], {}, None),
         ([log("odd"), end(signal=31)], {}, "system-call"),
         ([log("odd"), end(status=1)], {"fatal": "odd"}, "unknown"),
+        ([log("odd authkey"), end(status=1)], {"fatal": "odd", "of_corosync": "yes", "peer": "n2"}, "unknown-of-key"),
+        ([log("odd authkey"), end(status=1)], {"fatal": "odd", "of_corosync": "yes"}, "unknown"),
+        (
+            [log("odd corosync.conf"), end(status=1)],
+            {"fatal": "odd", "of_corosync": "yes", "peer": "n2"},
+            "unknown-of-corosync-conf",
+        ),
+        (
+            [log("Transformation failed"), end(status=1)],
+            {"fatal": "odd", "of_pacemaker": "yes", "peer": "n2", "same_schema": "a", "same_content": "yes"},
+            "unknown-of-shared-cib",
+        ),
         ([log("Lost connection to the CIB"), end(status=1)], {"fatal": "Lost"}, None),
         ([log("pacemaker.service: Watchdog timeout (limit 15s)!")], {}, "watchdog"),
         ([log("x was skipped because of an unmet condition check (ConditionPathExists=/a).")], {}, "named-condition"),

@@ -98,6 +98,7 @@ class Environment:
     forecast: Callable[[tuple[Edit, ...]], Forecast] | None = field(default=None, compare=False)
     has_log: Callable[[str, list[str]], bool] | None = field(default=None, compare=False)
     may_fence: bool = True  # unless fencing is known to be disabled in the end
+    absent_stacks: frozenset[str] = frozenset()  # that the input rules out, although it does not show a single stack
 
     def satisfies(self, conditions: Conditions) -> bool | None:
         """Return whether all conditions hold; None if none fails but some cannot be decided."""
@@ -124,7 +125,8 @@ class Environment:
                 return True
             return None if any(first <= high and low <= last for first, last in spans) else False
         if key not in self.facts:
-            return None
+            values = [wanted] if isinstance(wanted, str) else wanted
+            return False if key == "stack" and self.absent_stacks.issuperset(values) else None
         return self.facts[key] == wanted if isinstance(wanted, str) else self.facts[key] in wanted
 
 
@@ -159,7 +161,18 @@ def detect_environment(store: Store, finding: Finding | None = None) -> Environm
     nodes = frozenset(row.name for row in store.table("node"))
     facts = {**tools.facts, **init, **known, **base.facts}
     may_fence = stack in CMAN or not _is_fencing_disabled(store)  # CMAN fences by itself
-    return Environment(facts, releases, companions or (), nodes, partial(forecast_edits, store), may_fence=may_fence)
+    found = Environment(facts, releases, companions or (), nodes, partial(forecast_edits, store), may_fence=may_fence)
+    return replace(found, absent_stacks=frozenset() if stack else _list_absent_stacks(store, releases))
+
+
+def _list_absent_stacks(store: Store, releases: Mapping[str, Bounds]) -> frozenset[str]:
+    """Return the stacks of Corosync 1.x that its version rules out, or that no node runs if all stacks are known."""
+    if releases.get("corosync", ANY_RELEASE)[0] >= (2,):
+        return CMAN | PLUGIN
+    running = {row.stack for row in store.table("node")}
+    if not running or None in running:
+        return frozenset()
+    return frozenset(stack for family in (CMAN, PLUGIN) if family.isdisjoint(running) for stack in family)
 
 
 @once

@@ -137,7 +137,9 @@ def _advise_on_error(case: Case, subject: Subject, lines: Sequence[Telling], *, 
     """Return the step for the error with which something failed; a mere symptom has none."""
     error, finding = lines[0].line.message, subject.finding
     if is_about_rival(error, subject):
-        return (make_remedy("wrong-program", finding, {"path": extract_arguments(error)["path"]}),)
+        parameter = f"the parameter {subject.software.binary}" if subject.software.binary else "the program parameter"
+        values = {"path": extract_arguments(error)["path"], "parameter": parameter}
+        return (make_remedy("wrong-program", finding, values),)
     if is_symptom:
         return ()
     remedy = advise_on_line(case, subject, lines)
