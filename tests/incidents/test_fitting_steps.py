@@ -29,8 +29,10 @@ ADDRESSES = """1: lo: <LOOPBACK,UP,LOWER_UP> mtu 65536 state UNKNOWN
 """
 NO_NODE = (
     "[QUORUM] Quorum provider: corosync_votequorum failed to initialize.",
-    "[SERV  ] Service engine 'corosync_quorum' failed to load for reason 'configuration error: nodelist or "
-    "quorum.expected_votes must be configured!'",
+    (
+        "[SERV  ] Service engine 'corosync_quorum' failed to load for reason 'configuration error: nodelist or "
+        "quorum.expected_votes must be configured!'"
+    ),
 )
 
 
