@@ -71,4 +71,4 @@ def test_a_private_mode_from_ansible_explains_a_denial_only_under_etc(tmp_path, 
 
 def test_the_full_file_system_is_named_by_the_folder_in_the_error(tmp_path):
     failed = operate(1000, "start", "error", 'widgetd[700]: fatal: cannot write "/srv/run/a": No space left on device')
-    assert "the file system that holds /srv/run;" in tell(tmp_path, *WORKED, *failed).steps
+    assert "the file system that holds /srv/run," in tell(tmp_path, *WORKED, *failed).steps
