@@ -37,7 +37,8 @@ def advise_revert(
     places = (place for place in map(extract_arguments, errors) if place.get("path") == edit.target)
     number = next((int(place["line"][:9]) for place in places if "line" in place), None)
     undo = invert_edit(text, [_read_copy(store, node, edit.target) for node in nodes], number)
-    if undo.words == "written" and all(row.name in nodes for row in store.table("node")):
+    is_everywhere = len(nodes) > 1 and all(row.name in nodes for row in store.table("node"))
+    if undo.words == "written" and is_everywhere:
         undo = Undo("written-everywhere")
     values = {"path": edit.target, "files": edit.target, "old": text.old, "new": text.new, "word": text.new}
     yield make_undo(undo, finding, values | {"place": listing(nodes) or edit.node or "the node"})
