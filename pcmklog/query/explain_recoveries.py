@@ -82,6 +82,8 @@ def _list_limits(book: Runbook) -> Iterator[Row]:
 
 
 def _list_forms(book: Runbook) -> Iterator[Row]:
+    if book.check:
+        yield from _list_steps(f"1. {book.check}", "check")
     if book.power:
         yield from _list_steps(f"1. {book.power}", "first")
     for at, form in enumerate(book.form.values()):

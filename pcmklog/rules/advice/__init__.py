@@ -10,6 +10,7 @@ render.py         turns the steps that a rule wrote into the text of a finding
 next_step.py      chooses the step that a summary shows
 runbook.py        loads runbooks/*.toml: the recoveries that were played
 recovery.py       gives or withholds a runbook, by conditions.py and the state at the end (final_state.py)
+special_cases.py  recognises the situations that have a runbook of their own
 hazard_steps.py   words a hazard (hazards.toml)
 plan.py           puts hazards, repairs and runbooks together
 """

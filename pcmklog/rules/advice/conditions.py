@@ -4,15 +4,18 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Collection, Iterable, Mapping
+from fnmatch import fnmatchcase
 
 from pcmklog.model import Goal
 from pcmklog.rules.advice.companions import QDEVICE
 from pcmklog.rules.advice.final_state import FinalState
-from pcmklog.rules.advice.runbook import MISSING_DAEMONS, PACEMAKER_RESTARTED, WITHOUT_CIB
+from pcmklog.rules.advice.runbook import MISSING_DAEMONS, PACEMAKER_RESTARTED, WITHOUT_CIB, load_runbooks
+from pcmklog.rules.advice.special_cases import find_replaced_primary, has_file_of_running_nodes, was_reset_by_fencing
 from pcmklog.rules.advice.table import load_commands
 from pcmklog.state.nodes.roster import WITH_COROSYNC, WITHOUT_COROSYNC
 from pcmklog.state.placement import consequences
 from pcmklog.state.placement.needs import collect_reachable, map_successors
+from pcmklog.state.procedures.unloaded_settings import UNKNOWN_SETTING
 from pcmklog.state.replication.copies import list_replicated
 
 RELOADABLE = re.compile(r"totem\.(?:token\w*|consensus|join|hold|merge|max_messages|window_size)|.*config_version")
@@ -41,6 +44,52 @@ def _ignores_quorum(state: FinalState) -> bool:
 
 def _has_fitting_files(_goal: Goal, state: FinalState) -> bool:
     return all(map(RELOADABLE.fullmatch, state.unsettled))
+
+
+def _list_reloaded_settings(goal: Goal, state: FinalState) -> set[str]:
+    """Return what a reload would change: the edits that the advice asks for, and those that are not loaded yet."""
+    advised = {edit.partition("=")[0] for edit in f"{goal.get('edits')} {goal.get('sets')}".split()}
+    return advised.union(state.unsettled, *state.unloaded.values())
+
+
+def _is_change_known(goal: Goal, state: FinalState) -> bool:
+    settings = _list_reloaded_settings(goal, state)
+    return bool(settings) and UNKNOWN_SETTING not in settings
+
+
+def _is_change_tested(goal: Goal, state: FinalState) -> bool:
+    tested = load_runbooks()[goal.name].settings
+    settings = _list_reloaded_settings(goal, state)
+    return all(any(fnmatchcase(setting, pattern) for pattern in tested) for setting in settings)
+
+
+def _runs_nothing(goal: Goal, state: FinalState) -> bool:
+    """Return whether one node is on and runs no resources, while all other running nodes form one cluster."""
+    if len(goal.nodes) != 1:
+        return False
+    apart = {node for side in state.select("partition") for node in side.nodes}
+    if apart - {goal.node} and len(state.running) > PAIR:
+        return False
+    if _are_all(goal, state, "stopped", "no corosync", "booted", "offline"):
+        return not apart
+    hosts = {node for place in state.find_places().values() if place.state == "running" for node in place.nodes}
+    never_had_quorum = goal.node in state.waiting and goal.node not in hosts and not _ignores_quorum(state)
+    return never_had_quorum or _is_cut_off(goal, state)
+
+
+def _keeps_running_cib(goal: Goal, state: FinalState) -> bool:
+    """Return whether the CIB of the running cluster stays in force.  Without quorum, either CIB may be the right one."""
+    if goal.form == WITHOUT_CIB:
+        return not state.select("no-quorum")
+    return goal.node not in state.ahead
+
+
+def _does_cluster_run_dlm(_goal: Goal, state: FinalState) -> bool:
+    """Return whether Pacemaker manages DLM, and runs it on a member.  A DLM that systemd starts was not tested."""
+    resources = state.placement.cib.resources.values() if state.placement else ()
+    places = [state.find_places().get(resource.id) for resource in resources if resource.agent_type == "controld"]
+    hosts = {node for place in places if place and place.state == "running" for node in place.nodes}
+    return any(state.nodes.get(node) == "member" for node in hosts)
 
 
 def _cannot_act_alone(goal: Goal, state: FinalState) -> bool:
@@ -170,6 +219,15 @@ CHECKS: Mapping[str, Callable[[Goal, FinalState], bool]] = {
     "would-rejoin": lambda goal, state: _is_cut_off(goal, state) or _has_fitting_files(goal, state),
     "files-keep-quorum": lambda _, state: _has_quorum(state.running, state),
     "files-can-be-reloaded": _has_fitting_files,
+    "change-is-known": _is_change_known,
+    "change-is-tested": _is_change_tested,
+    "gets-running-files": has_file_of_running_nodes,
+    "runs-nothing": _runs_nothing,
+    "waits-for-peers": lambda goal, state: not _can_act_alone(goal, state),
+    "keeps-running-cib": _keeps_running_cib,
+    "was-reset-by-fencing": was_reset_by_fencing,
+    "cluster-runs-dlm": _does_cluster_run_dlm,
+    "is-replaced-primary": lambda goal, state: find_replaced_primary(goal, state) is not None,
     "all-nodes-run": _do_all_nodes_run,
     "nothing-is-stopped-if-managed": lambda goal, state: (
         not (state.placement and consequences.list_stopped_if_managed(state.placement, goal.get("resource")))

@@ -12,6 +12,7 @@ from pcmklog.parsers.software.facts import find_software
 from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.hazards import Hazard, list_hazards, list_hazards_in_cib, list_unseen, list_unsettled_settings
+from pcmklog.state.nodes.outsiders import list_fenced_nodes, list_waiting_nodes
 from pcmklog.state.nodes.presence import find_lasting_start, find_node_states
 from pcmklog.state.nodes.roster import (
     WITH_COROSYNC,
@@ -24,6 +25,7 @@ from pcmklog.state.nodes.roster import (
 from pcmklog.state.nodes.run_index import find_running_pacemaker
 from pcmklog.state.placement.consequences import list_taken
 from pcmklog.state.placement.needs import map_tied
+from pcmklog.state.procedures.unloaded_settings import map_unloaded_settings
 from pcmklog.state.releases.installed import find_remote_nodes
 from pcmklog.state.resources.outside.strays import Stray, list_strays
 from pcmklog.state.resources.places import Place, find_places, read_service_history
@@ -63,6 +65,9 @@ class FinalState:
     given_up: Collection[str] = ()  # the nodes whose pacemakerd runs on, and no longer respawns some daemon
     find_places: Callable[[], Mapping[str, Place]] = dict  # where the resources run
     remotes: Collection[str] = ()  # the remote and guest nodes, for those that no CIB lists
+    unloaded: Mapping[str, Collection[str]] = field(default_factory=dict)  # the edits that a reload would apply
+    fenced: Collection[str] = ()  # the nodes that were fenced during their last absence
+    waiting: Collection[str] = ()  # the nodes that have been alone and without quorum since Corosync started
 
     @property
     def running(self) -> list[str]:
@@ -133,6 +138,9 @@ def read_final_state(store: Store) -> FinalState:
         },
         find_places=lambda: find_places(store),
         remotes=find_remote_nodes(store),
+        unloaded=map_unloaded_settings(store),
+        fenced=list_fenced_nodes(store),
+        waiting=list_waiting_nodes(store),
     )
 
 

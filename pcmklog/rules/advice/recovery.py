@@ -17,12 +17,14 @@ from pcmklog.rules.advice.runbook import (
     FAILURE_CLEARED,
     MISSING_DAEMONS,
     NODE_RUNS,
+    REPLACES,
     STARTS,
     UNIT_STOPPED,
     WITH_STOPS,
     WITHOUT_CIB,
     load_runbooks,
 )
+from pcmklog.rules.advice.special_cases import list_special_cases
 from pcmklog.rules.advice.table import FAILED_STOP, load_commands
 from pcmklog.state.hazards import Hazard
 from pcmklog.state.nodes.roster import WITHOUT_COROSYNC
@@ -90,6 +92,8 @@ def merge_goals(goals: Iterable[Goal]) -> list[Goal]:
 
 def identify_goal(goal: Goal) -> object:
     """Return what is equal for the goals that one step reaches."""
+    if replaced := goal.get(REPLACES):
+        return replaced, goal.get("resource") if replaced == FAILURE_CLEARED else ""
     if goal.name in (*STARTS, FAILURE_CLEARED):
         return goal.name, goal.get("resource")
     return goal.name, goal.nodes, goal.get("unit").removesuffix(".service") or (goal.form, goal.get("resource"))
@@ -104,7 +108,15 @@ class Recovery:
         self._is_stop_withheld = False
 
     def rule_on(self, goal: Goal) -> Ruling:
-        """Return the steps to a goal, or why there are none."""
+        """Return the steps to a goal, or those for a special case of it, or why there are none."""
+        general = self._rule_on(goal)
+        if not general.steps:
+            for special in map(self._rule_on, list_special_cases(general.goal, self.state)):
+                if special.steps:
+                    return special
+        return general
+
+    def _rule_on(self, goal: Goal) -> Ruling:
         book, state = load_runbooks()[goal.name], self.state
         if goal.name == NODE_RUNS and state.nodes and not state.running:  # a node alone would wait, or fence the others
             goal = goal._replace(nodes=tuple(sorted({*state.nodes, *goal.nodes})))
@@ -124,6 +136,7 @@ class Recovery:
         self.state = replace(state, nodes=nodes, hazards=[left for left in state.hazards if left.kind not in book.ends])
         fenced = listing(ANNOUNCEMENTS["fencing"](goal, state)) if "fencing" in book.announces else ""
         checks = render_template(load_words().caution["plug"], state.environment, {"node": fenced}) if fenced else []
+        checks += render_template(book.check, state.environment, list_values(goal)) if book.check else []
         return Ruling(goal, steps, power=power, checks=checks)
 
     def _list_unseen(self, goal: Goal) -> list[str]:

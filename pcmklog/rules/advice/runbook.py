@@ -14,6 +14,9 @@ A file of `runbooks/` is named after its goal, and has these keys:
     follows      the runbooks after which it was played
     announces    what else it may bring about, see conditions.py
     power        the step before any other on a node that may be off
+    check        a step that only reads, and comes before all repairs
+    replaces     the runbooks in whose place it is tried when they are withheld, see special_cases.py
+    settings     patterns for the settings of corosync.conf whose change it was tested with
 """
 
 from __future__ import annotations
@@ -27,7 +30,10 @@ from pcmklog import packaged
 from pcmklog.table_keys import read_record
 
 PACKAGE = "pcmklog.rules.advice.runbooks"
-NODE_RUNS, NODE_RESTARTED, PACEMAKER_RESTARTED = STARTS = ("node-runs", "node-restarted", "pacemaker-restarted")
+NODE_RUNS, NODE_RESTARTED, PACEMAKER_RESTARTED = "node-runs", "node-restarted", "pacemaker-restarted"
+SPECIAL_STARTS = ("node-rejoined", "node-runs-with-dlm", "former-primary-rejoined")
+STARTS = (NODE_RUNS, NODE_RESTARTED, PACEMAKER_RESTARTED, *SPECIAL_STARTS)
+REPLACES = "replaces"  # among the values of a goal, the name of the goal whose place it has taken
 FAILURE_CLEARED, FENCING_RETRIED, UNIT_STOPPED = "failure-cleared", "fencing-retried", "unit-stopped"
 MISSING_DAEMONS, WITHOUT_CIB = "missing-daemons", "without-cib"  # forms of pacemaker-restarted
 WITH_STOPS = ("moves", "checks", "restarts")  # announcements that are followed by what a failed stop costs
@@ -48,6 +54,9 @@ class Runbook:
     follows: Sequence[str] = ()
     announces: Sequence[str] = ()
     power: str = ""
+    check: str = ""
+    replaces: Sequence[str] = ()
+    settings: Sequence[str] = ()
 
 
 def load_guides() -> Mapping[str, Mapping[str, str]]:

@@ -17,7 +17,7 @@ resources or fence each other.
    @hash-files files=/etc/corosync/authkey on=each
    Give the node that differs the key that the others run with:
    @copy-authkey
-   @goal node-restarted when='If <node> got another key'
+   @goal node-restarted restored=key when='If <node> got another key'
 2. [changes] If the keys are equal, set `secauth`, `crypto_cipher` and `crypto_hash` to the same values on all nodes.
    Corosync reads them at its next start; see `pcmklog explain restart-all-nodes`.
 3. [changes] In future, run `corosync-keygen` on one node only, and copy the new key to all others.

@@ -16,7 +16,7 @@ The next failure may leave no usable log; without timestamps the events of sever
    `timestamp: hires`
 2. [reads] Check that the directory exists and has free space:
    @show-free-space-of files=/var/log/cluster on=each
-3. @goal corosync-reloaded
+3. @goal corosync-reloaded edits=logging.to_logfile
 """
 
 from __future__ import annotations

@@ -16,7 +16,7 @@ fenced, and its resources are recovered on another node.
    @show-interface-counters on='the node that dropped out'
 2. [changes] If all members came back and the hosts were only busy, raise `totem.token` in corosync.conf on all nodes
    above the length of the pause. Where `consensus` or `SBD_DELAY_START` is set, raise it too.
-   @goal corosync-reloaded when='If you have raised the timeout'
+   @goal corosync-reloaded edits=totem.token when='If you have raised the timeout'
 3. [changes] Add a second knet link over other hardware if there is only one.
 """
 

@@ -53,6 +53,8 @@ def _inject(stage: Stage, fault: Fault, node: Node) -> None:
         stage.operate(node, command.replace("<node>", node.name))
     if fault.lab == "cut-power":
         node.cut_power()
+    elif fault.lab == "power-on":
+        node.power_on()
     elif fault.lab == "hide-switch":
         stage.cluster.power_switch.set_reachable(reachable=False)
         stage.repairs.append(partial(stage.cluster.power_switch.set_reachable, reachable=True))

@@ -19,13 +19,16 @@ from tools.lab.cluster import Cluster
 from tools.lab.machine import LabError
 from tools.lab.node import wait_until
 from tools.lab.runbooks.faults import make_fault
+from tools.lab.runbooks.guest_stage import GuestStage
 from tools.lab.runbooks.judge import Outcome, list_objections
+from tools.lab.runbooks.pgsql_stage import PgsqlStage
 from tools.lab.runbooks.reader import POWER_ON, follow_steps
 from tools.lab.runbooks.record import FAILED, PASSED, WITHHELD, describe_runbook
 from tools.lab.runbooks.scenes import SUITE, Scene
-from tools.lab.runbooks.stage import LONGEST_S, Stage
+from tools.lab.runbooks.stage import Stage
 
 GOALS = tomllib.loads(Path(__file__).with_name("goals.toml").read_text())
+STAGES = {"": Stage, "pgsql": PgsqlStage, "gfs2": GuestStage, "drbd": GuestStage}
 AFTERMATH_S = 5  # one interval of the monitors
 
 
@@ -38,7 +41,7 @@ class Answer(NamedTuple):
 
 def play_scene(scene: Scene, cluster: Cluster, further_command: str = "") -> dict[str, Any]:
     """Return a record with this one play. Raise LabError if the scene cannot be set."""
-    runbook, stage = describe_runbook(scene.runbook), Stage(cluster, scene)
+    runbook, stage = describe_runbook(scene.runbook), STAGES[scene.storage](cluster, scene)
     releases = stage.read_releases()
     for fault in scene.faults:
         make_fault(stage, fault)
@@ -49,7 +52,7 @@ def play_scene(scene: Scene, cluster: Cluster, further_command: str = "") -> dic
     outcome, verdict = Outcome(), WITHHELD
     if not (objections or scene.is_withheld):
         try:
-            outcome, verdict = watch_recovery(stage, scene.list_goals(), steps), PASSED
+            outcome, verdict = watch_recovery(stage, scene, steps), PASSED
             objections += list_objections(outcome)
         except LabError as error:  # the steps may be the reason, so there is no second attempt
             objections.append(str(error))
@@ -69,6 +72,8 @@ def play_scene(scene: Scene, cluster: Cluster, further_command: str = "") -> dic
         "verdict": FAILED if objections else verdict,
         "objections": objections,
     }
+    if edits := goal.get("edits"):
+        play["edits"] = edits.split()
     if scene.suite != SUITE:
         return {"runbook": runbook, "plays": {scene.title: {**play, "releases": releases}}}
     return {"releases": releases, "runbook": runbook, "plays": {scene.title: play}}
@@ -80,7 +85,8 @@ def ask_for_steps(scene: Scene, bundle: Sequence[Path]) -> Answer:
     with closing(pipeline.examine(bundle, jobs=1).store) as store:
         state = read_final_state(store)
         repairs = render_template(scene.repair, state.environment, {"node": goals[0].node}) if scene.repair else []
-        actions = plan.plan_actions(map(plan.Action, (*repairs, AdviceStep("", goals=tuple(goals)))), state).actions
+        question = AdviceStep("", goals=tuple(scene.list_asked_goals()))
+        actions = plan.plan_actions(map(plan.Action, (*repairs, question)), state).actions
     print(f"pcmklog sees {dict(state.nodes)} and {state.hazards}", flush=True)
     given = [action for action in actions if action.stage == plan.Stage.RUNBOOK]
     due = goals[:-1] if scene.is_withheld else goals
@@ -100,8 +106,9 @@ def ask_for_steps(scene: Scene, bundle: Sequence[Path]) -> Answer:
     return Answer([action.step for action in actions], differences)
 
 
-def watch_recovery(stage: Stage, goals: Sequence[Goal], steps: Sequence[AdviceStep]) -> Outcome:
+def watch_recovery(stage: Stage, scene: Scene, steps: Sequence[AdviceStep]) -> Outcome:
     """Repair, follow the steps, and return what came of it."""
+    goals = scene.list_goals()
     clients, fencings = stage.cluster.clients, stage.cluster.power_switch.fencings
     runs = {name: stage.map_runs(name) for name in clients}
     outages = {name: len(client.outages) for name, client in clients.items()}
@@ -109,14 +116,14 @@ def watch_recovery(stage: Stage, goals: Sequence[Goal], steps: Sequence[AdviceSt
     for repair in stage.repairs:
         repair()
     stage.cluster.get_running_node().run("touch /mnt/san/repaired")
-    if any(is_reached(stage, goal) for goal in goals):
+    if any(is_reached(stage, scene, goal) for goal in goals):
         raise LabError("a goal is reached without the steps")
     typed = [*follow_steps(stage, steps)]
 
     def is_recovered() -> bool:
-        return all(client.is_up for client in clients.values()) and all(is_reached(stage, goal) for goal in goals)
+        return all(client.is_up for client in clients.values()) and all(is_reached(stage, scene, goal) for goal in goals)
 
-    wait_until(is_recovered, LONGEST_S, every_s=3)
+    wait_until(is_recovered, stage.longest_s, every_s=3)
     time.sleep(AFTERMATH_S)
     is_at_rest = stage.settle()
     last_runs = {name: stage.map_runs(name) for name in clients}
@@ -126,7 +133,7 @@ def watch_recovery(stage: Stage, goals: Sequence[Goal], steps: Sequence[AdviceSt
     return Outcome(
         text="\n".join(step.text for step in steps),
         typed=typed,
-        unreached=[goal.name for goal in goals if not is_reached(stage, goal)],
+        unreached=[goal.name for goal in goals if not is_reached(stage, scene, goal)],
         silent=[name for name, client in clients.items() if not client.is_up],
         doubled=[name for name, nodes in last_runs.items() if len(nodes) > 1],
         stopped={name: [*runs[name]] for name in sorted(stopped)},
@@ -137,8 +144,9 @@ def watch_recovery(stage: Stage, goals: Sequence[Goal], steps: Sequence[AdviceSt
     )
 
 
-def is_reached(stage: Stage, goal: Goal) -> bool:
-    """Tell whether the check of goals.toml succeeds on all nodes of a goal."""
-    check = shlex.quote(GOALS["functions"] + fill_command(GOALS["reached"][goal.name], goal.get))
+def is_reached(stage: Stage, scene: Scene, goal: Goal) -> bool:
+    """Tell whether the check of goals.toml, or that of the scene, succeeds on all nodes of a goal."""
+    command = scene.reached if scene.reached and goal.name == scene.runbook else GOALS["reached"][goal.name]
+    check = shlex.quote(GOALS["functions"] + fill_command(command, goal.get))
     nodes = [stage.machines[name] for name in goal.nodes] or [stage.alpha]
     return all(node.pid and not node.try_run(f"timeout 30 bash -c {check}").returncode for node in nodes)

@@ -1,5 +1,6 @@
 """The record of a runbook: what it was when it was played, and the plays."""
 
+import fnmatch
 import json
 from collections.abc import Collection, Iterator, Mapping
 from pathlib import Path
@@ -12,13 +13,19 @@ from pcmklog.rules.advice.table import load_commands
 
 RECORDS = Path(__file__).parent / "records"
 PASSED, WITHHELD, FAILED = "passed", "withheld", "failed"
-OWN_HAZARDS = {"maintenance-ended": ["maintenance"]}  # without it, the runbook has nothing to do
+OWN_HAZARDS = {  # without them, the runbook has nothing to do
+    "maintenance-ended": {"maintenance"},
+    "node-rejoined": {"partition", "nodelists"},
+    "node-runs-with-dlm": {"dlm"},
+    "former-primary-rejoined": {"copies"},
+}
 
 
 def describe_runbook(goal: str) -> dict[str, Any]:
     """Return all of a runbook that a verdict depends on, without its wording; of a predecessor, a checksum."""
     books = load_runbooks()
     book = books[goal]
+    optional = {"check": REFERENCE.findall(book.check), "replaces": [*book.replaces], "settings": [*book.settings]}
     return {
         "commands": _map_commands(book),
         "power": bool(book.power),
@@ -30,6 +37,7 @@ def describe_runbook(goal: str) -> dict[str, Any]:
         "ends": [*book.ends],
         "announces": [*book.announces],
         "follows": {name: crc32(json.dumps(_map_commands(books[name])).encode()) for name in book.follows},
+        **{key: value for key, value in optional.items() if value},
     }
 
 
@@ -77,9 +85,11 @@ def list_unplayed(goal: str, plays: Collection[Mapping[str, Any]]) -> Iterator[s
     book = load_runbooks()[goal]
     passed = [play for play in plays if play["verdict"] == PASSED]
     alone = [play for play in passed if not play["after"]]
-    plain = [play for play in alone if play["hazards"] == OWN_HAZARDS.get(goal, [])]
+    plain = [play for play in alone if {*play["hazards"]} <= OWN_HAZARDS.get(goal, set())]
     yield from (f"form {form}" for form in book.form if all(play["form"] != form for play in plain))
     yield from (f"under {kind}" for kind in book.admits if all(kind not in play["hazards"] for play in alone))
     yield from (f"after {name}" for name in book.follows if all(play["after"] != name for play in passed))
+    edits = [setting for play in passed for setting in play.get("edits", ())]
+    yield from (f"change of {pattern}" for pattern in book.settings if not fnmatch.filter(edits, pattern))
     if book.power and not any(play["power"] for play in plain):
         yield "power"

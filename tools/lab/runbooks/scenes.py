@@ -14,6 +14,8 @@ NODES = ("alpha", "beta", "gamma")
 SUITE = "trixie"
 ARBITER = "arbiter"
 TOKEN_MS = 8000  # outlasts the pauses of a loaded machine
+GUEST_TOKEN_MS = 15000
+GUEST_STORAGE = ("gfs2", "drbd")
 
 
 @dataclass(frozen=True)
@@ -33,6 +35,10 @@ class Scene:
     has_device: bool = False
     has_fencing: bool = True
     is_withheld: bool = False
+    asked: str = ""
+    storage: str = ""
+    mode: str = ""
+    reached: str = ""
 
     @property
     def name(self) -> str:
@@ -42,7 +48,14 @@ class Scene:
         """Return the goal of the predecessor, if there is one, and that of the runbook."""
         return [_read_goal(line) for line in (self.after, f"{self.runbook} {self.goal}") if line]
 
+    def list_asked_goals(self) -> list[Goal]:
+        """Return the goals that pcmklog is asked for; it has to recognise a special case by itself."""
+        *earlier, goal = self.list_goals()
+        return [*earlier, goal._replace(name=self.asked, form="default") if self.asked else goal]
+
     def build_setup(self) -> Setup:
+        if self.storage in GUEST_STORAGE:
+            return Setup("shop", NODES[: self.nodes], self.suite, kind="guest", token_ms=GUEST_TOKEN_MS)
         hosts = [ARBITER] if self.has_device else []
         return Setup("shop", NODES[: self.nodes], self.suite, hosts=hosts, token_ms=TOKEN_MS)
 

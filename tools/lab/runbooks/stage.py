@@ -12,7 +12,7 @@ from tools.lab.machine import LabError
 from tools.lab.node import Node, wait_until
 from tools.lab.runbooks.scenes import ARBITER, Scene
 from tools.lab.setup import build_cib, build_corosync_conf, install_cib
-from tools.lab.trial.databases.sessions import PASSWORD, USER, RedisSession
+from tools.lab.trial.databases.sessions import PASSWORD, USER, RedisSession, Session
 from tools.lab.trial.databases.writer import Writer
 
 STORE = (network.get_address(50), 6379)
@@ -34,35 +34,43 @@ appendfsync always
 DEVICE = f"device {{\nmodel: net\nvotes: 1\nnet {{\nhost: {ARBITER}\nalgorithm: ffsplit\ntls: off\n}}\n}}"
 # pcmklog spells its commands for the shell that was used last.
 HABITS = {"pcs": "pcs property set batch-limit=20", "crmsh": "crm configure property batch-limit=20"}
-PACKAGES = "corosync corosync-qdevice crmsh pacemaker pcs systemd"
 
 
 class Stage:
     """A running cluster with its clients. After a boot, a node does not start the cluster by itself."""
+
+    packages = "corosync corosync-qdevice crmsh pacemaker pcs systemd"
+    longest_s = LONGEST_S
 
     def __init__(self, cluster: Cluster, scene: Scene) -> None:
         self.cluster = cluster
         self.machines = {node.name: node for node in (*cluster.nodes, *cluster.hosts)}
         self.alpha, self.beta = cluster.nodes[:2]
         self.repairs: list[Callable[[], object]] = []
+        self.open_store: Callable[[], Session] = lambda: RedisSession(*STORE)
+        self._start_services(scene)
+        for node in cluster.nodes:
+            node.boot_s = None  # until the reader begins, so that the bundle stays true
+            node.run("rm -f /etc/systemd/system/multi-user.target.wants/{corosync*,pacemaker}.service")
+        if scene.shell in HABITS:
+            self.operate(self.alpha, HABITS[scene.shell])
+        self.settle()
+
+    def _start_services(self, scene: Scene) -> None:
+        """Boot the nodes, and return when the clients are served."""
+        cluster = self.cluster
         self._install_files(scene)
         self._install_cib(scene)
         cluster.start()
         self.alpha.run("crm_resource -r fence-pdu -p password -v any")  # the fencer ignored it while no node was known
         self.alpha.run("cibadmin --delete --xml-text '<cluster_property_set id=\"first-boot\"/>'")
-        for node in cluster.nodes:
-            node.run("rm /etc/systemd/system/multi-user.target.wants/{corosync*,pacemaker}.service")
         self.writer = Writer("orders", *STORE, cluster.journal, RedisSession)
         cluster.add_client(self.writer)
         cluster.watch("cache", 51, 11211)
-        if scene.shell in HABITS:
-            self.operate(self.alpha, HABITS[scene.shell])
-        self.settle()
 
     def _install_files(self, scene: Scene) -> None:
         cluster = self.cluster
         for node in cluster.nodes:
-            node.boot_s = None  # until the reader begins, so that the bundle stays true
             node.install("/etc/orders.conf", STORE_SETTINGS)
             node.install("/etc/orders.key", "")
             for name, lines in UNITS.items():
@@ -89,8 +97,8 @@ class Stage:
 
     def wait_for(self, node: Node, check: str) -> None:
         """Wait until a shell command succeeds."""
-        if not wait_until(lambda: not node.try_run(check).returncode, LONGEST_S, every_s=1):
-            raise LabError(f"{node.name}: `{check}` did not succeed within {LONGEST_S} s.")
+        if not wait_until(lambda: not node.try_run(check).returncode, self.longest_s, every_s=1):
+            raise LabError(f"{node.name}: `{check}` did not succeed within {self.longest_s} s.")
 
     def map_runs(self, unit: str) -> dict[str, str]:
         """Return the nodes on which a unit runs, each with systemd's id of that run."""
@@ -121,11 +129,11 @@ class Stage:
         newest = ledger.find_newest(time.time() + 1)
         acknowledged = sum(run.records for run in ledger.list_losses((), newest))
         try:
-            held = RedisSession(*STORE).list_records()
+            held = self.open_store().list_records()
         except OSError:
             return acknowledged, None
         return acknowledged, sum(loss.records for loss in ledger.list_losses(held, newest))
 
     def read_releases(self) -> dict[str, str]:
-        listing = self.alpha.run(f"dpkg-query -W -f '${{Package}} ${{source:Upstream-Version}}\\n' {PACKAGES}")
+        listing = self.alpha.run(f"dpkg-query -W -f '${{Package}} ${{source:Upstream-Version}}\\n' {self.packages}")
         return dict(line.split() for line in listing.splitlines())

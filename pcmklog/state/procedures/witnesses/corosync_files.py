@@ -68,26 +68,30 @@ def _date_opening_start(store: Store, began: float) -> float:
     return first if first <= began + OPENING_S and not is_restart else -inf
 
 
+def list_dated_backups(store: Store, node: str) -> list[tuple[float, ConfigFile]]:
+    """Return the backups of a node's corosync.conf that were made in the time of the logs, the oldest first."""
+    backups = group_rows(store.settings(f"{COROSYNC_CONF}{BACKUP}"), "node", "source")
+    own = (ConfigFile(node, key[1], {row.path: row for row in rows}) for key, rows in backups.items() if key[0] == node)
+    dated = ((at, file) for file in own if (at := _date_file(store, file)))
+    return sorted(dated, key=lambda pair: (pair[0], pair[1].source))
+
+
 def list_file_steps(store: Store) -> Iterator[WorkStep]:
     """Yield what the files changed that were written in the time of the logs; where that is not known, the edit."""
     last = map_last_files(store)
     edited = sorted((version.written, node) for node, version in last.items() if version.written)
     if not edited:
         return
-    backups = group_rows(store.settings(f"{COROSYNC_CONF}{BACKUP}"), "node", "source")
     sources = {source.id: source for source in store.sources}
     oldest = min(last.values(), key=lambda version: version.written or -inf).file
     began, _ = find_coverage(store).find_extent() or (inf, inf)
     for written, node in edited:
-        own = [
-            ConfigFile(node, key[1], {row.path: row for row in rows}) for key, rows in backups.items() if key[0] == node
-        ]
-        recent = sorted((at, file.source, file) for file in own if (at := _date_file(store, file)))
-        for (at, _, old), (_, _, new) in pairwise(recent):
+        recent = list_dated_backups(store, node)
+        for (at, old), (_, new) in pairwise(recent):
             if at >= began and sources[old.source].path.rpartition(".")[2].isdecimal():
                 yield from compare_versions(old, new, at)
         is_own = recent and recent[-1][0] >= written - LOADING_S  # an older backup lacks other changes too
-        yield from compare_versions(recent[-1][2] if is_own else oldest, last[node].file, written)
+        yield from compare_versions(recent[-1][1] if is_own else oldest, last[node].file, written)
     file = last[edited[-1][1]].file
     first = next(at for at, _ in edited if at >= edited[-1][0] - LOADING_S)
     yield WorkStep(first, "edit", Line(file.source, 1), new=file.get("totem.token"))

@@ -11,8 +11,9 @@ from tools.lab.trial.databases.sessions import RedisSession
 
 NAME = "r0"
 OPTIONS = "disk { c-plan-ahead 0; resync-rate 40M; }\n"
+# drbdadm accepts only one disk section in a resource.
 FENCE_PEER = """\
-disk { fencing resource-only; }
+disk { c-plan-ahead 0; resync-rate 40M; fencing resource-only; }
 handlers { fence-peer "/usr/lib/drbd/crm-fence-peer.sh"; after-resync-target "/usr/lib/drbd/crm-unfence-peer.sh"; }
 """
 SETTINGS = f"{APPLICATION}dir {VOLUME}\nappendonly yes\nappendfsync always\nprotected-mode no\nsave ''\nhz 1\n"
@@ -29,7 +30,7 @@ class Drbd(Engine):
         """Make the disks and the CIB, before the first boot."""
         cluster, service = self.cluster, self.service
         assert isinstance(cluster, GuestCluster)
-        device = storage.add_drbd(cluster, NAME, OPTIONS + FENCE_PEER * (self.database.mode == "fence-peer"))
+        device = storage.add_drbd(cluster, NAME, FENCE_PEER if self.database.mode == "fence-peer" else OPTIONS)
         cluster.install(service.config, SETTINGS)
         cluster.install(f"/etc/systemd/system/{service.unit}.service", UNIT.format(service.config))
         server = resources.build_primitive(service.resource, f"systemd:{service.unit}")
