@@ -21,12 +21,20 @@ POSTGRESQL_ARGUMENTS = ("owner", "database port", "data folder", "lock file", "p
 
 def list_special_cases(goal: Goal, state: FinalState) -> Iterator[Goal]:
     """Yield the goals of the runbooks that could take the place of a withheld one.  Each was tested for one node."""
+    if goal.name == FAILURE_CLEARED and not goal.nodes:
+        goal = goal._replace(nodes=tuple(_list_former_primaries(goal.get("resource"), state)))
     if len(goal.nodes) != 1 or state.get_environment(goal.node).facts.get("stack") != "corosync":
         return
     for name, book in load_runbooks().items():
         if goal.name in book.replaces:
             values = (*goal.values, (REPLACES, goal.name))
             yield _FITTERS[name](Goal(name, goal.nodes, values=values), state)
+
+
+def _list_former_primaries(resource: str, state: FinalState) -> Iterator[str]:
+    for hazard in state.select("copies"):
+        if hazard.copies and hazard.copies.resource == resource:
+            yield from (copy.node for copy in hazard.copies.rivals)
 
 
 def _fit_restored_files(goal: Goal, state: FinalState) -> Goal:

@@ -53,8 +53,8 @@ def read_steps(name):
     [
         ("duplicate-node-id", ["scp -p", "systemctl stop", "cib.old", "systemctl start"]),
         ("gfs2-crash", ["dlm_tool ls", "power on node3", "systemctl start"]),
-        ("pgsql-primary-fenced", ["pg_is_in_recovery", "mv -T", "pg_basebackup", "`rm ", "systemctl start", "cleanup"]),
-        ("pgsql-start-refused", ["pg_is_in_recovery", "mv -T", "pg_basebackup", "`rm ", "cleanup"]),
+        ("pgsql-primary-fenced", ["pg_is_in_recovery", "pg_basebackup", "mv -T", "`rm ", "systemctl start", "cleanup"]),
+        ("pgsql-start-refused", ["pg_is_in_recovery", "pg_basebackup", "mv -T", "`rm ", "cleanup"]),
     ],
 )
 def test_the_plan_leads_to_a_running_node(name, commands):
@@ -88,7 +88,8 @@ def test_one_more_circumstance_withholds_a_special_case(name, goal, change):
 
 @pytest.mark.parametrize("kind", ["unfenced", "maintenance"])
 @pytest.mark.parametrize(
-    ("name", "goal"), [("duplicate-node-id", RESTORE), ("gfs2-crash", START_NODE3), ("pgsql-primary-fenced", START_BETA)]
+    ("name", "goal"),
+    [("duplicate-node-id", RESTORE), ("gfs2-crash", START_NODE3), ("pgsql-primary-fenced", START_BETA)],
 )
 def test_a_further_hazard_withholds_a_special_case(name, goal, kind):
     state = read_state(name)

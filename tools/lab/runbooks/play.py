@@ -121,7 +121,9 @@ def watch_recovery(stage: Stage, scene: Scene, steps: Sequence[AdviceStep]) -> O
     typed = [*follow_steps(stage, steps)]
 
     def is_recovered() -> bool:
-        return all(client.is_up for client in clients.values()) and all(is_reached(stage, scene, goal) for goal in goals)
+        return all(client.is_up for client in clients.values()) and all(
+            is_reached(stage, scene, goal) for goal in goals
+        )
 
     wait_until(is_recovered, stage.longest_s, every_s=3)
     time.sleep(AFTERMATH_S)
