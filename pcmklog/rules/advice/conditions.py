@@ -78,7 +78,7 @@ def _runs_nothing(goal: Goal, state: FinalState) -> bool:
 
 
 def _keeps_running_cib(goal: Goal, state: FinalState) -> bool:
-    """Return whether the CIB of the running cluster stays in force.  Without quorum, either CIB may be the right one."""
+    """Return whether the CIB of the running cluster stays in force.  Without quorum, either CIB may be right."""
     if goal.form == WITHOUT_CIB:
         return not state.select("no-quorum")
     return goal.node not in state.ahead
