@@ -279,7 +279,8 @@ def answers(paths: Sequence[Path], **options: Unpack[Options]) -> BundleSession:
     if done is None:
         return case(paths, **options).answers
     clean = _redactor_for(done, options)
-    worded = partial(_examine_into_tables, paths, options) if options.get("display_tz") else None
+    is_reworded = options.get("display_tz") or options.get("cluster_shell")
+    worded = partial(_examine_into_tables, paths, options) if is_reworded else None
     return BundleSession(done.store, clean.texts if clean else None, worded)
 
 

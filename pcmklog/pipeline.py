@@ -40,6 +40,7 @@ from pcmklog.report.paths import list_short_paths
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.privacy.secrets.bundle_secrets import clear_unneeded_secret_flags, get_secret_search
 from pcmklog.rule import Rule, chosen, rules
+from pcmklog.rules.advice.environment import check_cluster_shell
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.detect import RULE, detect_findings
 from pcmklog.rules.engine.dropped import TABLE as DROPPED
@@ -79,6 +80,7 @@ def examine(paths: Sequence[Path], *, with_tables: bool = False, **options: Unpa
     accepted = baseline.load_baseline(Path(file)) if (file := options.get("baseline")) else []
     if options.get("display_tz") != display.NODE:
         display.parse_display_zone(options.get("display_tz"))
+    check_cluster_shell(options.get("cluster_shell"))
     if target := options.get("database"):
         saved.check_target(Path(target), paths)
     notes = _load_notes(Path(file), options) if (file := options.get("notes")) else []
@@ -88,6 +90,7 @@ def examine(paths: Sequence[Path], *, with_tables: bool = False, **options: Unpa
     store, bundle, database = _open_store(paths, options, step)
 
     store.zone = display.choose_display_zone(store, options.get("display_tz"))
+    store.cluster_shell = options.get("cluster_shell")
     with shown_in(store.zone):
         state.reword_invariants(store)
         # 3. Apply the rules, link causes and group the findings into incidents.
@@ -378,7 +381,8 @@ def _load_notes(path: Path, options: Options) -> list[Section]:
 
 def _is_standard(store: Store, options: Options) -> bool:
     """Return whether the findings are those of all built-in rules in UTC, the only ones that a database reuses."""
-    return store.zone.is_utc and not (options.get("rules") or options.get("select") or options.get("ignore"))
+    has_standard_wording = store.zone.is_utc and not store.cluster_shell
+    return has_standard_wording and not (options.get("rules") or options.get("select") or options.get("ignore"))
 
 
 def _upgrade_hint(path: Path, database: saved.SavedDatabase) -> str:

@@ -88,9 +88,16 @@ class Rule:
     @property
     def page(self) -> str:
         """The manual page, with the commands that its advice refers to."""
+        return self.write_page(None)
+
+    def write_page(self, shell: str | None) -> str:
+        """Return the manual page with the commands of pcs or crmsh, or without a shell those of Pacemaker."""
         head, heading, _ = self.doc.partition(f"## {REMEDY}\n")
         is_template = heading and ("`@" in self._sections[REMEDY] or any(list_marks(self._sections[REMEDY])))
-        return f"{head}{heading}{self.remedy}\n" if is_template else self.doc
+        if not is_template:
+            return self.doc
+        remedy = render_advice(self._sections[REMEDY], Environment().with_facts(shell=shell))
+        return f"{head}{heading}{remedy}\n"
 
     @property
     def table(self) -> RuleTable:

@@ -120,6 +120,7 @@ def prepare_analysis(reading: ReadOptions, unsaved: Sequence[Path] = ()) -> Iter
             "given": said,
             "jobs": reading.jobs,
             "display_tz": reading.display_tz,
+            "cluster_shell": reading.cluster_shell and reading.cluster_shell.value,
             "secrets": reading.show_secrets,
             "progress": progress,
             "steps": steps,

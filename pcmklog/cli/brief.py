@@ -10,8 +10,8 @@ import typer
 
 ALL = "--help-all"
 RARE = frozenset(
-    ("color", "debug", "install_completion", "jobs", "messages", "names", "no_cache", "offset", "redact", "rules",
-     "scheduler", "settle", "show_completion", "tz", "year")
+    ("cluster_shell", "color", "debug", "install_completion", "jobs", "messages", "names", "no_cache", "offset",
+     "redact", "rules", "scheduler", "settle", "show_completion", "tz", "year")
 )  # fmt: skip
 """Parameters that no short help has, but for those of these commands, which have many."""
 CHOICE = ["since", "until", "around", "within", "node", "daemon", "min_severity", "where", "exclude"]

@@ -70,6 +70,19 @@ ColorOption = Annotated[
 ]
 
 
+class ClusterShell(StrEnum):
+    """The values of `--cluster-shell`."""
+
+    PCS = "pcs"
+    CRMSH = "crmsh"
+
+
+ClusterShellOption = Annotated[
+    ClusterShell | None,
+    typer.Option("--cluster-shell", metavar="pcs|crmsh", help="Tool for advice, unless a bundle shows one."),
+]
+
+
 @dataclass(frozen=True)
 class ReadOptions:
     """The command-line options that control how bundles are read."""
@@ -92,6 +105,7 @@ class ReadOptions:
         str | None,
         typer.Option("--display-tz", metavar="ZONE", help="Show times in UTC, Europe/Berlin, +08:00 or node."),
     ] = None
+    cluster_shell: ClusterShellOption = None
     jobs: Annotated[
         int, typer.Option("--jobs", "-j", min=0, metavar="N", help="Number of worker processes.", show_default=False)
     ] = 0

@@ -73,6 +73,7 @@ class Store:
         self._spool = FrameSpool()
         self.frames: FrameSource = self._spool
         self.zone = IN_UTC
+        self.cluster_shell: str | None = None  # the user's choice of pcs or crmsh, for advice
         self.parent: Store | None = None  # of a `part`
         self.cached_results: dict[object, Any] = {}  # by function; see `once`
         self.results = Results()  # see `once_per_bundle`; they outlast `close`
@@ -139,6 +140,7 @@ class Store:
         other.execute(f"create schema {schema}")
         other.execute(f"set schema = '{schema}'")
         other.frames, other.zone, other._memory = self.frames, self.zone, self._memory
+        other.cluster_shell = self.cluster_shell
         other._create_tables()
         other.tune_for_queries()
         return other

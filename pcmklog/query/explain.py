@@ -64,7 +64,9 @@ class LineExplanation(NamedTuple):
         return bool(self.template or self.matches or self.of_service or describe_line("", self.line))
 
 
-def explain_lines(text: str, catalog: Catalog, rules: Sequence[Rule]) -> Iterator[LineExplanation]:
+def explain_lines(
+    text: str, catalog: Catalog, rules: Sequence[Rule], shell: str | None = None
+) -> Iterator[LineExplanation]:
     """Yield an explanation for each line of a text, which may hold bare messages without a header."""
     lines = [line for line in text.splitlines() if line.strip()]
     templates = {template.id: template for template in catalog.templates}
@@ -74,7 +76,7 @@ def explain_lines(text: str, catalog: Catalog, rules: Sequence[Rule]) -> Iterato
         row = logged.get(at)
         template = templates.get(row.template) if row else None
         message = row.text if row else LEVEL.sub("", record.text)
-        of_service = tuple(describe_agent_line(record.text, record.program, message))
+        of_service = tuple(describe_agent_line(record.text, record.program, message, shell))
         is_of_agent = of_service and TAG.search(record.text)  # the wording of a daemon may fit by chance
         template = template or (None if is_of_agent else (catalog.find(message.strip()) or (None,))[0])
         nearby = records[max(at - MAX_NEARBY, 0) : at + MAX_NEARBY]
@@ -111,24 +113,24 @@ def _find_excuse(template: Template | None, message: str, row: Row | None) -> Ex
     return next((one for one in list_excuses(kind) if one.fits(event)), None)
 
 
-def describe_name(text: str, rules: Sequence[Rule]) -> str:
+def describe_name(text: str, rules: Sequence[Rule], shell: str | None = None) -> str:
     """Return the pages of the known problem, service, rule, guide, runbook and options that a text names, if any."""
     name = text.strip()
-    sections = *describe_recovery(name), *describe_options(name)
+    sections = *describe_recovery(name, shell), *describe_options(name)
     pages = (f"{flatten_text(heading)}\n{_format_rows(rows)}" for heading, rows in sections)
-    return "\n".join(filter(None, (_describe_subject(name, rules), *pages)))
+    return "\n".join(filter(None, (_describe_subject(name, rules, shell), *pages)))
 
 
-def _describe_subject(name: str, rules: Sequence[Rule]) -> str:
+def _describe_subject(name: str, rules: Sequence[Rule], shell: str | None) -> str:
     """Return the page of the known problem, service or rule of this name; nothing if there is none."""
     if problem := next((one for one in list_problems() if one.id == name.strip("[]")), None):
         return format_problem(problem)
     if AGENT_NAME.fullmatch(name) and (service := describe_service(name)):
         return f"{flatten_text(service[0])}\n{_format_rows(service[1])}"
-    return describe_rule(name, rules) if RULE_CODE.fullmatch(name) else ""
+    return describe_rule(name, rules, shell) if RULE_CODE.fullmatch(name) else ""
 
 
-def describe_rule(code: str, rules: Sequence[Rule]) -> str:
+def describe_rule(code: str, rules: Sequence[Rule], shell: str | None = None) -> str:
     """Return the manual page of a rule.  Raises PcmklogError if there is none with this code."""
     found = next((rule for rule in rules if rule.code == code.upper()), None)
     if found is None:
@@ -136,7 +138,7 @@ def describe_rule(code: str, rules: Sequence[Rule]) -> str:
     page = find_documentation(found.code)
     more = f"\n## Documentation\n{page.title}:\n{page.url}\n" if page else ""
     heading = f"{found.code} {found.name} ({found.severity})"
-    return f"{heading}\n\n{found.page.strip()}\n\n## Detectors\n{found.detectors}\n{more}"
+    return f"{heading}\n\n{found.write_page(shell).strip()}\n\n## Detectors\n{found.detectors}\n{more}"
 
 
 def format_problem(problem: Problem) -> str:

@@ -25,31 +25,31 @@ REPLICA_CASES = {
 }
 
 
-def describe_recovery(name: str) -> Iterator[tuple[str, list[Row]]]:
+def describe_recovery(name: str, shell: str | None = None) -> Iterator[tuple[str, list[Row]]]:
     """Yield the heading and the rows of each section on a guide or a goal; nothing for another name."""
     if guide := load_guides().get(name):
         rows = [("untested", f"{NOT_PLAYED} {SPELLING}"), ("only if", guide["safe_if"])]
-        yield f"{name}: {guide['title']}", [*rows, *_list_steps(guide["steps"], "step {number}")]
+        yield f"{name}: {guide['title']}", [*rows, *_list_steps(guide["steps"], "step {number}", shell)]
     if name == REPLICA_GUIDE:
-        yield from _describe_replicas()
+        yield from _describe_replicas(shell)
     if book := load_runbooks().get(name):
-        yield f"{name}: {book.form['default']['aim']}", [*_list_limits(book), *_list_forms(book)]
+        yield f"{name}: {book.form['default']['aim']}", [*_list_limits(book), *_list_forms(book, shell)]
 
 
-def _list_steps(template: str, label: str) -> Iterator[Row]:
-    for number, step in enumerate(render_steps(template, Environment()), 1):
+def _list_steps(template: str, label: str, shell: str | None) -> Iterator[Row]:
+    for number, step in enumerate(render_steps(template, Environment().with_facts(shell=shell)), 1):
         for at, line in enumerate(state_goals(step).text.splitlines()):
             yield "" if at else label.format(number=number), line.strip()
 
 
-def _describe_replicas() -> Iterator[tuple[str, list[Row]]]:
+def _describe_replicas(shell: str | None) -> Iterator[tuple[str, list[Row]]]:
     """Yield what the file of each service says on choosing a copy."""
     services: dict[tuple[Row, ...], list[str]] = {}  # several agents of a service have the same steps
     for software in list_software():
         rows: list[Row] = []
         for key, case in REPLICA_CASES.items():
             if template := software.replication.get(key):
-                rows += [("case", case), *_list_steps(f"1. {template}", "")]
+                rows += [("case", case), *_list_steps(f"1. {template}", "", shell)]
         if rows:
             services.setdefault(tuple(rows), []).append(software.name)
     for steps, names in services.items():
@@ -81,8 +81,8 @@ def _list_limits(book: Runbook) -> Iterator[Row]:
             yield "", words.caution["stop-fences"]
 
 
-def _list_forms(book: Runbook) -> Iterator[Row]:
+def _list_forms(book: Runbook, shell: str | None) -> Iterator[Row]:
     if book.power:
-        yield from _list_steps(f"1. {book.power}", "first")
+        yield from _list_steps(f"1. {book.power}", "first", shell)
     for at, form in enumerate(book.form.values()):
-        yield from _list_steps(f"1. {form['step']}", "or" if at else "step")
+        yield from _list_steps(f"1. {form['step']}", "or" if at else "step", shell)

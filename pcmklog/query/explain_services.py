@@ -16,13 +16,13 @@ from pcmklog.words import full_stop, listing
 Row = tuple[str, str]
 
 
-def describe_agent_line(line: str, program: str, message: str) -> list[Row]:
+def describe_agent_line(line: str, program: str, message: str, shell: str | None = None) -> list[Row]:
     """Return the class, the cause and the step of a line, whose `message` a `program` wrote; nothing if unknown."""
     found = read_agent_line(line, program, message)
-    return [*_describe_meaning(found)] if found else []
+    return [*_describe_meaning(found, shell)] if found else []
 
 
-def _describe_meaning(found: AgentLine) -> Iterator[Row]:
+def _describe_meaning(found: AgentLine, shell: str | None) -> Iterator[Row]:
     meaning, software, values = found
     yield "service", software.name
     yield "means", full_stop(SORTS[meaning.means].capitalize())
@@ -31,7 +31,7 @@ def _describe_meaning(found: AgentLine) -> Iterator[Row]:
     if meaning.means == "symptom" and software.has_own_log:
         log = " or ".join(list_service_logs(software, None)) or "the service's own log"
         yield "look in", f"{log}, just before this line"
-    yield from (("" if at else "step", line) for at, line in enumerate(found.write_step_lines()))
+    yield from (("" if at else "step", line) for at, line in enumerate(found.write_step_lines(shell)))
     yield "prevent", meaning.entry.get("prevent", "")
 
 

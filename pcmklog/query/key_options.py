@@ -23,6 +23,7 @@ class KeyOptions(TypedDict, total=False):
     select: Sequence[str]  # codes or families of rules
     ignore: Sequence[str]
     display_tz: str | None  # `Europe/Berlin`, `+08:00`, `utc`, or `node` for the zone of the nodes
+    cluster_shell: str | None  # `pcs` or `crmsh`, for the advice if the bundle does not show which is used
 
 
 def list_message_folders(options: KeyOptions) -> list[Path]:

@@ -36,6 +36,7 @@ def open_if_cached(paths: Sequence[Path], options: Options, needed: str = FINDIN
         return None
     store, bundle = found
     store.zone = display.choose_display_zone(store, options.get("display_tz"))
+    store.cluster_shell = options.get("cluster_shell")
     return SavedAnalysis(store, bundle, store.results[FINDINGS])
 
 
@@ -44,11 +45,11 @@ def open_if_current(
 ) -> SavedAnalysis | None:
     """Open a saved database as it is; return None if any part of the analysis has to be redone.
 
-    Saved findings give times in UTC, so another display zone is possible only without `shows_findings`.
+    Saved findings are worded without a display zone or a cluster shell, so both need `shows_findings` to be false.
     """
     if len(paths) != 1 or not saved.is_saved_database(Path(paths[0])):
         return None
-    same = SAME_FINDINGS if shows_findings else SAME_FINDINGS | {"display_tz"}
+    same = SAME_FINDINGS if shows_findings else SAME_FINDINGS | {"display_tz", "cluster_shell"}
     if find_unknown_options(options) or any(value for name, value in options.items() if name not in same):
         return None
     store = Store(bare=True)
@@ -57,4 +58,5 @@ def open_if_current(
     if findings is None:
         return None
     store.zone = display.choose_display_zone(store, options.get("display_tz"))
+    store.cluster_shell = options.get("cluster_shell")
     return SavedAnalysis(store, old.bundle, findings)

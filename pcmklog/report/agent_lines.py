@@ -30,11 +30,12 @@ class AgentLine(NamedTuple):
     software: Software
     values: dict[str, str]
 
-    def write_step_lines(self) -> list[str]:
+    def write_step_lines(self, shell: str | None = None) -> list[str]:
         """Return the sentences and commands of its step."""
         if not (step := write_step(self.meaning, self.software, self.values)):
             return []
-        steps = render_steps(f"1. {step}", Environment(), self.values.get, lambda: SIGNS.get(self.meaning.means, ()))
+        environment = Environment().with_facts(shell=shell)
+        steps = render_steps(f"1. {step}", environment, self.values.get, lambda: SIGNS.get(self.meaning.means, ()))
         return [line.strip() for one in steps for line in state_goals(one).text.splitlines()]
 
 

@@ -8,7 +8,7 @@ from typing import Annotated
 import typer
 
 from pcmklog.cli.app import FAILED, FINE, app, report_errors
-from pcmklog.cli.options import DebugOption, RulesOption
+from pcmklog.cli.options import ClusterShellOption, DebugOption, RulesOption
 from pcmklog.cli.terminal import use_pager, write_stdout
 from pcmklog.model import PcmklogError
 
@@ -18,6 +18,7 @@ def explain(
     words: Annotated[list[str], typer.Argument(metavar="LINE|CODE|NAME", show_default=False, hidden=True)] = [],  # noqa: B006 - typer copies it
     *,
     rules: RulesOption = [],  # noqa: B006 - typer copies it
+    cluster_shell: ClusterShellOption = None,
     debug: DebugOption = False,
 ) -> int:
     """Explain a line, rule, problem, agent, option or guide.
@@ -46,11 +47,11 @@ def explain(
         if not text.strip():
             raise PcmklogError("There is no line to explain: name one in quotes, or pipe lines into it.")
         checks = load_rules(rules)
-        if page := describe_name(text, checks):
+        if page := describe_name(text, checks, cluster_shell):
             with use_pager():
                 write_stdout(page)
             return FINE
-        found = [*explained(text, load_messages(rules), checks)]
+        found = [*explained(text, load_messages(rules), checks, cluster_shell)]
         with use_pager():
             write_stdout("\n".join(map(format_explanation, found)))
         return FINE if any(each.is_known for each in found) else FAILED

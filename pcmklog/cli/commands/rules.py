@@ -8,7 +8,7 @@ import typer
 
 from pcmklog.cli.app import HELP, PLAIN, app, report_errors
 from pcmklog.cli.arguments import BriefGroup, BriefTyper
-from pcmklog.cli.options import DebugOption, RulesOption
+from pcmklog.cli.options import ClusterShellOption, DebugOption, RulesOption
 from pcmklog.cli.terminal import use_pager, write_stdout
 
 rules_app = BriefTyper(cls=BriefGroup, help="List the rules, or explain one.", context_settings=HELP, **PLAIN)
@@ -31,6 +31,7 @@ def rules_show(
     code: Annotated[str, typer.Argument(help="The code of a rule, such as ORD101.", show_default=False)],
     *,
     rules: RulesOption = [],  # noqa: B006 - typer copies it
+    cluster_shell: ClusterShellOption = None,
     debug: DebugOption = False,
 ) -> None:
     """Explain one rule: pcmklog rules show ORD101."""
@@ -38,7 +39,7 @@ def rules_show(
         from pcmklog.query.explain import describe_rule
         from pcmklog.rule import rules as all_rules
 
-        page = describe_rule(code, all_rules(rules))
+        page = describe_rule(code, all_rules(rules), cluster_shell)
         with use_pager():
             write_stdout(page)
 

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 
 from pcmklog.cli.app import FINE, app, get_signal_exit_status, report_errors
-from pcmklog.cli.options import ColorOption, ColourMode, DebugOption, RulesOption
+from pcmklog.cli.options import ClusterShellOption, ColorOption, ColourMode, DebugOption, RulesOption
 from pcmklog.cli.outputs import protect_inputs
 from pcmklog.cli.terminal import should_use_colour, write_stdout
 
@@ -59,6 +59,7 @@ def watch(  # noqa: PLR0913 - one parameter an option
     display_tz: Annotated[
         str | None, typer.Option(metavar="ZONE", help="Show times in a time zone other than this machine's.")
     ] = None,
+    cluster_shell: ClusterShellOption = None,
     color: ColorOption = ColourMode.AUTO,
     rules: RulesOption = [],  # noqa: B006 - typer copies it
     quiet: Annotated[bool, typer.Option("--quiet", "-q", help="Do not print what is being watched.")] = False,
@@ -96,6 +97,7 @@ def watch(  # noqa: PLR0913 - one parameter an option
         config.options = {
             "rules": rules, "baseline": baseline, "display_tz": display_tz or zone,
             "given": parse_clock_options(None, [zone], []),
+            "cluster_shell": cluster_shell and cluster_shell.value,
             "jobs": 1,
         }  # fmt: skip
         with shown_in(shown):

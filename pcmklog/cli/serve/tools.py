@@ -119,10 +119,11 @@ class Tools:
         from pcmklog.query import explain
         from pcmklog.query.key_options import list_message_folders
 
-        if page := explain.describe_name(text, self._done.checks):
+        if page := explain.describe_name(text, self._done.checks, self._done.store.cluster_shell):
             return [page]
         catalog = analyze.load_messages(list_message_folders(self._options))
-        return map(explain.format_explanation, explain.explain_lines(text, catalog, self._done.checks))
+        found = explain.explain_lines(text, catalog, self._done.checks, self._done.store.cluster_shell)
+        return map(explain.format_explanation, found)
 
     def draft_notes(self) -> Iterable[str]:
         """Give the format and headings for your conclusion.  Write "Cause: Not established." where that is so."""

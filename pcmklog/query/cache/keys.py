@@ -56,7 +56,8 @@ def compute_bundle_key(paths: Sequence[Path], options: KeyOptions) -> str | None
 
 def compute_results_key(options: KeyOptions) -> str | None:
     """Return the name of the results for these options; None with the user's rules, which may depend on anything."""
-    chosen = options.get("display_tz"), [*options.get("select", ())], [*options.get("ignore", ())]
+    wording = options.get("display_tz"), options.get("cluster_shell")
+    chosen = *wording, [*options.get("select", ())], [*options.get("ignore", ())]
     return None if options.get("rules") else hashlib.sha256(ascii(chosen).encode()).hexdigest()[:16]
 
 

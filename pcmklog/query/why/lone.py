@@ -17,7 +17,7 @@ from pcmklog.words import IN_UTC
 
 HEAD_BYTES = 1 << 16
 MAX_BESIDE_BYTES = 1 << 16
-NEED_PIPELINE = ("redact", "display_tz", "database", "rules", "messages")
+NEED_PIPELINE = ("redact", "display_tz", "cluster_shell", "database", "rules", "messages")
 # Log lines, a mail, and the output of crm_mon or a like command.
 MORE_TO_READ = re.compile(rb"\d:\d\d:\d\d|\]: |\((?:ocf|lsb|systemd|stonith):|<resource ")
 

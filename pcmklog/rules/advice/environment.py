@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
 
 from pcmklog.ingest.files.records import list_records
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.model import Finding
+from pcmklog.model import Finding, PcmklogError
 from pcmklog.rules.advice.changes import forecast_edits
 from pcmklog.rules.advice.companions import has_clustered_lvm, list_companion_units
 from pcmklog.rules.advice.edits import Edit, Forecast
+from pcmklog.rules.advice.packaging import detect_packaging
 from pcmklog.state.config.commands import list_changing_commands
 from pcmklog.state.config.properties import prove_fencing_disabled
 from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV, find_stack, has_pacemaker
@@ -74,12 +74,6 @@ NEW_PROPERTIES = Query(
 select 1 from setting where file = 'cib.xml' and path in ('property.fencing-enabled', 'property.fencing-timeout')
 """,
 )
-PACKAGING = {
-    "deb": re.compile(r"(?i)debian|ubuntu|\+deb\d|~bpo|-pve\d"),
-    "zypper": re.compile(r"(?i)suse|sles|-1[25]0\d{3}\."),
-    "rpm": re.compile(r"(?i)red ?hat|centos|rocky|alma|fedora|\.el\d|\.fc\d"),
-}
-"""What the versions of packages and the name of the distribution look like."""
 
 
 @dataclass(frozen=True)
@@ -203,12 +197,24 @@ def _detect_tools(store: Store) -> Environment:
     used = {"pcs" for tool in tools if tool.startswith("pcs")} | {"crmsh" for _ in tools & {"crmsh", "crm status"}}
     used |= {row.value for row in store.settings("cib.xml", "listing.shell")}
     shells = _find_typed_shell(store) or used or releases.keys() & {"pcs", "crmsh"}
-    packaging = [name for name, sign in PACKAGING.items() if any(sign.search(row.version) for row in packages)]
     return Environment({}, releases).with_facts(
-        shell=min(shells, key=FACTS["shell"].index, default=None),
-        packaging=packaging[0] if len(packaging) == 1 else None,
+        shell=_choose_shell(shells, store.cluster_shell),
+        packaging=detect_packaging(store, [row.version for row in packages]),
         property_names="new" if store.rows(NEW_PROPERTIES) else "old",
     )
+
+
+def check_cluster_shell(name: str | None) -> None:
+    """Raise PcmklogError if the user has chosen a shell for which there are no commands."""
+    if name and name not in FACTS["shell"]:
+        raise PcmklogError(f"The cluster shell must be pcs or crmsh, not {name}.")
+
+
+def _choose_shell(shown: Collection[str], preferred: str | None) -> str | None:
+    """Return the shell that the bundle shows.  The user's choice decides if it shows neither or both."""
+    if preferred and len(shown) != 1:
+        return preferred
+    return min(shown, key=FACTS["shell"].index, default=None)
 
 
 def _find_typed_shell(store: Store) -> set[str]:
