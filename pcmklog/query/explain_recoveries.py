@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pcmklog.parsers.software.facts import list_software
+from pcmklog.rules.advice.cautions import WITH_STOPS, load_cautions
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.hazard_steps import load_words
 from pcmklog.rules.advice.render import render_steps, state_goals
-from pcmklog.rules.advice.runbook import WITH_STOPS, Runbook, load_guides, load_runbooks
+from pcmklog.rules.advice.runbook import Runbook, load_guides, load_runbooks
 from pcmklog.words import fill_placeholders
 
 Row = tuple[str, str]
@@ -78,7 +79,7 @@ def _list_limits(book: Runbook) -> Iterator[Row]:
         names = "<resources>" if name in ABOUT_RESOURCES else "<nodes>"
         yield "effect", fill_placeholders(words.announcement[name], {"names": names})
         if name in WITH_STOPS:
-            yield "", words.caution["stop-fences"]
+            yield "", load_cautions()["failed-stop"]["general"]
 
 
 def _list_forms(book: Runbook, shell: str | None) -> Iterator[Row]:

@@ -122,6 +122,15 @@ def has_same_content(cib: str, other: str) -> bool:
     return first == second
 
 
+def list_interrupted(cib: str, node: str) -> set[str]:
+    """Return the primitives that the scheduler stops or demotes when an offline node joins."""
+    done, _ = _run_on_file(cib, ["crm_simulate", "--xml-file=cib.xml", f"--node-up={node}", "--simulate", "--output-as=xml"])
+    if "<cluster_status" not in done.stdout:
+        raise ToolError(done.stderr + done.stdout)
+    actions = _parse(done.stdout).findall("transition/rsc_action")
+    return {action.attrib["resource"].partition(":")[0] for action in actions if action.get("op") in ("stop", "demote")}
+
+
 def _run_transitions(root: Element, promotion_score: str | None) -> Settled:
     for pair in root.iterfind("configuration/crm_config//nvpair"):  # the names of Pacemaker 3.0.2
         pair.set("name", re.sub("^fencing-", "stonith-", pair.get("name", "")))

@@ -17,7 +17,19 @@ from pcmklog.store import Store
 from pcmklog.words import Zone
 
 COVERED_OPTIONS = frozenset(
-    ("cache", "cluster_shell", "display_tz", "given", "jobs", "limits", "messages", "progress", "say", "secrets", "steps")
+    (
+        "cache",
+        "cluster_shell",
+        "display_tz",
+        "given",
+        "jobs",
+        "limits",
+        "messages",
+        "progress",
+        "say",
+        "secrets",
+        "steps",
+    )
 )
 """Options that are part of an answer's key, or do not change it.  Stand-ins are not: their map grows."""
 

@@ -3,6 +3,7 @@
 commands/*.toml   the table: purpose, effect, spellings and source of each command
 table.py          loads it, and chooses the spelling for an environment
 environment.py    what the bundle says about a node: stack, init system, shell, releases
+packaging.py      the package manager, from versions and paths
 arguments.py      the values for the placeholders of a command, checked by type
 guard.py          the effect that a step declares; what can lose data needs a sign of its damage (damages.toml)
 signs.py          the signs in the evidence of a finding
@@ -10,6 +11,8 @@ render.py         turns the steps that a rule wrote into the text of a finding
 next_step.py      chooses the step that a summary shows
 runbook.py        loads runbooks/*.toml: the recoveries that were played
 recovery.py       gives or withholds a runbook, by conditions.py and the state at the end (final_state.py)
+interruptions.py  forecasts which running services a runbook moves or restarts
+cautions.py       words that forecast and the other side effects of a runbook (cautions.toml)
 hazard_steps.py   words a hazard (hazards.toml)
 plan.py           puts hazards, repairs and runbooks together
 """

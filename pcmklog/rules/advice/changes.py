@@ -5,10 +5,11 @@ from __future__ import annotations
 from math import inf
 
 from pcmklog import packaged
-from pcmklog.rules.advice.edits import MAY_UNFENCE, Edit, Forecast
+from pcmklog.rules.advice.edits import MAY_UNFENCE, UNFENCING_UNKNOWN, Edit, Forecast
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.placement.history import find_input
 from pcmklog.state.resources.held_stops import HeldStop, find_failed_stop
+from pcmklog.state.unfencing import judge_unfencing
 from pcmklog.store import Store
 
 ENABLE_FENCING = Edit("set-property", ("stonith-enabled", "true"))
@@ -17,7 +18,10 @@ ENABLE_FENCING = Edit("set-property", ("stonith-enabled", "true"))
 def forecast_edits(store: Store, edits: tuple[Edit, ...]) -> Forecast:
     """Return what the edits of a step would do to the newest configuration of a bundle."""
     if edits[-1].is_of_fence_device and find_input(store) is None:
-        return Forecast(additions=(MAY_UNFENCE,))
+        unfencing = judge_unfencing(store)
+        if unfencing.is_no:
+            return Forecast()
+        return Forecast(additions=(MAY_UNFENCE if unfencing.is_yes else UNFENCING_UNKNOWN,))
     if edits[-1] == ENABLE_FENCING and (stop := _find_stop_beyond_cib(store)):
         words = packaged.table("pcmklog.rules.advice", "trial.toml")["fences-by-logs"]
         return Forecast(words.format(node=stop.node or "a node", resource=stop.resource))

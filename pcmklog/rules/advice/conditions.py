@@ -8,6 +8,7 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from pcmklog.model import Goal
 from pcmklog.rules.advice.companions import QDEVICE
 from pcmklog.rules.advice.final_state import FinalState
+from pcmklog.rules.advice.interruptions import forecast_runbook, list_displaced, list_untried
 from pcmklog.rules.advice.runbook import MISSING_DAEMONS, PACEMAKER_RESTARTED, WITHOUT_CIB
 from pcmklog.rules.advice.table import load_commands
 from pcmklog.state.nodes.roster import WITH_COROSYNC, WITHOUT_COROSYNC
@@ -131,14 +132,6 @@ def _list_late(goal: Goal, state: FinalState) -> Collection[str]:
     return _list_lost(state) if state.running else goal.nodes
 
 
-def _list_moving(goal: Goal, state: FinalState) -> Collection[str]:
-    if state.placement is None:
-        return ()
-    places = state.find_places().items()
-    hosts = {name: {*(place.promoted or place.nodes)} for name, place in places if place.state == "running"}
-    return consequences.list_disturbed(state.placement, goal.nodes, goal.get("resource"), hosts)
-
-
 def needs_respawn(goal: Goal, state: FinalState) -> bool:
     """Return whether a restart of Pacemaker on one node could hang, and a new pacemakerd would bring its daemons up."""
     if goal.name != PACEMAKER_RESTARTED or goal.form == WITHOUT_CIB or len(goal.nodes) != 1 or state.placement is None:
@@ -180,15 +173,13 @@ CHECKS: Mapping[str, Callable[[Goal, FinalState], bool]] = {
     "unit-serves-no-resource": lambda goal, state: _is_unit_free(goal, state, goal.nodes),
 }
 ANNOUNCEMENTS: Mapping[str, Callable[[Goal, FinalState], Iterable[str]]] = {
-    "moves": _list_moving,
-    "stops": lambda goal, state: (
-        consequences.list_displaced(state.placement, goal.get("resource")) if state.placement else ()
-    ),
+    "moves": lambda goal, state: forecast_runbook(goal, state).services,
+    "stops": list_displaced,
     "restarts": lambda goal, state: (
         collect_reachable(map_successors(state.placement.cib), goal.get("resource")) if state.placement else ()
     ),
     "resync": lambda _, state: list_replicated(state.placement.cib) if state.placement else (),
-    "first-start": lambda goal, state: {goal.get("resource")}.intersection(state.untried),
+    "first-start": list_untried,
     "checks": lambda goal, _: [goal.get("resource") or "the services"],
     "lone-start": lambda goal, state: goal.nodes if _can_act_alone(goal, state) else (),
     "startup-fencing": _list_unseen,

@@ -6,7 +6,9 @@ from typing import NamedTuple
 
 SET_COROSYNC = "set-corosync"
 """The edit of corosync.conf, with a path and a value; those of the CIB are in parsers/cib/edits.py."""
-MAY_UNFENCE = "In a cluster with fence_scsi or fence_mpath, a change of a fence device restarts the services."
+MAY_UNFENCE = "This cluster uses unfencing, so changing a fence device's parameters restarts the running resources."
+"""The caution for a cluster that is known to use unfencing."""
+UNFENCING_UNKNOWN = "If the cluster uses fence_scsi or fence_mpath, this change restarts the running resources."
 
 
 class Edit(NamedTuple):

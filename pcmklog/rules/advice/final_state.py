@@ -8,7 +8,6 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from pcmklog.model import Event, Finding
-from pcmklog.parsers.software.facts import find_software
 from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.hazards import Hazard, list_hazards, list_hazards_in_cib, list_unseen, list_unsettled_settings
@@ -29,7 +28,7 @@ from pcmklog.state.resources.outside.strays import Stray, list_strays
 from pcmklog.state.resources.places import Place, find_places, read_service_history
 from pcmklog.state.resources.untried import list_untried
 from pcmklog.state.sequences.daemon_run import MCP
-from pcmklog.state.status.status_facts import list_status_facts
+from pcmklog.state.unfencing import list_unfencers
 from pcmklog.store import Store, once
 
 if TYPE_CHECKING:
@@ -63,6 +62,7 @@ class FinalState:
     given_up: Collection[str] = ()  # the nodes whose pacemakerd runs on, and no longer respawns some daemon
     find_places: Callable[[], Mapping[str, Place]] = dict  # where the resources run
     remotes: Collection[str] = ()  # the remote and guest nodes, for those that no CIB lists
+    failed_stops: Collection[str] = ()  # the resources that have failed to stop at some time in the logs
 
     @property
     def running(self) -> list[str]:
@@ -123,7 +123,7 @@ def read_final_state(store: Store) -> FinalState:
         {absence.node for absence in absences if absence.rejoined is None and not absence.is_planned},
         list_unconfirmed(store),
         list_ahead(store),
-        _list_unfencers(store),
+        list_unfencers(store),
         list_untried(store),
         started,
         lambda node: detect_environment(store, Finding(node, "")),
@@ -133,6 +133,7 @@ def read_final_state(store: Store) -> FinalState:
         },
         find_places=lambda: find_places(store),
         remotes=find_remote_nodes(store),
+        failed_stops=history.list_failed_stops(),
     )
 
 
@@ -142,16 +143,6 @@ def _is_of_lasting_run(store: Store, event: Event) -> bool:
     if run is None or run.stopping is not None or event.ts is None:
         return False
     return run.began is None or run.began <= event.ts
-
-
-def _list_unfencers(store: Store) -> set[str]:
-    if placement := load_last_placement(store):
-        from pcmklog.rules.checks.fence_devices import uses_unfencing  # noqa: PLC0415 - only a CIB needs it
-
-        devices = {name for name, resource in placement.cib.resources.items() if resource.is_fence_device}
-        return devices if uses_unfencing(placement.cib) else set()
-    facts = list_status_facts(store)
-    return {fact.name for fact in facts if find_software(fact.action).fencing.get("kind") == "storage"}
 
 
 def read_cib_state(placement: Placement) -> FinalState:

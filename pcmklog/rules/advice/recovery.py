@@ -7,26 +7,25 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from pcmklog.model import AdviceStep, Goal
+from pcmklog.rules.advice.cautions import Cautions
 from pcmklog.rules.advice.conditions import ANNOUNCEMENTS, CHECKS, needs_respawn
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.guard import continue_sentence
 from pcmklog.rules.advice.hazard_steps import load_words, render_template
-from pcmklog.rules.advice.render import REFERENCE, fill_text, list_values, parse_reference
+from pcmklog.rules.advice.render import fill_text, list_values
 from pcmklog.rules.advice.runbook import (
     FAILURE_CLEARED,
     MISSING_DAEMONS,
     NODE_RUNS,
     STARTS,
     UNIT_STOPPED,
-    WITH_STOPS,
     WITHOUT_CIB,
     load_runbooks,
 )
-from pcmklog.rules.advice.table import FAILED_STOP, load_commands
 from pcmklog.state.hazards import Hazard
 from pcmklog.state.nodes.roster import WITHOUT_COROSYNC
-from pcmklog.words import fill_placeholders, list_first, listing
+from pcmklog.words import fill_placeholders, listing
 
 MAX_RUNBOOKS = 2
 MAX_NAMED = 4
@@ -102,6 +101,7 @@ class Recovery:
         self.state = state
         self._given: list[str] = []
         self._is_stop_withheld = False
+        self._cautions = Cautions()
 
     def rule_on(self, goal: Goal) -> Ruling:
         """Return the steps to a goal, or why there are none."""
@@ -174,19 +174,9 @@ class Recovery:
         return "pacemaker" if self.state.nodes.get(node) == "no pacemaker" else goal.form
 
     def _list_notes(self, goal: Goal) -> Iterator[str]:
-        for name in load_runbooks()[goal.name].announces:
-            if names := sorted(ANNOUNCEMENTS[name](goal, self.state)):
-                yield fill_placeholders(load_words().announcement[name], {"names": list_first(names, MAX_NAMED)})
-                if name in WITH_STOPS and not _warns_of_failed_stop(goal):
-                    yield load_words().caution["stop-fences" if self.state.environment.may_fence else "stop-blocks"]
+        yield from self._cautions.write(goal, self.state)
         if not self._given and (unseen := self._list_unseen(goal)):
             yield name_hazards(load_words().withheld["unseen-note"], unseen, "or")
-
-
-def _warns_of_failed_stop(goal: Goal) -> bool:
-    """Return whether a command of a runbook says by itself what a failed stop costs."""
-    references = map(parse_reference, REFERENCE.findall(load_runbooks()[goal.name].form[goal.form]["step"]))
-    return any(FAILED_STOP in load_commands()[reference.name].default.consequence for reference in references)
 
 
 def _render(template: str, goal: Goal, notes: str, environment: Environment) -> list[AdviceStep]:

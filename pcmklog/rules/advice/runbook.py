@@ -30,7 +30,6 @@ PACKAGE = "pcmklog.rules.advice.runbooks"
 NODE_RUNS, NODE_RESTARTED, PACEMAKER_RESTARTED = STARTS = ("node-runs", "node-restarted", "pacemaker-restarted")
 FAILURE_CLEARED, FENCING_RETRIED, UNIT_STOPPED = "failure-cleared", "fencing-retried", "unit-stopped"
 MISSING_DAEMONS, WITHOUT_CIB = "missing-daemons", "without-cib"  # forms of pacemaker-restarted
-WITH_STOPS = ("moves", "checks", "restarts")  # announcements that are followed by what a failed stop costs
 
 
 @dataclass(frozen=True)

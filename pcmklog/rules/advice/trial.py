@@ -9,11 +9,11 @@ from itertools import islice
 from pcmklog import packaged
 from pcmklog.parsers.cib.edits import apply_edits
 from pcmklog.rules.advice.edits import MAY_UNFENCE, SET_COROSYNC, Caution, Edit, Forecast
-from pcmklog.rules.checks.fence_devices import uses_unfencing
 from pcmklog.rules.checks.regressions import Defects, list_defects
 from pcmklog.rules.checks.setup import Setup
 from pcmklog.state.placement.consequences import list_newly_fenced
 from pcmklog.state.placement.needs import collect_reachable, map_successors
+from pcmklog.state.unfencing import uses_unfencing
 from pcmklog.store import Store, once
 from pcmklog.words import listing
 

@@ -127,12 +127,6 @@ def has_watchdog_fencing(cib: Cib) -> bool:
     return parse_duration_ms(cib.properties.text("stonith-watchdog-timeout").strip().removeprefix("-")) > 0
 
 
-def uses_unfencing(cib: Cib) -> bool:
-    """Return whether a resource provides or requires unfencing, which then all services require by default."""
-    values = (resource.meta.text(name) for resource in cib.resources.values() for name in ("provides", "requires"))
-    return cib.is_fencing_enabled and "unfencing" in values
-
-
 def _read_action(cib: Cib, device: Resource) -> str:
     """Return the action that a device is set to run in place of the cluster's fencing action, or ""."""
     return device.parameters.text("pcmk_off_action" if cib.fences_by_power_off else "pcmk_reboot_action")

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Collection, Iterator, Mapping
 from functools import lru_cache
 from typing import TYPE_CHECKING
@@ -10,7 +9,7 @@ from typing import TYPE_CHECKING
 from pcmklog.parsers.cib.values import PROMOTED
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.placement.history import explain_cib
-from pcmklog.state.placement.needs import list_provided, map_primaries, map_tied
+from pcmklog.state.placement.needs import list_provided, map_tied
 from pcmklog.words import natural
 
 if TYPE_CHECKING:
@@ -91,43 +90,30 @@ def _list_stopped_if_managed(cib: Cib) -> tuple[str, ...]:
     )
 
 
-def list_disturbed(
-    placement: Placement, nodes: Collection[str], resource: str, last_hosts: Mapping[str, set[str]]
-) -> set[str]:
-    """Return the running services that may move or restart once some nodes, or all, may run a resource, or any.
+def map_last_hosts(placement: Placement, logged: Mapping[str, set[str]]) -> dict[str, set[str]]:
+    """Return the nodes on which each running resource works at the end.
 
-    An input of the scheduler lacks the result of its own transition, so the `last_hosts` of the logs come first.
+    An input of the scheduler lacks the result of its own transition, so the `logged` hosts come first.  An empty set
+    there means that the resource has stopped.
     """
-    cib, hosts = placement.cib, _map_hosts(placement)
-    for name in last_hosts.keys() & placement.resources.keys() & cib.resources.keys():
-        if (known := last_hosts[name] & placement.nodes.keys()) and not cib.resources[name].is_fence_device:
+    cib, hosts = placement.cib, dict(_map_hosts(placement))
+    for name in logged.keys() & placement.resources.keys():
+        if not logged[name]:
+            hosts.pop(name, None)
+        elif (known := logged[name] & placement.nodes.keys()) and not cib.resources[name].is_fence_device:
             hosts[name] = known
-    units, tied = {*cib.units(resource)} & cib.resources.keys(), map_tied(cib)
-    within = tied[min(units)] if units else hosts.keys()
-    found = {name for name in _list_drawn(placement, nodes or placement.nodes, hosts) if name in within}
-    for name, primaries in map_primaries(cib).items():  # what runs goes with what is placed anew, in both directions
-        for pair in ({name, primary} for primary in primaries):
-            waiting, is_group = pair - hosts.keys(), len({_name_service(cib, own) for own in pair}) == 1
-            if waiting and not (units and (is_group or pair.isdisjoint(within))):
-                found.update(own for own in pair if not _is_cloned(cib, own))
-    for order in (order for order in cib.orders if order.is_mandatory and order.then in cib.resources):
-        first, then = [unit for name in order.first for unit in cib.units(name)], cib.resources[order.then]
-        is_waiting = then.kind == "clone" and not then.meta.flag("interleave")
-        if is_waiting and any(_is_cloned(cib, unit) and (not units or unit in units) for unit in first):
-            found.update(cib.units(order.then))
-    services = {_name_service(cib, name) for name in found if name in hosts}
-    return {service for service in services if _is_serving(cib, service, hosts)}
+    return hosts
 
 
-def _is_serving(cib: Cib, service: str, running: Collection[str]) -> bool:
+def is_serving(cib: Cib, service: str, running: Collection[str]) -> bool:
     """Return whether a service runs whole, or more of it than an address or a disk."""
     active = [cib.resources[name] for name in cib.units(service) if name in running]
     return len(active) == len(cib.units(service)) or not all(any(_list_exclusive(own)) for own in active)
 
 
-def list_displaced(placement: Placement, resource: str = "") -> set[str]:
+def list_displaced(placement: Placement, hosts: Mapping[str, set[str]], resource: str = "") -> set[str]:
     """Return the running services that may have to make room once a resource, or any that is down, starts."""
-    cib, hosts = placement.cib, _map_hosts(placement)
+    cib = placement.cib
     within = map_tied(cib).get(next(iter(cib.units(resource)), ""), placement.resources)
     starting = {name for name in within if name in cib.resources and name not in hosts}
     apart = (own for own in cib.colocations if own.score < 0 and not starting.isdisjoint(cib.units(own.primary)))
@@ -135,31 +121,12 @@ def list_displaced(placement: Placement, resource: str = "") -> set[str]:
     if starting and cib.properties.text("placement-strategy", "default") != "default":
         highest = max(cib.resources[name].meta.number("priority") for name in starting)
         found.update(name for name in hosts if cib.resources[name].meta.number("priority") < highest)
-    return {_name_service(cib, name) for name in found if name in hosts}
+    return {name_service(cib, name) for name in found if name in hosts}
 
 
-def _is_cloned(cib: Cib, resource: str) -> bool:
-    return resource in cib.resources and cib.resources[resource].is_cloned
-
-
-def _name_service(cib: Cib, resource: str) -> str:
+def name_service(cib: Cib, resource: str) -> str:
+    """Return the outermost group, clone or bundle around a resource, or else the resource itself."""
     return [*cib.ancestors(cib.resources[resource])][-1].id if resource in cib.resources else resource
-
-
-def _list_drawn(placement: Placement, nodes: Collection[str], running: Mapping[str, set[str]]) -> Iterator[str]:
-    """Yield the resources that prefer one of some nodes by more than their stickiness, or have none."""
-    cib = placement.cib
-    scores: Counter[tuple[str, str]] = Counter()
-    for location in (location for location in cib.locations if location.resource in cib.resources):
-        scores.update({(_name_service(cib, location.resource), node): n for node, n in location.scores.items()})
-    for name, hosts in running.items():
-        resource, service = cib.resources[name], _name_service(cib, name)
-        if resource.is_cloned and not placement.resources[name].promoted_on:
-            continue
-        stickiness = resource.meta.number("resource-stickiness", int(resource.is_cloned)) * len(cib.units(service))
-        staying = max(scores[service, host] for host in hosts) + stickiness
-        if any(scores[service, node] + (not stickiness) > staying for node in nodes if node not in hosts):
-            yield name
 
 
 def uses_unit(placement: Placement, unit: str, nodes: Collection[str] | None) -> bool:

@@ -121,6 +121,11 @@ class ServiceHistory:
         """Return the good results of a start, stop, promotion, demotion or migration, in order of time."""
         return [row for row in self.results.get(name, ()) if row.task == task and row.ok]
 
+    def list_failed_stops(self) -> set[str]:
+        """Return the resources that have failed to stop at any time."""
+        stops = ((name, row) for name, rows in self.results.items() for row in rows if row.task == "stop")
+        return {name for name, row in stops if row.result is not None and not row.ok}
+
     def list_hosts(self, name: str, before: float) -> list[str]:
         """Return the nodes that ran a resource before a time, or since an unknown one."""
         return [run.node for run in self.runs.get(name, ()) if run.since is None or run.since < before]

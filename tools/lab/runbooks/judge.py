@@ -5,6 +5,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from pcmklog.rules.advice.cautions import load_cautions
 from pcmklog.rules.advice.hazard_steps import load_words
 
 REPEATED = ("late-fencing", "unclean-stop")  # they announce a fencing, after which the step is to be repeated
@@ -37,7 +38,11 @@ class Outcome:
 
 def list_announced(text: str, *kinds: str) -> set[str]:
     """Return the names in the announcements of some kinds that a text has."""
-    sentences = (re.escape(load_words().announcement[kind].removesuffix(".")) + "[.:]" for kind in kinds)
+    wordings = [load_words().announcement[kind] for kind in kinds]
+    if "moves" in kinds:
+        wordings += load_cautions()["interruption"].values()
+    escaped = (re.escape(wording.removesuffix(".")) + "[.:]" for wording in wordings)
+    sentences = (re.sub(r"<nodes>|<attributes>", "[^:]+?", sentence) for sentence in escaped)
     listings = (found for sentence in sentences for found in re.findall(sentence.replace("<names>", "([^.]+?)"), text))
     return {name for listing in listings for name in re.split(r", | and ", listing)}
 
