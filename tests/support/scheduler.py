@@ -124,7 +124,9 @@ def has_same_content(cib: str, other: str) -> bool:
 
 def list_interrupted(cib: str, node: str) -> set[str]:
     """Return the primitives that the scheduler stops or demotes when an offline node joins."""
-    done, _ = _run_on_file(cib, ["crm_simulate", "--xml-file=cib.xml", f"--node-up={node}", "--simulate", "--output-as=xml"])
+    done, _ = _run_on_file(
+        cib, ["crm_simulate", "--xml-file=cib.xml", f"--node-up={node}", "--simulate", "--output-as=xml"]
+    )
     if "<cluster_status" not in done.stdout:
         raise ToolError(done.stderr + done.stdout)
     actions = _parse(done.stdout).findall("transition/rsc_action")

@@ -49,6 +49,9 @@ def forecast_runbook(goal: Goal, state: FinalState) -> Interruptions:
     if not (nodes or resets):
         return Interruptions()
     moves = {service: set[str]() for service in model.list_replaced()} | model.map_moves(nodes)
+    if moves:
+        rebalanced = model.list_rebalanced(_list_members(placement, state))
+        moves = {service: set[str]() for service in rebalanced} | moves
     found = Interruptions(moves, model.list_restarts({*moves, *resets}), resets)
     if found.services == model.running:
         return found
@@ -89,8 +92,15 @@ def _list_available(goal: Goal, placement: Placement, state: FinalState) -> list
     """Return the nodes that can take over resources after a runbook."""
     if goal.nodes and goal.name not in STARTS:
         return [*goal.nodes]
-    members = [node for node in placement.nodes if state.nodes.get(node, "member") == "member"]
-    return [node for node in goal.nodes or members if not _stays_in_standby(node, placement)]
+    if goal.nodes:
+        return [node for node in goal.nodes if not _stays_in_standby(node, placement)]
+    return _list_members(placement, state)
+
+
+def _list_members(placement: Placement, state: FinalState) -> list[str]:
+    """Return the nodes that can run resources now; a node whose state is not known counts."""
+    members = (node for node in placement.nodes if state.nodes.get(node, "member") == "member")
+    return [node for node in members if not _stays_in_standby(node, placement)]
 
 
 def _stays_in_standby(node: str, placement: Placement) -> bool:

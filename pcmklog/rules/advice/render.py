@@ -51,7 +51,7 @@ from pcmklog.rules.advice.guard import (
 )
 from pcmklog.rules.advice.runbook import load_runbooks
 from pcmklog.rules.advice.signs import list_signs
-from pcmklog.rules.advice.table import FAILED_STOP, Choice, Spelling, find_by_spelling, load_commands
+from pcmklog.rules.advice.table import FAILED_STOP, WORKING_FENCING, Choice, Spelling, find_by_spelling, load_commands
 from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV
 from pcmklog.words import COMMAND, PLACEHOLDER, STEP, fill_placeholders, laid_out, listing
 
@@ -483,6 +483,8 @@ class _Renderer:
     def _render_warning(self, spelling: Spelling, lookup: Lookup) -> str:
         if not spelling.precondition:
             return ""
+        working_fencing = ", and fencing works" if self.environment.may_fence else ""
+        spelling = replace(spelling, precondition=spelling.precondition.replace(WORKING_FENCING, working_fencing))
         word = DANGER if spelling.is_drastic else "Caution:"
         outcome = (
             "the node can be fenced" if self.environment.may_fence else "that resource is blocked (fencing is off)"

@@ -9,7 +9,8 @@ An entry of `commands/*.toml` has these keys:
                    standby.  Of our own advice, only runbooks and guides may name it
     log            the log that it reads for the time of a finding: system, kernel, cluster, or Pacemaker's detail log
     drastic        true if it forces an operation, resets a node or cannot be undone; implied by loses-data
-    precondition   completes "Do it only if ..."; required unless the effect is reads or changes
+    precondition   completes "Do it only if ..."; required unless the effect is reads or changes.  It may end with
+                   `<and fencing works>`, which is left out if fencing is disabled
     consequence    completes "This ..."; required with a precondition.  `<failed stop>` is what follows from one
     note           a sentence to show below the command, unless the reference has `note=no`
     on             where it runs: node (that of the finding), any, each, other, or a place in words
@@ -41,6 +42,7 @@ from pcmklog import packaged
 from pcmklog.rules.advice.environment import Conditions, Environment
 
 FAILED_STOP = "<failed stop>"
+WORKING_FENCING = "<and fencing works>"
 PACKAGE = "pcmklog.rules.advice.commands"
 EFFECTS = ("reads", "changes", "interrupts", "loses-data")
 LOGS = ("system", "kernel", "cluster", "detail", "service", "all-services", "agent", "other")

@@ -17,7 +17,7 @@ from pcmklog.state.placement.consequences import is_serving, name_service
 from pcmklog.state.placement.needs import Graph, collect_reachable, map_primaries, map_tied
 
 if TYPE_CHECKING:
-    from pcmklog.parsers.cib.model import Cib, Location
+    from pcmklog.parsers.cib.model import Cib, Location, Resource
 
 
 class Disturbances:
@@ -43,6 +43,11 @@ class Disturbances:
             if targets := self._find_better_nodes(services, nodes):
                 moves |= dict.fromkeys(services & self.running, targets)
         return moves
+
+    def list_rebalanced(self, nodes: Collection[str]) -> set[str]:
+        """Return the services without stickiness that may move between some nodes when the load changes."""
+        candidates = self.map_moves(nodes)
+        return {service for service in candidates if not self._sum_stickiness(self._companions[service])}
 
     def list_replaced(self) -> set[str]:
         """Return the services that are colocated with a stopped resource, and are placed again when that starts."""
@@ -135,15 +140,22 @@ class Disturbances:
     def _collect_hosts(self, resource: str) -> set[str]:
         return {host for unit in self._cib.units(resource) for host in self._hosts.get(unit, ())}
 
+    def _list_movable(self, services: Collection[str]) -> list[Resource]:
+        """Return the running resources of some services that are bound to one node, or whose promoted role is."""
+        cib = self._cib
+        active = (cib.resources[unit] for service in services for unit in cib.units(service) if unit in self._hosts)
+        return [resource for resource in active if resource.is_promotable or not resource.is_cloned]
+
+    def _sum_stickiness(self, services: Collection[str]) -> int:
+        movable = self._list_movable(services)
+        return sum(resource.meta.number("resource-stickiness", int(resource.is_cloned)) for resource in movable)
+
     def _find_better_nodes(self, services: Collection[str], nodes: Collection[str]) -> set[str]:
         """Return the nodes that score at least as high as the current one; Pacemaker breaks a tie by the load."""
-        cib = self._cib
-        active = [cib.resources[unit] for service in services for unit in cib.units(service) if unit in self._hosts]
-        movable = [resource for resource in active if resource.is_promotable or not resource.is_cloned]
-        if not movable:
+        hosts = {host for resource in self._list_movable(services) for host in self._hosts[resource.id]}
+        if not hosts:
             return set()
-        hosts = {host for resource in movable for host in self._hosts[resource.id]}
-        stickiness = sum(resource.meta.number("resource-stickiness", int(resource.is_cloned)) for resource in movable)
+        stickiness = self._sum_stickiness(services)
         repulsion = sum(self._repulsion[service] for service in services)
 
         def score_node(node: str) -> int:

@@ -40,7 +40,9 @@ def draw_cluster(seed):
             constraints.append(f'<rsc_order id="o-{first}-{then}" first="{first}" then="{then}"/>')
         if dice.random() < 0.3:
             score = dice.choice(("INFINITY", "INFINITY", "INFINITY", "-INFINITY", 200, -5000))
-            constraints.append(f'<rsc_colocation id="c-{first}-{then}" rsc="{then}" with-rsc="{first}" score="{score}"/>')
+            constraints.append(
+                f'<rsc_colocation id="c-{first}-{then}" rsc="{then}" with-rsc="{first}" score="{score}"/>'
+            )
     defaults = pairs("defaults", f"resource-stickiness={dice.choice((0, 100, 100, 100, 'INFINITY'))}")
     status = node("a") + node("b", state=DOWN) + node("c")
     xml = cib(
@@ -62,7 +64,9 @@ def compare_forecast(seed):
 
 def test_no_interruption_is_unannounced():
     results = {seed: compare_forecast(seed) for seed in range(25)}
-    missed = [seed for seed, (interrupted, named, unmodelled) in results.items() if interrupted - named and not unmodelled]
+    missed = [
+        seed for seed, (interrupted, named, unmodelled) in results.items() if interrupted - named and not unmodelled
+    ]
     assert missed == []
     assert any(interrupted for interrupted, _, _ in results.values())
     assert any(not (named or unmodelled) for _, named, unmodelled in results.values())

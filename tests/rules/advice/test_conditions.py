@@ -89,7 +89,7 @@ def test_pacemakerd_is_replaced_only_where_that_was_played(release, without_attr
 
 def test_a_restart_says_once_what_a_failed_stop_costs():
     (step,) = Recovery(make_state(primitive("db"))).rule_on(Goal("pacemaker-restarted", ("b",))).steps
-    assert "move or restart db" in step.text
+    assert "db may move to b" in step.text
     assert step.text.count("failed stop") + step.text.count("stop fails") == 1
 
 
