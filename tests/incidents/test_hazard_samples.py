@@ -68,7 +68,7 @@ def test_an_unrelated_service_does_not_wait_for_the_backup_of_a_database():
 @pytest.mark.parametrize(
     ("name", "in_order", "absent"),
     [
-        ("quorum-ignored", "keeps rh7-a from its peers.*systemctl start", "Power on"),
+        ("quorum-ignored", "keeps rh7-a from reaching the other nodes.*systemctl start", "Power on"),
         ("failed-stop-without-fencing", "fuser.*cleanup.*would fence ash", "property set stonith-enabled"),
         ("orphan-in-maintenance", "Do not end the maintenance", "maintenance-mode=false"),
         ("remote-in-maintenance", "start pacemaker_remote.*Do not end the maintenance", "maintenance-mode=false"),

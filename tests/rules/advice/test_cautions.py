@@ -122,7 +122,7 @@ def test_a_failed_stop_is_mentioned_only_for_a_resource_that_had_one(failed, may
 @pytest.mark.parametrize(("agent", "names"), [("Dummy", []), ("Filesystem", ["db"])])
 def test_the_first_start_of_a_dummy_resource_takes_nothing(agent, names):
     resources = primitive("db", agent=f'class="ocf" provider="heartbeat" type="{agent}"') + WEB
-    assert list_untried(CLEAR_DB, replace(make_state(resources=resources), untried={"db"})) == names
+    assert [*list_untried(CLEAR_DB, replace(make_state(resources=resources), untried={"db"}))] == names
 
 
 @pytest.mark.parametrize("goal", [Goal("failure-cleared", values=(("resource", "fence"),)), Goal("fencing-retried")])

@@ -105,7 +105,7 @@ def test_a_drastic_step_has_its_precondition_and_effect_and_is_no_next_step():
 
 def test_a_restart_says_what_it_does_on_that_stack():
     assert "if a stop fails, the node can be fenced" in on("corosync", "1. Restart:\n   @restart-cluster")
-    assert "with HA armed" in on("proxmox", "1. Restart:\n   @restart-cluster")
+    assert "If HA is armed" in on("proxmox", "1. Restart:\n   @restart-cluster")
 
 
 def test_the_commands_that_a_user_wrote_out_stay():

@@ -9,7 +9,7 @@ from pcmklog.analyze import analyze, examine
 from pcmklog.model import PcmklogError
 from pcmklog.query.cache.keys import compute_results_key
 from pcmklog.rules.advice.environment import detect_environment
-from tests.state.placement.cibs import ban, cib, primitive
+from tests.state.placement.cibs import cib, primitive
 from tests.support.paths import SAMPLES
 
 pytestmark = pytest.mark.slow
@@ -47,10 +47,10 @@ def test_each_shell_has_its_own_cached_results():
 
 def test_a_saved_database_does_not_keep_the_shell_of_an_earlier_run(tmp_path):
     def uses_pcs(path, **options):
-        return "pcs resource" in json.dumps(analyze([path], page=False, **options)["findings"])
+        return "`pcs " in json.dumps(analyze([path], page=False, **options)["findings"])
 
     plain, with_pcs = tmp_path / "plain.duckdb", tmp_path / "pcs.duckdb"
-    sample = SAMPLES / "rules/RSC805/bad"
+    sample = SAMPLES / "rules/FEN605/bad"
     assert not uses_pcs(sample, database=plain)
     assert uses_pcs(plain, cluster_shell="pcs", database=with_pcs)
     assert not uses_pcs(with_pcs)
@@ -65,8 +65,8 @@ def test_the_setting_chooses_the_shell(run, tmp_path, words):
 
 def test_why_uses_the_shell_for_a_single_cib(run, tmp_path):
     path = tmp_path / "cib.xml"
-    path.write_text(cib(primitive("db"), ban("db", "a") + ban("db", "b")))
-    assert "pcs " in run("why", path, "db", "--cluster-shell", "pcs").stdout
+    path.write_text(cib(primitive("db", "target-role=Stopped"), properties="dc-version=2.1.5"))
+    assert "pcs resource enable db" in run("why", path, "db", "--cluster-shell", "pcs").stdout
 
 
 @pytest.mark.parametrize(
