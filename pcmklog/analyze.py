@@ -355,7 +355,8 @@ def why(
 
     if at is None and (text := find_lone_cib(paths, options)):
         warn_of_unknown_options(options)
-        return ask_file(Path(paths[0]), text, name, secrets=options.get("secrets", False))
+        shell = options.get("cluster_shell")
+        return ask_file(Path(paths[0]), text, name, secrets=options.get("secrets", False), shell=shell)
     from pcmklog.query.why.bundle import ask_bundle
 
     with _open_for_question(paths, options, [name, at]) as done:

@@ -60,6 +60,7 @@ class Chains:
     zone: Zone = IN_UTC
     newest: Placement | None = None  # the state at the end, if this CIB is an earlier one
     warnings: list[AdviceStep] = field(default_factory=list)  # for the steps of the chains that were built
+    shell: str | None = None  # the user's choice of pcs or crmsh; a store has its own
 
     def build(self, reasons: Iterable[Reason], *, with_lifts: bool = True) -> list[Json]:
         """Return a step for each distinct reason, in the same order."""
@@ -131,6 +132,7 @@ class Chains:
 
         properties = self.placement.cib.properties
         own = stack_environment(STACKS.get(properties.text("cluster-infrastructure").lower()))
+        own = own.with_facts(shell=self.shell)
         known = detect_environment(self.store) if self.store else own
         releases = {**own.releases, **known.releases}
         if release := version_key(properties.text("dc-version").partition("-")[0])[:3]:

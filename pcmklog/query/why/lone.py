@@ -17,7 +17,7 @@ from pcmklog.words import IN_UTC
 
 HEAD_BYTES = 1 << 16
 MAX_BESIDE_BYTES = 1 << 16
-NEED_PIPELINE = ("redact", "display_tz", "cluster_shell", "database", "rules", "messages")
+NEED_PIPELINE = ("redact", "display_tz", "database", "rules", "messages")
 # Log lines, a mail, and the output of crm_mon or a like command.
 MORE_TO_READ = re.compile(rb"\d:\d\d:\d\d|\]: |\((?:ocf|lsb|systemd|stonith):|<resource ")
 
@@ -41,7 +41,7 @@ def find_lone_cib(paths: Sequence[Path], options: Mapping[str, Any]) -> CibText 
     return None if len(beside) == text.last + MAX_BESIDE_BYTES or MORE_TO_READ.search(beside) else text
 
 
-def ask_file(path: Path, text: CibText, name: str | None, *, secrets: bool = False) -> Json:
+def ask_file(path: Path, text: CibText, name: str | None, *, secrets: bool = False, shell: str | None = None) -> Json:
     """Return the answer for a resource, a node or, without a name, the whole cluster; `text` is the CIB of the file."""
     placement = explain(parse_cib(text, path.stat().st_mtime))
     cib, known = placement.cib, list_names(placement)
@@ -56,7 +56,7 @@ def ask_file(path: Path, text: CibText, name: str | None, *, secrets: bool = Fal
         "time": format_time(cib.executed, IN_UTC),
         "has_status": cib.has_status,
     }
-    chains = Chains(placement)
+    chains = Chains(placement, shell=shell)
     explain_present(answer, chains)
     answer |= chains.write_frame()
     answer["notes"] += (f"{path.name}: {remark}" for remark in text.remarks)
