@@ -128,7 +128,11 @@ class Chains:
     @cached_property
     def _environment(self) -> Environment:
         """What the bundle says about stack, shell and releases; the CIB fills the gaps and names the release."""
-        from pcmklog.rules.advice.environment import detect_environment, stack_environment  # noqa: PLC0415
+        from pcmklog.rules.advice.environment import (  # noqa: PLC0415
+            detect_environment,
+            infer_shell_releases,
+            stack_environment,
+        )
 
         properties = self.placement.cib.properties
         own = stack_environment(STACKS.get(properties.text("cluster-infrastructure").lower()))
@@ -137,5 +141,6 @@ class Chains:
         releases = {**own.releases, **known.releases}
         if release := version_key(properties.text("dc-version").partition("-")[0])[:3]:
             releases["pacemaker"] = (release, release)
+            releases = infer_shell_releases(release, release) | releases
         facts = {"companions": "unknown", **own.facts, **known.facts, "manager": "pacemaker"}
         return replace(known, facts=facts, releases=releases)

@@ -142,10 +142,7 @@ def detect_environment(store: Store, finding: Finding | None = None) -> Environm
     named = {finding.node, *finding.nodes} if finding else set()
     releases = {**base.releases, **tools.releases, **_detect_releases(store, named, base)}
     low, high = releases.get("pacemaker", ANY_RELEASE)
-    if "pcs" not in releases and (low >= (2,) or high < (2,)):  # pcs 0.10 came with Pacemaker 2
-        releases["pcs"] = ((0, 10, 1), OPEN) if low >= (2,) else ((0, 9, 0), (0, 9, 999))
-    if "crmsh" not in releases and low >= (2,):  # crmsh 2 is older than Pacemaker 2
-        releases["crmsh"] = ((3, 0, 0), OPEN)
+    releases = infer_shell_releases(low, high) | releases
     is_old = releases.get("corosync", ANY_RELEASE)[1] < (2,) or high < FIRST_WITH_SYSTEMD or _shows_old_system(store)
     init = {"init": "sysv", **({} if stack else {"sysv_stack": "unknown"})} if is_old else {}
     companions = (("clvmd",) if has_clustered_lvm(store) else ()) if stack in CMAN else list_companion_units(store)
@@ -202,6 +199,13 @@ def _detect_tools(store: Store) -> Environment:
         packaging=detect_packaging(store, [row.version for row in packages]),
         property_names="new" if store.rows(NEW_PROPERTIES) else "old",
     )
+
+
+def infer_shell_releases(low: Version, high: Version) -> dict[str, Bounds]:
+    """Return the versions of pcs and crmsh that go with a range of Pacemaker versions."""
+    if low >= (2,):  # pcs 0.10 came with Pacemaker 2, and crmsh 2 is older than that
+        return {"pcs": ((0, 10, 1), OPEN), "crmsh": ((3, 0, 0), OPEN)}
+    return {"pcs": ((0, 9, 0), (0, 9, 999))} if high < (2,) else {}
 
 
 def check_cluster_shell(name: str | None) -> None:
