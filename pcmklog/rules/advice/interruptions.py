@@ -55,7 +55,7 @@ def forecast_runbook(goal: Goal, state: FinalState) -> Interruptions:
     found = Interruptions(moves, model.list_restarts({*moves, *resets}), resets)
     if found.services == model.running:
         return found
-    unmodelled = list_unmodelled(placement.cib, model.running.difference(moves, resets), nodes)
+    unmodelled = list_unmodelled(placement.cib, model.running.difference(moves, resets))
     if goal.name in STARTS and state.unfencers and state.environment.satisfies(PROBE_UNFENCES):
         unmodelled.append("unfencing")
     return found._replace(unmodelled=unmodelled)

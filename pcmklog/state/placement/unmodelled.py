@@ -16,11 +16,11 @@ FIXED_ATTRIBUTES = frozenset(("#uname", "#id", "#kind", "#cluster-name", "#site-
 """Node attributes that are known while a node is offline, and do not change when it joins."""
 
 
-def list_unmodelled(cib: Cib, services: Collection[str], nodes: Collection[str]) -> list[str]:
-    """Return the kinds of constructs that can move or restart some services once the `nodes` are available."""
+def list_unmodelled(cib: Cib, services: Collection[str]) -> list[str]:
+    """Return the kinds of constructs that can move or restart one of some services in an unknown way."""
     if not services:
         return []
-    found = [*_list_strategies(cib), *_list_constraints(cib, services), *_list_clone_preferences(cib, services, nodes)]
+    found = [*_list_strategies(cib), *_list_constraints(cib, services), *_list_clone_preferences(cib, services)]
     for resource in cib.resources.values():
         if name_service(cib, resource.id) in services:
             found += _list_settings(cib, resource)
@@ -46,15 +46,14 @@ def _list_constraints(cib: Cib, services: Collection[str]) -> Iterator[str]:
             yield from _describe_colocation(cib, colocation)
 
 
-def _list_clone_preferences(cib: Cib, services: Collection[str], nodes: Collection[str]) -> Iterator[str]:
-    """Pacemaker 2.1.5 moves a running instance to a node that the clone prefers, and starts another in its place."""
+def _list_clone_preferences(cib: Cib, services: Collection[str]) -> Iterator[str]:
+    """Pacemaker 2.1.5 can shuffle the running instances of a clone that prefers some nodes to others."""
     for location in cib.locations:
         resource = cib.resources.get(location.resource)
         if resource is None or not resource.is_cloned or location.role == PROMOTED:
             continue
-        prefers_node = any(location.scores.get(node, 0) > 0 for node in nodes)
-        avoids_other = any(-INFINITY < score < 0 for node, score in location.scores.items() if node not in nodes)
-        if (prefers_node or avoids_other) and name_service(cib, resource.id) in services:
+        is_preference = any(score != 0 and score > -INFINITY for score in location.scores.values())
+        if is_preference and name_service(cib, resource.id) in services:
             yield "clone-preferences"
 
 

@@ -16,6 +16,7 @@ from tests.support.scheduler import list_interrupted, settle
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("crm_simulate")]
 START_B = Goal("node-runs", ("b",))
+KNOWN_SEEDS = (27, 128, 352, 1057)  # shuffled clone instances, a clone that follows a move, and load balancing
 
 
 def draw_service(dice, name):
@@ -63,7 +64,7 @@ def compare_forecast(seed):
 
 
 def test_no_interruption_is_unannounced():
-    results = {seed: compare_forecast(seed) for seed in range(25)}
+    results = {seed: compare_forecast(seed) for seed in (*range(20), *KNOWN_SEEDS)}
     missed = [
         seed for seed, (interrupted, named, unmodelled) in results.items() if interrupted - named and not unmodelled
     ]
