@@ -279,7 +279,8 @@ def answers(paths: Sequence[Path], **options: Unpack[Options]) -> BundleSession:
     if done is None:
         return case(paths, **options).answers
     clean = _redactor_for(done, options)
-    worded = partial(_examine_into_tables, paths, options) if options.get("display_tz") else None
+    is_reworded = options.get("display_tz") or options.get("cluster_shell")
+    worded = partial(_examine_into_tables, paths, options) if is_reworded else None
     return BundleSession(done.store, clean.texts if clean else None, worded)
 
 
@@ -354,7 +355,8 @@ def why(
 
     if at is None and (text := find_lone_cib(paths, options)):
         warn_of_unknown_options(options)
-        return ask_file(Path(paths[0]), text, name, secrets=options.get("secrets", False))
+        shell = options.get("cluster_shell")
+        return ask_file(Path(paths[0]), text, name, secrets=options.get("secrets", False), shell=shell)
     from pcmklog.query.why.bundle import ask_bundle
 
     with _open_for_question(paths, options, [name, at]) as done:

@@ -60,6 +60,7 @@ class Chains:
     zone: Zone = IN_UTC
     newest: Placement | None = None  # the state at the end, if this CIB is an earlier one
     warnings: list[AdviceStep] = field(default_factory=list)  # for the steps of the chains that were built
+    shell: str | None = None  # the user's choice of pcs or crmsh; a store has its own
 
     def build(self, reasons: Iterable[Reason], *, with_lifts: bool = True) -> list[Json]:
         """Return a step for each distinct reason, in the same order."""
@@ -127,13 +128,19 @@ class Chains:
     @cached_property
     def _environment(self) -> Environment:
         """What the bundle says about stack, shell and releases; the CIB fills the gaps and names the release."""
-        from pcmklog.rules.advice.environment import detect_environment, stack_environment  # noqa: PLC0415
+        from pcmklog.rules.advice.environment import (  # noqa: PLC0415
+            detect_environment,
+            infer_shell_releases,
+            stack_environment,
+        )
 
         properties = self.placement.cib.properties
         own = stack_environment(STACKS.get(properties.text("cluster-infrastructure").lower()))
+        own = own.with_facts(shell=self.shell)
         known = detect_environment(self.store) if self.store else own
         releases = {**own.releases, **known.releases}
         if release := version_key(properties.text("dc-version").partition("-")[0])[:3]:
             releases["pacemaker"] = (release, release)
+            releases = infer_shell_releases(release, release) | releases
         facts = {"companions": "unknown", **own.facts, **known.facts, "manager": "pacemaker"}
         return replace(known, facts=facts, releases=releases)

@@ -8,7 +8,6 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from pcmklog.model import Event, Finding
-from pcmklog.parsers.software.facts import find_software
 from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.hazards import Hazard, list_hazards, list_hazards_in_cib, list_unseen, list_unsettled_settings
@@ -31,7 +30,7 @@ from pcmklog.state.resources.outside.strays import Stray, list_strays
 from pcmklog.state.resources.places import Place, find_places, read_service_history
 from pcmklog.state.resources.untried import list_untried
 from pcmklog.state.sequences.daemon_run import MCP
-from pcmklog.state.status.status_facts import list_status_facts
+from pcmklog.state.unfencing import list_unfencers
 from pcmklog.store import Store, once
 
 if TYPE_CHECKING:
@@ -68,6 +67,7 @@ class FinalState:
     unloaded: Mapping[str, Collection[str]] = field(default_factory=dict)  # the edits that a reload would apply
     fenced: Collection[str] = ()  # the nodes that were fenced during their last absence
     waiting: Collection[str] = ()  # the nodes that have been alone and without quorum since Corosync started
+    failed_stops: Collection[str] = ()  # the resources that have failed to stop at some time in the logs
 
     @property
     def running(self) -> list[str]:
@@ -128,7 +128,7 @@ def read_final_state(store: Store) -> FinalState:
         {absence.node for absence in absences if absence.rejoined is None and not absence.is_planned},
         list_unconfirmed(store),
         list_ahead(store),
-        _list_unfencers(store),
+        list_unfencers(store),
         list_untried(store),
         started,
         lambda node: detect_environment(store, Finding(node, "")),
@@ -141,6 +141,7 @@ def read_final_state(store: Store) -> FinalState:
         unloaded=map_unloaded_settings(store),
         fenced=list_fenced_nodes(store),
         waiting=list_waiting_nodes(store),
+        failed_stops=history.list_failed_stops(),
     )
 
 
@@ -150,16 +151,6 @@ def _is_of_lasting_run(store: Store, event: Event) -> bool:
     if run is None or run.stopping is not None or event.ts is None:
         return False
     return run.began is None or run.began <= event.ts
-
-
-def _list_unfencers(store: Store) -> set[str]:
-    if placement := load_last_placement(store):
-        from pcmklog.rules.checks.fence_devices import uses_unfencing  # noqa: PLC0415 - only a CIB needs it
-
-        devices = {name for name, resource in placement.cib.resources.items() if resource.is_fence_device}
-        return devices if uses_unfencing(placement.cib) else set()
-    facts = list_status_facts(store)
-    return {fact.name for fact in facts if find_software(fact.action).fencing.get("kind") == "storage"}
 
 
 def read_cib_state(placement: Placement) -> FinalState:

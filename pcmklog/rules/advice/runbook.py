@@ -36,7 +36,6 @@ STARTS = (NODE_RUNS, NODE_RESTARTED, PACEMAKER_RESTARTED, *SPECIAL_STARTS)
 REPLACES = "replaces"  # among the values of a goal, the name of the goal whose place it has taken
 FAILURE_CLEARED, FENCING_RETRIED, UNIT_STOPPED = "failure-cleared", "fencing-retried", "unit-stopped"
 MISSING_DAEMONS, WITHOUT_CIB = "missing-daemons", "without-cib"  # forms of pacemaker-restarted
-WITH_STOPS = ("moves", "checks", "restarts")  # announcements that are followed by what a failed stop costs
 
 
 @dataclass(frozen=True)
