@@ -16,10 +16,12 @@ PACKAGE = Path(pcmklog.__file__).parent
 STEP_KEYS = ("advice", "remedy", "step", "test", "fix", "repair", "command")
 DISCARDS = re.compile(
     r"(?i)discard-my-data|\binvalidate\b|primary --force|--force of drbdadm|force the promotion|overwrite-data|fsck"
-    r"|xfs_repair|sr_register|pg_basebackup|pg_rewind|rebuild (?:it|this \S+)(?: data)? from|delete the lock file"
+    r"|xfs_repair|sr_register|pg_basebackup(?!.*-D <data folder>\.new)|pg_rewind"
+    r"|rebuild (?:it|this \S+)(?: data)? from|delete the lock file"
     r"|create-md|create the metadata|mkfs|wipefs|--removemissing|lvremove|cluster destroy|overwrites (?:its|the|that) d"
     r"|and restore it from a backup|attribute to LATEST|sbd command .create|discard that of"
 )
+"""A copy into a new directory discards nothing."""
 DEMANDS = {
     "backup": r"(?i)\bback(?:ed| it)? ?up",
     "side": r"<node>|(?:this|that|other|one) (?:node|site|copy|disk)|node whose",
