@@ -216,6 +216,7 @@ FORMS: dict[str, Form] = {
         "kept-busy not-installed denied refused-parameters role-change live-migration of-fence-device agent-complained "
         "agent-waited runs-again"
     ),
+    "rules/advice/risks.toml": Names(CheckedByLoader(caution=WORDS, instead=WORDS)),
     "rules/advice/runbooks/*": CheckedByLoader(
         form=Names(Keys("aim step repaired")), reach=WORDS, admits=WORDS, instead=WORDS
     ),

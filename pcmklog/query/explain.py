@@ -24,7 +24,7 @@ from pcmklog.report.agent_lines import TAG
 from pcmklog.report.upstream import find_documentation
 from pcmklog.report.wording import flatten_text
 from pcmklog.rule import Rule
-from pcmklog.rules.advice.guard import guard_step, strip_marks
+from pcmklog.rules.advice.guard import write_plain_step
 from pcmklog.rules.engine.patterns import UNRECOGNISED
 from pcmklog.rules.engine.suppress import Excuse, list_excuses
 from pcmklog.rules.known.matching import Match, NoSetup, Record, is_harmless, match_problems
@@ -198,7 +198,7 @@ def _list_problems(matches: Sequence[Match]) -> Rows:
 def _list_details(problem: Problem, fields: dict[str, str]) -> Rows:
     yield "what", problem.what
     yield from (("" if at else "check", line) for at, line in enumerate(write_check(problem, fields).splitlines()))
-    yield "remedy", strip_marks(guard_step(write_remedy(problem), None))
+    yield "remedy", write_plain_step(write_remedy(problem), None)
     yield from (("from", source) for source in problem.sources)
 
 

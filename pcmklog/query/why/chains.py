@@ -110,10 +110,12 @@ class Chains:
         from pcmklog.rules.advice.guard import IN_CIB  # noqa: PLC0415
         from pcmklog.rules.advice.plan import Action, Stage, plan_actions  # noqa: PLC0415
         from pcmklog.rules.advice.render import render_steps  # noqa: PLC0415
+        from pcmklog.rules.advice.risks import Cluster  # noqa: PLC0415
 
-        steps = render_steps(f"1. {step}", self._environment, lambda _: None, lambda: [IN_CIB])
         state = final_state.read_final_state(self.store) if self.store else final_state.read_cib_state(self.placement)
-        state = replace(state, environment=self._environment, find_environment=None)
+        environment = replace(self._environment, assess=self._environment.assess or Cluster(state).assess)
+        steps = render_steps(f"1. {step}", environment, lambda _: None, lambda: [IN_CIB])
+        state = replace(state, environment=environment, find_environment=None)
         resources = (reason.resource,) if reason.resource else ()
         with shown_in(self.zone):
             plan = plan_actions([Action(step, resources=resources) for step in steps[:1]], state)

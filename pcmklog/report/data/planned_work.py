@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims.concluded import is_misstep
+from pcmklog.incidents.diagnosis.suspects.missteps import list_misstep_remedies
 from pcmklog.incidents.downtime import list_down_meanwhile, measure_downtime, merge_outages
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.grouping import Incident
@@ -15,7 +16,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import format_range
 from pcmklog.incidents.steps.action import render_step
 from pcmklog.incidents.window import Window
-from pcmklog.incidents.work_sentences import advise_on_misstep, describe_misstep, describe_step, name_work
+from pcmklog.incidents.work_sentences import describe_misstep, describe_step, name_work
 from pcmklog.model import Finding, Line
 from pcmklog.report.postmortem.types import Entry, WorkEntry, WorkOutcome, make_entry
 from pcmklog.rules.advice.final_state import read_final_state
@@ -236,7 +237,6 @@ def _advise_completion(store: Store, work: Work) -> list[str]:
     for misstep in (misstep for misstep in work.missteps if misstep.is_open):
         node = next((row.name for row in store.table("node") if row.name == misstep.values.get("node")), None)
         place = Finding(node, "", at=work.ended, evidence=(misstep.proof,))
-        remedy = advise_on_misstep(misstep)
-        if step := render_step(store, place, remedy.step, remedy.values):
-            actions.append(Action(step, (node,)))
+        steps = (render_step(store, place, own.step, own.values) for own in list_misstep_remedies(store, misstep))
+        actions += (Action(step, (node,)) for step in steps if step)
     return [action.step.text for action in plan_actions(actions, read_final_state(store)).actions] if actions else []

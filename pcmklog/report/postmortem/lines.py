@@ -11,7 +11,7 @@ from pcmklog.ingest.catalog.meanings import describe_kind
 from pcmklog.model import Evidence
 from pcmklog.report.postmortem.numbers import describe_numbers
 from pcmklog.report.postmortem.types import KnownProblemRow, LineEntry, make_entry
-from pcmklog.rules.advice.guard import strip_marks
+from pcmklog.rules.advice.guard import write_plain_step
 from pcmklog.rules.known.matching import Match
 from pcmklog.rules.known.words import describe_match, describe_releases, describe_remedy
 from pcmklog.store import Store
@@ -64,7 +64,8 @@ def describe_answer(answer: LineAnswer, owner: str = "the incident") -> str:
         case "incident" | "finding":
             return f"part of {owner if answer.verdict == 'incident' else f'finding {answer.owner}'}."
         case "harmless" if problems:
-            return f"harmless: {problems[0].title}. {problems[0].what} {strip_marks(problems[0].remedy)}".strip()
+            remedy = write_plain_step(problems[0].remedy, tuple)
+            return f"harmless: {problems[0].title}. {problems[0].what} {remedy}".strip()
         case "harmless":
             return f"harmless: {answer.reason}."
         case "known":

@@ -5,6 +5,8 @@ table.py          loads it, and chooses the spelling for an environment
 environment.py    what the bundle says about a node: stack, init system, shell, releases
 arguments.py      the values for the placeholders of a command, checked by type
 guard.py          the effect that a step declares; what can lose data needs a sign of its damage (damages.toml)
+risks.py          decides whether the risk that a step declares (risks.toml) is a danger in this cluster
+cautions.py       collects the cautions for the risks of a step
 signs.py          the signs in the evidence of a finding
 render.py         turns the steps that a rule wrote into the text of a finding
 next_step.py      chooses the step that a summary shows

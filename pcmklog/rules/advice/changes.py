@@ -5,7 +5,7 @@ from __future__ import annotations
 from math import inf
 
 from pcmklog import packaged
-from pcmklog.rules.advice.edits import MAY_UNFENCE, Edit, Forecast
+from pcmklog.rules.advice.edits import MAY_UNFENCE, Assessment, Edit, Forecast, Lookup
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.placement.history import find_input
 from pcmklog.state.resources.held_stops import HeldStop, find_failed_stop
@@ -18,7 +18,7 @@ def forecast_edits(store: Store, edits: tuple[Edit, ...]) -> Forecast:
     """Return what the edits of a step would do to the newest configuration of a bundle."""
     if edits[-1].is_of_fence_device and find_input(store) is None:
         return Forecast(additions=(MAY_UNFENCE,))
-    if edits[-1] == ENABLE_FENCING and (stop := _find_stop_beyond_cib(store)):
+    if edits[-1] == ENABLE_FENCING and (stop := find_stop_beyond_cib(store)):
         words = packaged.table("pcmklog.rules.advice", "trial.toml")["fences-by-logs"]
         return Forecast(words.format(node=stop.node or "a node", resource=stop.resource))
     if not store.has("setting"):
@@ -28,7 +28,14 @@ def forecast_edits(store: Store, edits: tuple[Edit, ...]) -> Forecast:
     return load_model(store).forecast(edits)
 
 
-def _find_stop_beyond_cib(store: Store) -> HeldStop | None:
+def assess_risk(store: Store, risk: str, lookup: Lookup) -> Assessment:
+    """Return what a step with a declared risk must say for the cluster of a bundle."""
+    from pcmklog.rules.advice.risks import load_cluster  # noqa: PLC0415 - most steps declare no risk
+
+    return load_cluster(store).assess(risk, lookup)
+
+
+def find_stop_beyond_cib(store: Store) -> HeldStop | None:
     """Return an open failed stop that the newest CIB cannot show, because it has no status or is older."""
     newest = find_input(store)
     shown_until = (newest.ts or inf) if newest and newest.has_status else -inf

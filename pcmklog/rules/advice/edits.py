@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import NamedTuple
+
+Lookup = Callable[[str], str | None]
+"""Gives the value of a placeholder, or None."""
 
 SET_COROSYNC = "set-corosync"
 """The edit of corosync.conf, with a path and a value; those of the CIB are in parsers/cib/edits.py."""
@@ -34,3 +38,14 @@ class Forecast(NamedTuple):
     failure: str = ""
     additions: tuple[str, ...] = ()
     caution: Caution | None = None
+
+
+class Assessment(NamedTuple):
+    """What a declared risk means for this cluster.
+
+    The `cautions` are shown before the step.  A `replacement` is a template that is advised instead of the step.
+    """
+
+    cautions: tuple[str, ...] = ()
+    replacement: str = ""
+    is_undecided: bool = False  # the input cannot show whether the danger exists

@@ -1,9 +1,10 @@
-"""Read the effect that a step declares, and guard the steps that can lose data.
+"""Read the effect and the risks that a step declares, and guard the steps that can lose data.
 
 A mark stands before the sentences that it is about, and is not shown:
 
     [changes] Raise the timeout.
     [interrupts] Upgrade the package. [loses-data: file-system] Repair the file system.
+    [changes: nodelist two-node] Remove <node> from corosync.conf, and set two_node.
     [changes: harmless] Turn on the debug log.
     [reads: service] Read its error log. [reads] Ask who worked there.
     [goal: rebuild-replica] <node> follows the primary again.
@@ -12,12 +13,13 @@ A `goal` is one sentence on a state for which there is no runbook; it may name a
 What only sends the reader to a log names that log, and is left out of an incident whose bundle has it.
 What can lose data names its damage, an entry of damages.toml.  It is advised only if the bundle has a sign of that
 damage, and then behind the check that confirms it.  Without a sign, the step ends with the check.
+A change that is dangerous only in some clusters names its risks, which are entries of risks.toml.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
 from functools import cache
 from typing import Any, NamedTuple
@@ -25,13 +27,15 @@ from typing import Any, NamedTuple
 from pcmklog import packaged
 from pcmklog.model import PcmklogError
 from pcmklog.rules.advice.table import EFFECTS, LOGS
+from pcmklog.table_keys import read_record
 
 Signs = Callable[[], Iterable[str]]
 """Gives what the logs and listings show, in the terms of damages.toml; asked only for a step that can lose data."""
 
 LOSES_DATA = EFFECTS[-1]
-MARK = re.compile(rf"`[^`\n]*`|(?<!\S)\[({'|'.join(EFFECTS)})(?:: ([\w-]+))?\]\s+")  # code has no marks
+MARK = re.compile(rf"`[^`\n]*`|(?<!\S)\[({'|'.join(EFFECTS)})(?:: ([\w -]+))?\]\s+")  # code has no marks
 ANY_DAMAGE, HARMLESS = "any", "harmless"
+CAUTION = "Caution:"
 DATA_GUARD = "error:data guard"
 THEN = "[then] "  # users' steps may have this mark, which has no effect
 STATED_GOAL = re.compile(r"\[goal(?:: ([\w-]+))?\]\s+(.+?\.)(?!\S)", re.DOTALL)
@@ -46,11 +50,26 @@ class Mark(NamedTuple):
     damage: str
     start: int
     log: str = ""
+    risks: tuple[str, ...] = ()
+
+
+class Risk(NamedTuple):
+    """An entry of `risks.toml`, which describes the keys."""
+
+    does: str
+    source: str
+    commands: Sequence[str] = ()
+    general: str = ""
+    caution: Mapping[str, str] = {}
+    instead: Mapping[str, str] = {}
 
 
 def list_marks(text: str) -> Iterator[Mark]:
-    """Yield the marks of a step; raise PcmklogError for an unknown damage or log."""
+    """Yield the marks of a step; raise PcmklogError for an unknown damage, risk or log."""
     for found in MARK.finditer(text) if "[" in text else ():
+        if found[1] in ("changes", "interrupts") and found[2] and found[2] not in (HARMLESS, *load_damages()):
+            yield Mark(found[1], ANY_DAMAGE, found.start(), risks=_read_risks(found[2]))
+            continue
         if found[1] == "reads" and found[2] and found[2] not in load_damages():
             if found[2] not in LOGS:
                 raise PcmklogError(f"The advice names the log {found[2]}, which is none of {', '.join(LOGS)}.")
@@ -60,6 +79,18 @@ def list_marks(text: str) -> Iterator[Mark]:
             raise PcmklogError(f"The advice names the damage {found[2]}, which is none of {', '.join(load_damages())}.")
         if found[1]:
             yield Mark(found[1], found[2] or ANY_DAMAGE, found.start())
+
+
+def _read_risks(declared: str) -> tuple[str, ...]:
+    risks = tuple(declared.split())
+    if unknown := [risk for risk in risks if risk not in load_risks()]:
+        raise PcmklogError(f"The advice names the risk {unknown[0]}, which is none of {', '.join(load_risks())}.")
+    return risks
+
+
+def list_command_risks(command: str) -> list[str]:
+    """Return the risks of an entry in the table of commands."""
+    return [name for name, risk in load_risks().items() if command in risk.commands]
 
 
 def split_passages(text: str) -> Iterator[tuple[Mark | None, str]]:
@@ -122,6 +153,15 @@ def guard_step(text: str, signs: Signs | None) -> str:
     return text
 
 
+def write_plain_step(text: str, signs: Signs | None) -> str:
+    """Return a guarded step without its marks, for a view that knows no cluster; each risk gets its general caution."""
+    passages = []
+    for mark, passage in split_passages(guard_step(text, signs)):
+        cautions = [load_risks()[risk].general for risk in mark.risks] if mark else []
+        passages.append(f"{CAUTION} {' '.join(filter(None, cautions))} {passage}" if any(cautions) else passage)
+    return strip_marks("".join(passages))
+
+
 def _write_check(opening: str, damage: Mapping[str, Any]) -> str:
     if "state" not in damage:
         return ""
@@ -133,3 +173,10 @@ def _write_check(opening: str, damage: Mapping[str, Any]) -> str:
 def load_damages() -> Mapping[str, Any]:
     """Return the kinds of damage by name."""
     return packaged.table("pcmklog.rules.advice", "damages.toml")
+
+
+@cache
+def load_risks() -> Mapping[str, Risk]:
+    """Return the risks that a step can declare, by name."""
+    table = packaged.table("pcmklog.rules.advice", "risks.toml")
+    return {name: read_record(Risk, entry, f"risks.toml, [{name}]") for name, entry in table.items()}

@@ -19,6 +19,8 @@ What a command changes in the configuration is tried first.  If a check would th
 sentence of that command, and says why.  Where the sentence has the reader edit corosync.conf, the reference below it
 states that edit: `sets="quorum.two_node=1 quorum.auto_tie_breaker="`, where an empty value removes a setting.
 
+The caution for a risk (cautions.py) is shown on its own line, before the sentence that declares the risk.
+
 A command that is written out in backticks stays as it is, but for its placeholders, unless the table has the same
 spelling and another one for the node.  Below it, a line `With CMAN:`, `With Corosync 1.x:` or `On SysV:` introduces the
 command that takes its place there.
@@ -36,9 +38,11 @@ from typing import Literal, NamedTuple
 
 from pcmklog.model import AdviceStep, Goal, PcmklogError
 from pcmklog.rules.advice.arguments import SHARED_MEMORY, Arguments, is_valid, quote_argument
-from pcmklog.rules.advice.edits import SET_COROSYNC, Edit, Forecast
+from pcmklog.rules.advice.cautions import StepGuard
+from pcmklog.rules.advice.edits import SET_COROSYNC, Edit, Forecast, Lookup
 from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.rules.advice.guard import (
+    CAUTION,
     HARMLESS,
     STATED_GOAL,
     Signs,
@@ -54,9 +58,6 @@ from pcmklog.rules.advice.signs import list_signs
 from pcmklog.rules.advice.table import FAILED_STOP, Choice, Spelling, find_by_spelling, load_commands
 from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV
 from pcmklog.words import COMMAND, PLACEHOLDER, STEP, fill_placeholders, laid_out, listing
-
-Lookup = Callable[[str], str | None]
-"""Gives the value of a placeholder, or None."""
 
 REFERENCE = re.compile(r"(?m)^[ \t]*(@(?!goal )[a-z][a-z0-9-]*(?: .*)?)$")
 GOAL = re.compile(r"(?m)(?<!\S)@goal .*$")
@@ -88,6 +89,7 @@ class _Step:
 
     lines: list[str] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
+    cautions: list[str] = field(default_factory=list)  # for its risks; they are among its lines
     additions: list[str] = field(default_factory=list)  # what else this cluster needs; they end the step
     place: str | None = None  # of the command in the last line; None below a sentence
     warning: str = ""  # of the last command
@@ -335,6 +337,7 @@ class _Renderer:
         self.unnamed_node = "the node" if lookup else "<node>"
         self.notes: set[str] = set()
         self.forecast = environment.forecast
+        self.guard = StepGuard(environment.assess if lookup else None, self.lookup)
 
     def render_step(self, text: str) -> AdviceStep | None:
         """Return a step; None if all its commands are missing on the node, or the bundle has all that it asks for."""
@@ -351,12 +354,14 @@ class _Renderer:
         guarded = guard_step(text, self.signs)
         goals = [*map(self._read_goal, LAID_OUT_GOAL.findall(guarded))]
         step, guarded = _Step(), LAID_OUT_GOAL.sub("", guarded).strip() if goals else guarded.removesuffix("\n")
+        guarded = self._replace_if_harmful(guarded)
         for goal in (goal for goal in goals if goal.get("sets")):
             self._try_edits(step, load_commands()["reload-corosync-conf"].default, goal.get)
         for part in _split_parts(self._choose_by_stack(guarded.split("\n"))):
             if step.commands and self._lacks_argument(part):
                 continue
             before = deepcopy(step) if step.lines else _Step()
+            self._add_cautions(step, part)
             for line in part:
                 self._add_line(step, line)
             if step.refusal:
@@ -368,6 +373,22 @@ class _Renderer:
         if not step.lines:
             return None
         return step.finish()._replace(goals=tuple(goals), has_guide=has_guide, template=template)
+
+    def _replace_if_harmful(self, text: str) -> str:
+        """Return a step, or what is advised instead if one of its risks rules it out."""
+        replacement = self.guard.find_replacement(text)
+        return split_template(lay_out_template(f"1. {replacement}"))[1].rstrip() if replacement else text
+
+    def _add_cautions(self, step: _Step, part: Sequence[str]) -> None:
+        """Add the cautions for the risks of some sentences and their commands, unless the step already has them."""
+        text = "\n".join(part)
+        commands = [(name, self._bind(own)) for name, own in map(parse_reference, LAID_OUT_REFERENCE.findall(text))]
+        literals = (find_by_spelling(line.strip()[1:-1]) for line in part if COMMAND.fullmatch(line.strip()))
+        commands += ((command.name, self.lookup) for command in literals if command)
+        existing = [(name, lookup) for name, lookup in commands if load_commands()[name].choose(self.environment)]
+        if cautions := [own for own in self.guard.list_cautions(text, existing) if own not in step.cautions]:
+            step.lines.append(f"{INDENT * bool(step.lines)}{CAUTION} {' '.join(cautions)}")
+            step.cautions += cautions
 
     def _lacks_argument(self, part: Sequence[str]) -> bool:
         """Return whether the only command of a part is of no use on this cluster, for want of a name."""
@@ -483,7 +504,7 @@ class _Renderer:
     def _render_warning(self, spelling: Spelling, lookup: Lookup) -> str:
         if not spelling.precondition:
             return ""
-        word = DANGER if spelling.is_drastic else "Caution:"
+        word = DANGER if spelling.is_drastic else CAUTION
         outcome = (
             "the node can be fenced" if self.environment.may_fence else "that resource is blocked (fencing is off)"
         )

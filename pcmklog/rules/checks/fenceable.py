@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Sequence
 from typing import Literal, NamedTuple
 
+from pcmklog.parsers.cib.model import Cib
 from pcmklog.rules.checks.faults import Fault
 from pcmklog.rules.checks.fence_devices import SWITCHING, Device, Level
 from pcmklog.rules.checks.quorum import is_two_node, keeps_quorum
@@ -25,6 +26,7 @@ no quorum   the others may not fence it, and follow no-quorum-policy
 reset       sbd resets the others
 """
 MAX_REASONS = 4
+TWO_NODE = {"quorum.two_node": "1", "quorum.auto_tie_breaker": None}
 
 
 class Answer(NamedTuple):
@@ -56,6 +58,20 @@ def judge_fencing(setup: Setup, node: str, members: Collection[str]) -> Answer:
         return Answer("fenced")
     answer = _Judge(setup, node, peers).judge()
     return lost if kind == "cluster" and lost and answer.outcome == "fenced" else answer
+
+
+def find_two_node_obstacle(setup: Setup, nodes: Sequence[str]) -> Answer | None:
+    """Return why, with two_node, one of these nodes could not fence the other and carry on."""
+    changed = setup.with_changes(corosync=TWO_NODE)
+    members = nodes if set(nodes) <= setup.cib.nodes.keys() else setup.cluster_nodes
+    answers = (judge_fencing(changed, node, members) for node in members if node in setup.cib.nodes)
+    return next((answer for answer in answers if answer.is_bad), None)
+
+
+def has_positional_keys(cib: Cib) -> bool:
+    """Return whether a node's SCSI key follows from its place in the nodelist (fence_scsi(8), `key_value`)."""
+    devices = (resource for resource in cib.resources.values() if resource.agent.endswith("fence_scsi"))
+    return any(device.parameters.text("key_value", "id") == "id" for device in devices)
 
 
 def _judge_survivors(setup: Setup, peers: Sequence[str]) -> Answer | None:

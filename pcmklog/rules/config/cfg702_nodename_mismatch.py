@@ -17,7 +17,7 @@ host; with a copied name two nodes share one name and one node id.
    @show-node-list
 2. [changes] With CMAN, set `nodename` in the `cman` section of corosync.conf to the name of the host, on each host
    separately. In cluster.conf the `name` of the clusternode must be the name of the host.
-3. [changes] In `nodelist`, use the same `name`, `nodeid` and `ring0_addr` on all nodes.
+3. [changes: nodelist] In `nodelist`, use the same `name`, `nodeid` and `ring0_addr` on all nodes.
 4. [reads] Check that the host has the configured address, and that its name does not resolve to 127.0.0.1:
    @resolve-own-name
    @show-addresses

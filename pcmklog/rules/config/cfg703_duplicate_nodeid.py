@@ -9,7 +9,7 @@ The second node stays alone or replaces the first one in the membership, and Pac
 Corosync and Pacemaker identify a node by its id.
 
 ## What to do
-1. [changes] Compare the ids of the nodes:
+1. [changes: nodelist] Compare the ids of the nodes:
    @show-node-list on=each
    Give each node its own `nodeid` in `nodelist` (with CMAN in cluster.conf), and use the same file on all nodes.
    A node keeps its id until its restart; see `pcmklog explain change-nodelist`.

@@ -13,8 +13,8 @@ Nodes may not see each other (encryption, addresses), drop out of the cluster (t
 have quorum (votes). Corosync does not compare the files itself.
 
 ## What to do
-1. [changes] All nodes need the same file. Find out which one is intended, and take an unintended edit back. Compare
-   the files:
+1. [changes: nodelist] All nodes need the same file. Find out which one is intended, and take an unintended edit back.
+   Compare the files:
    @hash-corosync-conf
    If only timeouts or `config_version` differ, copy the intended file to all nodes, unless it contains a node-specific
    `bindnetaddr`, `totem.nodeid` or `cman.nodename`:

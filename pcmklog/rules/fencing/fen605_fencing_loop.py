@@ -18,7 +18,8 @@ cluster whose link failed: with `two_node` each side keeps quorum.
    @prefer-busy-node
 4. [changes] To prevent loops, keep `wait_for_all: 1` in corosync.conf (the default with `two_node: 1`): a node that
    boots alone then does not fence its peer. With CMAN use a quorum disk, or do not start the cluster at boot.
-5. [changes] Repair the link between the nodes, and add a second one, or a quorum device in the place of `two_node`.
+5. [changes: quorum-device] Repair the link between the nodes, and add a second one, or a quorum device in the place of
+   `two_node`.
 """
 
 from __future__ import annotations

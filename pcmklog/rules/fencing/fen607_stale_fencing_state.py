@@ -15,8 +15,8 @@ result answers a new request, a node keeps running that should be off.
 2. [goal] the status shows each resource where it really runs.
 3. Delete the old record:
    @clear-fencing-history
-4. [interrupts] Upgrade Pacemaker 1.1.8 to 1.1.12: these releases keep an old list of fenced nodes when another node
-   becomes DC.
+4. [interrupts: cluster-packages] Upgrade Pacemaker 1.1.8 to 1.1.12: these releases keep an old list of fenced nodes
+   when another node becomes DC.
 """
 
 from __future__ import annotations

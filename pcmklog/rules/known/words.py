@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from pcmklog.rules.advice.guard import LOSES_DATA, PROBLEM_CONFIRMED, guard_step, list_marks, strip_marks
+from pcmklog.rules.advice.guard import LOSES_DATA, PROBLEM_CONFIRMED, list_marks, write_plain_step
 from pcmklog.rules.advice.render import fill_command
 from pcmklog.rules.known.matching import Match
 from pcmklog.rules.known.table import Problem, Releases
 from pcmklog.words import NOBODY, fill_placeholders, full_stop
 
 MAX_VALUE_CHARS = 80  # of a field that a sentence repeats
+CLUSTER_PACKAGES = ("corosync", "pacemaker", "libqb", "libknet", "sbd")
 
 
 def describe_releases(releases: Releases) -> str:
@@ -36,7 +37,7 @@ def describe_match(match: Match) -> str:
 def describe_remedy(problem: Problem, *, is_confirmed: bool) -> str:
     """Return the remedy as plain text; what can lose data only for a confirmed problem, and behind its check."""
     signs = [PROBLEM_CONFIRMED] if is_confirmed else []
-    return " ".join(strip_marks(guard_step(write_checked_remedy(problem, {}), lambda: signs)).split())
+    return " ".join(write_plain_step(write_checked_remedy(problem, {}), lambda: signs).split())
 
 
 def write_checked_remedy(problem: Problem, values: Mapping[str, str]) -> str:
@@ -52,7 +53,8 @@ def write_remedy(problem: Problem) -> str:
     if problem.kind != "bug" or not (releases and releases.fixed):
         return problem.remedy
     fixed = f"{releases.product_name} {releases.fixed}"
-    update = f"[interrupts] Update to {fixed} or later, or to a package that has the fix."
+    mark = "[interrupts: cluster-packages]" if releases.product in CLUSTER_PACKAGES else "[interrupts]"
+    update = f"{mark} Update to {fixed} or later, or to a package that has the fix."
     return f"{update} Until then: {problem.remedy}" if problem.remedy else update
 
 

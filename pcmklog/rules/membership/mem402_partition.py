@@ -19,9 +19,9 @@ In a two-node cluster both keep quorum, so only fencing decides.
 2. [reads] Check that no resource runs on both sides:
    @show-status
 3. [reads] If a node came back with its old state, see `pcmklog explain work-on-node`; CMAN stops such a node itself.
-4. [interrupts] Add a second knet link over other hardware, and a quorum device or a third node in the place of
-   `two_node`. In a two-node cluster give the fence devices a random delay (`pcmk_delay_max`), so that the nodes do not
-   fence each other. With unfencing, a change of a fence device restarts the services.
+4. [interrupts: quorum-device] Add a second knet link over other hardware, and a quorum device or a third node in the
+   place of `two_node`. In a two-node cluster give the fence devices a random delay (`pcmk_delay_max`), so that the
+   nodes do not fence each other. With unfencing, a change of a fence device restarts the services.
 """
 
 from __future__ import annotations

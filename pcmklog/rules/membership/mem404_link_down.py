@@ -20,8 +20,8 @@ continues, but the next failure may separate the nodes.
    routes and packet filters:
    @show-interface-counters on=each
    @show-interface on=each
-3. [changes] If the MTU is the problem, set the same one on all nodes and switches, and test it (1472 for an MTU of
-   1500):
+3. [changes: network] If the MTU is the problem, set the same one on all nodes and switches, and test it (1472 for an
+   MTU of 1500):
    @test-mtu
 4. [reads] Check firewall rules for its UDP port, and what was changed in the network at that time.
 5. Never take the interface down with `ifdown` while Corosync runs. Put a ring marked FAULTY back in service:

@@ -14,7 +14,8 @@ the node then runs no resources. A different order points to a patched or mixed 
 1. [reads] Check that all Pacemaker packages on <node> are of one build:
    @list-packages
    @verify-packages
-2. [changes] If they are not, or if the order is wrong again at the next startup, reinstall the packages.
+2. [changes: cluster-packages] If they are not, or if the order is wrong again at the next startup, reinstall the
+   packages.
 """
 
 from __future__ import annotations

@@ -17,8 +17,8 @@ killed now, it must be fenced first.
    @show-status
    @list-daemons
 2. [goal: hung-shutdown] the shutdown of <node> is complete, and no resource is left running there.
-3. [changes] Give the stop operation a sufficient timeout, and configure fencing: it recovers from failed stops
-   automatically.
+3. [changes: enable-fencing] Give the stop operation a sufficient timeout, and configure fencing: it recovers from
+   failed stops automatically.
 4. [interrupts] The plugin with `ver: 0` does not kill a controller that hangs: change to `ver: 1`, CMAN or a current
    Corosync.
 """

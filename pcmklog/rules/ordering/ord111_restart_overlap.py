@@ -14,7 +14,8 @@ to be restarted.
 2. [changes] Correct the script or runbook that started it so early: it has to use the init system, or wait for
    `Shutdown complete`.
 3. [reads] If shutdowns are slow, find the resource that takes the time (ORD108).
-4. [changes] Old init scripts of cman returned before Corosync had ended: update cman to 3.0.12 or later.
+4. [changes: cluster-packages] Old init scripts of cman returned before Corosync had ended: update cman to 3.0.12 or
+   later.
 """
 
 from __future__ import annotations

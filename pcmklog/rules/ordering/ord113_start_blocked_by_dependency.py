@@ -11,7 +11,8 @@ The node runs no resources. The daemon itself logged nothing because it never ra
 otherwise the network, sbd or a file system.
 
 ## What to do
-1. [changes] Find the service that failed first on <node>, and repair it; systemd does not try again by itself:
+1. [changes: needed-unit] Find the service that failed first on <node>, and repair it; systemd does not try again by
+   itself:
    @list-failed-services
    @reset-failed-services
    @goal node-runs

@@ -11,12 +11,12 @@ Both sides of a network partition may have quorum and run the same resources, be
 enough. Only working fencing prevents this.
 
 ## What to do
-1. [changes] If the cluster does not have exactly two nodes, remove `two_node` from corosync.conf or cluster.conf on all
-   nodes, while all are online. If the file lists the nodes, remove `expected_votes` too.
-2. [changes] With two nodes, remove `expected_votes` from corosync.conf if that has a `nodelist`; without one keep it at
-   2, or Corosync refuses to start. In cluster.conf it must be 1:
+1. [changes: votes] If the cluster does not have exactly two nodes, remove `two_node` from corosync.conf or cluster.conf
+   on all nodes, while all are online. If the file lists the nodes, remove `expected_votes` too.
+2. [changes: votes] With two nodes, remove `expected_votes` from corosync.conf if that has a `nodelist`; without one
+   keep it at 2, or Corosync refuses to start. In cluster.conf it must be 1:
    `<cman two_node="1" expected_votes="1"/>`
-3. [changes] Configure fencing, delay it for one of the nodes, and keep `wait_for_all`. See
+3. [changes: enable-fencing] Configure fencing, delay it for one of the nodes, and keep `wait_for_all`. See
    `pcmklog explain test-fencing`.
 """
 

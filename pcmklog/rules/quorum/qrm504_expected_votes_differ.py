@@ -13,9 +13,9 @@ is more than half of it. If the value is too low, two groups of nodes may have q
 ## What to do
 1. Compare the expected votes:
    @show-quorum on=each
-   [changes] Use the same file on all nodes. If it lists the nodes (`nodelist`), remove `expected_votes`: the number
-   then comes from that list. Without a list keep it, or Corosync refuses to start. More expected votes can cost the
-   quorum.
+   [changes: nodelist votes] Use the same file on all nodes. If it lists the nodes (`nodelist`), remove
+   `expected_votes`: the number then comes from that list. Without a list keep it, or Corosync refuses to start. More
+   expected votes can cost the quorum.
    @goal corosync-reloaded when='Only while all nodes run Corosync'
 """
 

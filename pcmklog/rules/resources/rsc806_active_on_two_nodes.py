@@ -20,7 +20,7 @@ copies and starts one (`multiple-active=stop_start`), so the service is interrup
    @locate-resource
 3. [reads] Find out why it was started while the other node still ran it: usually a node that was assumed dead and not
    fenced.
-4. [changes] Configure fencing. For a test, see `pcmklog explain test-fencing`.
+4. [changes: enable-fencing] Configure fencing. For a test, see `pcmklog explain test-fencing`.
 """
 
 from __future__ import annotations

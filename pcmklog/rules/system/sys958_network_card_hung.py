@@ -13,7 +13,7 @@ cut off from the others, loses quorum and is fenced.
    @search-all-kernel-logs pattern='hang|NETDEV WATCHDOG|reset adapter'
 2. For e1000e and igb cards, switch off segmentation offload, and make it permanent in the network configuration:
    @disable-offload
-3. [interrupts] Update the card's firmware and the kernel; replace the card if it happens again.
+3. [interrupts: network] Update the card's firmware and the kernel; replace the card if it happens again.
 4. [changes] Give Corosync a second link over another card.
 """
 

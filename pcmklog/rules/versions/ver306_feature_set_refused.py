@@ -15,7 +15,7 @@ The node runs no resources: its controller exits, and Pacemaker stays down there
 only join a DC whose feature set is not newer than its own.
 
 ## What to do
-1. [interrupts] Compare the releases, and upgrade <node> to the release of the others:
+1. [interrupts: cluster-packages] Compare the releases, and upgrade <node> to the release of the others:
    @show-pacemaker-release
    @goal node-runs form=pacemaker
 2. [changes] During an upgrade keep at least one node of the old release running until all are upgraded; after that an

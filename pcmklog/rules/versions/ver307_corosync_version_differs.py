@@ -14,10 +14,10 @@ other. Other releases work together during an upgrade.
 ## What to do
 1. [reads] Compare the releases; between major ones there is no rolling upgrade:
    @show-corosync-release
-2. [interrupts] Upgrade all nodes to one release. If the releases cannot run together, see
+2. [interrupts: cluster-packages] Upgrade all nodes to one release. If the releases cannot run together, see
    `pcmklog explain restart-all-nodes`.
 3. [changes] If both releases must share a network meanwhile, give them different multicast addresses and ports.
-4. [interrupts] With knet, upgrade libknet on all nodes too.
+4. [interrupts: cluster-packages] With knet, upgrade libknet on all nodes too.
 """
 
 from __future__ import annotations

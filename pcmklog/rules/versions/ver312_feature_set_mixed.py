@@ -10,8 +10,8 @@ Services are not affected: this is the normal state of a rolling upgrade. When t
 rejoin with its old release (VER306).
 
 ## What to do
-1. [interrupts] Finish the upgrade soon: upgrade the nodes with the older feature set, one at a time. Do not stop the
-   last old one for any other reason, because it could not rejoin.
+1. [interrupts: cluster-packages] Finish the upgrade soon: upgrade the nodes with the older feature set, one at a time.
+   Do not stop the last old one for any other reason, because it could not rejoin.
 2. [reads] Until then `crm_mon` shows a MIXED-VERSION partition. See the feature set of a node:
    @show-feature-set
 """

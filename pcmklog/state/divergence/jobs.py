@@ -20,6 +20,8 @@ from pcmklog.store import Store
 from pcmklog.words import fill_placeholders
 
 OWN_LINES_S = 3.0  # before the result of its job, in which a unit says why it failed
+STACK_UNITS = ("corosync.service", "pacemaker.service")
+STACK = re.compile(r"(?i)\b(?:corosync|pacemaker)\b")
 NAMED = r"(?P<name>\S+\.[a-z]+(?= - )|.+?(?=\.*$))"  # by its name, or only by its description
 
 
@@ -54,6 +56,13 @@ def find_blocker(store: Store, node: str, units: Sequence[str], since: float, un
     if not any(since <= (event.ts or 0.0) <= until for event in store.events("unit.dependency_failed", node=node)):
         return None
     return trace_refusal(read_lines(store, node, since - OWN_LINES_S, until), units)
+
+
+def find_last_blocker(store: Store, node: str) -> Blocker | None:
+    """Return why systemd last refused to start Corosync or Pacemaker on a node."""
+    refusals = (event for event in store.events("unit.dependency_failed", node=node) if STACK.search(event.text))
+    at = max((event.ts for event in refusals if event.ts is not None), default=None)
+    return None if at is None else find_blocker(store, node, STACK_UNITS, at - ROUNDING_S, at + ROUNDING_S)
 
 
 def trace_refusal(lines: Sequence[LogLine], units: Sequence[str]) -> Blocker | None:

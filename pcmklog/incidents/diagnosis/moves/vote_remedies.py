@@ -5,14 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
-from pcmklog.rules.checks.fenceable import judge_fencing
+from pcmklog.rules.checks.fenceable import find_two_node_obstacle, has_positional_keys
 from pcmklog.rules.checks.setup import Setup
-from pcmklog.state.config.corosync import CorosyncConfig
-from pcmklog.state.membership.retired import RetiredNode
+from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
+from pcmklog.state.membership.retired import RetiredNode, find_retired_nodes
 from pcmklog.store import Store
 from pcmklog.words import listing
-
-TWO_NODE = {"quorum.two_node": "1", "quorum.auto_tie_breaker": None}
 
 
 def advise_pair(store: Store, nodes: Sequence[str], entry: str) -> Remedy:
@@ -53,29 +51,31 @@ def advise_removal(store: Store, retired: Sequence[RetiredNode]) -> Iterator[Rem
         "settings": f"; also {listing(settings)}" if settings else "; they need the same file",
         "changes": "quorum.expected_votes=" + " quorum.two_node=1" * sets_two_node,
     }
-    entry = "remove-retired-vote-offline" if _has_positional_keys(setup) else "remove-retired-vote"
+    has_keys = setup.placement is not None and has_positional_keys(setup.cib)
+    entry = "remove-retired-vote-offline" if has_keys else "remove-retired-vote"
     yield make_remedy(entry, "nodelist", values)
     if alternative:
         yield alternative
+
+
+def advise_listed_node(store: Store, name: str) -> list[Remedy]:
+    """Return the remedies for a removed node that corosync.conf still lists; none if no remaining file does."""
+    configs = (config for config in read_corosync_configs(store) if config.file.node != name)
+    config = next((config for config in configs if name in config.names), None)
+    if config is None:
+        return []
+    gone = sorted({name, *find_retired_nodes(store)})
+    remaining = tuple(node for node in config.names if node not in gone)
+    retired = [RetiredNode(node, config, remaining, config.names.get(node), None) for node in gone]
+    return [*advise_removal(store, retired)]
 
 
 def _find_alternative(setup: Setup, nodes: Sequence[str]) -> Remedy | None:
     """Return what two nodes need if, with two_node, one of them could not fence the other and carry on."""
     if setup.placement is None:
         return None
-    changed = setup.with_changes(corosync=TWO_NODE)
-    members = nodes if set(nodes) <= setup.cib.nodes.keys() else setup.cluster_nodes
-    answers = (judge_fencing(changed, node, members) for node in members if node in setup.cib.nodes)
-    if (answer := next((answer for answer in answers if answer.is_bad), None)) is None:
+    if (answer := find_two_node_obstacle(setup, nodes)) is None:
         return None
     entry = "add-vote-for-sbd" if answer.outcome == "reset" else "fence-before-votes"
     instead = " in the place of auto_tie_breaker" if setup.corosync.is_on("auto_tie_breaker") else ""
     return make_remedy(entry, "third vote", {"reason": answer.text, "instead": f"a third node{instead}"})
-
-
-def _has_positional_keys(setup: Setup) -> bool:
-    """Return whether a node's SCSI key follows from its place in the nodelist (fence_scsi(8), `key_value`)."""
-    devices = (
-        resource for resource in (setup.primitives if setup.placement else ()) if resource.agent.endswith("fence_scsi")
-    )
-    return any(device.parameters.text("key_value", "id") == "id" for device in devices)

@@ -9,8 +9,9 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import MISSTEP, Concluded
 from pcmklog.incidents.claims.observed import HostRecorded
-from pcmklog.incidents.diagnosis.catalogue import Wording, get_entry
+from pcmklog.incidents.diagnosis.catalogue import Remedy, Wording, get_entry
 from pcmklog.incidents.diagnosis.citations import cite_activity
+from pcmklog.incidents.diagnosis.moves.vote_remedies import advise_listed_node
 from pcmklog.incidents.diagnosis.questions import Case, Link
 from pcmklog.incidents.grades import is_dated_by_edit
 from pcmklog.incidents.work_sentences import advise_on_misstep, describe_misstep, describe_step, name_work
@@ -18,6 +19,7 @@ from pcmklog.model import Finding, Line
 from pcmklog.rules.engine.causes import is_fault
 from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, Misstep, Work, WorkStep
 from pcmklog.state.procedures.work import list_work
+from pcmklog.store import Store
 
 MISSTEP_WORDINGS: tuple[Wording, ...] = ("fact", "so", "brief")
 WITHIN_S = 180.0  # from a deviation to its harm: the token timeout, or the next monitor
@@ -36,7 +38,7 @@ def blame_misstep(case: Case) -> Link | None:
             if any(_outranks(other, misstep, root) for other in all_work if other is not work):
                 continue
             if any(leads_to(misstep, fault, work.ended, case.incident.began) for fault in risked):
-                return _make_link(work, misstep)
+                return _make_link(case.store, work, misstep)
     return None
 
 
@@ -47,11 +49,17 @@ def _outranks(work: Work, misstep: Misstep, fault: Finding) -> bool:
     return is_unlogged and is_nearer and fault.code in work.procedure.normal
 
 
-def _make_link(work: Work, misstep: Misstep) -> Link:
+def list_misstep_remedies(store: Store, misstep: Misstep) -> list[Remedy]:
+    """Return the steps that complete a procedure.  An edit of the nodelist depends on the cluster's fencing."""
+    remedies = advise_listed_node(store, misstep.values["old"]) if misstep.kind == "still-in-nodelist" else []
+    return remedies or [advise_on_misstep(misstep)]
+
+
+def _make_link(store: Store, work: Work, misstep: Misstep) -> Link:
     values: dict[str, str] = {key: describe_misstep(misstep, key) for key in MISSTEP_WORDINGS}
     values |= {"work": name_work(work), "brief": values["brief"] or values["fact"]}
     cause = Concluded(role="cause", kind=MISSTEP, values=(*values.items(),), **cite("inferred", misstep.proof))
-    remedies = () if get_entry(misstep.kind).keeps_advice else (advise_on_misstep(misstep),)
+    remedies = () if get_entry(misstep.kind).keeps_advice else tuple(list_misstep_remedies(store, misstep))
     return Link((cause, *_cite_trigger(misstep.trigger)), remedies=remedies)
 
 
