@@ -61,6 +61,7 @@ def test_what_discards_data_has_a_backup_a_side_and_a_loss():
 def list_steps():
     """Yield each step with its marks and the effects of its commands."""
     tables = (path for folder in ("rules", "incidents") for path in (PACKAGE / folder).rglob("*.toml"))
+    tables = (path for path in tables if path.parent.name != "sequences")  # there, a `step` is part of a startup
     keys = ("advice", "remedy", "step", "test", "fix")
     texts = [text for path in tables for text in walk_steps(tomllib.loads(path.read_text()), keys)]
     commands = load_commands()

@@ -110,12 +110,10 @@ class Chains:
         from pcmklog.rules.advice.guard import IN_CIB  # noqa: PLC0415
         from pcmklog.rules.advice.plan import Action, Stage, plan_actions  # noqa: PLC0415
         from pcmklog.rules.advice.render import render_steps  # noqa: PLC0415
-        from pcmklog.rules.advice.risks import Cluster  # noqa: PLC0415
 
+        steps = render_steps(f"1. {step}", self._environment, lambda _: None, lambda: [IN_CIB])
         state = final_state.read_final_state(self.store) if self.store else final_state.read_cib_state(self.placement)
-        environment = replace(self._environment, assess=self._environment.assess or Cluster(state).assess)
-        steps = render_steps(f"1. {step}", environment, lambda _: None, lambda: [IN_CIB])
-        state = replace(state, environment=environment, find_environment=None)
+        state = replace(state, environment=self._environment, find_environment=None)
         resources = (reason.resource,) if reason.resource else ()
         with shown_in(self.zone):
             plan = plan_actions([Action(step, resources=resources) for step in steps[:1]], state)
@@ -138,4 +136,4 @@ class Chains:
         if release := version_key(properties.text("dc-version").partition("-")[0])[:3]:
             releases["pacemaker"] = (release, release)
         facts = {"companions": "unknown", **own.facts, **known.facts, "manager": "pacemaker"}
-        return replace(known, facts=facts, releases=releases)
+        return replace(known, facts=facts, releases=releases, cluster=self.store or self.placement)

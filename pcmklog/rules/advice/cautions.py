@@ -2,40 +2,49 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
-from typing import NamedTuple
+from collections.abc import Iterable
+from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.rules.advice.edits import Assessment, Lookup
 from pcmklog.rules.advice.guard import list_command_risks, list_marks, load_risks
 from pcmklog.rules.advice.table import load_commands
 
+if TYPE_CHECKING:
+    from pcmklog.state.placement.explain import Placement
+    from pcmklog.store import Store
+
 
 class StepGuard(NamedTuple):
-    """The guard for the steps of one advice.  Without `assess`, they are for no particular cluster."""
+    """The guard for the steps of one advice.  Without a `cluster`, they are for a manual page."""
 
-    assess: Callable[[str, Lookup], Assessment] | None
+    cluster: Store | Placement | None
     lookup: Lookup
 
     def find_replacement(self, text: str) -> str:
         """Return the template that is advised instead of a step, if the step must not be taken in this cluster."""
-        if self.assess is None:
-            return ""
         risks = (risk for risk in _list_declared(text) if load_risks()[risk].instead)
-        return next(filter(None, (self.assess(risk, self.lookup).replacement for risk in risks)), "")
+        return next(filter(None, (self._assess(risk, self.lookup).replacement for risk in risks)), "")
 
     def list_cautions(self, text: str, commands: Iterable[tuple[str, Lookup]]) -> list[str]:
         """Return the cautions for some sentences, and for the commands below them with their arguments."""
         cautions = []
         for risk in _list_declared(text):
-            found = self.assess(risk, self._narrow_lookup(text)) if self.assess else Assessment(is_undecided=True)
+            found = self._assess(risk, self._narrow_lookup(text))
             cautions += [load_risks()[risk].general] if found.is_undecided else found.cautions
         for name, lookup in commands:
             has_own_caution = bool(load_commands()[name].default.precondition)
             for risk in list_command_risks(name):
-                found = self.assess(risk, lookup) if self.assess else Assessment()
+                found = self._assess(risk, lookup)
                 needs_general = found.is_undecided and not has_own_caution
                 cautions += [load_risks()[risk].general] if needs_general else found.cautions
         return [*dict.fromkeys(filter(None, cautions))]
+
+    def _assess(self, risk: str, lookup: Lookup) -> Assessment:
+        if self.cluster is None:
+            return Assessment(is_undecided=True)
+        from pcmklog.rules.advice.risks import assess_risk  # noqa: PLC0415 - most steps declare no risk
+
+        return assess_risk(self.cluster, risk, lookup)
 
     def _narrow_lookup(self, text: str) -> Lookup:
         """Return a lookup without the finding's node or path if a step does not mention it, and so can reach others."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from math import inf
 
 from pcmklog import packaged
-from pcmklog.rules.advice.edits import MAY_UNFENCE, Assessment, Edit, Forecast, Lookup
+from pcmklog.rules.advice.edits import MAY_UNFENCE, Edit, Forecast
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.placement.history import find_input
 from pcmklog.state.resources.held_stops import HeldStop, find_failed_stop
@@ -26,13 +26,6 @@ def forecast_edits(store: Store, edits: tuple[Edit, ...]) -> Forecast:
     from pcmklog.rules.advice.trial import load_model  # noqa: PLC0415 - logs alone do not need the checks
 
     return load_model(store).forecast(edits)
-
-
-def assess_risk(store: Store, risk: str, lookup: Lookup) -> Assessment:
-    """Return what a step with a declared risk must say for the cluster of a bundle."""
-    from pcmklog.rules.advice.risks import load_cluster  # noqa: PLC0415 - most steps declare no risk
-
-    return load_cluster(store).assess(risk, lookup)
 
 
 def find_stop_beyond_cib(store: Store) -> HeldStop | None:

@@ -6,19 +6,23 @@ import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
+from typing import TYPE_CHECKING
 
 from pcmklog.ingest.files.records import list_records
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Finding
-from pcmklog.rules.advice.changes import assess_risk, forecast_edits
+from pcmklog.rules.advice.changes import forecast_edits
 from pcmklog.rules.advice.companions import has_clustered_lvm, list_companion_units
-from pcmklog.rules.advice.edits import Assessment, Edit, Forecast, Lookup
+from pcmklog.rules.advice.edits import Edit, Forecast
 from pcmklog.state.config.commands import list_changing_commands
 from pcmklog.state.config.properties import prove_fencing_disabled
 from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV, find_stack, has_pacemaker
 from pcmklog.state.status.software import map_shown_releases
 from pcmklog.store import Query, Store, once
 from pcmklog.words import OPEN, Version, ranges, version_key
+
+if TYPE_CHECKING:
+    from pcmklog.state.placement.explain import Placement
 
 Conditions = Mapping[str, str | Sequence[str]]
 Bounds = tuple[Version, Version]
@@ -98,7 +102,7 @@ class Environment:
     forecast: Callable[[tuple[Edit, ...]], Forecast] | None = field(default=None, compare=False)
     has_log: Callable[[str, list[str]], bool] | None = field(default=None, compare=False)
     may_fence: bool = True  # unless fencing is known to be disabled in the end
-    assess: Callable[[str, Lookup], Assessment] | None = field(default=None, compare=False)  # judges a risk
+    cluster: Store | Placement | None = field(default=None, compare=False)  # on which the risks of a step are judged
 
     def satisfies(self, conditions: Conditions) -> bool | None:
         """Return whether all conditions hold; None if none fails but some cannot be decided."""
@@ -160,8 +164,8 @@ def detect_environment(store: Store, finding: Finding | None = None) -> Environm
     nodes = frozenset(row.name for row in store.table("node"))
     facts = {**tools.facts, **init, **known, **base.facts}
     may_fence = stack in CMAN or not _is_fencing_disabled(store)  # CMAN fences by itself
-    forecast, assess = partial(forecast_edits, store), partial(assess_risk, store)
-    return Environment(facts, releases, companions or (), nodes, forecast, may_fence=may_fence, assess=assess)
+    forecast = partial(forecast_edits, store)
+    return Environment(facts, releases, companions or (), nodes, forecast, may_fence=may_fence, cluster=store)
 
 
 @once

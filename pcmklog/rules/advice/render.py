@@ -337,7 +337,7 @@ class _Renderer:
         self.unnamed_node = "the node" if lookup else "<node>"
         self.notes: set[str] = set()
         self.forecast = environment.forecast
-        self.guard = StepGuard(environment.assess if lookup else None, self.lookup)
+        self.guard = StepGuard(environment.cluster if lookup else None, self.lookup)
 
     def render_step(self, text: str) -> AdviceStep | None:
         """Return a step; None if all its commands are missing on the node, or the bundle has all that it asks for."""

@@ -13,7 +13,7 @@ from pcmklog.parsers.cib.edits import apply_edits
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.changes import ENABLE_FENCING, find_stop_beyond_cib
 from pcmklog.rules.advice.edits import Assessment, Lookup
-from pcmklog.rules.advice.final_state import FinalState, read_final_state
+from pcmklog.rules.advice.final_state import FinalState, read_cib_state, read_final_state
 from pcmklog.rules.advice.guard import load_risks
 from pcmklog.rules.checks.fence_devices import uses_unfencing
 from pcmklog.rules.checks.fenceable import find_two_node_obstacle, has_positional_keys
@@ -40,10 +40,6 @@ class Cluster:
 
     def __init__(self, state: FinalState, store: Store | None = None) -> None:
         self.state, self.store = state, store
-
-    def assess(self, risk: str, lookup: Lookup) -> Assessment:
-        """Return what a step with a risk must say; `lookup` has the values of the step's placeholders."""
-        return ASSESSORS[risk](self, lookup)
 
     @cached_property
     def setup(self) -> Setup | None:
@@ -98,9 +94,14 @@ class Cluster:
         return [*units, *sorted(later.difference(units))]
 
 
+def assess_risk(source: Store | Placement, risk: str, lookup: Lookup) -> Assessment:
+    """Return what a step with a risk must say, for a bundle or a single CIB file; `lookup` has the step's values."""
+    cluster = Cluster(read_cib_state(source)) if isinstance(source, Placement) else _load_cluster(source)
+    return ASSESSORS[risk](cluster, lookup)
+
+
 @once
-def load_cluster(store: Store) -> Cluster:
-    """Return the cluster of a bundle."""
+def _load_cluster(store: Store) -> Cluster:
     return Cluster(read_final_state(store), store)
 
 

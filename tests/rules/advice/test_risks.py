@@ -6,10 +6,8 @@ from pcmklog.model import PcmklogError
 from pcmklog.parsers.cib.document import parse_cib
 from pcmklog.pipeline import examine
 from pcmklog.rules.advice.environment import Environment, detect_environment
-from pcmklog.rules.advice.final_state import read_cib_state
 from pcmklog.rules.advice.guard import CAUTION, load_risks, write_plain_step
 from pcmklog.rules.advice.render import render_steps
-from pcmklog.rules.advice.risks import Cluster
 from pcmklog.rules.engine.user_steps import check_step
 from pcmklog.state.placement.history import explain_cib
 from pcmklog.state.placement.managed import find_managed_unit
@@ -129,7 +127,7 @@ def test_a_mount_is_also_recognised_by_the_device_in_its_error():
 
 def test_a_single_cib_file_is_enough_for_the_guard():
     placement = explain_cib(parse_cib(cib(IPMI + FS, "", OFF, "a b c", FAILED_STOP).encode()))
-    environment = Environment(assess=Cluster(read_cib_state(placement)).assess)
+    environment = Environment(cluster=placement)
     (step,) = render_steps("1. [changes: enable-fencing] Enable it.", environment, {}.get)
     assert list_cases(step, "enable-fencing") == ["failed"]
 
