@@ -10,8 +10,7 @@ import pytest
 from pcmklog.rules.advice.guard import STATED_GOAL, list_command_risks, load_risks, split_passages
 from pcmklog.rules.advice.risks import ASSESSORS
 from pcmklog.rules.advice.table import load_commands
-from tests.lint.test_recovery_steps import IS_STEP
-from tests.support.advice import PACKAGE, SOURCES, list_strings
+from tests.support.advice import IS_STEP, PACKAGE, SOURCES, list_strings
 
 NAMED_COMMAND = re.compile(r"(?<![\w.>)}-])@(?!goal )([a-z][\w-]+)")
 PROHIBITION = re.compile(r"(?i)\b(?:do not|never) [^.:;]*")

@@ -9,11 +9,10 @@ import pytest
 
 from pcmklog.rules.advice.render import GOAL, parse_goal
 from pcmklog.rules.advice.table import load_commands
-from tests.support.advice import PACKAGE, SOURCES
+from tests.support.advice import IS_STEP, PACKAGE, SOURCES
 
 EXEMPT = ("rules/advice/runbooks", "rules/advice/guides", "rules/advice/commands")
 GUIDE_KEYS = ("former_primary", "last_primary", "promote", "adopt")  # of a service; only `explain` shows them
-IS_STEP = re.compile(r"\[(?:reads|changes|interrupts|loses-data|goal)\b|(?<![\w.>)}-])@(?:goal |[a-z]+-[a-z])")
 SWITCHES = re.compile(r"@[\w-]+ .*=(?:maintenance(?:-mode)?|standby|is-managed|target-role|stop-all-resources)\b")
 VERBS = (
     r"(?:re)?start|stop|reload|kill|terminate|(?:re)?boot|power|reset (?:<node>|the node|it\b)|(?:un)?fence"

@@ -1,6 +1,7 @@
 """The advice that the package's rules and tables hold, before it is rendered."""
 
 import ast
+import re
 import tomllib
 from functools import cache
 from pathlib import Path
@@ -8,6 +9,7 @@ from pathlib import Path
 import pcmklog
 
 PACKAGE = Path(pcmklog.__file__).parent
+IS_STEP = re.compile(r"\[(?:reads|changes|interrupts|loses-data|goal)\b|(?<![\w.>)}-])@(?:goal |[a-z]+-[a-z])")
 SOURCES = [
     path
     for folder in ("rules", "incidents", "state", "report/data", "parsers/software")

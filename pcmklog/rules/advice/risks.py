@@ -23,9 +23,9 @@ from pcmklog.state.divergence.jobs import find_last_blocker
 from pcmklog.state.placement.consequences import list_newly_fenced
 from pcmklog.state.placement.explain import Placement
 from pcmklog.state.placement.history import explain_cib
-from pcmklog.state.placement.managed import ManagedUnit, find_managed_unit, list_exclusive_mounts
 from pcmklog.state.placement.needs import collect_reachable, map_successors
 from pcmklog.state.resources.failures import find_failures
+from pcmklog.state.resources.outside.managed import ManagedUnit, find_managed_unit, list_exclusive_mounts
 from pcmklog.store import Store, once
 from pcmklog.words import listing
 

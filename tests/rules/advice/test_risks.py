@@ -10,7 +10,7 @@ from pcmklog.rules.advice.guard import CAUTION, load_risks, write_plain_step
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.engine.user_steps import check_step
 from pcmklog.state.placement.history import explain_cib
-from pcmklog.state.placement.managed import find_managed_unit
+from pcmklog.state.resources.outside.managed import find_managed_unit
 from tests.rules.checks.bundles import corosync, write
 from tests.rules.checks.cibs import cib, history, online, primitive
 
