@@ -143,4 +143,4 @@ class Chains:
             releases["pacemaker"] = (release, release)
             releases = infer_shell_releases(release, release) | releases
         facts = {"companions": "unknown", **own.facts, **known.facts, "manager": "pacemaker"}
-        return replace(known, facts=facts, releases=releases)
+        return replace(known, facts=facts, releases=releases, cluster=self.store or self.placement)

@@ -22,7 +22,7 @@ def forecast_edits(store: Store, edits: tuple[Edit, ...]) -> Forecast:
         if unfencing.is_no:
             return Forecast()
         return Forecast(additions=(MAY_UNFENCE if unfencing.is_yes else UNFENCING_UNKNOWN,))
-    if edits[-1] == ENABLE_FENCING and (stop := _find_stop_beyond_cib(store)):
+    if edits[-1] == ENABLE_FENCING and (stop := find_stop_beyond_cib(store)):
         words = packaged.table("pcmklog.rules.advice", "trial.toml")["fences-by-logs"]
         return Forecast(words.format(node=stop.node or "a node", resource=stop.resource))
     if not store.has("setting"):
@@ -32,7 +32,7 @@ def forecast_edits(store: Store, edits: tuple[Edit, ...]) -> Forecast:
     return load_model(store).forecast(edits)
 
 
-def _find_stop_beyond_cib(store: Store) -> HeldStop | None:
+def find_stop_beyond_cib(store: Store) -> HeldStop | None:
     """Return an open failed stop that the newest CIB cannot show, because it has no status or is older."""
     newest = find_input(store)
     shown_until = (newest.ts or inf) if newest and newest.has_status else -inf

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
+from typing import TYPE_CHECKING
 
 from pcmklog.ingest.files.records import list_records
 from pcmklog.lazy_regex import compile_lazily
@@ -19,6 +20,9 @@ from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV, find_stack, has_pacem
 from pcmklog.state.status.software import map_shown_releases
 from pcmklog.store import Query, Store, once
 from pcmklog.words import OPEN, Version, ranges, version_key
+
+if TYPE_CHECKING:
+    from pcmklog.state.placement.explain import Placement
 
 Conditions = Mapping[str, str | Sequence[str]]
 Bounds = tuple[Version, Version]
@@ -93,6 +97,7 @@ class Environment:
     has_log: Callable[[str, list[str]], bool] | None = field(default=None, compare=False)
     may_fence: bool = True  # unless fencing is known to be disabled in the end
     absent_stacks: frozenset[str] = frozenset()  # that the input rules out, although it does not show a single stack
+    cluster: Store | Placement | None = field(default=None, compare=False)  # on which the risks of a step are judged
 
     def satisfies(self, conditions: Conditions) -> bool | None:
         """Return whether all conditions hold; None if none fails but some cannot be decided."""
@@ -152,7 +157,8 @@ def detect_environment(store: Store, finding: Finding | None = None) -> Environm
     nodes = frozenset(row.name for row in store.table("node"))
     facts = {**tools.facts, **init, **known, **base.facts}
     may_fence = stack in CMAN or not _is_fencing_disabled(store)  # CMAN fences by itself
-    found = Environment(facts, releases, companions or (), nodes, partial(forecast_edits, store), may_fence=may_fence)
+    forecast = partial(forecast_edits, store)
+    found = Environment(facts, releases, companions or (), nodes, forecast, may_fence=may_fence, cluster=store)
     return replace(found, absent_stacks=frozenset() if stack else _list_absent_stacks(store, releases))
 
 
