@@ -204,10 +204,14 @@ FORMS: dict[str, Form] = {
     "rules/advice/damages.toml": Names(Keys("state signs otherwise check")),
     "rules/advice/guides.toml": Names(Keys("title safe_if steps")),
     "rules/advice/hazards.toml": CheckedByLoader(
-        hazard=Names(CheckedByLoader(guide_for=WORDS)),
+        hazard=Names(CheckedByLoader(guide_for=WORDS, until_for=WORDS)),
+        lag=CheckedByLoader(guide_for=WORDS, until_for=WORDS),
+        until=WORDS,
         replication=Keys("roles backup rivals writers off stopped"),
         caution=Keys("stop-fences stop-blocks plug taken monitor split"),
-        withheld=Keys("hazard unseen unseen-note later again unspelled"),
+        withheld=Keys(
+            "until until-hazard until-unseen until-later hazard unseen unseen-note unspelled guides runbooks"
+        ),
         standing=WORDS,
         unmet=WORDS,
         announcement=WORDS,

@@ -61,6 +61,7 @@ def add_actions(
     attrd = {own.node for own in report.findings if own.severity in GRAVE and get_role(own.daemon) == "attrd"}
     state = replace(state, without_attrd=attrd) if attrd else state
     plan = plan_actions(confined, state.with_nodes(failed) if failed else state, at_stake)
+    plan = plan.as_prevention() if is_restored(store, report) else plan
     note("plan_actions", plan.actions)
     return replace(report, tests=tests, plan=plan, verification=advise_verification(store, report, plan.actions))
 

@@ -14,6 +14,7 @@ from typing import Any, Final, cast
 
 from pcmklog import packaged
 from pcmklog.report.facts import Report, Row
+from pcmklog.report.postmortem.plan_parts import list_plan_steps
 from pcmklog.report.postmortem.types import Incident, Postmortem
 from pcmklog.rules.advice.runbook import load_guides
 
@@ -69,6 +70,7 @@ def _adapt_incident(incident: Incident) -> Incident:
     adapted["actions"] = adapt_ours(incident["actions"])
     for key in STEP_KEYS:
         adapted[key] = adapt_ours(incident[key])
+    adapted["plan"] = list_plan_steps(adapted["now"], adapted["fix"])
     if "automatic" in incident:
         adapted["automatic"] = incident["automatic"] | {key: adapt_steps(automatic[key]) for key in STEP_KEYS}
     adapted["suspects"] = [

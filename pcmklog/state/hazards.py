@@ -12,13 +12,16 @@ from pcmklog.state.config.corosync import read_corosync_configs
 from pcmklog.state.config.properties import find_change, is_on, prove_fencing_disabled
 from pcmklog.state.config.shared_settings import get_shared_value, read_shared_settings
 from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.membership.isolation import MIN_ALONE_S
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.nodes.presence import find_node_states
-from pcmklog.state.nodes.roster import WITH_COROSYNC, load_last_placement, map_last_states, name_node
+from pcmklog.state.nodes.roster import WITH_COROSYNC, list_unconfirmed, load_last_placement, map_last_states, name_node
 from pcmklog.state.nodes.run_index import find_last_run, has_pacemaker_started
 from pcmklog.state.placement.history import find_input
 from pcmklog.state.procedures.witnesses.corosync_files import list_file_steps, map_last_files
 from pcmklog.state.replication.copies import CopySet, list_differing_copies, list_differing_in_cib
+from pcmklog.state.resources.tables import index_services
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.state.sequences.failed_starts import is_file_refused
 from pcmklog.state.status.status_facts import Stated, list_status_facts
@@ -30,6 +33,8 @@ if TYPE_CHECKING:
 KINDS = ("unfenced", "copies", "partition", "dlm", "sbd", "maintenance", "no-quorum", "nodelists", "cib-in-memory")
 DLM_AGENTS = ("controld", "o2cb", "clvm", "clvmd", "lvmlockd")
 CLUSTER_FILE_SYSTEMS = ("gfs2", "ocfs2")
+ACCOUNTED_FOR = ("member", "no pacemaker", "broken pacemaker", "stopped", "booted")
+PAIR = 2
 SLACK_S = 2.0
 
 
@@ -41,7 +46,7 @@ class Hazard(NamedTuple):
     resources: tuple[str, ...] = ()
     copies: CopySet | None = None
     has_failed: bool = False  # a fencing of its node was tried
-    is_idle: bool = False  # the nodes of a partition run nothing, for lack of quorum
+    is_idle: bool = False  # the nodes that are cut off, or whose votes are missing, are known to run no service
 
 
 @once
@@ -73,7 +78,8 @@ def list_unseen(store: Store) -> list[str]:
     """Return the kinds of hazards that a bundle cannot rule out."""
     placement, unseen = load_last_placement(store), set()
     if placement is None:
-        unseen |= {"copies", "sbd"} if _list_last_facts(store, "resource") else {"copies", "dlm", "sbd", "maintenance"}
+        unseen |= {"sbd"} if _list_last_facts(store, "resource") else {"dlm", "sbd", "maintenance"}
+        unseen |= {"copies"} if _may_have_copies(store) else set()
     has_status = bool(_list_last_facts(store, "node")) or (placement is not None and placement.cib.has_status)
     has_peers = sum(bool(row.has_logs) for row in store.table("node")) > 1
     if not (has_status or (has_peers and (placement is not None or not is_excerpt(store)))):
@@ -82,6 +88,18 @@ def list_unseen(store: Store) -> list[str]:
         unseen.add("nodelists")
     unseen -= {hazard.kind for hazard in list_hazards(store)}
     return [kind for kind in KINDS if kind in unseen]
+
+
+def _may_have_copies(store: Store) -> bool:
+    """Return whether a bundle without a CIB leaves open that the cluster has a promotable resource.
+
+    Logs that begin before the start of Pacemaker on each node show every resource that has run.
+    """
+    services = index_services(store).values()
+    if is_excerpt(store) or not services or any(service.form == "promotable" for service in services):
+        return True
+    runs = (find_last_run(store, node, "controller", inf) for node in map_last_states(store))
+    return not all(run and run.began is not None for run in runs)
 
 
 def _is_edit_uncompared(store: Store) -> bool:
@@ -203,7 +221,7 @@ def _list_splits(store: Store) -> Iterator[Hazard]:
     running = [node for node, state in states.items() if state in WITH_COROSYNC]
     views = ((node, select_intervals(group_intervals(store, "quorum")[node], -inf, inf)) for node in running)
     quorate = {node: own[-1].value != "no" for node, own in views if own}
-    apart = [node for node in running if states[node] == "separated"]
+    apart = [node for node in running if states[node] == "separated" and not _may_be_joining(store, node)]
     if len(apart) == len(running):  # each has lost the others
         apart = [node for node in apart if not quorate.get(node)] or apart[1:]
     if apart and len(running) > 1:
@@ -215,7 +233,31 @@ def _list_splits(store: Store) -> Iterator[Hazard]:
     is_unheard = bool(apart) and {*quorate} <= {*apart} < {*running}
     is_ignored = placement is not None and placement.cib.no_quorum_policy == "ignore"
     if (states and not running) or (known and not (any(known) or is_unheard or is_ignored)):
-        yield Hazard("no-quorum")
+        yield Hazard("no-quorum", is_idle=_are_missing_nodes_idle(store))
+
+
+def _may_be_joining(store: Store, node: str) -> bool:
+    """Return whether a node is alone only since a boot, and the logs end too soon to show that it stays alone."""
+    state, run = find_node_states(store).get(node), find_last_run(store, node, MESSAGING, inf)
+    if state is None or state.absence is None or state.absence.booted is None:
+        return False
+    end = find_coverage(store).find_end()
+    is_recent = run is not None and run.began is not None and end is not None and end - run.began < MIN_ALONE_S
+    return state.is_waiting or is_recent
+
+
+def _are_missing_nodes_idle(store: Store) -> bool:
+    """Return whether every node is accounted for: it is a member, has stopped in order, has booted, or was fenced."""
+    states, left = map_last_states(store), find_node_states(store)
+    configured = max((len(config.nodes) for config in read_corosync_configs(store, with_cman=True)), default=0)
+    if is_excerpt(store) or list_unconfirmed(store) or len(states) < max(configured, PAIR):
+        return False
+    for node, state in states.items():
+        absence = left[node].absence if node in left else None
+        has_left_safely = state == "down" and absence is not None and (absence.is_planned or absence.fenced is not None)
+        if state not in ACCOUNTED_FOR and not has_left_safely:
+            return False
+    return True
 
 
 def _compare_nodelists(store: Store) -> Iterator[Hazard]:

@@ -43,7 +43,7 @@ def advise_on_stack(store: Store, report: IncidentReport, chosen: Sequence[Actio
     forks = (f for f in (report.root, *report.main_facts) if f.code in graph.of_forks and f.variant != "killed")
     inside = (f for f in forks if not f.resources and _is_of_child(f) and find_stack(store, f) == "plugin-v0")
     for action in _make_action(store, next(inside, None), "leave-plugin-v0"):
-        yield action._replace(stage=Stage.FOLLOW_UP, restores=any(one.restores for one in chosen))
+        yield action._replace(stage=Stage.FOLLOW_UP, restores=False)
 
 
 def advise_after_start(store: Store, report: IncidentReport, fault: Finding) -> AdviceStep | None:
@@ -79,8 +79,7 @@ def _advise_on_leftovers(store: Store, report: IncidentReport) -> Iterator[Actio
 def _advise_on_hung_shutdown(store: Store, report: IncidentReport) -> Iterator[Action]:
     """Yield the look at a shutdown that a wrong setting has left hanging; the repair may be for other nodes only."""
     hung = (f for f in report.findings if f.code in load_graph().hung_shutdowns and is_setting(report.root))
-    for action in _make_action(store, next((f for f in hung if _is_running_since(store, f)), None), "check-shutdown"):
-        yield action._replace(stage=Stage.FOLLOW_UP, restores=False)
+    yield from _make_action(store, next((f for f in hung if _is_running_since(store, f)), None), "check-shutdown")
 
 
 def _is_running_since(store: Store, finding: Finding) -> bool:

@@ -45,6 +45,7 @@ from pcmklog.report.order import CausalChain
 from pcmklog.report.picture import drawing, svg, timeline
 from pcmklog.report.picture.sources import BarSources, list_bar_sources
 from pcmklog.report.postmortem import tables
+from pcmklog.report.postmortem.plan_parts import PREVENT, RESTORE
 from pcmklog.report.postmortem.types import LABELS, list_closing_checks, list_stop_sections, name_basis
 from pcmklog.report.sequences import comparison, listing, process_tree, timing
 from pcmklog.report.sequences.timing import TimedSequence, list_timed_sequences
@@ -240,6 +241,8 @@ def make_jinja_environment() -> Environment:
         "name_basis": name_basis,
         "list_stop_sections": list_stop_sections,
         "list_closing_checks": list_closing_checks,
+        "RESTORE": RESTORE,
+        "PREVENT": PREVENT,
         "lay_out_picture": lay_out_picture,
         "opens": format_line_link,
         "time": format_time,

@@ -16,6 +16,7 @@ from pcmklog.report.markdown.markup import (
 )
 from pcmklog.report.markdown.paste import write_paste
 from pcmklog.report.markdown.timeline import write_timeline_blocks
+from pcmklog.report.postmortem.plan_parts import PREVENT, RESTORE
 from pcmklog.report.postmortem.tables import describe_overview, format_overview, select_urgent
 from pcmklog.report.postmortem.types import (
     LABELS,
@@ -127,9 +128,8 @@ def _write_incident(incident: Incident) -> Iterator[str]:
                 entry["lines"] or entry.get("test") or has_code(entry) for entry in entries
             )
             yield from [write_list(entry["text"] for entry in entries)] if is_list else _write_entries(entries)
-    yield from write_steps("### What to do now", incident["now"])
-    yield from write_steps("### How to fix the cause", incident["fix"])
-    yield from write_steps("### How to prevent it", incident["prevention"])
+    yield from write_steps(f"### {RESTORE}", incident["now"])
+    yield from write_steps(f"### {PREVENT}", [*incident["fix"], *incident["prevention"]])
 
 
 def _write_timeline(incident: Incident) -> list[str]:

@@ -23,6 +23,7 @@ from pcmklog.report.markdown.markup import (
     format_table,
 )
 from pcmklog.report.markdown.open_cause import find_first_failure, list_effects, quote_key_lines, restate_headline
+from pcmklog.report.postmortem.plan_parts import PREVENT, RESTORE
 from pcmklog.report.postmortem.tables import TimelineCells, format_timeline
 from pcmklog.report.postmortem.types import (
     LABELS,
@@ -104,11 +105,14 @@ def _write_story(report: Report, incident: Incident) -> Iterator[str]:
     )
     yield from _write_part("Timeline", _write_timeline(incident))
     yield from _write_part("State at the end of the logs", [write_text(" ".join(map(_get_text, incident["state"])))])
-    steps = [*incident["actions"], *list_closing_checks(incident)]
-    yield from write_steps("## What to do", steps)
+    checks = list_closing_checks(incident)
+    restoring = [*incident["now"], *(() if incident["fix"] else checks)]
+    preventing = [*incident["fix"], *(checks if incident["fix"] else ()), *incident["prevention"]]
+    yield "## What to do" if restoring or preventing else ""
+    yield from write_steps(f"### {RESTORE}", restoring)
+    yield from write_steps(f"### {PREVENT}", preventing)
     yield _write_steps_remark(incident)
-    yield describe_command_zone(report, COMMAND.findall("".join(steps)))
-    yield from write_steps("## How to prevent it", incident["prevention"])
+    yield describe_command_zone(report, COMMAND.findall("".join((*incident["actions"], *checks))))
     yield from _write_part("Actions", _write_entries(incident.get("done", ())))
     yield from _write_part("Remarks", _write_entries(incident.get("remarks", ())))
 
@@ -366,10 +370,10 @@ def _write_others(report: Report, rows: Sequence[Row]) -> Iterator[str]:
         yield _write_paragraph("Impact", one["impact"])
         yield from _write_cause(report, one, "Cause")
         yield _write_paragraph("State at the end of the logs", one["state"])
-        yield from write_steps("**What to do:**", one["actions"])
+        yield from write_steps(f"**{RESTORE}:**", one["now"])
+        yield from write_steps(f"**{PREVENT}:**", [*one["fix"], *one["prevention"]])
         yield _write_steps_remark(one)
         yield describe_command_zone(report, COMMAND.findall("".join(one["actions"])))
-        yield from write_steps("**How to prevent it:**", one["prevention"])
 
 
 def _write_steps_remark(incident: Incident) -> str:

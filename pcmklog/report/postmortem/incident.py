@@ -42,6 +42,7 @@ from pcmklog.model import SEVERITIES, Line
 from pcmklog.report import wording
 from pcmklog.report.postmortem.effects import count_rest, write_impact, write_states, write_steps_remark
 from pcmklog.report.postmortem.numbers import describe_numbers
+from pcmklog.report.postmortem.plan_parts import list_plan_steps
 from pcmklog.report.postmortem.types import Entry, Incident, Steps, make_entry, omit_from_summary
 from pcmklog.rules.advice.plan import Plan, Stage
 from pcmklog.rules.engine.causes import load_graph
@@ -169,10 +170,13 @@ def _leave_to_headline(report: IncidentReport, first: Found, entries: Sequence[E
 
 def write_plan(plan: Plan) -> Steps:
     """Return the steps of an incident, with what a short view has to know of them."""
+    now = [action.step.text for action in plan.actions if action.restores]
+    fix = [action.step.text for action in plan.actions if not action.restores]
     return {
         "actions": [action.step.text for action in plan.actions],
-        "now": [action.step.text for action in plan.actions if action.restores],
-        "fix": [action.step.text for action in plan.actions if not action.restores],
+        "now": now,
+        "fix": fix,
+        "plan": list_plan_steps(now, fix),
         "precautions": [step.text for step in plan.select(Stage.HAZARD)],
         "closing_steps": [step.text for step in plan.select(Stage.GOAL)],
         "required_steps": plan.required,

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from pcmklog.report.code_blocks import join_texts, omit_code
+from pcmklog.report.postmortem.plan_parts import list_plan_steps
 from pcmklog.report.postmortem.types import NOTES, Conclusion, Entry, Incident, Postmortem, make_entry, select_entries
 from pcmklog.report.wording import describe_open_question, flatten_text
 from pcmklog.words import full_stop
@@ -70,3 +71,4 @@ def guard_steps(incident: Incident, conclusion: Conclusion) -> None:
     elif conclusion["now"] or conclusion["fix"]:
         incident.update({"now": frame_steps(incident["now"], conclusion), "required_steps": 2})
     incident["actions"] = [*incident["now"], *incident["fix"]]
+    incident["plan"] = list_plan_steps(incident["now"], incident["fix"])

@@ -10,6 +10,7 @@ from pcmklog.report import facts, wording
 from pcmklog.report.code_blocks import join_texts, omit_code
 from pcmklog.report.facts import Report
 from pcmklog.report.postmortem import model_notes
+from pcmklog.report.postmortem.plan_parts import list_plan_steps
 from pcmklog.report.postmortem.scope import describe_open_errors
 from pcmklog.report.postmortem.timeline import list_marked
 from pcmklog.report.postmortem.types import (
@@ -96,6 +97,7 @@ def _withdraw_from_repeats(postmortem: Postmortem, notes: CaseNotes, events: Map
             one.update(
                 {"cause": [], "grounds": [], "suspects": [], "actions": [], "now": [], "fix": [], "prevention": []}
             )
+            one["plan"] = []
 
 
 def _recount_open_errors(report: Report, notes: CaseNotes) -> None:
@@ -115,7 +117,11 @@ def _keep_precautions(incident: Incident, *, has_our_fix: bool) -> None:
         return
     if not has_our_fix:
         incident["precautions"], incident["closing_steps"] = [], []
-    incident["now"] = [*incident["precautions"], *incident["now"], *incident["closing_steps"]]
+    before, after = (
+        [step for step in steps if step not in incident["fix"]]
+        for steps in (incident["precautions"], incident["closing_steps"])
+    )
+    incident["now"] = [*before, *incident["now"], *after]
     incident["required_steps"] = len(incident["now"]) if incident["precautions"] else 1
 
 
@@ -144,6 +150,7 @@ def _conclude(incident: Incident, conclusion: Conclusion, source: str, event: st
         incident[key] = conclusion[key] or ([] if conclusion["rejected"] or has_own_steps else incident[key])
     _keep_precautions(incident, has_our_fix=bool(incident["fix"]) and not conclusion["fix"])
     incident["actions"] = [*incident["now"], *incident["fix"]]
+    incident["plan"] = list_plan_steps(incident["now"], incident["fix"])
     incident["done"] = [make_entry(text, basis=NOTES) for text in conclusion["actions"]]
     remarks = [conclusion["summary"]] * (summary != conclusion["summary"]) + conclusion["remarks"]  # with its code
     incident["remarks"] = [make_entry(text, basis=NOTES) for text in remarks]

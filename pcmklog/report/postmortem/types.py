@@ -6,6 +6,8 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Any, Literal, NotRequired, TypedDict
 
+from pcmklog.report.postmortem.plan_parts import PlanStep
+
 Part = Literal[
     "impact", "trigger", "failure", "cause", "suspects", "evidence", "nearby", "worse", "related", "ruled_out", "state",
     "done", "remarks", "grounds", "exposure", "reactions", "key_lines",
@@ -269,9 +271,10 @@ class Steps(TypedDict):
 
     actions: list[str]  # `now`, and then `fix`
     now: list[str]  # restores the service or the redundancy
-    fix: list[str]  # removes the cause, where that is another step
-    precautions: NotRequired[list[str]]  # those at the head of `now`, without which no other step may be shown
-    closing_steps: NotRequired[list[str]]  # those that state a goal in the place of a runbook
+    fix: list[str]  # finds or removes the cause, where that is another step
+    plan: NotRequired[list[PlanStep]]  # `actions`, each with its part
+    precautions: NotRequired[list[str]]  # the warnings, without which no later step may be shown
+    closing_steps: NotRequired[list[str]]  # those that take the place of a runbook
     required_steps: NotRequired[int]  # how many of the first `actions` a short view has to show
 
 

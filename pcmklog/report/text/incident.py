@@ -10,6 +10,7 @@ from typing import Literal
 
 from pcmklog.report import facts
 from pcmklog.report.facts import Row
+from pcmklog.report.postmortem.plan_parts import PREVENT, RESTORE
 from pcmklog.report.postmortem.types import (
     LABELS,
     Entry,
@@ -271,11 +272,15 @@ class IncidentWriter:
             paragraphs.append(self.out.write_step(StyledText(mark, "head"), step, " " * len(mark)))
         if not paragraphs:
             return
-        lines = [(StyledText(f"{INDENT}What to do", "head"),), *chain.from_iterable(paragraphs[:required])]
+        headings = {0: RESTORE if now else "What to do"} | ({len(now): PREVENT} if fix else {})
+        for place, heading in headings.items():
+            paragraphs[place] = [(StyledText(f"{INDENT}{heading}", "head"),), *paragraphs[place]]
+        lines = [*chain.from_iterable(paragraphs[:required])]
         leader = self.title if self.is_first or (self.position == "later" and required == 1) else None
         yield (before := LineBlock(ALWAYS if leader else FOURTH, lines, self.title, leader, steps=required))
         for place in range(required, len(paragraphs)):
-            rank = FIRST if place < min(len(now), 2) or (fix and place <= len(now)) else SECOND
+            is_early = place < min(len(now), 2) or (place == 1 and not (now or self.has_cause))
+            rank = FIRST if is_early or (fix and place <= len(now)) else SECOND
             if place == 1 and now[1:] and self.has_cause and not self.details:  # often the repair
                 rank = ESSENTIAL
             elif self.shows_all_suspects and select_entries(self.incident, "suspects"):

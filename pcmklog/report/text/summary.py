@@ -462,10 +462,14 @@ def _refer_to_precautions(incident: Incident, first: Incident) -> Incident:
     if not precautions or precautions != first.get("precautions"):
         return incident
     shown = first["actions"][: first["required_steps"]]
-    steps = [step for step in (*incident["now"], *incident["fix"]) if step not in shown]
-    reference = f"First take steps 1 to {len(precautions)} of {first['id']}."
-    now = [f"{reference} {steps[0]}", *steps[1:]] if steps else [f"Take the steps of {first['id']}."]
-    return {**incident, "now": now, "fix": [], "precautions": []}
+    if any(step not in shown for step in precautions):
+        return incident
+    now, fix = ([step for step in steps if step not in shown] for steps in (incident["now"], incident["fix"]))
+    if steps := now or fix:
+        steps[0] = f"First take steps 1 to {shown.index(precautions[-1]) + 1} of {first['id']}. {steps[0]}"
+    else:
+        now = [f"Take the steps of {first['id']}."]
+    return {**incident, "now": now, "fix": fix, "precautions": []}
 
 
 def _drop_told(incident: Incident, incidents: Sequence[Incident]) -> Incident:

@@ -11,5 +11,6 @@ next_step.py      chooses the step that a summary shows
 runbook.py        loads runbooks/*.toml: the recoveries that were played
 recovery.py       gives or withholds a runbook, by conditions.py and the state at the end (final_state.py)
 hazard_steps.py   words a hazard (hazards.toml)
+withheld_steps.py words what to find out or decide where a runbook is withheld
 plan.py           puts hazards, repairs and runbooks together
 """

@@ -85,12 +85,14 @@ def _is_cut_off(goal: Goal, state: FinalState) -> bool:
 
 def _do_others_keep_quorum(goal: Goal, state: FinalState) -> bool:
     others = [node for node in state.running if node not in goal.nodes]
+    if state.select("no-quorum"):  # there is none to lose; that hazard decides
+        return True
     return _is_cut_off(goal, state) or (bool(others) and (_ignores_quorum(state) or _has_quorum(others, state)))
 
 
 def _can_services_move(goal: Goal, state: FinalState) -> bool:
     out = [node for node, own in state.nodes.items() if own != "member" or node in state.unconfirmed]
-    if state.placement is None or _is_cut_off(goal, state):
+    if state.placement is None or _is_cut_off(goal, state) or state.are_idle(goal.nodes):
         return True
     return not consequences.list_stranded(state.placement, goal.nodes, out)
 
@@ -162,7 +164,7 @@ CHECKS: Mapping[str, Callable[[Goal, FinalState], bool]] = {
     "has-no-newer-cib": lambda goal, state: {*goal.nodes}.isdisjoint(state.ahead),
     "starts-lost-nodes": _starts_lost_nodes,
     "lost-nodes-are-down": _are_lost_nodes_down,
-    "is-cut-off": _is_cut_off,
+    "is-cut-off": lambda goal, state: _is_cut_off(goal, state) or state.are_idle(goal.nodes),
     "runs-no-stray": lambda goal, state: all(stray.node not in goal.nodes for stray in state.list_strays()),
     "has-attrd": lambda goal, state: {*goal.nodes}.isdisjoint(state.without_attrd) or needs_respawn(goal, state),
     "others-keep-quorum": _do_others_keep_quorum,

@@ -12,7 +12,7 @@ from pcmklog.parsers.software.facts import find_software
 from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.hazards import Hazard, list_hazards, list_hazards_in_cib, list_unseen, list_unsettled_settings
-from pcmklog.state.nodes.presence import find_lasting_start, find_node_states
+from pcmklog.state.nodes.presence import NodeState, find_lasting_start, find_node_states
 from pcmklog.state.nodes.roster import (
     WITH_COROSYNC,
     list_ahead,
@@ -79,6 +79,15 @@ class FinalState:
         """Return the hazards of one kind."""
         return [hazard for hazard in self.hazards if hazard.kind == kind]
 
+    def are_idle(self, nodes: Collection[str]) -> bool:
+        """Return whether a restart of some nodes costs nothing: they run no service, and the quorum is lost already."""
+        lacking = self.select("no-quorum")
+        if not (nodes and lacking and lacking[0].is_idle):
+            return False
+        places = self.find_places().values()
+        may_host = any(place.state == "unknown" or not {*nodes}.isdisjoint(place.nodes) for place in places)
+        return not may_host and all(self.nodes.get(node) in ("member", "no pacemaker") for node in nodes)
+
     def get_environment(self, node: str | None) -> Environment:
         """Return the environment of a node, or that of the cluster."""
         found = self.find_environment(node) if node and self.find_environment else self.environment
@@ -111,7 +120,6 @@ def read_final_state(store: Store) -> FinalState:
     nodes, history = map_last_states(store), read_service_history(store)
     started = {(name, row.node): row.ts for name in history.results for row in history.list_successes(name, "start")}
     started |= {("", node): since for node in nodes if (since := find_lasting_start(store, node))}
-    absences = filter(None, (state.absence for state in find_node_states(store).values()))
     return FinalState(
         detect_environment(store),
         nodes,
@@ -120,7 +128,7 @@ def read_final_state(store: Store) -> FinalState:
         load_last_placement(store),
         read_corosync_configs(store, with_cman=True),
         list_unsettled_settings(store),
-        {absence.node for absence in absences if absence.rejoined is None and not absence.is_planned},
+        {node for node, state in find_node_states(store).items() if _may_be_cut_off(state)},
         list_unconfirmed(store),
         list_ahead(store),
         _list_unfencers(store),
@@ -134,6 +142,15 @@ def read_final_state(store: Store) -> FinalState:
         find_places=lambda: find_places(store),
         remotes=find_remote_nodes(store),
     )
+
+
+def _may_be_cut_off(state: NodeState) -> bool:
+    """Return whether the peers have lost a node, unless its own log shows that Corosync had ended by then."""
+    absence = state.absence
+    if absence is None or absence.rejoined is not None or absence.is_planned:
+        return False
+    has_ended_first = state.state == "no corosync" and state.since is not None and state.since <= absence.left
+    return not has_ended_first
 
 
 def _is_of_lasting_run(store: Store, event: Event) -> bool:

@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from functools import cache
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog import packaged
-from pcmklog.model import AdviceStep
+from pcmklog.model import AdviceStep, Goal
 from pcmklog.parsers.software.facts import is_user_software
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState
-from pcmklog.rules.advice.guard import DATA_GUARD, continue_sentence
+from pcmklog.rules.advice.guard import DATA_GUARD, continue_sentence, refer_to_guides
 from pcmklog.rules.advice.next_step import list_safe_steps
 from pcmklog.rules.advice.render import fill_text, render_steps
 from pcmklog.state.hazards import Hazard
@@ -28,7 +28,9 @@ class HazardEntry(NamedTuple):
     clause: str
     step: str
     before_repairs: bool = False
-    aim: str = ""
+    decision: str = ""
+    until: str = ""
+    until_for: Mapping[str, str] = {}
     guide: str = ""
     guide_for: Mapping[str, str] = {}
 
@@ -37,9 +39,11 @@ class HazardWords(NamedTuple):
     """The content of `hazards.toml`."""
 
     hazard: Mapping[str, HazardEntry]
+    lag: HazardEntry
     replication: Mapping[str, str]
     standing: Mapping[str, Sequence[str]]
     unmet: Mapping[str, str]
+    until: Mapping[str, str]
     announcement: Mapping[str, str]
     caution: Mapping[str, str]
     withheld: Mapping[str, str]
@@ -53,7 +57,25 @@ def load_words() -> HazardWords:
         kind: read_record(HazardEntry, entry, f"hazards.toml, [hazard.{kind}]")
         for kind, entry in table["hazard"].items()
     }
-    return read_record(HazardWords, table | {"hazard": hazards}, "hazards.toml")
+    lag = read_record(HazardEntry, table["lag"], "hazards.toml, [lag]")
+    return read_record(HazardWords, table | {"hazard": hazards, "lag": lag}, "hazards.toml")
+
+
+def get_entry(hazard: Hazard, state: FinalState) -> HazardEntry:
+    """Return the words for a hazard."""
+    return load_words().lag if is_mere_lag(hazard, state) else load_words().hazard[hazard.kind]
+
+
+def is_mere_lag(hazard: Hazard, state: FinalState) -> bool:
+    """Return whether a secondary is only behind a primary that still runs in an undivided cluster."""
+    if hazard.copies is None or not hazard.copies.is_only_behind or state.select("partition"):
+        return False
+    return state.nodes.get(hazard.copies.writers[0].node) == "member"
+
+
+def is_dormant(hazard: Hazard, state: FinalState) -> bool:
+    """Return whether a hazard needs no warning, because the nodes that it is about run nothing and cannot fence."""
+    return hazard.is_idle and (hazard.kind == "no-quorum" or not state.select("no-quorum"))
 
 
 def render_template(template: str, environment: Environment, values: Mapping[str, str]) -> list[AdviceStep]:
@@ -62,27 +84,36 @@ def render_template(template: str, environment: Environment, values: Mapping[str
 
 
 def write_warning(hazard: Hazard, state: FinalState) -> list[AdviceStep]:
-    """Return the steps that tell of a hazard."""
-    template, values = load_words().hazard[hazard.kind].step, _list_values(hazard)
-    if hazard.copies:
-        return _warn_of_copies(template, hazard.copies, state)
+    """Return the steps that warn of a hazard."""
+    template, values = get_entry(hazard, state).step, _list_values(hazard)
+    if hazard.copies and not is_mere_lag(hazard, state):
+        return _warn_of_copies(template, hazard, hazard.copies, state)
     without_command = template.rpartition(". ")[0] + "."
     return render_template(template, state.environment, values) or render_template(
         without_command, state.environment, values
     )
 
 
-def list_aims(hazard: Hazard, state: FinalState) -> Iterator[str]:
-    """Yield what is so once a hazard is over, where that is not plain."""
-    if aim := load_words().hazard[hazard.kind].aim:
-        yield fill_text(aim, _list_values(hazard).get)
+def write_decision(hazard: Hazard, state: FinalState) -> str:
+    """Return what the reader has to decide to end a hazard; empty if its warning says enough."""
+    if not (decision := get_entry(hazard, state).decision):
+        return ""
+    sentences = [fill_text(decision, _list_values(hazard).get)]
     if hazard.copies and state.nodes and not state.running:
-        yield load_words().replication["stopped"]
+        sentences.append(load_words().replication["stopped"])
+    return " ".join(filter(None, (*sentences, refer_to_guides([find_guide(hazard, state)]))))
 
 
-def find_guide(hazard: Hazard) -> str | None:
+def write_condition(hazard: Hazard, goal: Goal, state: FinalState) -> str:
+    """Return what has to be true before the reader may pursue a goal under a hazard."""
+    entry = get_entry(hazard, state)
+    clause = entry.until_for.get(goal.name) or entry.until or load_words().withheld["until-hazard"]
+    return fill_text(clause, {**_list_values(hazard), "target": listing(goal.nodes)}.get)
+
+
+def find_guide(hazard: Hazard, state: FinalState) -> str | None:
     """Return the guide that says how to go on."""
-    words = load_words().hazard[hazard.kind]
+    words = get_entry(hazard, state)
     own = words.guide_for.get(hazard.copies.software.provides) if hazard.copies else None
     return own or words.guide or None
 
@@ -91,15 +122,17 @@ def _list_values(hazard: Hazard) -> dict[str, str]:
     nodes, resources = listing(hazard.nodes), listing(hazard.resources)
     subject = resources or (f"the resources on {nodes}" if nodes else "any resource")
     resource = hazard.copies.resource if hazard.copies else ""
-    return {"nodes": nodes, "node": next(iter(hazard.nodes), ""), "resource": resource, "subject": subject}
+    facts = "; ".join(map(_describe_copy, hazard.copies.copies)) if hazard.copies else ""
+    node = next(iter(hazard.nodes), "")
+    return {"nodes": nodes, "node": node, "resource": resource, "subject": subject, "facts": facts}
 
 
-def _warn_of_copies(warning: str, copies: CopySet, state: FinalState) -> list[AdviceStep]:
+def _warn_of_copies(warning: str, hazard: Hazard, copies: CopySet, state: FinalState) -> list[AdviceStep]:
     words = {**load_words().replication, **copies.software.replication}
     off = listing(copy.node for copy in copies.copies if state.nodes.get(copy.node) == "down")
-    facts = "; ".join(map(_describe_copy, copies.copies))
+    facts = _list_values(hazard)["facts"]
     values = {**copies.arguments, "resource": copies.resource, "facts": facts, "off nodes": off}
-    if any(copy.node in state.running for copy in copies.rivals):
+    if any(_may_reconnect(copy, hazard, state) for copy in copies.rivals):
         warning = f"{warning} {words['rivals']}"
     if copies.writers[1:]:
         warning = f"{warning} {words['writers']}"
@@ -113,6 +146,15 @@ def _warn_of_copies(warning: str, copies: CopySet, state: FinalState) -> list[Ad
         ways = {"<primary>": "\n".join(filter(None, takeover)), "<node>": own.get("last_primary")}
         templates += (continue_sentence(f"To keep the copy of {kept},", way) for kept, way in ways.items() if way)
     return [step for template in templates for step in render_template(template, state.environment, values)]
+
+
+def _may_reconnect(rival: Copy, hazard: Hazard, state: FinalState) -> bool:
+    """Return whether a copy may be running, so that it would meet the primary as soon as their link works."""
+    if rival.node not in state.running:
+        return False
+    places = [place for name, place in state.find_places().items() if name in hazard.resources]
+    is_stopped = bool(places) and all(place.state != "unknown" and rival.node not in place.nodes for place in places)
+    return not (is_stopped and rival.standing == "former primary" and state.nodes[rival.node] == "member")
 
 
 def _describe_copy(copy: Copy) -> str:

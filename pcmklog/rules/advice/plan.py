@@ -1,12 +1,14 @@
-"""Put the steps that a reader sees together: the hazards that they can set off, the repairs, and the runbooks.
+"""Put the steps that a reader sees together: the repairs, the runbooks, and a warning before each step that needs one.
 
-A step whose reason has passed is not given.  A goal whose runbook is withheld is stated, with the reason.
+A step whose reason has passed is not given.  Where a runbook is withheld, a step says what to find out first.
+The steps that restore the service come before those that prevent a recurrence.
 """
 
 from __future__ import annotations
 
 from collections.abc import Container, Iterable, Iterator, Sequence
 from enum import Enum, auto
+from itertools import chain
 from math import inf
 from typing import NamedTuple
 
@@ -14,8 +16,8 @@ from pcmklog.model import AdviceStep, Finding, Goal
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.edits import MAY_UNFENCE
 from pcmklog.rules.advice.final_state import FinalState
-from pcmklog.rules.advice.guard import LOSES_DATA, refer_to_guides
-from pcmklog.rules.advice.hazard_steps import find_guide, list_aims, load_words, write_warning
+from pcmklog.rules.advice.guard import LOSES_DATA
+from pcmklog.rules.advice.hazard_steps import get_entry, is_dormant, load_words, write_warning
 from pcmklog.rules.advice.next_step import join_steps, prefix_step
 from pcmklog.rules.advice.recovery import (
     Recovery,
@@ -25,24 +27,25 @@ from pcmklog.rules.advice.recovery import (
     identify_goal,
     is_withheld_by,
     merge_goals,
-    name_hazards,
 )
-from pcmklog.rules.advice.render import describe_goal, fill_text, state_goals
+from pcmklog.rules.advice.render import fill_text, state_goals
 from pcmklog.rules.advice.runbook import FAILURE_CLEARED, FENCING_RETRIED, NODE_RUNS, STARTS
 from pcmklog.rules.advice.table import load_commands
+from pcmklog.rules.advice.withheld_steps import write_withheld
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.hazards import Hazard
 from pcmklog.state.placement.consequences import list_switching_devices
 from pcmklog.words import listing
 
 LAGS = ("RSC817", "RSC818")  # their findings end when the copy follows again, or its primary is gone
+SUDDEN_ENDS = ("ORD109", "FRK203")  # a node can start again before anyone knows why it or its Corosync ended
 NOTHING_LEFT = AdviceStep("Nothing is left to do for this: it was over before the logs end.", effect="reads")
 
 
 class Stage(Enum):
     """The part of a plan that a step belongs to."""
 
-    HAZARD = auto()  # before all others
+    HAZARD = auto()  # directly before the first step that can set it off
     REPAIR = auto()
     RUNBOOK = auto()
     GOAL = auto()  # in the place of a runbook
@@ -76,7 +79,16 @@ class Plan(NamedTuple):
     def drop_told(self, told: Container[object]) -> Plan:
         """Return the plan without the later steps that the reader has seen already; the required ones stay."""
         kept = [action.step for action in self.actions[: self.required]] + [self.next_step]
-        return Plan([action for action in self.actions if action.step in kept or action.step not in told])
+        left = [own for own in self.actions if own.step in kept or own.step not in told or own.stage == Stage.HAZARD]
+        while left and left[-1].stage == Stage.HAZARD and left[-1].step not in kept:  # it would guard nothing
+            left.pop()
+        return Plan(left)
+
+    def as_prevention(self) -> Plan:
+        """Return the plan of an incident that is over: unless a hazard or a recovery is left, nothing is urgent."""
+        if self.select(Stage.HAZARD, Stage.RUNBOOK, Stage.GOAL):
+            return self
+        return Plan([action._replace(restores=False) for action in self.actions])
 
     def covers(self, other: Plan) -> bool:
         """Return whether the required steps include those of another plan; runbooks may differ in their words."""
@@ -90,9 +102,11 @@ class Plan(NamedTuple):
     @property
     def required(self) -> int:
         """How many of the first steps a reader needs, so as not to be left with a cluster that is down."""
-        urgent = ((n, action.stage) for n, action in enumerate(self.actions, 1) if action.restores)
-        ends = (n for n, stage in urgent if stage in (Stage.RUNBOOK, Stage.GOAL))
-        return max(ends, default=min(len(self.actions), len(self.select(Stage.HAZARD)) + 1))
+        has_urgent = any(action.restores for action in self.actions)
+        first_part = [action for action in self.actions if action.restores == has_urgent]
+        ends = [n for n, own in enumerate(first_part, 1) if own.restores and own.stage in (Stage.RUNBOOK, Stage.GOAL)]
+        guarded = [n + 1 for n, action in enumerate(first_part, 1) if action.stage == Stage.HAZARD]
+        return min(len(self.actions), max((1, *ends, *guarded)))
 
     @property
     def next_step(self) -> AdviceStep | None:
@@ -111,10 +125,9 @@ def is_risky(step: AdviceStep) -> bool:
 
 
 def plan_actions(actions: Iterable[Action], state: FinalState, at_stake: Sequence[Hazard] = ()) -> Plan:
-    """Return the plan for some actions.  The hazards `at_stake` are told even if none of these can set them off."""
-    left = [*_drop_passed(actions, state)]
+    """Return the plan for some actions.  The hazards `at_stake` come first, even if no action can set them off."""
+    left = _assign_parts([*_drop_passed(actions, state)])
     urgent = {identify_goal(goal) for action in left if action.restores for goal in action.step.goals}
-    left = [action._replace(restores=True) if _is_awaited(action, urgent) else action for action in left]
     recovery, rulings, body = Recovery(state), list[Ruling](), list[Action]()
     for phase in sorted({_rank_urgency(action) for action in left}):
         own = [action for action in left if _rank_urgency(action) == phase]
@@ -123,50 +136,94 @@ def plan_actions(actions: Iterable[Action], state: FinalState, at_stake: Sequenc
         new = [*map(recovery.rule_on, goals)]
         body += (action._replace(step=action.step._replace(goals=())) for action in _arrange(own, new))
         rulings += new
-    lasting = *recovery.state.hazards, *(hazard for ruling in rulings for hazard in ruling.hazards)
-    first = [own for own in lasting if own in at_stake or any(_can_set_off(action, own, state) for action in left)]
-    withheld = {identify_goal(ruling.goal) for ruling in rulings if not ruling.steps}
-    is_urgent = bool(withheld & urgent) if withheld else not left or any(action.restores for action in left)
-    return _frame(body, rulings, first, state, is_urgent=is_urgent)
+    withheld = [ruling for ruling in rulings if not ruling.steps]
+    in_the_way = [hazard for ruling in withheld for hazard in ruling.hazards]
+    lasting = [hazard for hazard in state.hazards if hazard in recovery.state.hazards or hazard in in_the_way]
+    leading = [hazard for hazard in lasting if hazard in at_stake]
+    if withheld:
+        is_urgent = any(identify_goal(ruling.goal) in urgent for ruling in withheld)
+    else:
+        is_urgent = bool(leading) or any(action.restores for action in left)
+    return _frame(body, withheld, lasting, leading, state, is_urgent=is_urgent)
 
 
 def plan_options(steps: Sequence[AdviceStep], state: FinalState, fault: Finding) -> Plan:
-    """Return the advice of a finding.  Its steps are partly alternatives, so their goals are only stated."""
+    """Return the advice of a finding.
+
+    Its steps are partly alternatives, so their goals are only stated, and the warnings come before all of them.
+    """
     resources = tuple(map(strip_instance, fault.resources)) if fault.operation else ()
     left = [*_drop_passed((Action(step, (fault.node,), fault=fault, resources=resources) for step in steps), state)]
     if steps and not left:
         return Plan([Action(NOTHING_LEFT)])
-    first = [
+    goals = [goal for action in left for goal in action.step.goals]
+    leading = [
         hazard
         for hazard in state.hazards
-        for action in left
-        if _can_set_off(action, hazard, state) or any(is_withheld_by(hazard, goal, state) for goal in action.step.goals)
+        if any(_can_set_off(action, hazard, state) for action in left)
+        or (not is_dormant(hazard, state) and any(is_withheld_by(hazard, goal, state) for goal in goals))
     ]
     stated = [own._replace(step=state_goals(own.step._replace(goals=(*merge_goals(own.step.goals),)))) for own in left]
-    return _frame(stated, (), first, state, is_urgent=True)
+    return _frame(stated, (), leading, leading, state, is_urgent=True)
 
 
 def _frame(
-    body: Sequence[Action], rulings: Sequence[Ruling], set_off: Sequence[Hazard], state: FinalState, *, is_urgent: bool
+    body: Sequence[Action],
+    withheld: Sequence[Ruling],
+    hazards: Sequence[Hazard],
+    leading: Sequence[Hazard],
+    state: FinalState,
+    *,
+    is_urgent: bool,
 ) -> Plan:
-    """Return steps behind the hazards that they can set off, and before the goals whose runbooks are withheld."""
-    withheld = [ruling for ruling in rulings if not ruling.steps]
-    first = [hazard for hazard in state.hazards if hazard in set_off]
-    later = [hazard for ruling in withheld for hazard in ruling.hazards if hazard not in first]
+    """Return the steps with the withheld goals, and with each hazard before the first step that it guards."""
     before = (n for n, own in enumerate(body, 1) if own.stage != Stage.FOLLOW_UP and (own.restores or not is_urgent))
-    place = max(before, default=0)
-    if not place:  # no repair comes before them
-        first, later = [*first, *later], []
-    closing = *_warn(later, state), *_state_goals(withheld, [*first, *later], state)
+    end = max(before, default=0)  # the place of the withheld goals
+    actions = [*_warn(leading, state, Stage.HAZARD, restores=True)]
+    warned, closing = [*leading], list[Hazard]()
+    guarded = [[action] for action in body]  # each action behind its warnings
+    afterwards: list[Action] = []
+    for hazard in (hazard for hazard in hazards if hazard not in leading):
+        place = _find_guarded(body, hazard, state)
+        withholds = not is_dormant(hazard, state) and any(hazard in ruling.hazards for ruling in withheld)
+        if withholds and (place is None or place >= end):
+            closing.append(hazard)
+        elif place is not None:
+            restores = body[place].restores
+            guarded[place][-1:-1] = _warn([hazard], state, Stage.HAZARD, restores=restores)
+            if place < end:
+                warned.append(hazard)
+            else:
+                afterwards += _close((), [hazard], state, restores=restores)
+    actions += chain.from_iterable(guarded[:end])
+    actions += _warn(closing, state, Stage.GOAL if end else Stage.HAZARD, restores=is_urgent)
+    actions += _close(withheld, [*warned, *closing], state, restores=is_urgent)
+    actions += (*chain.from_iterable(guarded[end:]), *afterwards)
     distinct: dict[str, Action] = {}
-    for action in (
-        *(Action(step, stage=Stage.HAZARD, origin=("hazard",)) for step in _warn(first, state)),
-        *body[:place],
-        *(Action(step, restores=is_urgent, stage=Stage.GOAL, origin=("goal",)) for step in closing),
-        *body[place:],
-    ):
+    for action in actions:
         distinct.setdefault(action.step.text, action)
     return Plan(sorted(distinct.values(), key=lambda action: not action.restores))
+
+
+def _assign_parts(actions: Sequence[Action]) -> list[Action]:
+    """Return the actions, of which those restore that the recovery needs; it does not wait for an investigation."""
+    restoring = (own for own in actions if own.restores or _repairs_and_starts(own.step))
+    urgent = {identify_goal(goal) for action in restoring for goal in action.step.goals}
+    assigned = [action._replace(restores=True) if _is_awaited(action, urgent) else action for action in actions]
+    goals = (goal for action in assigned if action.restores for goal in action.step.goals)
+    starting = {node for goal in goals if goal.name == NODE_RUNS for node in goal.nodes}
+    return [action._replace(restores=False) if _investigates_end(action, starting) else action for action in assigned]
+
+
+def _repairs_and_starts(step: AdviceStep) -> bool:
+    return is_risky(step) and any(goal.name == NODE_RUNS for goal in step.goals)
+
+
+def _investigates_end(action: Action, nodes: Container[str | None]) -> bool:
+    """Return whether an action only asks why one of some nodes, or its Corosync, has ended."""
+    fault, step = action.fault, action.step
+    is_question = step.effect == "reads" and not step.goals
+    return is_question and fault is not None and fault.code in SUDDEN_ENDS and fault.node in nodes
 
 
 def _is_awaited(action: Action, urgent: Container[object]) -> bool:
@@ -228,30 +285,30 @@ def _can_set_off(action: Action, hazard: Hazard, state: FinalState) -> bool:
     is_foreign = not step.effect or any(name not in table or table[name].default.recovers for name in step.commands)
     if not (is_foreign or can_reach(hazard, action.resources, state)):
         return False
+    if not is_foreign and is_dormant(hazard, state):
+        return False
     is_by_hand = step.effect in ("interrupts", LOSES_DATA) and not any(line for line, _, _ in step.changes)
     if is_foreign or ((is_by_hand or step.has_guide) and not action.resources):
         return True
     is_confined = hazard.kind == "nodelists" and bool(action.resources)
-    return load_words().hazard[hazard.kind].before_repairs and not is_confined
+    return get_entry(hazard, state).before_repairs and not is_confined
 
 
-def _warn(hazards: Iterable[Hazard], state: FinalState) -> list[AdviceStep]:
-    return [step for hazard in hazards for step in write_warning(hazard, state)]
+def _find_guarded(body: Sequence[Action], hazard: Hazard, state: FinalState) -> int | None:
+    """Return the place of the first repair that can set a hazard off; a runbook that is given has been ruled on."""
+    repairs = ((n, own) for n, own in enumerate(body) if own.stage != Stage.RUNBOOK and not own.is_preamble)
+    return next((place for place, action in repairs if _can_set_off(action, hazard, state)), None)
 
 
-def _state_goals(withheld: Sequence[Ruling], hazards: Sequence[Hazard], state: FinalState) -> Iterator[AdviceStep]:
-    """Yield the step that says what is to be reached, why no runbook is given, and where to read on."""
-    aims = [aim for hazard in hazards for aim in list_aims(hazard, state)]
-    aims += (describe_goal(ruling.goal) for ruling in withheld)
-    if not aims:
-        return
-    words = load_words()
-    sentences = [f"Goal: {'; '.join(dict.fromkeys(aims))}.", *(ruling.reason for ruling in withheld)]
-    if kinds := [hazard.kind for ruling in withheld for hazard in ruling.hazards]:
-        sentences.append(name_hazards(words.withheld["hazard"], kinds, "and"))
-    guides = [*filter(None, map(find_guide, hazards))] or [own.goal.name for own in withheld if not own.reason]
-    sentences.append(refer_to_guides(guides))
-    yield AdviceStep(" ".join(filter(None, dict.fromkeys(sentences))), effect="reads")
+def _warn(hazards: Iterable[Hazard], state: FinalState, stage: Stage, *, restores: bool) -> list[Action]:
+    steps = (step for hazard in hazards for step in write_warning(hazard, state))
+    origin = "hazard" if stage == Stage.HAZARD else "goal"
+    return [Action(step, restores=restores, stage=stage, origin=(origin,)) for step in steps]
+
+
+def _close(withheld: Sequence[Ruling], warned: Sequence[Hazard], state: FinalState, *, restores: bool) -> list[Action]:
+    steps = write_withheld(withheld, warned, state)
+    return [Action(step, restores=restores, stage=Stage.GOAL, origin=("goal",)) for step in steps]
 
 
 def _drop_passed(actions: Iterable[Action], state: FinalState) -> Iterator[Action]:

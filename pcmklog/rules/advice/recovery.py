@@ -17,6 +17,7 @@ from pcmklog.rules.advice.runbook import (
     FAILURE_CLEARED,
     MISSING_DAEMONS,
     NODE_RUNS,
+    STANDBY_ENDED,
     STARTS,
     UNIT_STOPPED,
     WITH_STOPS,
@@ -42,6 +43,16 @@ class Ruling(NamedTuple):
     reason: str = ""
     power: Sequence[AdviceStep] = ()  # comes before any repair on its nodes
     checks: Sequence[AdviceStep] = ()  # come before all repairs
+    until: Sequence[str] = ()  # what the reader has to establish, so that the `reason` no longer holds
+    is_refused: bool = False  # nothing lifts the `reason`, which states the decision that is left
+
+
+class Objection(NamedTuple):
+    """Why a runbook is withheld although no hazard may be in the way; the fields are those of a `Ruling`."""
+
+    reason: str = ""
+    until: Sequence[str] = ()
+    is_refused: bool = False
 
 
 def can_reach(hazard: Hazard, resources: Collection[str], state: FinalState) -> bool:
@@ -85,7 +96,15 @@ def merge_goals(goals: Iterable[Goal]) -> list[Goal]:
             merged[key] = first._replace(nodes=tuple(sorted({*first.nodes, *goal.nodes})), form=form)
         elif first.nodes != goal.nodes or (goal.name == FAILURE_CLEARED and goal.nodes[1:]):
             merged[key] = first._replace(nodes=(), form="default")
-    return [*merged.values()]
+    return _postpone_standby([*merged.values()])
+
+
+def _postpone_standby(goals: list[Goal]) -> list[Goal]:
+    """Return the goals with the end of a standby last, if it would use up the runbook that a cleanup needs."""
+    names = {goal.name for goal in goals}
+    if len(names) <= MAX_RUNBOOKS or FAILURE_CLEARED not in names:
+        return goals
+    return sorted(goals, key=lambda goal: goal.name == STANDBY_ENDED)
 
 
 def identify_goal(goal: Goal) -> object:
@@ -109,7 +128,7 @@ class Recovery:
         if goal.name == NODE_RUNS and state.nodes and not state.running:  # a node alone would wait, or fence the others
             goal = goal._replace(nodes=tuple(sorted({*state.nodes, *goal.nodes})))
         hazards = [hazard for hazard in state.hazards if is_withheld_by(hazard, goal, state)]
-        reason = self._find_unmet(goal) or ("" if hazards else self._find_objection(goal))
+        reason = self._find_unmet(goal) or (None if hazards else self._find_objection(goal))
         if not (hazards or reason) and needs_respawn(goal, state):
             goal = goal._replace(form=MISSING_DAEMONS)
         off = goal._replace(nodes=tuple(node for node in goal.nodes if state.nodes.get(node) == "down" and book.power))
@@ -117,7 +136,8 @@ class Recovery:
         steps = [] if hazards or reason else [*self._write_steps(goal, notes, is_first=not off.nodes)]
         if not steps:
             self._is_stop_withheld |= goal.name == UNIT_STOPPED  # what follows could start a second copy
-            return Ruling(goal, (), hazards, reason if hazards else reason or load_words().withheld["unspelled"])
+            objection = reason or Objection("" if hazards else load_words().withheld["unspelled"])
+            return Ruling(goal, (), hazards, objection.reason, until=objection.until, is_refused=objection.is_refused)
         self._given += [] if goal.name in self._given else [goal.name]
         power = _render(book.power, off, notes, state.environment) if off.nodes else []  # the node may join at its boot
         nodes = {**state.nodes, **dict.fromkeys(goal.nodes if goal.name in STARTS else (), "member")}
@@ -131,23 +151,31 @@ class Recovery:
         reached = (kind for kind in self.state.unseen if book.reach.get(kind) != "never")
         return [kind for kind in reached if book.stops or kind in NAMED_IF_UNSEEN]
 
-    def _find_unmet(self, goal: Goal) -> str:
-        book = load_runbooks()[goal.name]
+    def _find_unmet(self, goal: Goal) -> Objection | None:
+        """Return all conditions of a runbook that do not hold."""
+        book, words = load_runbooks()[goal.name], load_words()
         if book.stops and self._list_unseen(goal) and not self.state.configs:  # its conditions cannot be decided
-            return ""
-        unmet = [load_words().unmet[name] for name in book.conditions if not CHECKS[name](goal, self.state)]
-        return fill_text(f"{unmet[0]} {load_words().withheld['again']}", list_values(goal).get) if unmet else ""
+            return None
+        if not (unmet := [name for name in book.conditions if not CHECKS[name](goal, self.state)]):
+            return None
+        lookup = list_values(goal).get
+        if final := next((name for name in unmet if name not in words.until), None):
+            return Objection(fill_text(words.unmet[final], lookup), is_refused=True)
+        reason = " ".join(fill_text(words.unmet[name], lookup) for name in unmet)
+        return Objection(reason, [fill_text(words.until[name], lookup) for name in unmet])
 
-    def _find_objection(self, goal: Goal) -> str:
+    def _find_objection(self, goal: Goal) -> Objection | None:
         """Return that the facts for a stop are missing, or that the runbook was not played after the earlier ones."""
         book, words = load_runbooks()[goal.name], load_words().withheld
         if book.stops and (unseen := self._list_unseen(goal)):
-            return name_hazards(words["unseen"], unseen, "or")
+            return Objection(name_hazards(words["unseen"], unseen, "or"), [words["until-unseen"]])
         is_placed = goal.name not in STARTS or (bool(goal.nodes) and all(map(self.state.nodes.get, goal.nodes)))
         is_played = self._given[-1:] in ([], [goal.name]) or (
             len(self._given) < MAX_RUNBOOKS and self._given[-1] in book.follows
         )
-        return "" if is_played and (is_placed or not book.stops) and not self._is_stop_withheld else words["later"]
+        if is_played and (is_placed or not book.stops) and not self._is_stop_withheld:
+            return None
+        return Objection(until=[words["until-later"]])
 
     def _write_steps(self, goal: Goal, notes: str, *, is_first: bool) -> Iterator[AdviceStep]:
         """Yield a step for each group of nodes that type it alike."""
@@ -198,5 +226,11 @@ def _render(template: str, goal: Goal, notes: str, environment: Environment) -> 
 
 def name_hazards(sentence: str, kinds: Iterable[str], conjunction: str) -> str:
     """Return a sentence with the clauses of some hazards."""
-    *first, last = [load_words().hazard[kind].clause for kind in dict.fromkeys(kinds)][:MAX_NAMED]
-    return fill_placeholders(sentence, {"clauses": f"{', '.join(first)}, {conjunction} {last}" if first else last})
+    clauses = [load_words().hazard[kind].clause for kind in dict.fromkeys(kinds)][:MAX_NAMED]
+    return fill_placeholders(sentence, {"clauses": join_clauses(clauses, conjunction)})
+
+
+def join_clauses(clauses: Iterable[str], conjunction: str) -> str:
+    """Return some clauses as one, each of them once."""
+    *first, last = dict.fromkeys(clauses)
+    return f"{', '.join(first)}, {conjunction} {last}" if first else last

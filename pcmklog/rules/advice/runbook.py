@@ -29,6 +29,7 @@ from pcmklog.table_keys import read_record
 PACKAGE = "pcmklog.rules.advice.runbooks"
 NODE_RUNS, NODE_RESTARTED, PACEMAKER_RESTARTED = STARTS = ("node-runs", "node-restarted", "pacemaker-restarted")
 FAILURE_CLEARED, FENCING_RETRIED, UNIT_STOPPED = "failure-cleared", "fencing-retried", "unit-stopped"
+STANDBY_ENDED = "standby-ended"
 MISSING_DAEMONS, WITHOUT_CIB = "missing-daemons", "without-cib"  # forms of pacemaker-restarted
 WITH_STOPS = ("moves", "checks", "restarts")  # announcements that are followed by what a failed stop costs
 

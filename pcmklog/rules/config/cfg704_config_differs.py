@@ -167,12 +167,15 @@ def _finding(store: Store, kind: str, own: dict[str, SharedSettings], different:
     files = [own[node] for node in sorted(own, key=lambda node: node != odd)]
     lines = [line for key in different for facts in files if key in facts for line in facts[key][1]]
     needs_restart = kind == "corosync.conf" and any(word in key for key in different for word in NOT_RELOADED)
+    is_about_plugin = _is_about_plugin(store, different)
+    without_mcp = [node for node in own if get_shared_value(own[node], "service pacemaker.ver") != "1"]
     return Finding(
         odd,
         f"{kind} differs {f'on {odd}' if odd else f'between {listing(own)}'}: {shown}{more}.",
         evidence=(*dict.fromkeys(lines[:24]), *(row.id for row in store.rows(SYMPTOMS))),
         nodes=tuple(own),
-        variant="plugin" if _is_about_plugin(store, different) else "no-reload" if needs_restart else "",
+        variant="plugin" if is_about_plugin else "no-reload" if needs_restart else "",
+        extra={"nodes to change": listing(without_mcp or own)} if is_about_plugin else {},
     )
 
 

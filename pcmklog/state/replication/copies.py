@@ -74,6 +74,14 @@ class CopySet(NamedTuple):
         """Whether a start, a promotion or a demotion can discard writes."""
         return bool(self.rivals) or any(copy.standing == "behind" for copy in self.copies)
 
+    @property
+    def is_only_behind(self) -> bool:
+        """Whether the same primary has run since before each secondary fell behind, so that no copy has diverged."""
+        if self.rivals or [copy.standing for copy in self.writers] != ["primary"]:
+            return False
+        promoted = coalesce(self.writers[0].since, -inf)
+        return all(promoted <= coalesce(copy.since, -inf) for copy in self.copies if copy.standing == "behind")
+
 
 @once
 def list_differing_copies(store: Store) -> list[CopySet]:

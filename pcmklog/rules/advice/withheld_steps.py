@@ -1,0 +1,51 @@
+"""Write the steps that replace withheld runbooks: what to decide or find out first, and what to do then."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+
+from pcmklog.model import AdviceStep, Goal
+from pcmklog.rules.advice.final_state import FinalState
+from pcmklog.rules.advice.guard import continue_sentence
+from pcmklog.rules.advice.hazard_steps import find_guide, get_entry, load_words, write_condition, write_decision
+from pcmklog.rules.advice.recovery import Ruling, join_clauses
+from pcmklog.rules.advice.render import fill_text, list_values
+from pcmklog.rules.advice.runbook import load_runbooks
+from pcmklog.state.hazards import Hazard
+from pcmklog.words import fill_placeholders
+
+
+def write_withheld(withheld: Sequence[Ruling], warned: Iterable[Hazard], state: FinalState) -> Iterator[AdviceStep]:
+    """Yield the decisions that end the hazards of which the plan has warned, and then a step for each withheld goal."""
+    decisions = [decision for hazard in warned if (decision := write_decision(hazard, state))]
+    for text in (*decisions, *(_write_goal(ruling, state) for ruling in withheld)):
+        yield AdviceStep(text, effect="reads")
+
+
+def _write_goal(ruling: Ruling, state: FinalState) -> str:
+    if ruling.is_refused:
+        return ruling.reason
+    words, goal = load_words().withheld, ruling.goal
+    conditions = [*(write_condition(hazard, goal, state) for hazard in ruling.hazards), *ruling.until]
+    instruction = _write_instruction(goal)
+    if conditions:
+        opening = fill_placeholders(words["until"], {"conditions": join_clauses(conditions, "and")})
+        instruction = continue_sentence(opening, instruction)
+        sentences = [ruling.reason, instruction]
+    else:
+        sentences = [instruction, ruling.reason]
+    if ruling.hazards:
+        clauses = join_clauses((get_entry(hazard, state).clause for hazard in ruling.hazards), "and")
+        sentences.append(fill_placeholders(words["hazard"], {"clauses": clauses}))
+    guides = [guide for hazard in ruling.hazards if (guide := find_guide(hazard, state))]
+    pages = " and ".join(f"`pcmklog explain {name}`" for name in dict.fromkeys(guides or [goal.name]))
+    sentences.append(fill_placeholders(words["guides" if guides else "runbooks"], {"pages": pages}))
+    return " ".join(filter(None, sentences))
+
+
+def _write_instruction(goal: Goal) -> str:
+    """Return the line with which the step of a runbook opens, without its commands."""
+    line = load_runbooks()[goal.name].form[goal.form]["step"].partition("\n")[0]
+    instruction = fill_text(line.removesuffix(":"), list_values(goal).get)
+    when = goal.get("when")
+    return f"{instruction} ({when[0].lower()}{when[1:]})." if when else f"{instruction}."
