@@ -29,16 +29,16 @@ def read_advice(name):
     [
         (
             "fencing-fails",
-            "no fencing of node1.*Back up.*Repair the fence device.*Goal: node1 [^;]*confirmed to be off",
+            "Back up.*no fencing of node1.*Repair the fence device.*Only when node1 is fenced or confirmed to be off",
         ),
         ("fenced-off", "Back up.*must not boot into the cluster.*iptables -D.*act alone"),
-        ("removed-node-runs", "expel a running node.*ash.*explain change-nodelist"),
-        ("address-on-one", "Do not reload, start or restart.*takes it back.*explain change-nodelist"),
+        ("removed-node-runs", "about ash.*expel a running node.*explain change-nodelist"),
+        ("address-on-one", "do not reload, start or restart.*takes it back.*explain change-nodelist"),
         ("gfs2-in-maintenance", "lockspaces.*explain restart-with-dlm"),
         ("gfs2-with-lag", "lockspaces.*explain restart-with-dlm"),
         ("hold-overridden", "Back up.*node1 must not boot into the cluster"),
         ("transport-on-one", "take it back.*explain restart-all-nodes"),
-        ("all-stopped", "Back up.*started again, first on the node of that copy"),
+        ("all-stopped", "Back up.*start the cluster again, begin with the node that has this copy"),
     ],
 )
 def test_under_a_hazard_there_is_no_recovery_but_the_danger_and_the_goal(name, in_order):
@@ -72,8 +72,8 @@ def test_an_unrelated_service_does_not_wait_for_the_backup_of_a_database():
         ("failed-stop-without-fencing", "fuser.*cleanup.*would fence ash", "property set stonith-enabled"),
         ("orphan-in-maintenance", "Do not end the maintenance", "maintenance-mode=false"),
         ("remote-in-maintenance", "start pacemaker_remote.*Do not end the maintenance", "maintenance-mode=false"),
-        ("plug-of-two-nodes", "switches no other machine.*stonith enable.*--refresh.*systemctl start", "Goal:"),
-        ("rule-on-two-nodes", "on ash and elm.*iptables -D.*Power on fir", "Goal:"),
+        ("plug-of-two-nodes", "switches no other machine.*stonith enable.*--refresh.*systemctl start", "Only when"),
+        ("rule-on-two-nodes", "on ash and elm.*iptables -D.*Power on fir", "Only when"),
         ("drbd-promoted-by-hand", "files1 is the primary.*Back up.*Repair the link", "drbdadm connect"),
         ("address-of-a-node", r"10\.20\.0\.12.*--set-parameter nic", "--cleanup"),
     ],
@@ -94,7 +94,7 @@ def test_a_like_rule_on_another_node_is_named_before_the_start(tmp_path):
 @pytest.mark.parametrize(
     ("name", "lacking", "in_order", "absent"),
     [
-        ("transport-on-one", "/(ash|elm)/", "Goal:.*does not show whether node lists", "cfgtool -R"),
+        ("transport-on-one", "/(ash|elm)/", "does not show whether node lists.*Only when", "cfgtool -R"),
         ("failed-stop-without-fencing", "/(ash|fir)/", "fuser.*would fence ash", "--update true"),
         ("hold-overridden", "/node1/", "node1 may have been a primary.*Back up", "Power on"),
         ("remote-in-maintenance", "cib|pengine|crm_mon", "start pacemaker_remote", "start corosync"),

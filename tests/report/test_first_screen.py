@@ -21,8 +21,8 @@ CERTIFICATE = SAMPLES / "bundles/corosync3-missing-certificate.tar.xz"
 def test_a_single_fault_has_25_lines_with_its_proof_and_one_list_of_steps(bundle):
     screen = render(sample_report(bundle), "text")
     assert count_own_lines(screen) <= 25
-    assert re.search(r"(?s)Impact .*:\d+\)\n.*What to do\n   1\. ", screen)
-    assert (screen.count("What to do"), screen.count("UTC")) == (1, 1)
+    assert re.search(r"(?s)Impact .*:\d+\)\n.*(Restore the service|Prevent a recurrence)\n   1\. ", screen)
+    assert (screen.count("\n   1. "), screen.count("UTC")) == (1, 1)
 
 
 def test_the_cause_is_not_repeated_and_its_grounds_are_its_mechanism():

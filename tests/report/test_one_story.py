@@ -199,7 +199,7 @@ def test_notes_choose_the_story_and_nothing_contradicts_them(trio, whole):
     report = choose(trio, Wanted(until="02:09"), notes=notes)
     text = render(report, "postmortem")
     assert "**The licence had expired.**" in text
-    assert "## What to do\n\nRenew it.\n\n## Other incidents" in text
+    assert "## What to do\n\n### Prevent a recurrence\n\nRenew it.\n\n## Other incidents" in text
     assert not re.search(r"Rejected|Nobody did|automatic|which manages it", text)
     assert next(one for one in report["postmortem"]["incidents"] if one["id"] == twin)["cause"] == []
 

@@ -262,7 +262,7 @@ def test_a_startup_that_the_log_does_not_finish_is_not_without_problems():
 @pytest.mark.parametrize("fmt", ["html", "md"])
 def test_the_fix_stands_between_the_actions_and_the_prevention(fmt):
     report = finish(with_failed_fencing()[0])
-    assert "How to fix the cause" not in first_screen(report, fmt)
+    assert "Replace the cable" not in first_screen(report, fmt)
     report["postmortem"]["incidents"][0]["fix"] = ["Replace the cable."]
-    order = "What to do now.*How to fix the cause ?Replace the cable.*How to prevent it"
+    order = "Restore the service.*Prevent a recurrence ?(1. )?Replace the cable"
     assert re.search(order, first_screen(report, fmt))

@@ -7,6 +7,7 @@ from datetime import datetime
 from pcmklog.incidents.failures.reasons import classify_reason
 from tests.support.down_invariants import list_untold_outages
 from tests.support.fact_invariants import list_untrue_statements
+from tests.support.plan_invariants import list_plan_faults
 from tests.support.sequence_invariants import list_sequence_contradictions
 from tests.support.stack_invariants import list_mistold
 
@@ -44,6 +45,7 @@ def list_contradictions(report):
         _all_clear_beside_outage,
         _denied_downtime,
         list_sequence_contradictions,
+        list_plan_faults,
         list_muddled_answers,
     )
     return [text for check in checks for text in check(report)]

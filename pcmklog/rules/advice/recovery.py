@@ -12,7 +12,7 @@ from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.guard import continue_sentence
 from pcmklog.rules.advice.hazard_steps import load_words, render_template
-from pcmklog.rules.advice.render import REFERENCE, fill_text, list_values, parse_reference
+from pcmklog.rules.advice.render import REFERENCE, RUNS_NOTHING, fill_text, list_values, parse_reference
 from pcmklog.rules.advice.runbook import (
     FAILURE_CLEARED,
     MISSING_DAEMONS,
@@ -189,6 +189,8 @@ class Recovery:
             template, own = book.form[form]["step"], goal._replace(nodes=nodes)
             if goal.get("repaired") and (sentence := book.form[form].get("repaired")):
                 template = "\n".join((sentence, *template.split("\n")[1:]))
+            if book.stops and state.are_idle(nodes):
+                own = own._replace(values=(*own.values, (RUNS_NOTHING, "yes")))
             if is_first:
                 yield from _render(template, own, notes, environment)
             else:

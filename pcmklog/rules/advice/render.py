@@ -71,6 +71,7 @@ PLACES = {"any": "any node", "each": "each node"}
 INDENT = "   "
 SAME_CAUTION = "Caution: the same applies here."
 NOT_YET = "That can stop services or fence a node, so go by the steps of the incident, or first read"
+RUNS_NOTHING = "runs nothing"  # a value that is set if the node of a command has no service or quorum to lose
 DANGER = "Danger:"
 """Begins the warning above a command that forces an operation, resets a node or discards data."""
 
@@ -481,7 +482,7 @@ class _Renderer:
             step.notes.append(f"{INDENT}{spelling.note}")
 
     def _render_warning(self, spelling: Spelling, lookup: Lookup) -> str:
-        if not spelling.precondition:
+        if not spelling.precondition or lookup(RUNS_NOTHING):
             return ""
         word = DANGER if spelling.is_drastic else "Caution:"
         outcome = (

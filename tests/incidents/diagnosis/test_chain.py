@@ -83,7 +83,7 @@ def test_every_incident_on_the_screen_has_its_cause_and_its_step(tmp_path):
     screen = summary.render(report_of(tmp_path, *(one.replace("widgetd[700]:", "shop[7]:") for one in lines)))
     titles = sum(row.startswith("i") and " error: " in row for row in screen.splitlines())
     assert "8 incidents in chronological order" in screen
-    assert titles == screen.count("   Cause ") == screen.count("   What to do") == 1
+    assert titles == screen.count("   Cause ") == screen.count("\n   1. ") == 1
 
 
 @pytest.mark.usefixtures("allow_internal_errors")
