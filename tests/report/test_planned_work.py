@@ -15,7 +15,7 @@ from tools.golden import render_screen
 
 pytestmark = pytest.mark.slow
 
-SAME_FILE = "Corosync cannot safely take this change while it runs"
+SAME_FILE = "have Corosync reload its file"
 
 
 def read(name):
@@ -85,7 +85,7 @@ def test_the_deviation_is_the_cause_and_the_advice_mends_it(name, cause, step):
     ("name", "is_whole"), [("token-on-one-node", True), ("cipher-not-reloaded", False), ("fenced-in-reload", False)]
 )
 def test_only_a_whole_cluster_is_to_reload(name, is_whole):
-    assert ("corosync-cfgtool -R" in read(name)[1].partition("\n   1. ")[2]) == is_whole
+    assert ("corosync-cfgtool -R" in read(name)[1].partition(" 1. ")[2]) == is_whole
 
 
 @pytest.mark.parametrize(

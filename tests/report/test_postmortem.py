@@ -87,8 +87,8 @@ def test_the_markdown_report_has_its_details_below_the_incidents():
 def test_a_node_that_has_not_rejoined_gets_a_state_and_an_action():
     (incident,) = sample_report(FENCED)["postmortem"]["incidents"]
     assert any("pcmk-3" in said and "has not rejoined" in said for said in texts(incident["state"]))
-    assert incident["actions"][-1].startswith("Start the cluster on pcmk-3")
-    assert incident["actions"][-1].endswith("`systemctl start corosync pacemaker`")
+    assert incident["now"][-1].startswith("Start the cluster on pcmk-3")
+    assert incident["now"][-1].endswith("`systemctl start corosync pacemaker`")
 
 
 def with_failed_fencing():

@@ -87,7 +87,10 @@ def test_a_secondary_that_is_only_behind_needs_no_backup(promoted, standing, nee
 def test_a_crashed_node_is_started_before_the_crash_is_investigated():
     question = make_action(LOOK)._replace(fault=Finding("n1", "", code="ORD109"))
     plan = plan_actions([question, make_action("@goal node-runs")], replace(WELL, nodes={**WELL.nodes, "n1": "booted"}))
-    assert [(action.stage, action.restores) for action in plan.actions] == [(Stage.RUNBOOK, True), (Stage.REPAIR, False)]
+    assert [(action.stage, action.restores) for action in plan.actions] == [
+        (Stage.RUNBOOK, True),
+        (Stage.REPAIR, False),
+    ]
 
 
 @pytest.mark.slow
