@@ -19,7 +19,7 @@ from pcmklog.ingest.time.sync import causal_bounds
 from pcmklog.model import PcmklogError
 from pcmklog.parsers import options
 from pcmklog.report.postmortem import paste_implications
-from pcmklog.rules.advice import hazard_steps, runbook
+from pcmklog.rules.advice import guard, hazard_steps, runbook
 from pcmklog.rules.engine import causes, patterns, suppress
 from pcmklog.state.divergence import readings
 from pcmklog.state.host.commands import effects, runtime_changes
@@ -43,6 +43,7 @@ LOADERS = {
     "report/postmortem/paste_implications.toml": paste_implications.load_implications.__wrapped__,
     "incidents/sequences/faults.toml": faults.load_fault_models.__wrapped__,
     "rules/advice/hazards.toml": hazard_steps.load_words.__wrapped__,
+    "rules/advice/risks.toml": guard.load_risks.__wrapped__,
     "rules/advice/runbooks/*": runbook.load_runbooks.__wrapped__,
     "rules/engine/causes.toml": causes.load_graph.__wrapped__,
     "rules/engine/contexts.toml": patterns.load_named_contexts.__wrapped__,

@@ -87,8 +87,8 @@ def test_the_markdown_report_has_its_details_below_the_incidents():
 def test_a_node_that_has_not_rejoined_gets_a_state_and_an_action():
     (incident,) = sample_report(FENCED)["postmortem"]["incidents"]
     assert any("pcmk-3" in said and "has not rejoined" in said for said in texts(incident["state"]))
-    assert incident["actions"][-1].startswith("Start the cluster on pcmk-3")
-    assert incident["actions"][-1].endswith("`systemctl start corosync pacemaker`")
+    assert incident["now"][-1].startswith("Start the cluster on pcmk-3")
+    assert incident["now"][-1].endswith("`systemctl start corosync pacemaker`")
 
 
 def with_failed_fencing():
@@ -262,7 +262,7 @@ def test_a_startup_that_the_log_does_not_finish_is_not_without_problems():
 @pytest.mark.parametrize("fmt", ["html", "md"])
 def test_the_fix_stands_between_the_actions_and_the_prevention(fmt):
     report = finish(with_failed_fencing()[0])
-    assert "How to fix the cause" not in first_screen(report, fmt)
+    assert "Replace the cable" not in first_screen(report, fmt)
     report["postmortem"]["incidents"][0]["fix"] = ["Replace the cable."]
-    order = "What to do now.*How to fix the cause ?Replace the cable.*How to prevent it"
+    order = "Restore the service.*Prevent a recurrence ?(1. )?Replace the cable"
     assert re.search(order, first_screen(report, fmt))

@@ -17,5 +17,6 @@ special_cases.py  recognises the situations that have a runbook of their own
 interruptions.py  forecasts which running services a runbook moves or restarts
 cautions.py       words that forecast and the other side effects of a runbook (cautions.toml)
 hazard_steps.py   words a hazard (hazards.toml)
+withheld_steps.py words what to find out or decide where a runbook is withheld
 plan.py           puts hazards, repairs and runbooks together
 """

@@ -33,7 +33,7 @@ def read_state(name):
     with closing(examine([find_sample(name)], jobs=1).store) as store:
         state = read_final_state(store)
         places = dict(state.find_places())
-    environment = replace(state.environment, forecast=None, has_log=None)
+    environment = replace(state.environment, forecast=None, has_log=None, cluster=None)
     return replace(state, environment=environment, find_environment=None, list_strays=tuple, find_places=lambda: places)
 
 
