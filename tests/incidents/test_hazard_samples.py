@@ -94,7 +94,7 @@ def test_a_like_rule_on_another_node_is_named_before_the_start(tmp_path):
 @pytest.mark.parametrize(
     ("name", "lacking", "in_order", "absent"),
     [
-        ("transport-on-one", "/(ash|elm)/", "until you know which settings changed", "cfgtool -R"),
+        ("transport-on-one", "/(ash|elm)/", "Only when.*you know which settings changed", "cfgtool -R"),
         ("failed-stop-without-fencing", "/(ash|fir)/", "fuser.*would fence ash", "--update true"),
         ("hold-overridden", "/node1/", "node1 may have been a primary.*Back up", "Power on"),
         ("remote-in-maintenance", "cib|pengine|crm_mon", "start pacemaker_remote", "start corosync"),

@@ -60,7 +60,7 @@ def _is_change_known(goal: Goal, state: FinalState) -> bool:
 
 def _is_change_tested(goal: Goal, state: FinalState) -> bool:
     tested = load_runbooks()[goal.name].settings
-    settings = _list_reloaded_settings(goal, state)
+    settings = (setting for setting in _list_reloaded_settings(goal, state) if setting != UNKNOWN_SETTING)
     return all(any(fnmatchcase(setting, pattern) for pattern in tested) for setting in settings)
 
 

@@ -173,7 +173,8 @@ class Recovery:
             return None
         lookup = list_values(goal).get
         if final := next((name for name in unmet if name not in words.until), None):
-            return Objection(fill_text(words.unmet[final], lookup), is_refused=True)
+            dangers = unmet[: unmet.index(final) + 1]
+            return Objection(" ".join(fill_text(words.unmet[name], lookup) for name in dangers), is_refused=True)
         reason = " ".join(fill_text(words.unmet[name], lookup) for name in unmet)
         return Objection(reason, [fill_text(words.until[name], lookup) for name in unmet])
 
