@@ -274,7 +274,7 @@ class IncidentWriter:
             return
         headings = {0: RESTORE if now else "What to do"} | ({len(now): PREVENT} if fix else {})
         for place, heading in headings.items():
-            paragraphs[place] = [(StyledText(f"{INDENT}{heading}", "head"),), *paragraphs[place]]
+            paragraphs[place] = [*self.out.wrap(heading, StyledText(INDENT), style="head"), *paragraphs[place]]
         lines = [*chain.from_iterable(paragraphs[:required])]
         leader = self.title if self.is_first or (self.position == "later" and required == 1) else None
         yield (before := LineBlock(ALWAYS if leader else FOURTH, lines, self.title, leader, steps=required))
