@@ -233,7 +233,7 @@ def _write_steps(store: Store, work: Work) -> list[Entry]:
 
 
 def _advise_completion(store: Store, work: Work) -> list[str]:
-    actions = []
+    actions: list[Action] = []
     for misstep in (misstep for misstep in work.missteps if misstep.is_open):
         node = next((row.name for row in store.table("node") if row.name == misstep.values.get("node")), None)
         place = Finding(node, "", at=work.ended, evidence=(misstep.proof,))

@@ -27,7 +27,7 @@ class StepGuard(NamedTuple):
 
     def list_cautions(self, text: str, commands: Iterable[tuple[str, Lookup]]) -> list[str]:
         """Return the cautions for some sentences, and for the commands below them with their arguments."""
-        cautions = []
+        cautions: list[str] = []
         for risk in _list_declared(text):
             found = self._assess(risk, self._narrow_lookup(text))
             cautions += [load_risks()[risk].general] if found.is_undecided else found.cautions
