@@ -204,7 +204,10 @@ FORMS: dict[str, Form] = {
         interruption=Keys("moves moves-back restarts resets"),
         unmodelled=Keys("alone others", construct=WORDS),
         unfencing=Keys("probe probe-if-old"),
-        **{"failed-stop": Keys("general fences blocks")},
+        **{
+            "failed-stop": Keys("general fences blocks"),
+            "without-fencing": Keys("lone-start cannot-act-alone waits-for-peers"),
+        },
     ),
     "rules/advice/commands/*": Names(Keys(_SPELLING, needs=_WHEN, variant=Keys(_SPELLING, when=_WHEN), run_with=WORDS)),
     "rules/advice/damages.toml": Names(Keys("state signs otherwise check")),

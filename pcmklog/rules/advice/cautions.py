@@ -40,7 +40,7 @@ class Cautions:
                 names = forecast.services
                 yield from self._describe_forecast(forecast, state)
             elif names := {*ANNOUNCEMENTS[kind](goal, state)}:
-                yield _fill(load_words().announcement[kind], names=names)
+                yield _fill(choose_wording(load_words().announcement, kind, state), names=names)
             if kind in WITH_STOPS and not _warns_of_failed_stop(goal):
                 yield from _describe_failed_stops(names, state)
 
@@ -57,6 +57,12 @@ class Cautions:
 def load_cautions() -> Mapping[str, Any]:
     """Return the sentences of cautions.toml."""
     return packaged.table("pcmklog.rules.advice", "cautions.toml")
+
+
+def choose_wording(wordings: Mapping[str, str], name: str, state: FinalState) -> str:
+    """Return an entry of hazards.toml, or its wording without fencing if the cluster cannot fence."""
+    without_fencing: Mapping[str, str] = load_cautions()["without-fencing"]
+    return wordings[name] if state.can_fence else without_fencing.get(name, wordings[name])
 
 
 def _describe_interruption(forecast: Interruptions, state: FinalState) -> str:

@@ -178,7 +178,7 @@ def _list_late(goal: Goal, state: FinalState) -> Collection[str]:
     """Return the nodes that can be fenced while they start, because the first of them bring the quorum."""
     has_device = QDEVICE in state.environment.companions
     is_pair = len(state.nodes) == PAIR and not has_device and all(config.waits_for_all for config in state.configs)
-    if is_pair or not (state.environment.may_fence and goal.nodes[1:]):
+    if is_pair or not (state.can_fence and goal.nodes[1:]):
         return ()
     return _list_lost(state) if state.running else goal.nodes
 

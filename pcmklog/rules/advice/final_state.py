@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from pcmklog.model import Event, Finding
 from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
+from pcmklog.state.fencing.devices import lacks_fence_device
 from pcmklog.state.hazards import Hazard, list_hazards, list_hazards_in_cib, list_unseen, list_unsettled_settings
 from pcmklog.state.nodes.outsiders import list_fenced_nodes, list_waiting_nodes
 from pcmklog.state.nodes.presence import NodeState, find_lasting_start, find_node_states
@@ -68,6 +69,12 @@ class FinalState:
     fenced: Collection[str] = ()  # the nodes that were fenced during their last absence
     waiting: Collection[str] = ()  # the nodes that have been alone and without quorum since Corosync started
     failed_stops: Collection[str] = ()  # the resources that have failed to stop at some time in the logs
+    lacks_fence_device: bool = False  # the input proves that the cluster has none
+
+    @property
+    def can_fence(self) -> bool:
+        """Whether fencing is possible.  If a node waits to be fenced, an earlier step may add the missing device."""
+        return self.environment.may_fence and (not self.lacks_fence_device or bool(self.select("unfenced")))
 
     @property
     def running(self) -> list[str]:
@@ -150,6 +157,7 @@ def read_final_state(store: Store) -> FinalState:
         fenced=list_fenced_nodes(store),
         waiting=list_waiting_nodes(store),
         failed_stops=history.list_failed_stops(),
+        lacks_fence_device=lacks_fence_device(store),
     )
 
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from pcmklog.model import AdviceStep, Goal
-from pcmklog.rules.advice.cautions import Cautions
+from pcmklog.rules.advice.cautions import Cautions, choose_wording
 from pcmklog.rules.advice.conditions import ANNOUNCEMENTS, CHECKS, needs_respawn
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState
@@ -172,10 +172,11 @@ class Recovery:
         if not (unmet := [name for name in book.conditions if not CHECKS[name](goal, self.state)]):
             return None
         lookup = list_values(goal).get
+        reasons = {name: fill_text(choose_wording(words.unmet, name, self.state), lookup) for name in unmet}
         if final := next((name for name in unmet if name not in words.until), None):
             dangers = unmet[: unmet.index(final) + 1]
-            return Objection(" ".join(fill_text(words.unmet[name], lookup) for name in dangers), is_refused=True)
-        reason = " ".join(fill_text(words.unmet[name], lookup) for name in unmet)
+            return Objection(" ".join(reasons[name] for name in dangers), is_refused=True)
+        reason = " ".join(reasons.values())
         return Objection(reason, [fill_text(words.until[name], lookup) for name in unmet])
 
     def _find_objection(self, goal: Goal) -> Objection | None:
