@@ -109,7 +109,7 @@ _WHEN = Keys(
 )
 _SPELLING = (
     "run purpose effect on source label is_harmless recovers log drastic precondition consequence note is_free_form "
-    "only_with edits"
+    "only_with edits if_stopped"
 )
 _CAUTION = Keys("consequence precondition")
 _UNITS = Keys("names descriptions")

@@ -485,6 +485,9 @@ class _Renderer:
             consequence, precondition = map(_flatten, forecast.caution)
             spelling = replace(spelling, consequence=consequence, precondition=precondition)
         warning = self._render_warning(spelling, lookup)
+        if spelling.if_stopped and on == "node" and self.guard.is_stopped(lookup("node")):
+            sentences = (sentence for one in (spelling, *choice.alternatives) for sentence in one.if_stopped)
+            warning = " ".join(dict.fromkeys(sentences))
         is_repeated = place == step.place and warning == step.warning  # it stands above the previous command
         is_known = warning and warning == step.warning and not spelling.is_drastic
         shown = "" if is_repeated else SAME_CAUTION if is_known else warning

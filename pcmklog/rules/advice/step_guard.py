@@ -8,10 +8,11 @@ from typing import TYPE_CHECKING, NamedTuple
 from pcmklog.rules.advice.edits import Assessment, Lookup
 from pcmklog.rules.advice.guard import list_command_risks, list_marks, load_risks
 from pcmklog.rules.advice.table import load_commands
+from pcmklog.state.nodes.roster import is_cluster_stopped
+from pcmklog.store import Store
 
 if TYPE_CHECKING:
     from pcmklog.state.placement.explain import Placement
-    from pcmklog.store import Store
 
 
 class StepGuard(NamedTuple):
@@ -38,6 +39,10 @@ class StepGuard(NamedTuple):
                 needs_general = found.is_undecided and not has_own_caution
                 cautions += [load_risks()[risk].general] if needs_general else found.cautions
         return [*dict.fromkeys(filter(None, cautions))]
+
+    def is_stopped(self, node: str | None) -> bool:
+        """Return whether the cluster is known to be stopped on a node."""
+        return node is not None and isinstance(self.cluster, Store) and is_cluster_stopped(self.cluster, node)
 
     def _assess(self, risk: str, lookup: Lookup) -> Assessment:
         if self.cluster is None:

@@ -12,6 +12,7 @@ An entry of `commands/*.toml` has these keys:
     precondition   completes "Do it only if ..."; required unless the effect is reads or changes.  It may end with
                    `<and fencing works>`, which is left out if fencing is disabled
     consequence    completes "This ..."; required with a precondition.  `<failed stop>` is what follows from one
+    if_stopped     the sentences that replace those two keys if the cluster is known to be stopped on the node
     note           a sentence to show below the command, unless the reference has `note=no`
     on             where it runs: node (that of the finding), any, each, other, or a place in words
     run            the command, or a list of commands; `<name>` is an argument, see arguments.py
@@ -66,6 +67,7 @@ class Spelling:
     drastic: bool = False
     precondition: str = ""
     consequence: str = ""
+    if_stopped: Sequence[str] = ()
     note: str = ""
     is_free_form: bool = False
     only_with: str = ""

@@ -9,9 +9,9 @@ from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.state.membership.isolation import find_isolation
 from pcmklog.state.membership.retired import find_retired_nodes
 from pcmklog.state.nodes.presence import find_node_states
-from pcmklog.state.nodes.run_index import find_last_run
+from pcmklog.state.nodes.run_index import find_last_run, find_running_pacemaker
 from pcmklog.state.placement.history import find_input, list_inputs, load_placement
-from pcmklog.state.sequences.daemon_run import MESSAGING
+from pcmklog.state.sequences.daemon_run import MCP, MESSAGING
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store, once
 
@@ -74,6 +74,14 @@ def map_last_states(store: Store) -> dict[str, str]:
     last = {event.node: event.kind for event in store.events(HALTING, "system.booted", "kernel.booted")}
     states |= {node: "down" for node, state in states.items() if state == "stopped" and last.get(node) == HALTING}
     return {node: state for node, state in sorted(states.items()) if node not in find_retired_nodes(store)}
+
+
+def is_cluster_stopped(store: Store, node: str) -> bool:
+    """Return whether a node's own log shows that neither Corosync nor Pacemaker runs there in the end."""
+    corosync = find_last_run(store, node, MESSAGING, inf)
+    if corosync is None or map_last_states(store).get(node) not in ("stopped", "no corosync"):
+        return False
+    return not (find_running_pacemaker(store, node) or find_running_pacemaker(store, node, MCP))
 
 
 def list_unconfirmed(store: Store) -> set[str]:

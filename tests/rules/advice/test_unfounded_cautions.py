@@ -11,6 +11,7 @@ from pcmklog.rules.advice.conditions import ANNOUNCEMENTS
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import read_cib_state, read_final_state
 from pcmklog.rules.advice.recovery import Recovery
+from pcmklog.rules.advice.render import render_steps
 from pcmklog.state.hazards import Hazard
 from tests.state.placement.cibs import DOWN, FENCE, cib, node, place
 
@@ -19,6 +20,7 @@ STOPPED = dict.fromkeys("abc", "stopped")
 NO_DEVICE = cib("", fence="")
 TEMPLATE = '<template id="t" class="stonith" type="fence_xvm"/><primitive id="fence" template="t"/>'
 STARTED = "corosync[36]:   [MAIN  ] Corosync Cluster Engine ('1.4.7'): started and ready to provide service."
+EXITED = "corosync[36]:   [MAIN  ] Corosync Cluster Engine exiting with status 0 at main.c:186."
 DEVICE_ADDED = "stonith-ng[40]:   notice: Added 'fence' to the device list (1 active devices)"
 
 
@@ -72,3 +74,17 @@ def test_a_lone_start_always_has_a_warning_but_mentions_only_possible_fencing(ch
     assert "firewall" in caution
     assert objection
     assert ("fence" in caution, "fence" in objection) == (mentions_fencing, mentions_fencing)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("messages", "target", "warns_of_outage"),
+    [([STARTED, EXITED], "a", False), ([STARTED], "a", True), ([STARTED, EXITED], "c", True), ([EXITED], None, True)],
+)
+def test_a_reinstallation_warns_of_an_outage_unless_the_node_is_stopped(tmp_path, messages, target, warns_of_outage):
+    environment = read_state(tmp_path, {}, *messages).environment
+    for packaging in ("rpm", "deb", "zypper"):
+        known = environment.with_facts(packaging=packaging)
+        (step,) = render_steps("1. Reinstall it:\n@reinstall-pacemaker", known, {"node": target}.get)
+        assert ("outage" in step.text) == warns_of_outage
+        assert ("Caution:" in step.text) == (warns_of_outage or packaging != "rpm")  # the version can still change
