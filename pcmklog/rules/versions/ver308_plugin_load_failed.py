@@ -55,7 +55,16 @@ def plugin_load_failed(store: Store) -> Iterator[Finding]:
             at=row.ts,
             evidence=(row.id, *(block[0] if block else ())),
             variant="wrong-ver" if asked else "not-installed" if row.name == "pacemaker" else "",
+            extra={"stack": _choose_stack(store, row.node, ver)} if row.name == "pacemaker" else {},
         )
+
+
+def _choose_stack(store: Store, node: str | None, ver: str) -> str:
+    """Return the stack that a node runs after the repair: that of its valid `ver:`, or else that of the other nodes."""
+    if ver in ("0", "1"):
+        return f"plugin-v{ver}"
+    others = {row.stack for row in store.table("node") if row.name != node and row.stack}
+    return "plugin-v0" if others == {"plugin-v0"} else "plugin-v1"
 
 
 def _block(files: list[config_files.ConfigFile], failed: Row) -> tuple[tuple[Line, ...], str] | None:

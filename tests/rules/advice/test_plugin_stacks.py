@@ -1,10 +1,12 @@
 """The steps for a cluster with the Corosync plugin fit its `ver:` setting, and leave a healthy Corosync running."""
 
 import re
+import shutil
 
 import pytest
 
-from tests.support.paths import SAMPLES
+from pcmklog.pipeline import examine
+from tests.support.paths import RULE_SAMPLES, SAMPLES
 from tests.support.reports import sample_report
 
 pytestmark = pytest.mark.slow
@@ -26,3 +28,18 @@ def test_the_list_of_leftover_daemons_omits_corosync(sample):
     (pattern,) = re.findall(r"grep -E '([^']+)'", "\n".join(list_steps(sample)))
     processes = ["corosync", "pacemakerd", "/usr/lib64/heartbeat/cib", "/usr/lib64/heartbeat/lrmd"]
     assert [process for process in processes if not re.search(pattern, process)] == ["corosync"]
+
+
+def test_a_node_that_changes_to_ver_0_restarts_only_corosync():
+    commands = re.findall(r"`service (\w+ \w+)`", "\n".join(list_steps("unknown-ver")))
+    assert commands == ["corosync restart"]
+
+
+@pytest.mark.parametrize(("own_ver", "stack"), [("0", "plugin-v0"), ("1", "plugin-v1"), ("2", "plugin-v1")])
+def test_the_restart_follows_a_valid_ver_or_else_the_peer_with_ver_1(tmp_path, own_ver, stack):
+    bundle = shutil.copytree(RULE_SAMPLES / "VER308/bad", tmp_path / "bundle")
+    file = bundle / "node2/corosync.conf"
+    file.write_text(file.read_text().replace("ver: 2", f"ver: {own_ver}"))
+    (finding,) = (own for own in examine([bundle], jobs=1, select=["VER308"]).findings if own.code == "VER308")
+    (goal,) = (goal for step in finding.steps for goal in step.goals)
+    assert goal.get("stack") == stack
