@@ -97,7 +97,10 @@ class Cluster:
 def assess_risk(source: Store | Placement, risk: str, lookup: Lookup) -> Assessment:
     """Return what a step with a risk must say, for a bundle or a single CIB file; `lookup` has the step's values."""
     cluster = Cluster(read_cib_state(source)) if isinstance(source, Placement) else _load_cluster(source)
-    return ASSESSORS[risk](cluster, lookup)
+    try:
+        return ASSESSORS[risk](cluster, lookup)
+    except UndecidedError:  # the bundle lacks a file that the assessment needs
+        return UNDECIDED
 
 
 @once
@@ -180,7 +183,7 @@ def _assess_nodelist(cluster: Cluster, _lookup: Lookup) -> Assessment:
 def _assess_two_node(cluster: Cluster, _lookup: Lookup) -> Assessment:
     if not cluster.may_fence:
         return _warn("two-node", "unfenced", reason="fencing is disabled")
-    if cluster.setup is None:
+    if cluster.setup is None or not cluster.setup.cib.nodes:
         return UNDECIDED
     obstacle = find_two_node_obstacle(cluster.setup, cluster.setup.cluster_nodes)
     if obstacle is None:

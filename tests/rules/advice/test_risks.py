@@ -1,13 +1,17 @@
 """A declared risk gets its caution where the danger exists, whether the step is in words or a command."""
 
+from itertools import product
+
 import pytest
 
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.cib.document import parse_cib
 from pcmklog.pipeline import examine
+from pcmklog.rules.advice.edits import Assessment
 from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.rules.advice.guard import CAUTION, load_risks, write_plain_step
 from pcmklog.rules.advice.render import render_steps
+from pcmklog.rules.advice.risks import assess_risk
 from pcmklog.rules.engine.user_steps import check_step
 from pcmklog.state.placement.history import explain_cib
 from pcmklog.state.resources.outside.managed import find_managed_unit
@@ -91,6 +95,36 @@ def test_a_step_in_words_has_a_caution_only_where_the_danger_exists(tmp_path, ri
     assert list_cases(step, risk) == expected
     assert len(step.text.splitlines()) == 1 + bool(expected)
     assert step.effect == "changes"
+
+
+CLUSTER_CONF = """\
+<cluster name="c" config_version="1"><cman two_node="1" expected_votes="2"/>
+<clusternodes><clusternode name="a" nodeid="1"/><clusternode name="b" nodeid="2"/></clusternodes></cluster>
+"""
+EMPTY_CIB = cib("", "", None, "", "")
+PARTIAL_BUNDLES = {
+    "CMAN": {"cluster.conf": CLUSTER_CONF, "cib.xml": cib(IPMI + FS, "", None, **PAIR)},
+    "CMAN with fencing off": {"cluster.conf": CLUSTER_CONF, "cib.xml": cib(SCSI + FS, "", OFF, "a b", FAILED_STOP)},
+    "CMAN with sbd": {"cluster.conf": CLUSTER_CONF, "cib.xml": cib(FS, "", DISKLESS, **PAIR)},
+    "CMAN with an empty CIB": {"cluster.conf": CLUSTER_CONF, "cib.xml": EMPTY_CIB},
+    "CMAN without a CIB": {"cluster.conf": CLUSTER_CONF},
+    "only an empty CIB": {"cib.xml": EMPTY_CIB},
+    "no configuration": {"messages": STOP_LOG},
+}
+
+
+@pytest.mark.parametrize("files", PARTIAL_BUNDLES.values(), ids=PARTIAL_BUNDLES)
+def test_every_risk_can_be_assessed_on_a_partial_bundle(tmp_path, files):
+    store = examine(write(tmp_path, files), select=["LOG"]).store
+    known = {"node": "a", "resource": "fs", "unit": "shop.service", "path": "/srv/my-web"}
+    for risk, values in product(load_risks(), ({}, known)):
+        assert isinstance(assess_risk(store, risk, values.get), Assessment)
+
+
+@pytest.mark.parametrize("configuration", [{"cluster.conf": CLUSTER_CONF}, ONLY_COROSYNC], ids=["CMAN", "Corosync"])
+def test_a_cib_without_nodes_leaves_the_general_caution_for_two_node(tmp_path, configuration):
+    step = render(tmp_path, configuration | {"cib.xml": EMPTY_CIB}, "[changes: two-node] Set it.")
+    assert list_cases(step, "two-node") == ["general"]
 
 
 def test_a_command_gets_the_same_caution_as_words(tmp_path):
