@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Collection, Iterable, Mapping
+from dataclasses import replace
 from fnmatch import fnmatchcase
 
 from pcmklog.model import Goal
@@ -51,6 +52,15 @@ def _list_reloaded_settings(goal: Goal, state: FinalState) -> set[str]:
     """Return what a reload would change: the edits that the advice asks for, and those that are not loaded yet."""
     advised = {edit.partition("=")[0] for edit in f"{goal.get('edits')} {goal.get('sets')}".split()}
     return advised.union(state.unsettled, *state.unloaded.values())
+
+
+def _do_files_keep_quorum(goal: Goal, state: FinalState) -> bool:
+    """A cluster without quorum has none to lose, so its files are judged as they are after the advised correction."""
+    corrects_votes = "quorum.expected_votes" in goal.get("edits").split()
+    if corrects_votes and state.select("no-quorum"):
+        removed = {"quorum.expected_votes": None, "cluster.cman.expected_votes": None}
+        state = replace(state, configs=[own.with_settings(removed) if own.nodes else own for own in state.configs])
+    return _has_quorum(state.running, state)
 
 
 def _is_change_known(goal: Goal, state: FinalState) -> bool:
@@ -212,7 +222,7 @@ CHECKS: Mapping[str, Callable[[Goal, FinalState], bool]] = {
     "others-keep-quorum": _do_others_keep_quorum,
     "services-can-move": _can_services_move,
     "would-rejoin": lambda goal, state: _is_cut_off(goal, state) or _has_fitting_files(goal, state),
-    "files-keep-quorum": lambda _, state: _has_quorum(state.running, state),
+    "files-keep-quorum": _do_files_keep_quorum,
     "files-can-be-reloaded": _has_fitting_files,
     "change-is-known": _is_change_known,
     "change-is-tested": _is_change_tested,
