@@ -43,7 +43,7 @@ def test_the_screen_names_the_fault_and_its_steps_fit(name, said, unsaid):
     [
         ("modern/s02b*", ["Pacemaker stopped not by then"], ["too late"]),
         ("modern/s07b*", ["pcmk-1 went down uncleanly", "whether pcmk-2 took over"], ["g-web is down"]),
-        ("historic/opt3-wrong-nodename", ["clusternode of pcmk-2", "explain change-nodelist"], ["logs of pcmk-two"]),
+        ("historic/opt3-wrong-nodename", ["clusternode of pcmk-2", "correct-node-name"], ["logs of pcmk-two"]),
     ],
 )
 def test_screens_of_the_corpus(case, said, unsaid):

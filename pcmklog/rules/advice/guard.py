@@ -10,6 +10,7 @@ A mark stands before the sentences that it is about, and is not shown:
     [goal: rebuild-replica] <node> follows the primary again.
 
 A `goal` is one sentence on a state for which there is no runbook; it may name a guide of `pcmklog explain`.
+If that guide has an `outline`, the outline follows the sentence.
 What only sends the reader to a log names that log, and is left out of an incident whose bundle has it.
 What can lose data names its damage, an entry of damages.toml.  It is advised only if the bundle has a sign of that
 damage, and then behind the check that confirms it.  Without a sign, the step ends with the check.
@@ -26,6 +27,7 @@ from typing import Any, NamedTuple
 
 from pcmklog import packaged
 from pcmklog.model import PcmklogError
+from pcmklog.rules.advice.runbook import load_guides
 from pcmklog.rules.advice.table import EFFECTS, LOGS
 from pcmklog.table_keys import read_record
 
@@ -111,7 +113,13 @@ def strip_marks(text: str) -> str:
 
 def word_stated_goals(text: str) -> str:
     """Return a step with the words for its marks `[goal]`; whatever the reader does for one can interrupt."""
-    return STATED_GOAL.sub(lambda goal: f"[interrupts] Goal: {goal[2]} {refer_to_guides([goal[1]])}".rstrip(), text)
+    return STATED_GOAL.sub(_word_goal, text)
+
+
+def _word_goal(goal: re.Match[str]) -> str:
+    guide, aim = goal.groups()
+    outline = load_guides().get(guide, {}).get("outline", "")
+    return " ".join(filter(None, ("[interrupts] Goal:", aim, outline, refer_to_guides([guide]))))
 
 
 def refer_to_guides(names: Iterable[str | None]) -> str:

@@ -85,7 +85,7 @@ def render_template(template: str, environment: Environment, values: Mapping[str
 
 def write_warning(hazard: Hazard, state: FinalState) -> list[AdviceStep]:
     """Return the steps that warn of a hazard."""
-    template, values = get_entry(hazard, state).step, _list_values(hazard)
+    template, values = get_entry(hazard, state).step, {**_list_values(hazard), "sides": _name_sides(hazard, state)}
     if hazard.copies and not is_mere_lag(hazard, state):
         return _warn_of_copies(template, hazard, hazard.copies, state)
     without_command = template.rpartition(". ")[0] + "."
@@ -125,6 +125,14 @@ def _list_values(hazard: Hazard) -> dict[str, str]:
     facts = "; ".join(map(_describe_copy, hazard.copies.copies)) if hazard.copies else ""
     node = next(iter(hazard.nodes), "")
     return {"nodes": nodes, "node": node, "resource": resource, "subject": subject, "facts": facts}
+
+
+def _name_sides(hazard: Hazard, state: FinalState) -> str:
+    """Return the nodes that are apart, together with the other running nodes if there are any."""
+    others = [node for node in state.running if node not in hazard.nodes]
+    if len(others) > 1 or len(hazard.nodes) + len(others) == 1:
+        others = ["the other nodes"]
+    return listing([*hazard.nodes, *others])
 
 
 def _warn_of_copies(warning: str, hazard: Hazard, copies: CopySet, state: FinalState) -> list[AdviceStep]:

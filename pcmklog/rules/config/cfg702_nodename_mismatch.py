@@ -130,6 +130,7 @@ def _called(store: Store, told: set[str | None]) -> Iterator[Finding]:
                 evidence=(later.id, earlier.id),
                 nodes=(later.node, earlier.node),
                 confidence=0.7,
+                variant="other-nodename",
             )
 
 
@@ -167,6 +168,7 @@ def _unnamed(store: Store, hosts: list[str]) -> Iterator[Finding]:
                 file.node,
                 f"nodename in the configuration of {file.node} is {nodename}, not the name of the host.",
                 evidence=tuple(file.locate("cluster.cman.nodename")),
+                variant="other-nodename",
             )
             continue
         named = [entry for entry in config_files.list_nodes(file) if entry.name]

@@ -8,11 +8,13 @@ from pcmklog.model import Goal
 from pcmklog.pipeline import examine
 from pcmklog.rules.advice.conditions import CHECKS
 from pcmklog.rules.advice.final_state import read_final_state
-from pcmklog.rules.advice.hazard_steps import write_condition
+from pcmklog.rules.advice.hazard_steps import write_condition, write_warning
 from pcmklog.rules.advice.recovery import Recovery
+from pcmklog.rules.advice.runbook import load_guides
 from pcmklog.state.hazards import Hazard
 from tests.rules.advice.test_plan import WELL
 from tests.rules.checks.bundles import corosync, write
+from tests.support.rule_samples import examine_sample
 
 TOO_MANY_VOTES = {
     "cluster.conf": '<cluster name="c" config_version="1"><cman expected_votes="4"/><clusternodes>'
@@ -35,3 +37,25 @@ def test_a_reload_that_brings_the_quorum_is_judged_by_the_corrected_file(tmp_pat
     assert not keeps_quorum(goal._replace(values=(("edits", "totem.token"),)), state)
     assert not keeps_quorum(goal, replace(state, nodes={"a": "member", "b": "down"}))
     assert not keeps_quorum(goal, replace(state, hazards=[]))
+
+
+@pytest.mark.parametrize(
+    ("running", "apart", "sides"),
+    [("a b", "a b", "a and b"), ("a b", "b", "b and a"), ("a b c", "c", "c and the other nodes")],
+)
+def test_a_partition_names_only_sides_that_exist(running, apart, sides):
+    state = replace(WELL, nodes={**dict.fromkeys(running.split(), "separated"), "off": "down"})
+    [warning] = write_warning(Hazard("partition", (*apart.split(),)), state)
+    assert warning.text.startswith(f"{sides} do not work as one cluster.")
+
+
+@pytest.mark.parametrize(
+    ("code", "sample", "guide"),
+    [
+        ("CFG702", "bad-not-in-cluster-conf", "correct-node-name"),
+        ("CFG702", "bad-nodename-copied", "correct-node-name"),
+    ],
+)
+def test_an_edit_is_followed_by_the_restart_that_applies_it(code, sample, guide):
+    advice = " ".join(examine_sample(code, sample).advice.split())
+    assert f"{load_guides()[guide]['outline']} See `pcmklog explain {guide}`." in advice
