@@ -75,7 +75,13 @@ def is_mere_lag(hazard: Hazard, state: FinalState) -> bool:
 
 def is_dormant(hazard: Hazard, state: FinalState) -> bool:
     """Return whether a hazard needs no warning, because the nodes that it is about run nothing and cannot fence."""
+    if hazard.kind == "no-quorum" and _are_all_nodes_apart_and_idle(state):
+        return True  # no node is missing, and the warning about the partition forbids forcing the quorum
     return hazard.is_idle and (hazard.kind == "no-quorum" or not state.select("no-quorum"))
+
+
+def _are_all_nodes_apart_and_idle(state: FinalState) -> bool:
+    return any(split.is_idle and {*split.nodes} == state.nodes.keys() for split in state.select("partition"))
 
 
 def render_template(template: str, environment: Environment, values: Mapping[str, str]) -> list[AdviceStep]:

@@ -10,8 +10,8 @@ Both sides may start the same resources: each elects its own DC and tries to fen
 cannot exchange messages with Pacemaker on another stack.
 
 ## What to do
-1. [goal: restart-all-nodes] all nodes run one stack, with one key; the change stops the resources of the nodes that
-   switch.
+1. [reads] Decide which stack to keep. Normally that is the stack of the nodes that have quorum and run the services.
+   [goal: unify-stacks] all nodes run that stack.
 2. [reads] Check which stack each node runs:
    @show-corosync-release
    @show-stack

@@ -8,7 +8,7 @@ from pcmklog.model import Goal
 from pcmklog.pipeline import examine
 from pcmklog.rules.advice.conditions import CHECKS
 from pcmklog.rules.advice.final_state import read_final_state
-from pcmklog.rules.advice.hazard_steps import write_condition, write_warning
+from pcmklog.rules.advice.hazard_steps import is_dormant, write_condition, write_warning
 from pcmklog.rules.advice.recovery import Recovery
 from pcmklog.rules.advice.runbook import load_guides
 from pcmklog.state.hazards import Hazard
@@ -54,8 +54,16 @@ def test_a_partition_names_only_sides_that_exist(running, apart, sides):
     [
         ("CFG702", "bad-not-in-cluster-conf", "correct-node-name"),
         ("CFG702", "bad-nodename-copied", "correct-node-name"),
+        ("VER304", "bad", "unify-stacks"),
     ],
 )
 def test_an_edit_is_followed_by_the_restart_that_applies_it(code, sample, guide):
     advice = " ".join(examine_sample(code, sample).advice.split())
     assert f"{load_guides()[guide]['outline']} See `pcmklog explain {guide}`." in advice
+
+
+@pytest.mark.parametrize(("third", "is_silent"), [({}, True), ({"c": "down"}, False)])
+def test_a_split_without_missing_nodes_has_no_warning_about_missing_nodes(third, is_silent):
+    split, no_quorum = Hazard("partition", ("a", "b"), is_idle=True), Hazard("no-quorum")
+    state = replace(WELL, nodes={"a": "separated", "b": "separated", **third}, hazards=[split, no_quorum])
+    assert (is_dormant(no_quorum, state), is_dormant(split, state)) == (is_silent, False)
