@@ -52,7 +52,7 @@ def test_a_partition_names_only_sides_that_exist(running, apart, sides):
 @pytest.mark.parametrize(
     ("code", "sample", "guide"),
     [
-        ("CFG702", "bad-not-in-cluster-conf", "correct-node-name"),
+        ("CFG702", "bad", "correct-node-name"),
         ("CFG702", "bad-nodename-copied", "correct-node-name"),
         ("VER304", "bad", "unify-stacks"),
     ],
