@@ -212,6 +212,7 @@ FORMS: dict[str, Form] = {
     "rules/advice/hazards.toml": CheckedByLoader(
         hazard=Names(CheckedByLoader(guide_for=WORDS, until_for=WORDS)),
         lag=CheckedByLoader(guide_for=WORDS, until_for=WORDS),
+        loop=CheckedByLoader(guide_for=WORDS, until_for=WORDS),
         until=WORDS,
         replication=Keys("roles backup rivals writers off stopped"),
         caution=Keys("plug taken monitor split"),

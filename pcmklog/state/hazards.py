@@ -11,6 +11,7 @@ from pcmklog.state.config.config_files import is_address
 from pcmklog.state.config.corosync import read_corosync_configs
 from pcmklog.state.config.properties import find_change, is_on, prove_fencing_disabled
 from pcmklog.state.config.shared_settings import get_shared_value, read_shared_settings
+from pcmklog.state.fencing.loops import is_in_loop
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.membership.isolation import MIN_ALONE_S
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
@@ -47,6 +48,7 @@ class Hazard(NamedTuple):
     copies: CopySet | None = None
     has_failed: bool = False  # a fencing of its node was tried
     is_idle: bool = False  # the nodes that are cut off, or whose votes are missing, are known to run no service
+    is_looping: bool = False  # its node was fenced repeatedly, each time soon after it had returned
 
 
 @once
@@ -212,7 +214,8 @@ def _list_unfenced(store: Store) -> Iterator[Hazard]:
         won = (row.ended or -inf for row in requests.values() if row.is_done and node in (row.origin, row.executor))
         has_won_race = states.get(node) == "member" and request and max(won, default=-inf) >= (request.wanted or inf)
         if is_unfenced and not has_won_race:
-            yield Hazard("unfenced", (node,), has_failed=has_failed)
+            is_looping = is_open and is_in_loop(node, read_fencings(store))
+            yield Hazard("unfenced", (node,), has_failed=has_failed, is_looping=is_looping)
 
 
 def _list_splits(store: Store) -> Iterator[Hazard]:

@@ -28,6 +28,7 @@ class HazardEntry(NamedTuple):
     clause: str
     step: str
     before_repairs: bool = False
+    stopgap: str = ""
     decision: str = ""
     until: str = ""
     until_for: Mapping[str, str] = {}
@@ -40,6 +41,7 @@ class HazardWords(NamedTuple):
 
     hazard: Mapping[str, HazardEntry]
     lag: HazardEntry
+    loop: HazardEntry
     replication: Mapping[str, str]
     standing: Mapping[str, Sequence[str]]
     unmet: Mapping[str, str]
@@ -57,12 +59,14 @@ def load_words() -> HazardWords:
         kind: read_record(HazardEntry, entry, f"hazards.toml, [hazard.{kind}]")
         for kind, entry in table["hazard"].items()
     }
-    lag = read_record(HazardEntry, table["lag"], "hazards.toml, [lag]")
-    return read_record(HazardWords, table | {"hazard": hazards, "lag": lag}, "hazards.toml")
+    special = {name: read_record(HazardEntry, table[name], f"hazards.toml, [{name}]") for name in ("lag", "loop")}
+    return read_record(HazardWords, table | {"hazard": hazards, **special}, "hazards.toml")
 
 
 def get_entry(hazard: Hazard, state: FinalState) -> HazardEntry:
     """Return the words for a hazard."""
+    if hazard.is_looping:
+        return load_words().loop
     return load_words().lag if is_mere_lag(hazard, state) else load_words().hazard[hazard.kind]
 
 
@@ -95,9 +99,12 @@ def write_warning(hazard: Hazard, state: FinalState) -> list[AdviceStep]:
     if hazard.copies and not is_mere_lag(hazard, state):
         return _warn_of_copies(template, hazard, hazard.copies, state)
     without_command = template.rpartition(". ")[0] + "."
-    return render_template(template, state.environment, values) or render_template(
+    warning = render_template(template, state.environment, values) or render_template(
         without_command, state.environment, values
     )
+    if stopgap := get_entry(hazard, state).stopgap:
+        warning += render_template(stopgap, state.environment, values)
+    return warning
 
 
 def write_decision(hazard: Hazard, state: FinalState) -> str:

@@ -9,10 +9,13 @@ from pcmklog.pipeline import examine
 from pcmklog.rules.advice.conditions import CHECKS
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.hazard_steps import is_dormant, write_condition, write_warning
+from pcmklog.rules.advice.plan import Stage, plan_actions
 from pcmklog.rules.advice.recovery import Recovery
 from pcmklog.rules.advice.runbook import load_guides
+from pcmklog.state.fencing.loops import is_in_loop
+from pcmklog.state.fencing.requests import FencingRow
 from pcmklog.state.hazards import Hazard
-from tests.rules.advice.test_plan import WELL
+from tests.rules.advice.test_plan import REPAIR, WELL, make_action
 from tests.rules.checks.bundles import corosync, write
 from tests.support.rule_samples import examine_sample
 
@@ -67,3 +70,34 @@ def test_a_split_without_missing_nodes_has_no_warning_about_missing_nodes(third,
     split, no_quorum = Hazard("partition", ("a", "b"), is_idle=True), Hazard("no-quorum")
     state = replace(WELL, nodes={"a": "separated", "b": "separated", **third}, hazards=[split, no_quorum])
     assert (is_dormant(no_quorum, state), is_dormant(split, state)) == (is_silent, False)
+
+
+def make_fencing(wanted, outcome):
+    """Return a request to fence n1; after a success, the node is back 20 seconds later."""
+    returned = wanted + 20 if outcome == "succeeded" else None
+    blank = FencingRow._make([None] * len(FencingRow._fields))
+    return blank._replace(target="n1", wanted=wanted, outcome=outcome, returned=returned)
+
+
+@pytest.mark.parametrize(
+    ("fencings", "is_loop"),
+    [
+        ({0: "succeeded", 30: "succeeded", 60: "no result"}, True),
+        ({0: "succeeded", 30: "succeeded", 60: "failed"}, False),
+        ({0: "succeeded", 30: "failed", 60: "no result"}, False),
+        ({0: "succeeded", 30: "succeeded", 9000: "no result"}, False),
+        ({0: "succeeded", 30: "no result"}, False),
+    ],
+)
+def test_a_loop_needs_repeated_fencing_that_works_and_follows_each_return(fencings, is_loop):
+    assert is_in_loop("n1", [make_fencing(*fencing) for fencing in fencings.items()]) == is_loop
+
+
+def test_a_fencing_loop_is_broken_before_the_repair_and_the_node_returns_after_it():
+    state = replace(WELL, hazards=[Hazard("unfenced", ("n1",), is_looping=True)])
+    plan = plan_actions([make_action(f"{REPAIR}\n@goal failure-cleared")], state)
+    assert [action.stage for action in plan.actions] == [Stage.HAZARD] * 2 + [Stage.REPAIR] + [Stage.GOAL] * 2
+    warning, stopgap, _, start, cleanup = (action.step for action in plan.actions)
+    assert "may still use shared data" in warning.text
+    assert (stopgap.effect, start.commands, cleanup.commands) == ("changes", (), ())
+    assert "explain node-runs" in start.text
