@@ -7,15 +7,15 @@ import pytest
 from pcmklog.model import Goal
 from pcmklog.pipeline import examine
 from pcmklog.rules.advice.conditions import CHECKS
-from pcmklog.rules.advice.final_state import read_final_state
-from pcmklog.rules.advice.hazard_steps import is_dormant, write_condition, write_warning
-from pcmklog.rules.advice.plan import Stage, plan_actions
+from pcmklog.rules.advice.environment import stack_environment
+from pcmklog.rules.advice.final_state import FinalState, read_final_state
+from pcmklog.rules.advice.hazard_steps import is_dormant, render_template, write_condition, write_warning
+from pcmklog.rules.advice.plan import Action, Stage, plan_actions
 from pcmklog.rules.advice.recovery import Recovery
 from pcmklog.rules.advice.runbook import load_guides
 from pcmklog.state.fencing.loops import is_in_loop
 from pcmklog.state.fencing.requests import FencingRow
 from pcmklog.state.hazards import Hazard
-from tests.rules.advice.test_plan import REPAIR, WELL, make_action
 from tests.rules.checks.bundles import corosync, write
 from tests.support.rule_samples import examine_sample
 
@@ -24,6 +24,7 @@ TOO_MANY_VOTES = {
     '<clusternode name="a" nodeid="1"/><clusternode name="b" nodeid="2"/></clusternodes></cluster>',
     "corosync.conf": corosync("a b", quorum="expected_votes: 4"),
 }
+WELL = FinalState(stack_environment("corosync"), {"n1": "member", "n2": "member"})
 NO_QUORUM = Hazard("no-quorum", is_idle=True)
 
 
@@ -95,7 +96,9 @@ def test_a_loop_needs_repeated_fencing_that_works_and_follows_each_return(fencin
 
 def test_a_fencing_loop_is_broken_before_the_repair_and_the_node_returns_after_it():
     state = replace(WELL, hazards=[Hazard("unfenced", ("n1",), is_looping=True)])
-    plan = plan_actions([make_action(f"{REPAIR}\n@goal failure-cleared")], state)
+    values = {"node": "n1", "resource": "db"}
+    [repair] = render_template("[changes] Repair <node>.\n@goal failure-cleared", state.environment, values)
+    plan = plan_actions([Action(repair, ("n1",))], state)
     assert [action.stage for action in plan.actions] == [Stage.HAZARD] * 2 + [Stage.REPAIR] + [Stage.GOAL] * 2
     warning, stopgap, _, start, cleanup = (action.step for action in plan.actions)
     assert "may still use shared data" in warning.text
