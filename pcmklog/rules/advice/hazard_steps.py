@@ -28,6 +28,7 @@ class HazardEntry(NamedTuple):
     clause: str
     step: str
     before_repairs: bool = False
+    stopgap: str = ""
     decision: str = ""
     until: str = ""
     until_for: Mapping[str, str] = {}
@@ -40,6 +41,7 @@ class HazardWords(NamedTuple):
 
     hazard: Mapping[str, HazardEntry]
     lag: HazardEntry
+    loop: HazardEntry
     replication: Mapping[str, str]
     standing: Mapping[str, Sequence[str]]
     unmet: Mapping[str, str]
@@ -57,12 +59,14 @@ def load_words() -> HazardWords:
         kind: read_record(HazardEntry, entry, f"hazards.toml, [hazard.{kind}]")
         for kind, entry in table["hazard"].items()
     }
-    lag = read_record(HazardEntry, table["lag"], "hazards.toml, [lag]")
-    return read_record(HazardWords, table | {"hazard": hazards, "lag": lag}, "hazards.toml")
+    special = {name: read_record(HazardEntry, table[name], f"hazards.toml, [{name}]") for name in ("lag", "loop")}
+    return read_record(HazardWords, table | {"hazard": hazards, **special}, "hazards.toml")
 
 
 def get_entry(hazard: Hazard, state: FinalState) -> HazardEntry:
     """Return the words for a hazard."""
+    if hazard.is_looping:
+        return load_words().loop
     return load_words().lag if is_mere_lag(hazard, state) else load_words().hazard[hazard.kind]
 
 
@@ -75,7 +79,13 @@ def is_mere_lag(hazard: Hazard, state: FinalState) -> bool:
 
 def is_dormant(hazard: Hazard, state: FinalState) -> bool:
     """Return whether a hazard needs no warning, because the nodes that it is about run nothing and cannot fence."""
+    if hazard.kind == "no-quorum" and _are_all_nodes_apart_and_idle(state):
+        return True  # no node is missing, and the warning about the partition forbids forcing the quorum
     return hazard.is_idle and (hazard.kind == "no-quorum" or not state.select("no-quorum"))
+
+
+def _are_all_nodes_apart_and_idle(state: FinalState) -> bool:
+    return any(split.is_idle and {*split.nodes} == state.nodes.keys() for split in state.select("partition"))
 
 
 def render_template(template: str, environment: Environment, values: Mapping[str, str]) -> list[AdviceStep]:
@@ -85,13 +95,16 @@ def render_template(template: str, environment: Environment, values: Mapping[str
 
 def write_warning(hazard: Hazard, state: FinalState) -> list[AdviceStep]:
     """Return the steps that warn of a hazard."""
-    template, values = get_entry(hazard, state).step, _list_values(hazard)
+    template, values = get_entry(hazard, state).step, {**_list_values(hazard), "sides": _name_sides(hazard, state)}
     if hazard.copies and not is_mere_lag(hazard, state):
         return _warn_of_copies(template, hazard, hazard.copies, state)
     without_command = template.rpartition(". ")[0] + "."
-    return render_template(template, state.environment, values) or render_template(
+    warning = render_template(template, state.environment, values) or render_template(
         without_command, state.environment, values
     )
+    if stopgap := get_entry(hazard, state).stopgap:
+        warning += render_template(stopgap, state.environment, values)
+    return warning
 
 
 def write_decision(hazard: Hazard, state: FinalState) -> str:
@@ -125,6 +138,14 @@ def _list_values(hazard: Hazard) -> dict[str, str]:
     facts = "; ".join(map(_describe_copy, hazard.copies.copies)) if hazard.copies else ""
     node = next(iter(hazard.nodes), "")
     return {"nodes": nodes, "node": node, "resource": resource, "subject": subject, "facts": facts}
+
+
+def _name_sides(hazard: Hazard, state: FinalState) -> str:
+    """Return the nodes that are apart, together with the other running nodes if there are any."""
+    others = [node for node in state.running if node not in hazard.nodes]
+    if len(others) > 1 or len(hazard.nodes) + len(others) == 1:
+        others = ["the other nodes"]
+    return listing([*hazard.nodes, *others])
 
 
 def _warn_of_copies(warning: str, hazard: Hazard, copies: CopySet, state: FinalState) -> list[AdviceStep]:

@@ -1,0 +1,106 @@
+"""A plan leads on to a running cluster: it does not wait for its own result, and it says how an edit takes effect."""
+
+from dataclasses import replace
+
+import pytest
+
+from pcmklog.model import Goal
+from pcmklog.pipeline import examine
+from pcmklog.rules.advice.conditions import CHECKS
+from pcmklog.rules.advice.environment import stack_environment
+from pcmklog.rules.advice.final_state import FinalState, read_final_state
+from pcmklog.rules.advice.hazard_steps import is_dormant, render_template, write_condition, write_warning
+from pcmklog.rules.advice.plan import Action, Stage, plan_actions
+from pcmklog.rules.advice.recovery import Recovery
+from pcmklog.rules.advice.runbook import load_guides
+from pcmklog.state.fencing.loops import is_in_loop
+from pcmklog.state.fencing.requests import FencingRow
+from pcmklog.state.hazards import Hazard
+from tests.rules.checks.bundles import corosync, write
+from tests.support.rule_samples import examine_sample
+
+TOO_MANY_VOTES = {
+    "cluster.conf": '<cluster name="c" config_version="1"><cman expected_votes="4"/><clusternodes>'
+    '<clusternode name="a" nodeid="1"/><clusternode name="b" nodeid="2"/></clusternodes></cluster>',
+    "corosync.conf": corosync("a b", quorum="expected_votes: 4"),
+}
+WELL = FinalState(stack_environment("corosync"), {"n1": "member", "n2": "member"})
+NO_QUORUM = Hazard("no-quorum", is_idle=True)
+
+
+@pytest.mark.parametrize("file", TOO_MANY_VOTES)
+def test_a_reload_that_brings_the_quorum_is_judged_by_the_corrected_file(tmp_path, file):
+    configs = read_final_state(examine(write(tmp_path, {file: TOO_MANY_VOTES[file]}), select=["LOG"]).store).configs
+    state = replace(WELL, nodes={"a": "member", "b": "member"}, configs=configs, hazards=[NO_QUORUM])
+    goal = Goal("corosync-reloaded", values=(("edits", "quorum.expected_votes"),))
+    ruling = Recovery(state).rule_on(goal)
+    assert (ruling.steps, ruling.hazards, ruling.reason) == ((), [NO_QUORUM], "")
+    assert write_condition(NO_QUORUM, goal, state).startswith("all nodes are members or")
+
+    keeps_quorum = CHECKS["files-keep-quorum"]
+    assert not keeps_quorum(goal._replace(values=(("edits", "totem.token"),)), state)
+    assert not keeps_quorum(goal, replace(state, nodes={"a": "member", "b": "down"}))
+    assert not keeps_quorum(goal, replace(state, hazards=[]))
+
+
+@pytest.mark.parametrize(
+    ("running", "apart", "sides"),
+    [("a b", "a b", "a and b"), ("a b", "b", "b and a"), ("a b c", "c", "c and the other nodes")],
+)
+def test_a_partition_names_only_sides_that_exist(running, apart, sides):
+    state = replace(WELL, nodes={**dict.fromkeys(running.split(), "separated"), "off": "down"})
+    [warning] = write_warning(Hazard("partition", (*apart.split(),)), state)
+    assert warning.text.startswith(f"{sides} do not work as one cluster.")
+
+
+@pytest.mark.parametrize(
+    ("code", "sample", "guide"),
+    [
+        ("CFG702", "bad", "correct-node-name"),
+        ("CFG702", "bad-nodename-copied", "correct-node-name"),
+        ("VER304", "bad", "unify-stacks"),
+    ],
+)
+def test_an_edit_is_followed_by_the_restart_that_applies_it(code, sample, guide):
+    advice = " ".join(examine_sample(code, sample).advice.split())
+    assert f"{load_guides()[guide]['outline']} See `pcmklog explain {guide}`." in advice
+
+
+@pytest.mark.parametrize(("third", "is_silent"), [({}, True), ({"c": "down"}, False)])
+def test_a_split_without_missing_nodes_has_no_warning_about_missing_nodes(third, is_silent):
+    split, no_quorum = Hazard("partition", ("a", "b"), is_idle=True), Hazard("no-quorum")
+    state = replace(WELL, nodes={"a": "separated", "b": "separated", **third}, hazards=[split, no_quorum])
+    assert (is_dormant(no_quorum, state), is_dormant(split, state)) == (is_silent, False)
+
+
+def make_fencing(wanted, outcome):
+    """Return a request to fence n1; after a success, the node is back 20 seconds later."""
+    returned = wanted + 20 if outcome == "succeeded" else None
+    blank = FencingRow._make([None] * len(FencingRow._fields))
+    return blank._replace(target="n1", wanted=wanted, outcome=outcome, returned=returned)
+
+
+@pytest.mark.parametrize(
+    ("fencings", "is_loop"),
+    [
+        ({0: "succeeded", 30: "succeeded", 60: "no result"}, True),
+        ({0: "succeeded", 30: "succeeded", 60: "failed"}, False),
+        ({0: "succeeded", 30: "failed", 60: "no result"}, False),
+        ({0: "succeeded", 30: "succeeded", 9000: "no result"}, False),
+        ({0: "succeeded", 30: "no result"}, False),
+    ],
+)
+def test_a_loop_needs_repeated_fencing_that_works_and_follows_each_return(fencings, is_loop):
+    assert is_in_loop("n1", [make_fencing(*fencing) for fencing in fencings.items()]) == is_loop
+
+
+def test_a_fencing_loop_is_broken_before_the_repair_and_the_node_returns_after_it():
+    state = replace(WELL, hazards=[Hazard("unfenced", ("n1",), is_looping=True)])
+    values = {"node": "n1", "resource": "db"}
+    [repair] = render_template("[changes] Repair <node>.\n@goal failure-cleared", state.environment, values)
+    plan = plan_actions([Action(repair, ("n1",))], state)
+    assert [action.stage for action in plan.actions] == [Stage.HAZARD] * 2 + [Stage.REPAIR] + [Stage.GOAL] * 2
+    warning, stopgap, _, start, cleanup = (action.step for action in plan.actions)
+    assert "may still use shared data" in warning.text
+    assert (stopgap.effect, start.commands, cleanup.commands) == ("changes", (), ())
+    assert "explain node-runs" in start.text
