@@ -7,43 +7,34 @@ from itertools import groupby
 
 import pytest
 
-from pcmklog.model import Finding, Goal
-from pcmklog.parsers.software.facts import find_software
+from pcmklog.model import Goal
 from pcmklog.report.postmortem.incident import write_plan
 from pcmklog.report.text.summary import render
 from pcmklog.rules.advice.conditions import ANNOUNCEMENTS, CHECKS
-from pcmklog.rules.advice.environment import stack_environment
 from pcmklog.rules.advice.final_state import FinalState
-from pcmklog.rules.advice.guard import DATA_GUARD
 from pcmklog.rules.advice.hazard_steps import load_words
-from pcmklog.rules.advice.next_step import find_first_safe_step
-from pcmklog.rules.advice.plan import Action, Stage, plan_actions, plan_options
-from pcmklog.rules.advice.render import render_steps
+from pcmklog.rules.advice.plan import Stage, plan_actions, plan_options
 from pcmklog.rules.advice.runbook import load_runbooks
 from pcmklog.rules.advice.table import load_commands
 from pcmklog.state.hazards import KINDS, Hazard
-from pcmklog.state.replication.copies import Copy, CopySet
 from tests.support.paths import RULE_SAMPLES
+from tests.support.plans import (
+    ENVIRONMENT,
+    FAILED_AT,
+    LOOK,
+    NODES,
+    NOTE,
+    REPAIR,
+    WELL,
+    list_stages,
+    make_action,
+    make_hazard,
+)
 from tests.support.reports import sample_report
 
-ENVIRONMENT = stack_environment("corosync").with_facts(companions="none")
-NODES, FAILED_AT, RUNBOOKS = ("n1", "a-node-with-a-long-name"), 100.0, load_runbooks()
-WELL = FinalState(ENVIRONMENT, dict.fromkeys(NODES, "member"))
-LOOK, NOTE, REPAIR = "[reads] LOOK:\n@show-quorum", "[changes: harmless] NOTE it.", "REPAIR <node>:\n@unmask-unit"
+RUNBOOKS = load_runbooks()
 GOALS = [f"@goal {name}" for name in RUNBOOKS]
 TEMPLATES = (LOOK, NOTE, REPAIR, *GOALS, *(f"[changes] REPAIR {n} on <node>.\n{goal}" for n, goal in enumerate(GOALS)))
-
-
-def make_action(template, node="n1", **fields):
-    values = {"node": node, "resource": "db", "unit": "other", "fence device": "pdu"}
-    steps = render_steps(f"1. {template}", ENVIRONMENT, values.get, lambda: [DATA_GUARD])
-    fault = Finding(node, "", at=FAILED_AT, resources=("db",), operation="start")
-    return Action(find_first_safe_step(steps), (node,), fault=fault, **fields)
-
-
-def make_hazard(kind, software="redis"):
-    copies = CopySet("db", find_software(software), [Copy(NODES[0], "former primary"), Copy(NODES[1], "primary")], {})
-    return Hazard(kind, NODES[:1], copies=copies if kind == "copies" else None)
 
 
 def draw_case(seed):
@@ -63,10 +54,6 @@ def cases():
 
 def list_runbooks(plan):
     return [name for name, _ in groupby(own.origin[0] for own in plan.actions if own.stage == Stage.RUNBOOK)]
-
-
-def list_stages(plan):
-    return [action.stage for action in plan.actions]
 
 
 def test_a_runbook_names_only_known_checks_hazards_and_runbooks():

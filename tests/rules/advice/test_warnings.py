@@ -12,9 +12,9 @@ from pcmklog.rules.advice.recovery import Recovery
 from pcmklog.state.hazards import KINDS, Hazard
 from pcmklog.state.replication.copies import Copy, CopySet
 from pcmklog.state.resources.places import Place
-from tests.rules.advice.test_plan import LOOK, NODES, REPAIR, WELL, list_stages, make_action, make_hazard
 from tests.support.paths import SAMPLES
 from tests.support.plan_invariants import LIFT, PROHIBITION, list_plan_faults
+from tests.support.plans import LOOK, NODES, REPAIR, WELL, list_stages, make_action, make_hazard
 from tests.support.reports import sample_report
 
 BY_HAND = "[interrupts] Rebuild the node."
