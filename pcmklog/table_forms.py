@@ -202,6 +202,7 @@ FORMS: dict[str, Form] = {
     "report/upstream.toml": Keys(page=Keys("title book chapter url rules stack")),
     "rules/advice/cautions.toml": Keys(
         interruption=Keys("moves moves-back restarts resets"),
+        resource=Keys("mounted worked volatile busy busy-fences on-fail held-fencing"),
         unmodelled=Keys("alone others", construct=WORDS),
         unfencing=Keys("probe probe-if-old"),
         **{"failed-stop": Keys("general fences blocks")},
@@ -274,7 +275,8 @@ FORMS: dict[str, Form] = {
     "state/host/commands/effects.toml": CheckedByLoader(undone_by=WORDS, opposite=WORDS, command=RECORD),
     "state/host/commands/kinds.toml": Keys(
         "unit_tool reboots starts_or_stops_unit changes_unit enables_unit clears_failures stops_cluster starts_cluster "
-        "replaces_cib deletes_from_cib fences starts_corosync only_reads changes_network only_looks"
+        "replaces_cib deletes_from_cib fences starts_corosync only_reads changes_network only_looks "
+        "leaves_storage_unchanged"
     ),
     "state/host/commands/options.toml": Keys(syntax=RECORD),
     "state/host/commands/runtime_changes.toml": Keys(change=RECORD),

@@ -466,7 +466,9 @@ def _refer_to_precautions(incident: Incident, first: Incident) -> Incident:
         return incident
     now, fix = ([step for step in steps if step not in shown] for steps in (incident["now"], incident["fix"]))
     if steps := now or fix:
-        steps[0] = f"First take steps 1 to {shown.index(precautions[-1]) + 1} of {first['id']}. {steps[0]}"
+        last = shown.index(precautions[-1]) + 1
+        earlier = "step 1" if last == 1 else f"steps 1 to {last}"
+        steps[0] = f"First take {earlier} of {first['id']}. {steps[0]}"
     else:
         now = [f"Take the steps of {first['id']}."]
     return {**incident, "now": now, "fix": fix, "precautions": []}

@@ -26,6 +26,7 @@ from pcmklog.state.placement.consequences import list_taken
 from pcmklog.state.placement.needs import map_tied
 from pcmklog.state.procedures.unloaded_settings import map_unloaded_settings
 from pcmklog.state.releases.installed import find_remote_nodes
+from pcmklog.state.resources.outside.manual_work import ManualWork, map_manual_work
 from pcmklog.state.resources.outside.strays import Stray, list_strays
 from pcmklog.state.resources.places import Place, find_places, read_service_history
 from pcmklog.state.resources.untried import list_untried
@@ -68,6 +69,7 @@ class FinalState:
     fenced: Collection[str] = ()  # the nodes that were fenced during their last absence
     waiting: Collection[str] = ()  # the nodes that have been alone and without quorum since Corosync started
     failed_stops: Collection[str] = ()  # the resources that have failed to stop at some time in the logs
+    find_manual_work: Callable[[], Mapping[str, Sequence[ManualWork]]] = dict  # on the storage of each resource
 
     @property
     def running(self) -> list[str]:
@@ -150,7 +152,14 @@ def read_final_state(store: Store) -> FinalState:
         fenced=list_fenced_nodes(store),
         waiting=list_waiting_nodes(store),
         failed_stops=history.list_failed_stops(),
+        find_manual_work=lambda: _find_manual_work(store),
     )
+
+
+@once
+def _find_manual_work(store: Store) -> Mapping[str, Sequence[ManualWork]]:
+    placement = load_last_placement(store)
+    return map_manual_work(store, placement.cib) if placement else {}
 
 
 def _may_be_cut_off(state: NodeState) -> bool:

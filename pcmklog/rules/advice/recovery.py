@@ -14,6 +14,7 @@ from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.guard import continue_sentence
 from pcmklog.rules.advice.hazard_steps import load_words, render_template
 from pcmklog.rules.advice.render import RUNS_NOTHING, fill_text, list_values
+from pcmklog.rules.advice.resource_cautions import describe_runbook, list_warned_by_command
 from pcmklog.rules.advice.runbook import (
     FAILURE_CLEARED,
     MISSING_DAEMONS,
@@ -219,6 +220,7 @@ class Recovery:
 
     def _list_notes(self, goal: Goal) -> Iterator[str]:
         yield from self._cautions.write(goal, self.state)
+        yield from describe_runbook(goal, self.state, list_warned_by_command(goal, self.state))
         if not self._given and (unseen := self._list_unseen(goal)):
             yield name_hazards(load_words().withheld["unseen-note"], unseen, "or")
 

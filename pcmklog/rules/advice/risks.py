@@ -9,16 +9,21 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from functools import cached_property
 
+from pcmklog.model import Goal
 from pcmklog.parsers.cib.edits import apply_edits
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.changes import ENABLE_FENCING, find_stop_beyond_cib
+from pcmklog.rules.advice.conditions import ANNOUNCEMENTS, STACK_UNITS
 from pcmklog.rules.advice.edits import Assessment, Lookup
 from pcmklog.rules.advice.final_state import FinalState, read_cib_state, read_final_state
 from pcmklog.rules.advice.guard import load_risks
+from pcmklog.rules.advice.resource_cautions import Reach, describe_reach, describe_runbook, find_placement_reach
+from pcmklog.rules.advice.runbook import NODE_RUNS
 from pcmklog.rules.checks.fenceable import find_two_node_obstacle, has_positional_keys
 from pcmklog.rules.checks.quorum import keeps_quorum
 from pcmklog.rules.checks.setup import Setup, UndecidedError
 from pcmklog.state.divergence.jobs import find_last_blocker
+from pcmklog.state.host.boots.unit_hosts import list_unit_hosts
 from pcmklog.state.placement.consequences import list_newly_fenced
 from pcmklog.state.placement.explain import Placement
 from pcmklog.state.placement.history import explain_cib
@@ -237,6 +242,36 @@ def _assess_unit_start(cluster: Cluster, lookup: Lookup) -> Assessment:
     return _warn_of_unit(managed) if managed else NO_DANGER
 
 
+def _assess_wanted_unit(cluster: Cluster, lookup: Lookup) -> Assessment:
+    unit, state = lookup("unit"), cluster.state
+    if not unit or cluster.store is None:
+        return UNDECIDED
+    hosts = list_unit_hosts(cluster.store, unit)
+    others = [node for node in state.nodes if node not in hosts and node not in state.remotes]
+    return _warn("wanted-unit", "elsewhere", unit=unit, nodes=listing(others)) if others else NO_DANGER
+
+
+def _assess_boot_start(cluster: Cluster, lookup: Lookup) -> Assessment:
+    """Give a node that is out of the cluster the cautions of its start, because its next boot has the same effect."""
+    node, state = lookup("node") or "", cluster.state
+    if state.nodes.get(node, "member") == "member":
+        return NO_DANGER
+    goal, found = Goal(NODE_RUNS, (node,)), list[Assessment]()
+    if ANNOUNCEMENTS["lone-start"](goal, state):
+        found.append(_warn("start-at-boot", "alone", node=node))
+    if copies := listing(ANNOUNCEMENTS["resync"](goal, state)):
+        found.append(_warn("start-at-boot", "copies", node=node, resources=copies))
+    if cautions := describe_runbook(goal, state):
+        found += [_warn("start-at-boot", "resources", node=node), Assessment(tuple(cautions))]
+    return _join(*found)
+
+
+def _assess_enabled_unit(cluster: Cluster, lookup: Lookup) -> Assessment:
+    unit = lookup("unit")
+    is_of_cluster = not unit or unit.removesuffix(".service") in STACK_UNITS
+    return _assess_boot_start(cluster, lookup) if is_of_cluster else NO_DANGER
+
+
 def _assess_needed_unit(cluster: Cluster, lookup: Lookup) -> Assessment:
     """Compare the unit that a step names with the resources, and also the units through which it is required."""
     named, node = lookup("needed") or lookup("unit"), lookup("node")
@@ -288,6 +323,18 @@ def _assess_restart(cluster: Cluster, lookup: Lookup) -> Assessment:
     return _assess_operations(cluster, lookup) if running else NO_DANGER
 
 
+def _assess_restarted_resources(cluster: Cluster, lookup: Lookup) -> Assessment:
+    affected = cluster.list_affected(lookup("resource"))
+    running = frozenset(name for name in affected if cluster.list_hosts(name))
+    cautions = describe_reach(Reach(frozenset(affected), running), cluster.state, warned=affected)
+    return _join(_assess_restart(cluster, lookup), Assessment(tuple(cautions)))
+
+
+def _assess_placement(cluster: Cluster, lookup: Lookup) -> Assessment:
+    reach = find_placement_reach(strip_instance(lookup("resource") or ""), cluster.state)
+    return Assessment(tuple(describe_reach(reach, cluster.state)))
+
+
 def _assess_operations(cluster: Cluster, lookup: Lookup) -> Assessment:
     if cluster.placement is None or not cluster.may_fence:
         return NO_DANGER
@@ -308,10 +355,13 @@ ASSESSORS: Mapping[str, Callable[[Cluster, Lookup], Assessment]] = {
     "quorum-device": _assess_quorum_device,
     "mount": _assess_mount,
     "start-unit": _assess_unit_start,
+    "wanted-unit": _assess_wanted_unit,
+    "start-at-boot": _assess_enabled_unit,
     "needed-unit": _assess_needed_unit,
     "network": _assess_network,
     "cluster-packages": _assess_packages,
-    "restart": _assess_restart,
+    "restart": _assess_restarted_resources,
+    "placement": _assess_placement,
     "run-operations": _assess_operations,
 }
 """The function that decides each entry of risks.toml."""

@@ -10,6 +10,7 @@ from pcmklog.rules.advice.guard import continue_sentence
 from pcmklog.rules.advice.hazard_steps import find_guide, get_entry, load_words, write_condition, write_decision
 from pcmklog.rules.advice.recovery import Ruling, join_clauses
 from pcmklog.rules.advice.render import fill_text, list_values
+from pcmklog.rules.advice.resource_cautions import describe_runbook
 from pcmklog.rules.advice.runbook import load_runbooks
 from pcmklog.state.hazards import Hazard
 from pcmklog.words import fill_placeholders
@@ -31,9 +32,9 @@ def _write_goal(ruling: Ruling, state: FinalState) -> str:
     if conditions:
         opening = fill_placeholders(words["until"], {"conditions": join_clauses(conditions, "and")})
         instruction = continue_sentence(opening, instruction)
-        sentences = [ruling.reason, instruction]
+        sentences = [ruling.reason, *describe_runbook(goal, state), instruction]
     else:
-        sentences = [instruction, ruling.reason]
+        sentences = [*describe_runbook(goal, state), instruction, ruling.reason]
     if ruling.hazards:
         clauses = join_clauses((get_entry(hazard, state).clause for hazard in ruling.hazards), "and")
         sentences.append(fill_placeholders(words["hazard"], {"clauses": clauses}))

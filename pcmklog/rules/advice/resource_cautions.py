@@ -1,0 +1,206 @@
+"""Word what the start or stop of a particular resource can cost, for runbooks and repairs alike.
+
+A step is first reduced to its `Reach`.  Each caution then depends only on that and on the state at the end of the logs.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from typing import TYPE_CHECKING, NamedTuple
+
+from pcmklog import packaged
+from pcmklog.model import Goal
+from pcmklog.parsers.cib.values import INFINITY
+from pcmklog.rules.advice.final_state import FinalState
+from pcmklog.rules.advice.interruptions import forecast_runbook, list_displaced, map_hosts
+from pcmklog.rules.advice.runbook import FAILURE_CLEARED, MISSING_DAEMONS, STANDBY_ENDED, STARTS, load_runbooks
+from pcmklog.state.placement.consequences import name_service
+from pcmklog.state.placement.needs import collect_reachable, map_successors
+from pcmklog.words import fill_placeholders, list_first
+
+if TYPE_CHECKING:
+    from pcmklog.parsers.cib.model import Cib, Resource
+    from pcmklog.state.placement.explain import Placement
+    from pcmklog.state.resources.outside.manual_work import ManualWork
+
+MAX_NAMED = 3
+MAX_QUOTED_CHARS = 160
+VOLATILE_TYPES = ("tmpfs", "ramfs")
+STARTING = ("moves", "checks", "restarts", "fencing")
+"""The announcements of the runbooks after which the cluster can start resources."""
+RESOURCE_ENABLED, MAINTENANCE_ENDED = "resource-enabled", "maintenance-ended"
+PLAIN = str.maketrans("`[]<>", "'()()")  # nothing from a bundle may pass for a command, a mark or a placeholder
+
+
+class Reach(NamedTuple):
+    """The primitives that the cluster may start after a step, and those that it may stop.  A move is both."""
+
+    starts: frozenset[str] = frozenset()
+    stops: frozenset[str] = frozenset()
+
+
+def find_runbook_reach(goal: Goal, state: FinalState) -> Reach:
+    """Return what the cluster may start and stop after a runbook."""
+    book = load_runbooks()[goal.name]
+    if state.placement is None or {*book.announces}.isdisjoint(STARTING):
+        return Reach()
+    cib, hosts, resource = state.placement.cib, map_hosts(state.placement, state), goal.get("resource")
+    scope = _list_scope(cib, state, resource)
+    enabled = cib.units(resource) if goal.name == RESOURCE_ENABLED else ()
+    wanted = {name for name in scope if name in enabled or not _is_disabled(cib.resources[name])}
+    starts = wanted.difference(hosts)
+    single = {name for name in scope if name in hosts and not cib.resources[name].is_cloned}
+    services: set[str] = set()
+    if "moves" in book.announces:
+        forecast = forecast_runbook(goal, state)
+        services = {*forecast.services, *list_displaced(goal, state)}
+        if forecast.unmodelled:
+            services.update(single)
+    stops = {unit for service in services for unit in cib.units(service) if unit in hosts}
+    incomplete = {name_service(cib, name) for name in starts}  # the forecast covers only services that work
+    stops.update(name for name in single if name_service(cib, name) in incomplete and hosts[name] != {*goal.nodes})
+    if "restarts" in book.announces:
+        successors = map_successors(cib)
+        starts, stops = set(), {name for unit in cib.units(resource) for name in collect_reachable(successors, unit)}
+    if goal.name in STARTS and book.stops and goal.form != MISSING_DAEMONS:
+        stops.update(name for name, nodes in hosts.items() if not nodes.isdisjoint(goal.nodes))
+    if goal.name in (*STARTS, STANDBY_ENDED) or resource:
+        starts.update(name for name in wanted if _can_gain_instance(cib, name, goal, hosts.get(name, ())))
+    return Reach(frozenset(starts | stops), frozenset(stops))
+
+
+def find_placement_reach(resource: str, state: FinalState) -> Reach:
+    """Return what may start or move after a change of where a resource, or any resource, is allowed to run."""
+    if state.placement is None:
+        return Reach()
+    cib, hosts = state.placement.cib, map_hosts(state.placement, state)
+    scope = {name for name in _list_scope(cib, state, resource) if not _is_disabled(cib.resources[name])}
+    own = cib.units(resource)
+    starts = {name for name in scope if name in own or name not in hosts or not cib.resources[name].is_cloned}
+    return Reach(frozenset(starts), frozenset(starts.intersection(hosts)))
+
+
+def describe_reach(reach: Reach, state: FinalState, warned: Collection[str] = ()) -> list[str]:
+    """Return the cautions for a step.  The `warned` resources already have a caution about their on-fail setting."""
+    if state.placement is None:
+        return []
+    cib = state.placement.cib
+    cautions = [*_describe_manual_work(state.placement, reach.starts, state)]
+    stopped = [cib.resources[name] for name in sorted(reach.stops) if name in cib.resources]
+    mounts = [resource for resource in stopped if resource.software.provides == "mount"]
+    if volatile := [own for own in mounts if own.parameters.text("fstype") in VOLATILE_TYPES]:
+        cautions.append(_describe_mounts("volatile", volatile))
+    if unforced := [own for own in mounts if _keeps_users(own)]:
+        cautions.append(_describe_mounts("busy-fences" if _fences_after_stop(unforced, state) else "busy", unforced))
+    started = (cib.resources[name] for name in reach.starts if name in cib.resources and name not in warned)
+    if state.environment.may_fence and (fencing := [own.id for own in started if _fences_after_start(cib, own)]):
+        cautions.append(_fill("on-fail", names=_list_names(fencing)))
+    return cautions
+
+
+def describe_runbook(goal: Goal, state: FinalState, warned: Collection[str] = ()) -> list[str]:
+    """Return the cautions for the runbook of a goal, whether it is given or withheld."""
+    return [*_describe_held_fencing(goal, state), *describe_reach(find_runbook_reach(goal, state), state, warned)]
+
+
+def list_warned_by_command(goal: Goal, state: FinalState) -> set[str]:
+    """Return the resources whose on-fail setting the risk `run-operations` covers for the command of a runbook."""
+    if state.placement is None or goal.name not in (FAILURE_CLEARED, RESOURCE_ENABLED):
+        return set()
+    cib = state.placement.cib
+    successors = map_successors(cib)
+    affected = {name for unit in cib.units(goal.get("resource")) for name in collect_reachable(successors, unit)}
+    resources = (cib.resources[name] for name in affected if name in cib.resources)
+    return {own.id for own in resources if any(op.name == "start" for op in own.operations)}
+
+
+def _list_scope(cib: Cib, state: FinalState, resource: str) -> list[str]:
+    names = state.list_tied(resource) or cib.units(resource) or cib.resources
+    return [name for name in names if name in cib.resources and cib.resources[name].agent]
+
+
+def _is_disabled(resource: Resource) -> bool:
+    return resource.meta.text("target-role").lower() == "stopped"
+
+
+def _can_gain_instance(cib: Cib, name: str, goal: Goal, hosts: Collection[str]) -> bool:
+    if not cib.resources[name].is_cloned:
+        return False
+    service = name_service(cib, name)
+    locations = (own for own in cib.locations if own.resource in (name, service) and not own.role)
+    banned = {node for own in locations for node, score in own.scores.items() if score <= -INFINITY}
+    return any(node not in hosts and node not in banned for node in goal.nodes or cib.nodes)
+
+
+def _describe_manual_work(placement: Placement, names: Iterable[str], state: FinalState) -> Iterator[str]:
+    """Yield a caution that quotes the open commands; mounts come first, and then the latest commands."""
+    cib, hosts = placement.cib, map_hosts(placement, state)
+    works: dict[ManualWork, list[str]] = {}
+    for name in sorted(names):
+        for work in state.find_manual_work().get(name, ()):
+            if _is_open(work, cib.resources[name], cib, hosts, state):
+                works.setdefault(work, []).append(name)
+    chosen = sorted(works, key=lambda work: (not work.mounted, -work.activity.ts))[:MAX_NAMED]
+    for work in sorted(chosen, key=lambda work: work.activity.ts):
+        command = work.activity.subject
+        quoted = command if len(command) <= MAX_QUOTED_CHARS else f"{command[:MAX_QUOTED_CHARS].rpartition(' ')[0]} ..."
+        node = work.activity.node or "a node"
+        yield _fill("mounted" if work.mounted else "worked", command=quoted, node=node, names=_list_names(works[work]))
+
+
+def _is_open(work: ManualWork, resource: Resource, cib: Cib, hosts: Mapping[str, set[str]], state: FinalState) -> bool:
+    """Return whether a command can still matter.  Each instance of a clone has its own data or mount."""
+    nodes = [work.activity.node or ""] if resource.is_cloned else state.nodes
+    starts = (state.started.get((resource.id, node)) for node in nodes)
+    if any(start is not None and start > work.activity.ts for start in starts):
+        return False
+    if not work.has_ended:
+        return True
+    if resource.is_cloned:
+        return work.activity.node not in hosts.get(resource.id, ())
+    return any(unit not in hosts for unit in cib.units(name_service(cib, resource.id)))
+
+
+def _keeps_users(mount: Resource) -> bool:
+    """Return whether the agent leaves the processes alone that use a file system."""
+    return mount.parameters.text("force_unmount").lower() in ("false", "no", "off", "0")
+
+
+def _fences_after_stop(resources: Iterable[Resource], state: FinalState) -> bool:
+    policies = (next((op.on_fail for op in own.operations if op.name == "stop"), "") for own in resources)
+    return state.environment.may_fence and any(policy in ("", "fence") for policy in policies)
+
+
+def _fences_after_start(cib: Cib, resource: Resource) -> bool:
+    """Return whether a failed start leads to fencing; op_defaults also apply to a start that is not configured."""
+    if starts := [operation for operation in resource.operations if operation.name == "start"]:
+        return any(operation.on_fail == "fence" for operation in starts)
+    sets = cib.root.find_all("configuration", "op_defaults", "meta_attributes")
+    pairs = (pair for own in sets if not [*own.find_all("rule")] for pair in own.find_all("nvpair"))
+    return any(pair.get("name") == "on-fail" and pair.get("value") == "fence" for pair in pairs)
+
+
+def _describe_held_fencing(goal: Goal, state: FinalState) -> Iterator[str]:
+    """Yield which nodes are fenced for a failed stop once their resources are managed again."""
+    if goal.name != MAINTENANCE_ENDED or state.placement is None or not state.environment.may_fence:
+        return
+    cib = state.placement.cib
+    for name in cib.units(goal.get("resource")) or cib.resources:
+        known = state.placement.resources.get(name)
+        nodes = {failure.node for failure in known.failures if failure.entry.action == "stop"} if known else set()
+        if nodes and _fences_after_stop([cib.resources[name]], state):
+            yield _fill("held-fencing", names=name, node=_list_names(nodes))
+
+
+def _describe_mounts(key: str, mounts: Collection[Resource]) -> str:
+    names, directories = _list_names(own.id for own in mounts), _list_names(own.provided for own in mounts)
+    return _fill(key, names=names, directories=directories)
+
+
+def _list_names(names: Iterable[str]) -> str:
+    return list_first(sorted(names), MAX_NAMED)
+
+
+def _fill(key: str, **values: str) -> str:
+    sentence = packaged.table("pcmklog.rules.advice", "cautions.toml")["resource"][key]
+    return fill_placeholders(sentence, {name: " ".join(text.translate(PLAIN).split()) for name, text in values.items()})
