@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog import packaged
 from pcmklog.model import Goal
-from pcmklog.parsers.cib.values import INFINITY
+from pcmklog.parsers.cib.values import INFINITY, PROMOTED
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.interruptions import forecast_runbook, list_displaced, map_hosts
 from pcmklog.rules.advice.runbook import FAILURE_CLEARED, MISSING_DAEMONS, STANDBY_ENDED, STARTS, load_runbooks
@@ -127,7 +127,7 @@ def _can_gain_instance(cib: Cib, name: str, goal: Goal, hosts: Collection[str]) 
     if not cib.resources[name].is_cloned:
         return False
     service = name_service(cib, name)
-    locations = (own for own in cib.locations if own.resource in (name, service) and not own.role)
+    locations = (own for own in cib.locations if own.resource in (name, service) and own.role != PROMOTED)
     banned = {node for own in locations for node, score in own.scores.items() if score <= -INFINITY}
     return any(node not in hosts and node not in banned for node in goal.nodes or cib.nodes)
 
