@@ -24,6 +24,7 @@ from pcmklog.rules.checks.quorum import keeps_quorum
 from pcmklog.rules.checks.setup import Setup, UndecidedError
 from pcmklog.state.divergence.jobs import find_last_blocker
 from pcmklog.state.host.boots.unit_hosts import list_unit_hosts
+from pcmklog.state.nodes.roster import WITHOUT_COROSYNC
 from pcmklog.state.placement.consequences import list_newly_fenced
 from pcmklog.state.placement.explain import Placement
 from pcmklog.state.placement.history import explain_cib
@@ -254,7 +255,7 @@ def _assess_wanted_unit(cluster: Cluster, lookup: Lookup) -> Assessment:
 def _assess_boot_start(cluster: Cluster, lookup: Lookup) -> Assessment:
     """Give a node that is out of the cluster the cautions of its start, because its next boot has the same effect."""
     node, state = lookup("node") or "", cluster.state
-    if state.nodes.get(node, "member") == "member":
+    if state.nodes.get(node) not in WITHOUT_COROSYNC:
         return NO_DANGER
     goal, found = Goal(NODE_RUNS, (node,)), list[Assessment]()
     if ANNOUNCEMENTS["lone-start"](goal, state):

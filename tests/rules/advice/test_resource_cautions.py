@@ -12,14 +12,16 @@ from pcmklog.pipeline import examine
 from pcmklog.rules.advice.cautions import load_cautions
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.final_state import read_final_state
+from pcmklog.rules.advice.guard import load_risks
 from pcmklog.rules.advice.recovery import Recovery, Ruling
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.advice.resource_cautions import describe_runbook
 from pcmklog.rules.advice.withheld_steps import write_withheld
-from tests.rules.advice.test_risks import IPMI, OFF, list_cases, render
 from tests.rules.checks.bundles import corosync, write
 from tests.rules.checks.cibs import ban, cib, history, online, primitive
 
+IPMI = primitive("ipmi", "stonith:fence_ipmilan", {"pcmk_host_list": "a b"})
+OFF = {"stonith-enabled": "false"}
 DISK = {"device": "/dev/vg/web", "directory": "/srv/web", "fstype": "ext4"}
 MEMORY = {"device": "tmpfs", "directory": "/srv/web", "fstype": "tmpfs"}
 UNFORCED = DISK | {"force_unmount": "false"}
@@ -50,6 +52,16 @@ def make_files(resources, status=IDLE, lines=(), constraints="", properties=None
 
 def load_store(folder, files):
     return examine(write(folder, files), select=["LOG"]).store
+
+
+def render(folder, files, step, **values):
+    return render_steps(f"1. {step}", detect_environment(load_store(folder, files)), values.get)[0]
+
+
+def list_cases(step, risk):
+    """Return the names of the cautions of a risk that a step shows, in its first line."""
+    patterns = {case: re.sub(r"\\{\w+\\}", ".+", re.escape(own)) for case, own in load_risks()[risk].caution.items()}
+    return [case for case, pattern in patterns.items() if re.search(pattern, step.text.splitlines()[0])]
 
 
 def list_keys(text):
@@ -157,8 +169,8 @@ def test_a_quoted_command_has_no_password(tmp_path):
 @pytest.mark.parametrize(("nodes", "expected"), [("a b", []), ("b", ["elsewhere"])])
 def test_wants_has_a_caution_unless_the_unit_has_run_on_each_node(tmp_path, nodes, expected):
     lines = (f"2026-03-01T10:00:00+00:00 {node} systemd[1]: Started db.service - Orders.\n" for node in nodes.split())
-    environment = detect_environment(load_store(tmp_path, make_files("") | {"messages": "".join(lines)}))
-    (step,) = render_steps("1. Order the unit:\n@order-before-pacemaker", environment, {"unit": "db.service"}.get)
+    files = make_files("") | {"messages": "".join(lines)}
+    step = render(tmp_path, files, "Order the unit:\n@order-before-pacemaker", unit="db.service")
     assert list_cases(step, "wanted-unit") == expected
 
 

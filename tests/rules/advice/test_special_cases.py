@@ -32,7 +32,8 @@ def read_state(name):
     """Return the final state of a sample, without the parts that need an open store."""
     with closing(examine([find_sample(name)], jobs=1).store) as store:
         state = read_final_state(store)
-        places = dict(state.find_places())
+        places, work = dict(state.find_places()), dict(state.find_manual_work())
+    state = replace(state, find_manual_work=lambda: work)
     environment = replace(state.environment, forecast=None, has_log=None, cluster=None)
     return replace(state, environment=environment, find_environment=None, list_strays=tuple, find_places=lambda: places)
 
