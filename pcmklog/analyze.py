@@ -261,7 +261,9 @@ def show(
     if (resource or at) and not is_listing:
         raise PcmklogError("A time or resource goes only with `config`, without --diff: pcmklog show BUNDLE config i1.")
     done = _open_or_examine(paths, options, [resource, at], shows_findings=False)
-    reader = FileReader(done.store, _redactor_for(done, options), replaces_names=options.get("redact") is not None)
+    secrets, redact = options.get("secrets", False), options.get("redact")
+    clean = make_redactor(done, secrets=secrets, redact=redact, with_parameters=place is not None)
+    reader = FileReader(done.store, clean, replaces_names=redact is not None)
     if is_listing:
         from pcmklog.query.show.configuration import show_configuration
 
@@ -447,7 +449,9 @@ def build_report(
     return pipeline.assemble_report(done, clean, page=page, application_lines=application_lines, stories=stories)
 
 
-def make_redactor(done: Examined | SavedAnalysis, *, secrets: bool, redact: StandIns | None) -> Redactor | None:
+def make_redactor(
+    done: Examined | SavedAnalysis, *, secrets: bool, redact: StandIns | None, with_parameters: bool = True
+) -> Redactor | None:
     """Return the filter that hides secrets and names in all output, or None if nothing is to be hidden."""
     from pcmklog.report.privacy.redactor import Redactor
 
@@ -455,7 +459,7 @@ def make_redactor(done: Examined | SavedAnalysis, *, secrets: bool, redact: Stan
         from pcmklog.report.privacy.redaction import Redaction
 
         return Redactor(done.store, Redaction(done.store, redact, done.bundle.name))
-    return None if secrets else Redactor(done.store)
+    return None if secrets else Redactor(done.store, with_parameters=with_parameters)
 
 
 def _redactor_for(done: Examined | SavedAnalysis, options: Options) -> Redactor | None:

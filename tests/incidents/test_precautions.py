@@ -9,6 +9,7 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report.text.summary import render
+from tests.properties.variations import read_files, write_files
 from tests.support.paths import SAMPLES, corpus_folder
 from tests.support.replicas import (
     DISCONNECTED,
@@ -27,6 +28,7 @@ from tests.support.replicas import (
 from tests.support.reports import sample_report, write_views
 
 LOCKED = SAMPLES / "lab/service_start/old_primary_locked/ledger-report.tar.gz"
+COLLECTED = 1798311700  # just after its logs end
 HANA = REDIS.replace('provider="heartbeat" type="redis"', 'provider="suse" type="SAPHana"')
 LOCK = "pgsql(db)[9]: ERROR: My data may be inconsistent. You have to remove /var/lib/pgsql/tmp/PGSQL.lock file to force start."  # noqa: E501
 UNREGISTERED = "SAPHana(db)[9]: WARNING: LPA: OLD primary needs manual registration (AUTOMATED_REGISTER='false')"
@@ -132,12 +134,19 @@ def test_a_resource_without_data_needs_no_backup(report_of):
 
 @pytest.mark.slow
 def test_every_view_has_the_backup_and_the_guide_but_no_cleanup(run, tmp_path):
-    views = write_views(run, LOCKED, tmp_path, ("md", "html", "postmortem", "json"))
+    """The site has its own copy of the agent, so the runbook for a former pgsql primary does not apply."""
+    files = read_files([LOCKED])
+    own_agent = {
+        name: content.replace(b'provider="heartbeat" type="pgsql"', b'provider="site" type="pgsql"')
+        for name, content in files.items()
+    }
+    locked = write_files(own_agent, tmp_path / "locked", COLLECTED)
+    views = write_views(run, locked, tmp_path, ("md", "html", "postmortem", "json"))
     report = json.loads(views.pop("json"))
     single = report["verdict"]["next"], report["incidents"][0]["diagnosis"]["fix"]
     advice = [finding["advice"] for finding in report["findings"] if "failure-cleared" in finding["advice"]]
     assert advice
-    answers = run("why", LOCKED, "ledger-db").stdout, run("check", LOCKED).stdout
+    answers = run("why", locked, "ledger-db").stdout, run("check", locked).stdout
     for text in (*views.values(), *single, *advice, *answers):
         assert_in_order(text, "pg_dumpall", "the guide" if text is views["postmortem"] else "rebuild-replica")
         assert not CLEANUP.search(text)

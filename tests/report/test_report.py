@@ -308,7 +308,7 @@ def test_times_are_short_where_the_date_repeats() -> None:
         wording.format_time_range("2026-11-22T06:46:37.632Z", "2026-11-22T07:46:38.100+01:00")
         == f"2026-11-22 06:46:37.632 {wording.UNKNOWN} 06:46:38.100"
     )
-    assert wording.format_timestamp("2026-11-23T00:00:00.000Z", "2026-11-22T23:59:59.999Z") == "2026-11-23 00:00:00.000"
+    assert wording.format_timestamp("2026-11-23T00:00:00.000Z", "2026-11-22T23:59:59.999Z") == "2026-11-23 00:00:00"
     assert wording.format_timestamp(None) == wording.UNKNOWN
     assert [wording.format_exact_duration(length) for length in (0.4, 59.96, 185, 7800, 360_000)] == [
         "0.400 s",

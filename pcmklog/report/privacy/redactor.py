@@ -27,9 +27,12 @@ MANY = 200  # values of a list, from which on it pays to treat them as a column
 class Redactor:
     """Masks the secrets of a bundle in texts, and in any structure that holds texts."""
 
-    def __init__(self, store: Store, redaction: Redaction | None = None) -> None:
+    def __init__(self, store: Store, redaction: Redaction | None = None, *, with_parameters: bool = True) -> None:
         self._store, self._redaction = store, redaction
-        self._masker = redaction.masker if redaction else Masker(collect_secrets(store), store)
+        if redaction:
+            self._masker = redaction.masker
+        else:
+            self._masker = Masker(collect_secrets(store, with_parameters=with_parameters), store)
         self.replaces_names = redaction is not None
 
     def text(self, text: str) -> str:

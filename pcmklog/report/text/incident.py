@@ -8,7 +8,7 @@ from itertools import chain
 from string import ascii_lowercase
 from typing import Literal
 
-from pcmklog.report import facts
+from pcmklog.report import facts, wording
 from pcmklog.report.facts import Row
 from pcmklog.report.postmortem.plan_parts import PREVENT, RESTORE
 from pcmklog.report.postmortem.types import (
@@ -61,6 +61,7 @@ PARTS: tuple[tuple[Part, str, int, int | None], ...] = (
 TRIGGERING: tuple[Part, ...] = ("trigger", "exposure")
 QUOTING: tuple[Part, ...] = ("failure", "cause", "nearby")  # the parts that cite a line
 BOOKKEEPING = re.compile(r'(?: (?:transition-key|transition-magic|call-id|queue-time|op-digest)="[^"]*")+')  # of a CIB
+RESULT_S = 2.0  # from an agent's error to the result of its operation
 MAX_STATE_CHARS = 200  # a longer state needs room
 UNKNOWN = "not in the logs"  # a basis
 READ_EVIDENCE = "Look for the cause among the changes and unusual log lines of that time:"
@@ -205,11 +206,18 @@ class IncidentWriter:
             return FOURTH
         return FIRST if at else ALWAYS
 
+    def _explains_steps(self, entry: Entry) -> bool:
+        """Return whether the steps need an entry: they have a warning, or it is the failed start that they repair."""
+        starts = (row for row in facts.get_rows(self.out.report, "findings") if row.get("operation") == "start")
+        delays = (wording.measure_seconds(entry["at"], row.get("at")) for row in starts)
+        is_failed_start = any(delay is not None and 0 <= delay <= RESULT_S for delay in delays)
+        return bool(self.incident.get("precautions")) or (is_failed_start and bool(self.incident.get("now")))
+
     def _raise_rank(self, part: Part, entry: Entry, at: int, rank: int) -> int:
         """Return the rank of an entry of the first incident: its cause and its only quoted proof always stay."""
         if entry.get("is_main_fact") or (part == "evidence" and entry["lines"] and self.is_only_proof):
             return ALWAYS
-        if part == "worse" and not at and self.incident.get("precautions"):  # such as why a copy does not start
+        if part == "worse" and not at and self._explains_steps(entry):  # such as why a copy does not start
             return ALWAYS
         if part in ("cause", "state"):
             is_long = part == "state" and len(entry["text"]) > MAX_STATE_CHARS

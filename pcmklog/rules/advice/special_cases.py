@@ -109,7 +109,11 @@ def find_replaced_primary(goal: Goal, state: FinalState) -> CopySet | None:
     elif not was_reset_by_fencing(goal, state):
         return None
     resource = state.placement.cib.resources.get(copies.resource)
-    if resource is None or resource.agent_type != "pgsql" or not all(map(copies.arguments.get, POSTGRESQL_ARGUMENTS)):
+    if (
+        resource is None
+        or resource.agent != "ocf:heartbeat:pgsql"
+        or not all(map(copies.arguments.get, POSTGRESQL_ARGUMENTS))
+    ):
         return None
     standings = {copy.node: copy.standing for copy in copies.copies if copy.standing != "secondary"}
     if standings.pop(goal.node, None) != "former primary" or [*standings.values()] != ["primary"]:

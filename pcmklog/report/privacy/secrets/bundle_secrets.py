@@ -56,9 +56,18 @@ SILENT = frozenset({"checks", "diagnosis", "fleet", "host", "placement", "privac
 """Folders in those that add no words: a password that is such a word is hidden only where its place shows it."""
 
 
-def collect_secrets(store: Store) -> frozenset[str]:
-    """Return the secrets of a bundle that are distinctive enough to be masked wherever they occur."""
-    return _known(store)[0]
+def collect_secrets(store: Store, *, with_parameters: bool = True) -> frozenset[str]:
+    """Return the secrets of a bundle that are distinctive enough to be masked wherever they occur.
+
+    Finding those in the parameters of the CIB and its changes takes longer, and a list of files does not need them.
+    """
+    return _known(store)[0] | _find_in_parameters(store) if with_parameters else _known(store)[0]
+
+
+@once_per_bundle
+def _find_in_parameters(store: Store) -> frozenset[str]:
+    names = {row.name.lower() for row in store.rows(CLUSTER_NAMES) if row.name}
+    return frozenset(select_distinctive(collect_configured_secrets(store, names), names))
 
 
 def clear_unneeded_secret_flags(store: Store) -> None:
@@ -93,9 +102,7 @@ def _known(store: Store) -> tuple[frozenset[str], frozenset[tuple[int, int]]]:
         if wrapped := {*find_wrapped_secrets(store, row.source)}:
             found |= wrapped
             chunks.update((row.source, line) for line in row.first_lines)
-    cluster_names = {row.name.lower() for row in store.rows(CLUSTER_NAMES) if row.name}
-    configured = select_distinctive(collect_configured_secrets(store, cluster_names), cluster_names)
-    return frozenset(configured | select_distinctive(found, names)), frozenset(chunks)
+    return frozenset(select_distinctive(found, names)), frozenset(chunks)
 
 
 def _read_password_files(store: Store) -> Iterator[str]:
