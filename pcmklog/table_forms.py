@@ -152,7 +152,7 @@ FORMS: dict[str, Form] = {
         topics=Names(Keys("signs words")),
     ),
     "incidents/lessons.toml": Keys(reason=Names(Keys("cause prevent of_path"))),
-    "incidents/sequences/faults.toml": Keys(fault=RECORD),
+    "incidents/sequences/faults.toml": Keys(fault=RECORD, missing=Keys("unlogged_starts unclean_stop daemon_killed")),
     "incidents/story/story.toml": Keys(
         "consequences milestones", reactions=Names(Keys("links unless text needs_outage"))
     ),

@@ -51,7 +51,7 @@ def test_the_lock_of_a_former_primary_is_told_and_is_no_cause_of_the_takeover(tm
     incident = analyze_part("service_start/old_primary_locked", "only-pgsyd2", tmp_path)
     assert "PGSQL.lock" in str(incident["worse"])
     assert "PGSQL.lock" not in str(incident["cause"])
-    assert "Back up" in incident["precautions"][-1]
+    assert re.search("pg_basebackup.*--backup=simple.*`rm [^`]*PGSQL.lock", " ".join(incident["actions"]), re.DOTALL)
 
 
 @pytest.mark.parametrize(

@@ -122,13 +122,12 @@ def test_the_step_allows_for_a_repair_if_a_later_boot_had_the_right_order(sample
 
 
 @pytest.mark.parametrize("is_enabled", [True, False])
-def test_no_caution_warns_of_a_fencing_that_is_disabled(tmp_path, is_enabled):
+def test_no_caution_warns_of_a_failed_stop_that_the_input_does_not_show(tmp_path, is_enabled):
     properties = f"maintenance-mode=true stonith-enabled={str(is_enabled).lower()}"
     (tmp_path / "cib.xml").write_text(cib(primitive("db"), properties=properties))
     step = analyze([tmp_path / "cib.xml"])["verdict"]["next"]
     assert "maintenance-mode --update false" in step
-    assert bool(re.search("can (be )?fence", step)) == is_enabled
-    assert ("block" in step) != is_enabled
+    assert not re.search("can (be )?fence|block", step)
 
 
 def test_the_summary_has_the_longest_downtime_of_other_work():

@@ -1,10 +1,12 @@
 """The steps of an incident agree with what the input shows."""
 
+import re
 from dataclasses import replace
 
 import pytest
 
 from pcmklog.model import Finding
+from pcmklog.report.postmortem.plan_parts import PREVENT, RESTORE
 from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.table import load_commands
@@ -41,7 +43,8 @@ def advise(folder, error, *lines, **options):
 
 
 def read_steps(folder, lines, *, is_whole=False):
-    return read_screen(folder, lines, is_whole=is_whole).partition("What to do")[2].partition("The lines")[0]
+    _, plan = re.split(f"{RESTORE}|{PREVENT}", read_screen(folder, lines, is_whole=is_whole), maxsplit=1)
+    return plan.partition("The lines")[0]
 
 
 # ---------------------------------------------------------------------- a change refers to something missing

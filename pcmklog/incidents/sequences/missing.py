@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections.abc import Iterable, Iterator, Sequence
-from typing import Literal, NamedTuple
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from typing import Any, Literal, NamedTuple
 
+from pcmklog import packaged
 from pcmklog.model import Finding
 from pcmklog.parsers.daemons import get_role
 from pcmklog.state.fencing.requests import FencingRow
 from pcmklog.state.sequences.attempts import SAME_ATTEMPT_S
 from pcmklog.state.sequences.record import SLACK_S, SequenceRecord
 
-UNCLEAN_STOP, DAEMON_KILLED = "ORD109", "FRK203"
-UNLOGGED_STARTS = ("CFG701", "CFG703", "CFG708", "FRK202", "ORD103", "ORD104", "ORD107", "ORD113")
+PARENT_ROLES = ("messaging", "mcp", "remote")
 
 
 class Sign(NamedTuple):
@@ -54,9 +54,14 @@ def list_missing_sequences(
     return [*found.values()]
 
 
+def _load_codes() -> Mapping[str, Any]:
+    codes: Mapping[str, Any] = packaged.table("pcmklog.incidents.sequences", "faults.toml")["missing"]
+    return codes
+
+
 def _list_failed_starts(findings: Iterable[Finding]) -> Iterator[Sign]:
     for finding in findings:
-        if finding.at is not None and finding.node and finding.code in UNLOGGED_STARTS:
+        if finding.at is not None and finding.node and finding.code in _load_codes()["unlogged_starts"]:
             yield Sign(finding.at, finding.node, "startup", "no daemon logged its start", finding.id)
 
 
@@ -64,10 +69,10 @@ def _list_abrupt_ends(findings: Iterable[Finding], fencings: Iterable[FencingRow
     for finding in findings:
         if finding.at is None or not finding.node:
             continue
-        if finding.code == UNCLEAN_STOP:
+        if finding.code == _load_codes()["unclean_stop"]:
             words = "pacemakerd terminated" if finding.variant == "pacemakerd" else "node lost"
             yield Sign(finding.at, finding.node, "shutdown", words, finding.id)
-        elif finding.code == DAEMON_KILLED and get_role(finding.daemon) in ("messaging", "mcp", "remote"):
+        elif finding.code == _load_codes()["daemon_killed"] and get_role(finding.daemon) in PARENT_ROLES:
             yield Sign(finding.at, finding.node, "shutdown", f"{finding.daemon} terminated", finding.id)
     for fencing in fencings:
         if fencing.outcome == "succeeded" and fencing.action != "on" and fencing.ended is not None and fencing.target:

@@ -48,7 +48,7 @@ def test_every_citation_opens_its_own_line_and_the_story_stays(reader, tmp_path,
 @pytest.mark.parametrize("name", [LATE_DATABASE, FENCED, "bundles/plugin-v0-with-v1.tar.bz2"])
 def test_the_first_screen_has_the_story_up_to_its_first_step(reader, name):
     reader.open(render_sample(name))
-    for part in ("h2", ".of-impact", ".of-cause", ":is(.waterfall, .picture)", ":is(.actions, .fix) li"):
+    for part in ("h2", ".of-impact", ".of-cause", ":is(.waterfall, .picture)", ":is(.actions, .fix) :is(li, code)"):
         box = reader.locate(f".chosen {part}")
         assert box["bottom"] <= 900, part
         assert box["right"] <= reader.locate("#pane")["left"]

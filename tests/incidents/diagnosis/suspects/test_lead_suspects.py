@@ -104,7 +104,7 @@ def test_a_wording_that_several_faults_share_asserts_none_of_them(tmp_path):
             part.addfile(member, whole.extractfile(member))
     incident = get_incident(analyze([tmp_path / "logs.tar"], jobs=1, page=False))
     assert incident["grade"] != "cause"
-    _hazard, comparison = incident["actions"]
+    (comparison,) = incident["actions"]
     assert "sha256sum" in comparison
 
 
