@@ -19,7 +19,7 @@ from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun, parse_
 from pcmklog.state.sequences.draft import Deviation, ObservedStep, SequenceDraft
 from pcmklog.state.sequences.model import FORKED, StackModel, StepModel, is_version_in
 from pcmklog.state.sequences.order_checks import drop_later_repetitions, get_expected_children, list_broken_orders
-from pcmklog.state.sequences.step_order import order_steps, read_interval_ends
+from pcmklog.state.sequences.step_order import order_steps, read_interval_ends, read_positions
 from pcmklog.store import Store
 from pcmklog.words import fill_placeholders
 
@@ -50,10 +50,10 @@ def reconstruct_sequences(
         sequence.children = [child for run in sequence.runs for child in children.get(run.id, ())]
         turn = next((turns[run.id] for run in sequence.runs if run.id in turns), (-inf, inf))
         _match_steps(sequence, model.get_steps(sequence.kind), events, end_of_log, turn, authors)
-    interval_ends = read_interval_ends(store, sequences)
+    interval_ends, positions = read_interval_ends(store, sequences), read_positions(store, sequences)
     for sequence in sequences:
         steps = model.get_steps(sequence.kind)
-        order_steps(sequence, steps, interval_ends)
+        order_steps(sequence, steps, interval_ends, positions)
         _judge_outcome(sequence, steps)
         if sequence.outcome == "incomplete" and _is_cut_off(sequence, find_coverage(store)):
             sequence.outcome = "cut off"

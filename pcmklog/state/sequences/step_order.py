@@ -4,6 +4,9 @@ A timestamp is an interval: `10:50:19` is any time in that second.  Where interv
 keep the order of its log.  Between two daemons, the order of the stack's model is assumed, because the logs prove no
 other: even one syslog may receive the messages of two processes in either order.  Each step then gets the earliest time
 in its interval that this order allows.
+
+A syslog also dates a message a little later than the daemon's own log does.  If one file has all steps of a daemon, it
+therefore decides their order even against precise timestamps.
 """
 
 from __future__ import annotations
@@ -19,6 +22,20 @@ from pcmklog.store import Store
 INTERVAL_ENDS = """
 select id, ts + pow(10, -greatest(digits, 0)) as until from event where id in (select unnest(?::bigint[]))
 """
+POSITIONS = """
+select source, event, min(case when source in (from upwards) then -line else line end) as position
+from witness where event in (select unnest(?::bigint[])) group by source, event order by source
+"""
+MAX_LAG_S = 1.0  # by which a syslog may date a message later
+
+
+def read_positions(store: Store, sequences: Sequence[SequenceDraft]) -> list[dict[int, int]]:
+    """Return for each file the position of each step that it has, by the id of its event."""
+    events = [step.event for sequence in sequences for step in sequence.steps]
+    files: dict[int, dict[int, int]] = {}
+    for row in store.rows(POSITIONS, events) if events else ():
+        files.setdefault(row.source, {})[row.event] = row.position
+    return [*files.values()]
 
 
 def read_interval_ends(store: Store, sequences: Sequence[SequenceDraft]) -> dict[int, float]:
@@ -27,7 +44,12 @@ def read_interval_ends(store: Store, sequences: Sequence[SequenceDraft]) -> dict
     return {row.id: row.until for row in store.rows(INTERVAL_ENDS, events)} if events else {}
 
 
-def order_steps(sequence: SequenceDraft, models: Sequence[StepModel], ends: Mapping[int, float]) -> None:
+def order_steps(
+    sequence: SequenceDraft,
+    models: Sequence[StepModel],
+    ends: Mapping[int, float],
+    files: Sequence[Mapping[int, int]] = (),
+) -> None:
     """Sort the steps of a sequence in place, and move the time of a step forward within its interval if necessary."""
     in_file_order = sorted(sequence.steps, key=lambda step: step.event)
     if _is_possible(in_file_order, ends):  # it is not if the node's clock was set meanwhile
@@ -37,11 +59,24 @@ def order_steps(sequence: SequenceDraft, models: Sequence[StepModel], ends: Mapp
         for first, then in (pair for model in models for pair in model.orders):
             if (reordered := _move_behind(sequence.steps, first, then)) and _is_possible(reordered, ends):
                 sequence.steps = reordered
+    for daemon in dict.fromkeys(step.daemon for step in sequence.steps):
+        sequence.steps = _follow_own_log(sequence.steps, daemon, files)
     for before, step in pairwise(sequence.steps):
         if step.ts < before.ts:
             if sequence.ended is not None and step.ts <= sequence.ended:
                 sequence.ended = max(sequence.ended, before.ts)
             step.ts = before.ts
+
+
+def _follow_own_log(steps: list[ObservedStep], daemon: str, files: Sequence[Mapping[int, int]]) -> list[ObservedStep]:
+    """Return the steps with those of a daemon in the order of a file that has them all, if a lag can explain that."""
+    own = [step for step in steps if step.daemon == daemon]
+    positions = next((file for file in files if all(step.event in file for step in own)), None)
+    if positions is None:
+        return steps
+    in_order = iter(sorted(own, key=lambda step: positions[step.event]))
+    reordered = [next(in_order) if step.daemon == daemon else step for step in steps]
+    return reordered if _is_possible(reordered, {step.event: step.ts + MAX_LAG_S for step in steps}) else steps
 
 
 def _is_possible(steps: Sequence[ObservedStep], ends: Mapping[int, float]) -> bool:

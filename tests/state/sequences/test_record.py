@@ -120,3 +120,11 @@ def test_times_between_whole_seconds_have_no_fraction():
     assert not has_whole_second({"at": "2027-01-01T10:00:07.000Z", "digits": 3})
     assert [format_gap(seconds, is_coarse=True) for seconds in (0.227, 3.227)] == ["< 1 s", "3 s"]
     assert [format_offset(3.227, is_coarse=is_coarse) for is_coarse in (True, False)] == ["+3 s", "+3.2 s"]
+
+
+@pytest.mark.slow
+def test_a_syslog_that_lags_does_not_reorder_the_steps_of_one_daemon():
+    """The syslog has the more precise timestamps, but only some of the messages, and dates those a little later."""
+    sequences = {row["id"]: [step["step"] for step in row["steps"]] for row in sample_report(EXAMPLE)["sequences"]}
+    assert sequences["s1"].index("pacemakerd started") < sequences["s1"].index("forked pacemaker-based")
+    assert sequences["s3"].index("stopping pacemaker-schedulerd") < sequences["s3"].index("pacemaker-schedulerd ended")

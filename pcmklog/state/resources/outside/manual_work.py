@@ -61,8 +61,8 @@ def map_manual_work(store: Store, cib: Cib) -> dict[str, list[ManualWork]]:
         is_unmounted = any((activity.node, name) in unmounts for name in work.mounted)
         if work.mounted and (is_unmounted or work.has_ended):
             continue
-        for resource in resources:
-            found.setdefault(resource, []).append(work)
+        for touched in resources:
+            found.setdefault(touched, []).append(work)
     return {resource: works[::-1] for resource, works in found.items()}
 
 
