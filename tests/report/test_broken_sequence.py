@@ -1,17 +1,23 @@
 """The summary's table of the startup or shutdown that went wrong."""
 
 import re
+from datetime import datetime
 from pathlib import Path
 
 import pytest
 
+from pcmklog.incidents.sequences.faults import map_faults
+from pcmklog.model import Finding
+from pcmklog.report.data.sequences import build_fault_row
 from pcmklog.report.sequences.comparison import compare_with_good
 from pcmklog.report.text import summary
 from pcmklog.report.text.blocks import ALWAYS, LAST, LineBlock, choose_blocks
+from pcmklog.state.sequences.record import SequenceRecord, Step
 from tests.support.reports import sample_report
 
 BUNDLES = Path(__file__).parents[2] / "sample_logs" / "bundles"
 AT = "2026-11-22T07:00:{:02}.100Z"
+BEGAN = datetime.fromisoformat(AT.format(0)).timestamp()
 
 
 def read_table(name, width=80):
@@ -25,8 +31,12 @@ def mark_steps(steps, *findings, missing=()):
     sequence |= {"began": AT.format(0), "ended": AT.format(30)}
     sequence["steps"] = [{"step": step, "at": AT.format(at)} for step, at in steps.items()]
     sequence["deviations"] = [{"kind": "missing", "step": step} for step in missing]
-    rows = [{"id": "f1", "node": "a", "severity": "error", "code": code, "at": AT.format(at)} for code, at in findings]
-    table = compare_with_good({"sequences": [sequence], "findings": rows}, "s1", None)
+    observed = tuple(Step(step, "", None, BEGAN + at, 3, BEGAN + at, 0) for step, at in steps.items())
+    record = SequenceRecord(1, "a", "startup", "corosync", BEGAN, BEGAN + 30, "incomplete", "", None, None, None)
+    found = [Finding("a", "", BEGAN + at, id="f1", severity="error", code=code) for code, at in findings]
+    faults = map_faults([record._replace(steps=observed)], found).get(1, ())
+    sequence["faults"] = [build_fault_row(fault, None) for fault in faults]
+    table = compare_with_good({"sequences": [sequence]}, "s1", None)
     return [(step, cell.words) for step, (cell,) in table.rows if cell.mood == "bad"]
 
 

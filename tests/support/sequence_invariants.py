@@ -39,7 +39,9 @@ def list_sequence_contradictions(report):
     entries = list_sequence_entries(walks, report)
     yield from _list_unmarked_findings(report, entries)
     outcomes = {entry["id"]: entry["outcome"] for entry in entries}
-    charts = [incident["waterfall"] for incident in report["postmortem"]["incidents"] if incident.get("waterfall")]
+    charts = [
+        incident["waterfall"] for incident in report["postmortem"].get("incidents", ()) if incident.get("waterfall")
+    ]
     columns = [column for chart in charts for column in (chart["failing"], chart["good"]) if column]
     for sequence, walk in zip(report["sequences"], walks, strict=True):
         name = sequence["id"]

@@ -59,6 +59,8 @@ class Software:
     needs_monitor: bool = True
     monitor_harm: str = ""
     full_disk: str = ""  # the warning before a step that frees disk space
+    default_data: str = ""  # the data directory, unless the parameter `settings.folder` has another
+    without_effect: Sequence[str] = ()  # agents that only write a state file
     fencing: Mapping[str, str] = field(default_factory=dict)
     arguments: Mapping[str, str] = field(default_factory=dict)
     wordings: Mapping[str, str] = field(default_factory=dict)

@@ -42,7 +42,7 @@ def build_sequence_rows(
                 {"kind": one.kind, "step": one.step, "after": one.after, "seconds": one.seconds}
                 for one in sequence.deviations
             ],
-            "faults": [_build_fault_row(fault, first_lines[fault.finding.id]) for fault in faults.get(sequence.id, ())],
+            "faults": [build_fault_row(fault, first_lines[fault.finding.id]) for fault in faults.get(sequence.id, ())],
         }
         for sequence, own in zip(sequences, of_hosts, strict=True)
     ]
@@ -120,7 +120,8 @@ def _build_step_row(step: Step, line: Section | None) -> Section:
     }
 
 
-def _build_fault_row(fault: SequenceFault, line: Section | None) -> StepFault:
+def build_fault_row(fault: SequenceFault, line: Section | None) -> StepFault:
+    """Return an entry of `faults`; `line` is the first evidence of its finding."""
     return {
         "step": fault.step,
         "result": fault.model.result,

@@ -6,6 +6,7 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.model import Goal
+from pcmklog.parsers.software.facts import list_software
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.runbook import MISSING_DAEMONS, STARTS
 from pcmklog.state.hazards import Hazard
@@ -16,8 +17,6 @@ from pcmklog.state.unfencing import PROBE_UNFENCES
 
 if TYPE_CHECKING:
     from pcmklog.state.placement.explain import Placement
-
-AGENTS_WITHOUT_EFFECT = ("Dummy", "Stateful")  # they only write a state file
 
 
 class Interruptions(NamedTuple):
@@ -83,7 +82,7 @@ def list_untried(goal: Goal, state: FinalState) -> Collection[str]:
     """Return the resource of a goal if its first start could take something from the running services."""
     name = goal.get("resource")
     resource = state.placement.cib.resources.get(name) if state.placement else None
-    if name not in state.untried or (resource and resource.agent_type in AGENTS_WITHOUT_EFFECT):
+    if name not in state.untried or (resource and _has_no_effect(resource.agent_type)):
         return ()
     return [name]
 
@@ -109,3 +108,7 @@ def _stays_in_standby(node: str, placement: Placement) -> bool:
     if configured is None or not configured.attributes.flag("standby"):
         return False
     return configured.attributes["standby"].id in placement.cib.elements
+
+
+def _has_no_effect(agent_type: str) -> bool:
+    return any(agent_type in software.without_effect for software in list_software())

@@ -28,8 +28,9 @@ LISTS = (
     "logs",
     "attributes",
     "optional",
+    "without_effect",
 )
-TEXTS = ("service", "provider", "binary", "test", "parameter", "monitor_harm", "full_disk", "source")
+TEXTS = ("service", "provider", "binary", "test", "parameter", "monitor_harm", "full_disk", "default_data", "source")
 TABLES = {
     "account": ("parameter", "default"),
     "settings": ("file", "folder"),

@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from pcmklog.parsers.cib.model import Cib, Resource
+from pcmklog.parsers.software.facts import find_software
 from pcmklog.state.history.change import Change
 from pcmklog.state.host.actions.activities import Activity, read_administration
 from pcmklog.state.host.boots.boot_spans import find_last_boot
@@ -18,7 +19,6 @@ from pcmklog.state.host.commands.mounts import parse_mount
 from pcmklog.store import Store
 
 DATA_PARAMETERS = ("device", "directory", "pgdata", "datadir", "path", "raiddev", "crypt_dev", "volgrpname", "vgname")
-DEFAULT_DATA = {"pgsql": ("pgdata", "/var/lib/pgsql/data"), "mysql": ("datadir", "/var/lib/mysql")}
 COPYING = ("cp", "rsync", "scp", "dd")  # they only read their sources
 UNPACKING = ("tar", "unzip", "cpio")  # they write to the working directory
 IMMEDIATE = ("mode", "opened", "owner", "created", "immutable", "mutable", "unmounted", "writable", "exec")
@@ -80,8 +80,10 @@ def _list_storage(resource: Resource) -> Iterator[str]:
     if resource.is_fence_device:
         return
     values = {name: resource.parameters.text(name) for name in DATA_PARAMETERS}
-    if default := DEFAULT_DATA.get(resource.agent_type):
-        values[default[0]] = values[default[0]] or default[1]
+    software = find_software(resource.agent)
+    if software.default_data and resource.agent_type in software.agents:
+        parameter = software.settings.get("folder", "")
+        values[parameter] = resource.parameters.text(parameter) or software.default_data
     for name, value in values.items():
         storage = _normalise(f"/dev/{value}" if name in ("volgrpname", "vgname") and value else value)
         if storage.startswith(("/", "UUID=", "LABEL=")) and storage != "/":
