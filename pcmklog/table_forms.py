@@ -232,6 +232,7 @@ FORMS: dict[str, Form] = {
         "kept-busy not-installed denied refused-parameters role-change live-migration of-fence-device agent-complained "
         "agent-waited runs-again"
     ),
+    "rules/advice/preparations.toml": Names(Keys("danger with_fencing with_hosts step")),
     "rules/advice/risks.toml": Names(CheckedByLoader(caution=WORDS, instead=WORDS)),
     "rules/advice/runbooks/*": CheckedByLoader(
         form=Names(Keys("aim step repaired")), reach=WORDS, admits=WORDS, instead=WORDS
@@ -281,7 +282,7 @@ FORMS: dict[str, Form] = {
     "state/host/commands/kinds.toml": Keys(
         "unit_tool reboots starts_or_stops_unit changes_unit enables_unit clears_failures stops_cluster starts_cluster "
         "replaces_cib deletes_from_cib fences starts_corosync only_reads changes_network only_looks "
-        "leaves_storage_unchanged"
+        "leaves_storage_unchanged changes_crontab suspends_guest ends_guest_suspension"
     ),
     "state/host/commands/options.toml": Keys(syntax=RECORD),
     "state/host/commands/runtime_changes.toml": Keys(change=RECORD),

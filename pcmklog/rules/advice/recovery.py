@@ -13,6 +13,7 @@ from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.guard import continue_sentence
 from pcmklog.rules.advice.hazard_steps import load_words, render_template
+from pcmklog.rules.advice.preparations import write_preparations
 from pcmklog.rules.advice.render import RUNS_NOTHING, fill_text, list_values
 from pcmklog.rules.advice.resource_cautions import describe_runbook, list_warned_by_command
 from pcmklog.rules.advice.runbook import (
@@ -66,7 +67,7 @@ def can_reach(hazard: Hazard, resources: Collection[str], state: FinalState) -> 
 
 
 def is_withheld_by(hazard: Hazard, goal: Goal, state: FinalState) -> bool:
-    """Return whether the runbook of a goal can reach a hazard, and was not played under it."""
+    """Return whether the runbook of a goal can reach a hazard, and was not tested under it."""
     book = load_runbooks()[goal.name]
     reach = book.reach.get(hazard.kind)
     if reach == "never" or (reach == "resource" and not can_reach(hazard, [goal.get("resource")], state)):
@@ -137,28 +138,34 @@ class Recovery:
         return general
 
     def _rule_on(self, goal: Goal) -> Ruling:
-        book, state = load_runbooks()[goal.name], self.state
+        state = self.state
         if goal.name == NODE_RUNS and state.nodes and not state.running:  # a node alone would wait, or fence the others
             goal = goal._replace(nodes=tuple(sorted({*state.nodes, *goal.nodes})))
         hazards = [hazard for hazard in state.hazards if is_withheld_by(hazard, goal, state)]
-        reason = self._find_unmet(goal) or (None if hazards else self._find_objection(goal))
-        if not (hazards or reason) and needs_respawn(goal, state):
-            goal = goal._replace(form=MISSING_DAEMONS)
+        objection = self._find_unmet(goal) or (Objection() if hazards else self._find_objection(goal))
+        if objection is not None:
+            return self._withhold(goal, hazards, objection)
+        return self._give(goal._replace(form=MISSING_DAEMONS) if needs_respawn(goal, state) else goal)
+
+    def _withhold(self, goal: Goal, hazards: Sequence[Hazard], objection: Objection) -> Ruling:
+        self._is_stop_withheld |= goal.name == UNIT_STOPPED  # what follows could start a second copy
+        checks = write_preparations(goal, self.state)
+        reason, until, is_refused = objection
+        return Ruling(goal, (), hazards, reason, checks=checks, until=until, is_refused=is_refused)
+
+    def _give(self, goal: Goal) -> Ruling:
+        """Return the steps of a runbook that nothing withholds, and go on to the state that it leaves."""
+        book, state = load_runbooks()[goal.name], self.state
         off = goal._replace(nodes=tuple(node for node in goal.nodes if state.nodes.get(node) == "down" and book.power))
-        notes = "" if hazards or reason else " ".join(self._list_notes(goal))
-        steps = [] if hazards or reason else [*self._write_steps(goal, notes, is_first=not off.nodes)]
+        notes = " ".join(self._list_notes(goal))
+        steps = [*self._write_steps(goal, notes, is_first=not off.nodes)]
         if not steps:
-            self._is_stop_withheld |= goal.name == UNIT_STOPPED  # what follows could start a second copy
-            objection = reason or Objection("" if hazards else load_words().withheld["unspelled"])
-            return Ruling(goal, (), hazards, objection.reason, until=objection.until, is_refused=objection.is_refused)
+            return self._withhold(goal, [], Objection(load_words().withheld["unspelled"]))
         self._given += [] if goal.name in self._given else [goal.name]
         power = _render(book.power, off, notes, state.environment) if off.nodes else []  # the node may join at its boot
         nodes = {**state.nodes, **dict.fromkeys(goal.nodes if goal.name in STARTS else (), "member")}
         self.state = replace(state, nodes=nodes, hazards=[left for left in state.hazards if left.kind not in book.ends])
-        fenced = listing(ANNOUNCEMENTS["fencing"](goal, state)) if "fencing" in book.announces else ""
-        checks = render_template(load_words().caution["plug"], state.environment, {"node": fenced}) if fenced else []
-        checks += render_template(book.check, state.environment, list_values(goal)) if book.check else []
-        return Ruling(goal, steps, power=power, checks=checks)
+        return Ruling(goal, steps, power=power, checks=[*_write_checks(goal, state)])
 
     def _list_unseen(self, goal: Goal) -> list[str]:
         book = load_runbooks()[goal.name]
@@ -181,15 +188,15 @@ class Recovery:
         return Objection(reason, [fill_text(words.until[name], lookup) for name in unmet])
 
     def _find_objection(self, goal: Goal) -> Objection | None:
-        """Return that the facts for a stop are missing, or that the runbook was not played after the earlier ones."""
+        """Return that the facts for a stop are missing, or that the runbook was not tested after the earlier ones."""
         book, words = load_runbooks()[goal.name], load_words().withheld
         if book.stops and (unseen := self._list_unseen(goal)):
             return Objection(name_hazards(words["unseen"], unseen, "or"), [words["until-unseen"]])
         is_placed = goal.name not in STARTS or (bool(goal.nodes) and all(map(self.state.nodes.get, goal.nodes)))
-        is_played = self._given[-1:] in ([], [goal.name]) or (
+        is_tested = self._given[-1:] in ([], [goal.name]) or (
             len(self._given) < MAX_RUNBOOKS and self._given[-1] in book.follows
         )
-        if is_played and (is_placed or not book.stops) and not self._is_stop_withheld:
+        if is_tested and (is_placed or not book.stops) and not self._is_stop_withheld:
             return None
         return Objection(until=[words["until-later"]])
 
@@ -224,6 +231,16 @@ class Recovery:
         yield from describe_runbook(goal, self.state, list_warned_by_command(goal, self.state))
         if not self._given and (unseen := self._list_unseen(goal)):
             yield name_hazards(load_words().withheld["unseen-note"], unseen, "or")
+
+
+def _write_checks(goal: Goal, state: FinalState) -> Iterator[AdviceStep]:
+    """Yield the steps of a runbook that come before all repairs."""
+    book = load_runbooks()[goal.name]
+    if "fencing" in book.announces and (fenced := listing(ANNOUNCEMENTS["fencing"](goal, state))):
+        yield from render_template(load_words().caution["plug"], state.environment, {"node": fenced})
+    if book.check:
+        yield from render_template(book.check, state.environment, list_values(goal))
+    yield from write_preparations(goal, state)
 
 
 def _render(template: str, goal: Goal, notes: str, environment: Environment) -> list[AdviceStep]:

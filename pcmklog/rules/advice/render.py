@@ -377,8 +377,9 @@ class _Renderer:
 
     def _replace_if_harmful(self, text: str) -> str:
         """Return a step, or what is advised instead if one of its risks rules it out."""
-        replacement = self.guard.find_replacement(text)
-        return split_template(lay_out_template(f"1. {replacement}"))[1].rstrip() if replacement else text
+        if replacement := self.guard.find_replacement(text):
+            return split_template(lay_out_template(f"1. {replacement}"))[1].rstrip()
+        return self.guard.drop_wants(text)
 
     def _add_cautions(self, step: _Step, part: Sequence[str]) -> None:
         """Add the cautions for the risks of some sentences and their commands, unless the step already has them."""

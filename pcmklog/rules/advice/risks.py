@@ -17,6 +17,7 @@ from pcmklog.rules.advice.conditions import ANNOUNCEMENTS, STACK_UNITS
 from pcmklog.rules.advice.edits import Assessment, Lookup
 from pcmklog.rules.advice.final_state import FinalState, read_cib_state, read_final_state
 from pcmklog.rules.advice.guard import load_risks
+from pcmklog.rules.advice.preparations import describe_start_obstacles, describe_stop_obstacles
 from pcmklog.rules.advice.resource_cautions import Reach, describe_reach, describe_runbook, find_placement_reach
 from pcmklog.rules.advice.runbook import NODE_RUNS
 from pcmklog.rules.checks.fenceable import find_two_node_obstacle, has_positional_keys
@@ -260,7 +261,7 @@ def _assess_boot_start(cluster: Cluster, lookup: Lookup) -> Assessment:
     node, state = lookup("node") or "", cluster.state
     if state.nodes.get(node) not in WITHOUT_COROSYNC:
         return NO_DANGER
-    goal, found = Goal(NODE_RUNS, (node,)), list[Assessment]()
+    goal, found = Goal(NODE_RUNS, (node,)), [Assessment(tuple(describe_start_obstacles(node, state)))]
     if ANNOUNCEMENTS["lone-start"](goal, state):
         found.append(_warn("start-at-boot", "alone", node=node))
     if copies := listing(ANNOUNCEMENTS["resync"](goal, state)):
@@ -336,7 +337,7 @@ def _assess_restarted_resources(cluster: Cluster, lookup: Lookup) -> Assessment:
 
 def _assess_placement(cluster: Cluster, lookup: Lookup) -> Assessment:
     reach = find_placement_reach(strip_instance(lookup("resource") or ""), cluster.state)
-    return Assessment(tuple(describe_reach(reach, cluster.state)))
+    return Assessment((*describe_stop_obstacles(reach, cluster.state), *describe_reach(reach, cluster.state)))
 
 
 def _assess_operations(cluster: Cluster, lookup: Lookup) -> Assessment:

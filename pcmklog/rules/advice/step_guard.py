@@ -8,11 +8,14 @@ from typing import TYPE_CHECKING, NamedTuple
 from pcmklog.rules.advice.edits import Assessment, Lookup
 from pcmklog.rules.advice.guard import list_command_risks, list_marks, load_risks
 from pcmklog.rules.advice.table import load_commands
+from pcmklog.state.host.boots.unit_hosts import is_disabled_on_any_node
 from pcmklog.state.nodes.roster import is_cluster_stopped
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
     from pcmklog.state.placement.explain import Placement
+
+WITH_WANTS, WITHOUT_WANTS = "@order-before-pacemaker", "@only-order-before-pacemaker"
 
 
 class StepGuard(NamedTuple):
@@ -25,6 +28,13 @@ class StepGuard(NamedTuple):
         """Return the template that is advised instead of a step, if the step must not be taken in this cluster."""
         risks = (risk for risk in _list_declared(text) if load_risks()[risk].instead)
         return next(filter(None, (self._assess(risk, self.lookup).replacement for risk in risks)), "")
+
+    def drop_wants(self, text: str) -> str:
+        """Return a step whose drop-in only orders its unit, if that unit is deliberately not started on a node."""
+        if WITH_WANTS not in text or not isinstance(self.cluster, Store):
+            return text
+        unit = self.lookup("unit")
+        return text.replace(WITH_WANTS, WITHOUT_WANTS) if unit and is_disabled_on_any_node(self.cluster, unit) else text
 
     def list_cautions(self, text: str, commands: Iterable[tuple[str, Lookup]]) -> list[str]:
         """Return the cautions for some sentences, and for the commands below them with their arguments."""

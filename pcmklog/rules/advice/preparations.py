@@ -1,0 +1,100 @@
+"""Choose the obstacles that a runbook would run into, and write the steps that remove them beforehand."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from pcmklog import packaged
+from pcmklog.model import AdviceStep, Goal
+from pcmklog.rules.advice.final_state import FinalState
+from pcmklog.rules.advice.hazard_steps import render_template
+from pcmklog.rules.advice.interruptions import map_hosts
+from pcmklog.rules.advice.resource_cautions import MAX_NAMED, MAX_QUOTED_CHARS, PLAIN, Reach, find_runbook_reach
+from pcmklog.rules.advice.runbook import STARTS
+from pcmklog.state import obstacles
+from pcmklog.state.obstacles import Obstacle
+from pcmklog.store import Store
+from pcmklog.words import fill_placeholders, list_first
+
+
+def write_preparations(goal: Goal, state: FinalState) -> list[AdviceStep]:
+    """Return the steps that have to precede the runbook of a goal, whether it is given or withheld."""
+    found = [*_list_for_stops(find_runbook_reach(goal, state), state)]
+    if goal.name in STARTS:
+        found += (obstacle for node in goal.nodes for obstacle in _list_for_start(node, state))
+    steps: list[AdviceStep] = []
+    for obstacle in found:
+        template = f"[changes] <danger> {_get_words(obstacle)['step']}"
+        values = {**_list_values(obstacle, state), "danger": _describe(obstacle, state)}
+        steps += render_template(template, state.environment, values)
+    return steps
+
+
+def describe_start_obstacles(node: str, state: FinalState) -> list[str]:
+    """Return the cautions for a repair after which a node joins the cluster by itself."""
+    return [_describe(obstacle, state) for obstacle in _list_for_start(node, state)]
+
+
+def describe_stop_obstacles(reach: Reach, state: FinalState) -> list[str]:
+    """Return the cautions for a repair after which the cluster may stop or move resources."""
+    return [_describe(obstacle, state) for obstacle in _list_for_stops(reach, state)]
+
+
+def _list_for_start(node: str, state: FinalState) -> Iterator[Obstacle]:
+    if state.placement and state.environment.may_fence:
+        yield from obstacles.list_termination_requests(state.placement.cib, node)
+    store = state.environment.cluster
+    if not isinstance(store, Store):
+        return
+    if state.nodes.get(node) == "down":
+        yield from obstacles.list_suspensions(store, node)
+    if state.nodes.get(node) == "booted":
+        yield from (own for own in obstacles.list_boot_mounts(store, node) if not _is_mounted_by_command(own, state))
+    yield from obstacles.list_killing_jobs(store, node)
+
+
+def _is_mounted_by_command(mount: Obstacle, state: FinalState) -> bool:
+    """Return whether resource_cautions.py already quotes the command that has mounted a file system."""
+    works = state.find_manual_work().get(mount.resources[0], ())
+    return any(work.mounted and work.activity.node == mount.node for work in works)
+
+
+def _list_for_stops(reach: Reach, state: FinalState) -> Iterator[Obstacle]:
+    store = state.environment.cluster
+    if not (reach.stops and state.placement and isinstance(store, Store)):
+        return
+    hosts = map_hosts(state.placement, state)
+    for removal in obstacles.list_removed_agents(store):
+        stopped = (name for name in removal.resources if name in reach.stops)
+        if stuck := tuple(name for name in stopped if removal.node in hosts.get(name, ())):
+            yield removal._replace(resources=stuck)
+
+
+def _describe(obstacle: Obstacle, state: FinalState) -> str:
+    words, values = _get_words(obstacle), _list_values(obstacle, state)
+    sentences = [words["danger"]]
+    if state.environment.may_fence:
+        sentences.append(words.get("with_fencing", ""))
+    if values["hosts"]:
+        sentences.append(words.get("with_hosts", ""))
+    return fill_placeholders(" ".join(filter(None, sentences)), values)
+
+
+def _list_values(obstacle: Obstacle, state: FinalState) -> dict[str, str]:
+    hosts = map_hosts(state.placement, state) if state.placement else {}
+    others = {node for name in obstacle.resources for node in hosts.get(name, ()) if node != obstacle.node}
+    subject = obstacle.subject
+    values = {
+        "node": obstacle.node,
+        "subject": subject
+        if len(subject) <= MAX_QUOTED_CHARS
+        else f"{subject[:MAX_QUOTED_CHARS].rpartition(' ')[0]} ...",
+        "names": list_first(obstacle.resources, MAX_NAMED),
+        "hosts": list_first(sorted(others), MAX_NAMED),
+    }
+    return {name: " ".join(text.translate(PLAIN).split()) for name, text in values.items()}
+
+
+def _get_words(obstacle: Obstacle) -> Mapping[str, str]:
+    words: Mapping[str, str] = packaged.table("pcmklog.rules.advice", "preparations.toml")[obstacle.kind]
+    return words
