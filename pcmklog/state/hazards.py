@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -12,7 +12,7 @@ from pcmklog.state.config.corosync import read_corosync_configs
 from pcmklog.state.config.properties import find_change, is_on, prove_fencing_disabled
 from pcmklog.state.config.shared_settings import get_shared_value, read_shared_settings
 from pcmklog.state.fencing.loops import is_in_loop
-from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.membership.isolation import MIN_ALONE_S
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.nodes.presence import find_node_states
@@ -194,49 +194,93 @@ def _list_unclean(placement: Placement) -> list[str]:
 
 
 def _list_unfenced(store: Store) -> Iterator[Hazard]:
-    """Yield the nodes that may still run services.  An excerpt often ends before the fencing, which says nothing."""
-    states, placement, left = map_last_states(store), load_last_placement(store), find_node_states(store)
+    """Yield the nodes that may still run services."""
+    states, placement = map_last_states(store), load_last_placement(store)
     requests = {row.target: row for row in read_fencings(store)}
     shown = [fact.name for fact in _list_last_facts(store, "node") if fact.state == "unclean"]
     unclean = {name_node(store, node) for node in (*shown, *(_list_unclean(placement) if placement else ()))}
-    is_whole = not is_excerpt(store) or bool(prove_fencing_disabled(store, None))
     for node in sorted({*states, *unclean, *requests}):
-        request, absence = requests.get(node), left[node].absence if node in left else None
-        is_open = request is not None and not request.is_done and request.returned is None
-        has_failed = is_open and request is not None and request.outcome == "failed"
-        if absence and absence.rejoined is None:
-            is_lost = absence.fenced is None and absence.booted is None and not absence.is_planned
-            is_unfenced = (is_lost and (is_whole or node in unclean)) or (has_failed and absence.fenced is None)
-        elif node in unclean:
-            is_unfenced = is_open or (request is None and (states.get(node) != "member" or node in shown))
-        else:
-            is_unfenced = has_failed and placement is None and absence is None
-        won = (row.ended or -inf for row in requests.values() if row.is_done and node in (row.origin, row.executor))
-        has_won_race = states.get(node) == "member" and request and max(won, default=-inf) >= (request.wanted or inf)
-        if is_unfenced and not has_won_race:
-            is_looping = is_open and is_in_loop(node, read_fencings(store))
-            yield Hazard("unfenced", (node,), has_failed=has_failed, is_looping=is_looping)
+        request = requests.get(node)
+        if not _is_unfenced(store, node, request, is_unclean=node in unclean, is_in_status=node in shown):
+            continue
+        if states.get(node) == "member" and _has_won_race(node, requests):
+            continue
+        is_looping = _is_open(request) and is_in_loop(node, read_fencings(store))
+        yield Hazard("unfenced", (node,), has_failed=_has_failed(request), is_looping=is_looping)
+
+
+def _is_unfenced(store: Store, node: str, request: FencingRow | None, *, is_unclean: bool, is_in_status: bool) -> bool:
+    """Return whether a node waits to be fenced.  An excerpt often ends before the fencing, which proves nothing."""
+    state = find_node_states(store).get(node)
+    absence = state.absence if state else None
+    if absence and absence.rejoined is None:
+        if absence.fenced is not None:
+            return False
+        is_lost = absence.booted is None and not absence.is_planned
+        return _has_failed(request) or (is_lost and (is_unclean or _would_show_fencing(store)))
+    if not is_unclean:
+        return _has_failed(request) and absence is None and load_last_placement(store) is None
+    if request is not None:
+        return _is_open(request)
+    return is_in_status or map_last_states(store).get(node) != "member"
+
+
+def _would_show_fencing(store: Store) -> bool:
+    return not is_excerpt(store) or bool(prove_fencing_disabled(store, None))
+
+
+def _is_open(request: FencingRow | None) -> bool:
+    return request is not None and not request.is_done and request.returned is None
+
+
+def _has_failed(request: FencingRow | None) -> bool:
+    return request is not None and _is_open(request) and request.outcome == "failed"
+
+
+def _has_won_race(node: str, requests: Mapping[str, FencingRow]) -> bool:
+    """Return whether a node has fenced another node since its own fencing was requested."""
+    won = (row.ended or -inf for row in requests.values() if row.is_done and node in (row.origin, row.executor))
+    return node in requests and max(won, default=-inf) >= (requests[node].wanted or inf)
 
 
 def _list_splits(store: Store) -> Iterator[Hazard]:
     """Yield the nodes that run apart from the others, and that no side has the quorum."""
     states, placement = map_last_states(store), load_last_placement(store)
+    policy = placement.cib.no_quorum_policy if placement else None
     running = [node for node, state in states.items() if state in WITH_COROSYNC]
-    views = ((node, select_intervals(group_intervals(store, "quorum")[node], -inf, inf)) for node in running)
-    quorate = {node: own[-1].value != "no" for node, own in views if own}
+    quorate = _map_last_quorum(store, running)
+    apart = _list_apart(store, running, quorate)
+    if apart and len(running) > 1:
+        is_idle = policy == "stop" and all(quorate.get(node) is False for node in apart)
+        yield Hazard("partition", (*apart,), is_idle=is_idle)
+    is_unheard = bool(apart) and {*quorate} <= {*apart} < {*running}
+    lacks_quorum = _is_quorum_denied(store, quorate) and not is_unheard and policy != "ignore"
+    if lacks_quorum or (states and not running):
+        yield Hazard("no-quorum", is_idle=_are_missing_nodes_idle(store))
+
+
+def _map_last_quorum(store: Store, nodes: Sequence[str]) -> dict[str, bool]:
+    """Return whether each node last had quorum, if its log shows that."""
+    views = ((node, select_intervals(group_intervals(store, "quorum")[node], -inf, inf)) for node in nodes)
+    return {node: own[-1].value != "no" for node, own in views if own}
+
+
+def _list_apart(store: Store, running: Sequence[str], quorate: Mapping[str, bool]) -> list[str]:
+    states = map_last_states(store)
     apart = [node for node in running if states[node] == "separated" and not _may_be_joining(store, node)]
     if len(apart) == len(running):  # each has lost the others
-        apart = [node for node in apart if not quorate.get(node)] or apart[1:]
-    if apart and len(running) > 1:
-        is_stopping = placement is not None and placement.cib.no_quorum_policy == "stop"
-        yield Hazard("partition", (*apart,), is_idle=is_stopping and all(quorate.get(node) is False for node in apart))
-    known = [*quorate.values()] or [fact.state != "no" for fact in _list_last_facts(store, "quorum")[:1]]
-    if not known and placement and placement.cib.has_status:
-        known = [placement.cib.has_quorum]
-    is_unheard = bool(apart) and {*quorate} <= {*apart} < {*running}
-    is_ignored = placement is not None and placement.cib.no_quorum_policy == "ignore"
-    if (states and not running) or (known and not (any(known) or is_unheard or is_ignored)):
-        yield Hazard("no-quorum", is_idle=_are_missing_nodes_idle(store))
+        return [node for node in apart if not quorate.get(node)] or apart[1:]
+    return apart
+
+
+def _is_quorum_denied(store: Store, quorate: Mapping[str, bool]) -> bool:
+    """Return whether the logs, or else the status or the CIB, show that no node has quorum."""
+    if quorate:
+        return not any(quorate.values())
+    if facts := _list_last_facts(store, "quorum"):
+        return facts[0].state == "no"
+    placement = load_last_placement(store)
+    return placement is not None and placement.cib.has_status and not placement.cib.has_quorum
 
 
 def _may_be_joining(store: Store, node: str) -> bool:

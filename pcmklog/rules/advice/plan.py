@@ -128,14 +128,8 @@ def plan_actions(actions: Iterable[Action], state: FinalState, at_stake: Sequenc
     """Return the plan for some actions.  The hazards `at_stake` come first, even if no action can set them off."""
     left = _assign_parts([*_drop_passed(actions, state)])
     urgent = {identify_goal(goal) for action in left if action.restores for goal in action.step.goals}
-    recovery, rulings, body = Recovery(state), list[Ruling](), list[Action]()
-    for phase in sorted({_rank_urgency(action) for action in left}):
-        own = [action for action in left if _rank_urgency(action) == phase]
-        ruled = {identify_goal(ruling.goal) for ruling in rulings}
-        goals = merge_goals(goal for action in own for goal in action.step.goals if identify_goal(goal) not in ruled)
-        new = [*map(recovery.rule_on, goals)]
-        body += (action._replace(step=action.step._replace(goals=())) for action in _arrange(own, new))
-        rulings += new
+    recovery = Recovery(state)
+    body, rulings = _rule_on_phases(left, recovery)
     withheld = [ruling for ruling in rulings if not ruling.steps]
     in_the_way = [hazard for ruling in withheld for hazard in ruling.hazards]
     lasting = [hazard for hazard in state.hazards if hazard in recovery.state.hazards or hazard in in_the_way]
@@ -145,6 +139,19 @@ def plan_actions(actions: Iterable[Action], state: FinalState, at_stake: Sequenc
     else:
         is_urgent = bool(leading) or any(action.restores for action in left)
     return _frame(body, withheld, lasting, leading, state, is_urgent=is_urgent)
+
+
+def _rule_on_phases(actions: Sequence[Action], recovery: Recovery) -> tuple[list[Action], list[Ruling]]:
+    """Return the actions with their runbooks in order of urgency, and one ruling for each goal."""
+    body, rulings = list[Action](), list[Ruling]()
+    for phase in sorted({_rank_urgency(action) for action in actions}):
+        own = [action for action in actions if _rank_urgency(action) == phase]
+        ruled = {identify_goal(ruling.goal) for ruling in rulings}
+        goals = merge_goals(goal for action in own for goal in action.step.goals if identify_goal(goal) not in ruled)
+        new = [*map(recovery.rule_on, goals)]
+        body += (action._replace(step=action.step._replace(goals=())) for action in _arrange(own, new))
+        rulings += new
+    return body, rulings
 
 
 def plan_options(steps: Sequence[AdviceStep], state: FinalState, fault: Finding) -> Plan:
@@ -239,28 +246,47 @@ def _rank_urgency(action: Action) -> tuple[bool, bool]:
 
 def _arrange(actions: Sequence[Action], rulings: Sequence[Ruling]) -> Iterator[Action]:
     """Yield repairs, runbooks and follow-ups.  A node is powered on only after the repairs on the other nodes."""
-    given = {identify_goal(ruling.goal) for ruling in rulings if ruling.steps}
-    last = [own for own in actions if own.step.text and own.stage == Stage.REPAIR][-1:]
-    remarks = (own for own in last if own.step.effect == "reads" and not own.step.commands)
-    leads = {key: own for own in remarks for key in map(identify_goal, own.step.goals[:1]) if key in given}
+    given = [ruling for ruling in rulings if ruling.steps]
+    leads = _find_leads(actions, given)
     told = [own for own in actions if own.step.text and own not in leads.values()]
-    off = {node for ruling in rulings if ruling.power for node in ruling.goal.nodes}
     repairs = [action for action in told if action.stage == Stage.REPAIR]
-    waiting = [action for action in repairs if _is_run_on(action, off) and not _retries_fencing(action.step)]
+    waiting = _list_waiting(repairs, given)
     urgency = actions[0].restores, actions[0].is_stopgap
     for ruling in rulings:
         yield from (Action(step, (), *urgency, origin=(ruling.goal.name,), is_preamble=True) for step in ruling.checks)
     yield from (action for action in repairs if action not in waiting)
-    for ruling in (ruling for ruling in rulings if ruling.steps):
-        steps = [*ruling.power, *ruling.steps]
-        if ruling.power and not waiting:
-            steps[:2] = [join_steps(steps[:2])]
-        if lead := leads.get(identify_goal(ruling.goal)):  # a mere remark is no step of its own
-            steps[0] = prefix_step(lead.step.text, steps[0])
-        for step in steps:
-            yield Action(step, ruling.goal.nodes, *urgency, stage=Stage.RUNBOOK, origin=(ruling.goal.name,))
-            yield from waiting if ruling.power and step is steps[0] else ()
+    for ruling in given:
+        yield from _arrange_runbook(ruling, leads.get(identify_goal(ruling.goal)), waiting, urgency)
     yield from (action for action in told if action.stage == Stage.FOLLOW_UP)
+
+
+def _find_leads(actions: Sequence[Action], given: Sequence[Ruling]) -> dict[object, Action]:
+    """Return the last repair by its goal, if it is a mere remark that can open the runbook of that goal."""
+    goals = {identify_goal(ruling.goal) for ruling in given}
+    last = [own for own in actions if own.step.text and own.stage == Stage.REPAIR][-1:]
+    remarks = (own for own in last if own.step.effect == "reads" and not own.step.commands)
+    return {key: own for own in remarks for key in map(identify_goal, own.step.goals[:1]) if key in goals}
+
+
+def _list_waiting(repairs: Sequence[Action], given: Sequence[Ruling]) -> list[Action]:
+    """Return the repairs that have to wait until their node is powered on."""
+    off = {node for ruling in given if ruling.power for node in ruling.goal.nodes}
+    return [action for action in repairs if _is_run_on(action, off) and not _retries_fencing(action.step)]
+
+
+def _arrange_runbook(
+    ruling: Ruling, lead: Action | None, waiting: Sequence[Action], urgency: tuple[bool, bool]
+) -> Iterator[Action]:
+    """Yield the steps of a runbook, with the waiting repairs after the step that powers their node on."""
+    steps = [*ruling.power, *ruling.steps]
+    if ruling.power and not waiting:
+        steps[:2] = [join_steps(steps[:2])]
+    if lead:
+        steps[0] = prefix_step(lead.step.text, steps[0])
+    for step in steps:
+        yield Action(step, ruling.goal.nodes, *urgency, stage=Stage.RUNBOOK, origin=(ruling.goal.name,))
+        if ruling.power and step is steps[0]:
+            yield from waiting
 
 
 def _retries_fencing(step: AdviceStep) -> bool:

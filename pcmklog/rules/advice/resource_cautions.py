@@ -49,16 +49,7 @@ def find_runbook_reach(goal: Goal, state: FinalState) -> Reach:
     enabled = cib.units(resource) if goal.name == RESOURCE_ENABLED else ()
     wanted = {name for name in scope if name in enabled or not _is_disabled(cib.resources[name])}
     starts = wanted.difference(hosts)
-    single = {name for name in scope if name in hosts and not cib.resources[name].is_cloned}
-    services: set[str] = set()
-    if "moves" in book.announces:
-        forecast = forecast_runbook(goal, state)
-        services = {*forecast.services, *list_displaced(goal, state)}
-        if forecast.unmodelled:
-            services.update(single)
-    stops = {unit for service in services for unit in cib.units(service) if unit in hosts}
-    incomplete = {name_service(cib, name) for name in starts}  # the forecast covers only services that work
-    stops.update(name for name in single if name_service(cib, name) in incomplete and hosts[name] != {*goal.nodes})
+    stops = _find_displaced(goal, state, state.placement, scope, starts)
     if "restarts" in book.announces:
         successors = map_successors(cib)
         starts, stops = set(), {name for unit in cib.units(resource) for name in collect_reachable(successors, unit)}
@@ -67,6 +58,24 @@ def find_runbook_reach(goal: Goal, state: FinalState) -> Reach:
     if goal.name in (*STARTS, STANDBY_ENDED) or resource:
         starts.update(name for name in wanted if _can_gain_instance(cib, name, goal, hosts.get(name, ())))
     return Reach(frozenset(starts | stops), frozenset(stops))
+
+
+def _find_displaced(
+    goal: Goal, state: FinalState, placement: Placement, scope: Iterable[str], starts: Iterable[str]
+) -> set[str]:
+    """Return the running primitives that may move after a runbook, also to follow those that it `starts`."""
+    cib, hosts = placement.cib, map_hosts(placement, state)
+    single = {name for name in scope if name in hosts and not cib.resources[name].is_cloned}
+    services: set[str] = set()
+    if "moves" in load_runbooks()[goal.name].announces:
+        forecast = forecast_runbook(goal, state)
+        services = {*forecast.services, *list_displaced(goal, state)}
+        if forecast.unmodelled:
+            services.update(single)
+    stops = {unit for service in services for unit in cib.units(service) if unit in hosts}
+    incomplete = {name_service(cib, name) for name in starts}  # the forecast covers only services that work
+    stops.update(name for name in single if name_service(cib, name) in incomplete and hosts[name] != {*goal.nodes})
+    return stops
 
 
 def find_placement_reach(resource: str, state: FinalState) -> Reach:

@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator, Mapping
 from pcmklog.model import Goal
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.runbook import FAILURE_CLEARED, REPLACES, WITHOUT_CIB, load_runbooks
-from pcmklog.state.config.shared_settings import get_shared_value, read_shared_settings
+from pcmklog.state.config.shared_settings import SharedSettings, get_shared_value, read_shared_settings
 from pcmklog.state.nodes.roster import WITHOUT_COROSYNC
 from pcmklog.state.replication.copies import CopySet
 
@@ -81,12 +81,13 @@ def has_file_of_running_nodes(goal: Goal, state: FinalState) -> bool:
     names = {key.split()[1] for key in restored if key.startswith("node ")}
     if len(names) < len(state.nodes) or files[source].get("totem.nodeid"):
         return False
-    for node, file in files.items():
-        own = read_shared_settings(file)
-        differs = any(get_shared_value(own, key) != get_shared_value(restored, key) for key in {*own, *restored})
-        if differs and node != goal.node:
-            return False
+    if any(_differ(read_shared_settings(file), restored) for node, file in files.items() if node != goal.node):
+        return False
     return goal.get("restored") in (RESTORED_FILE, RESTORED_KEY)
+
+
+def _differ(one: SharedSettings, other: SharedSettings) -> bool:
+    return any(get_shared_value(one, key) != get_shared_value(other, key) for key in {*one, *other})
 
 
 def was_reset_by_fencing(goal: Goal, state: FinalState) -> bool:
