@@ -222,7 +222,7 @@ FORMS: dict[str, Form] = {
         replication=Keys("roles backup rivals writers off stopped"),
         caution=Keys("plug taken monitor split"),
         withheld=Keys(
-            "until until-hazard until-unseen until-later hazard unseen unseen-note unspelled guides runbooks"
+            "until until-also until-hazard until-unseen until-later hazard unseen unseen-note unspelled guides runbooks"
         ),
         standing=WORDS,
         unmet=WORDS,

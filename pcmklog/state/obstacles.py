@@ -98,7 +98,7 @@ def list_suspensions(store: Store, node: str) -> list[Obstacle]:
 
 
 def list_boot_mounts(store: Store, node: str) -> Iterator[Obstacle]:
-    """Yield the exclusive file systems that a node has mounted, given that it has not run the cluster since its boot."""
+    """Yield the exclusive file systems that are mounted on a node that has booted without the cluster."""
     placement, boots = load_last_placement(store), list_boot_spans(store, node)
     mounts = list_exclusive_mounts(placement.cib) if placement else []
     if placement is None or not (mounts and boots):

@@ -73,7 +73,7 @@ def test_a_clean_stop_of_the_last_pacemaker_is_an_outage_if_another_node_was_hal
     (finding,) = select(report, "RSC810")
     assert (finding["severity"], finding["resources"]) == ("error", ["vip", "db"])
     assert finding["title"].endswith("Pacemaker was shut down on n1, and Pacemaker was not started on n2.")
-    assert "Goal: Pacemaker runs again on n2" in finding["advice"]
+    assert "Start Pacemaker on n2" in finding["advice"]
     (outage,) = (row for row in report["incidents"][0]["services"] if row["resource"] == "shop")
     assert (outage["down"][11:19], outage["up"]) == ("10:05:01", None)
     assert "shop is not running." in report["present"]["sentences"]

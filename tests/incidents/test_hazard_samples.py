@@ -29,7 +29,7 @@ def read_advice(name):
     [
         (
             "fencing-fails",
-            "Back up.*no fencing of node1.*Repair the fence device.*Only when node1 is fenced or confirmed to be off",
+            "Back up.*no fencing of node1.*Repair the fence device.*Wait until node1 is fenced or confirmed to be off",
         ),
         ("fenced-off", "Back up.*must not boot into the cluster.*iptables -D.*act alone"),
         ("removed-node-runs", "about ash.*expel a running node.*explain change-nodelist"),
@@ -72,8 +72,8 @@ def test_an_unrelated_service_does_not_wait_for_the_backup_of_a_database():
         ("failed-stop-without-fencing", "fuser.*cleanup.*would fence ash", "property set stonith-enabled"),
         ("orphan-in-maintenance", "Do not end the maintenance", "maintenance-mode=false"),
         ("remote-in-maintenance", "start pacemaker_remote.*Do not end the maintenance", "maintenance-mode=false"),
-        ("plug-of-two-nodes", "switches no other machine.*stonith enable.*--refresh.*systemctl start", "Only when"),
-        ("rule-on-two-nodes", "on ash and elm.*iptables -D.*Power on fir", "Only when"),
+        ("plug-of-two-nodes", "switches no other machine.*stonith enable.*--refresh.*systemctl start", "Wait until"),
+        ("rule-on-two-nodes", "on ash and elm.*iptables -D.*Power on fir", "Wait until"),
         ("drbd-promoted-by-hand", "files1 is the primary.*Back up.*Repair the link", "drbdadm connect"),
         ("address-of-a-node", r"10\.20\.0\.12.*--set-parameter nic", "--cleanup"),
     ],
@@ -94,7 +94,7 @@ def test_a_like_rule_on_another_node_is_named_before_the_start(tmp_path):
 @pytest.mark.parametrize(
     ("name", "lacking", "in_order", "absent"),
     [
-        ("transport-on-one", "/(ash|elm)/", "Only when.*you know which settings changed", "cfgtool -R"),
+        ("transport-on-one", "/(ash|elm)/", "[Ww]ait until.*you know which settings changed", "cfgtool -R"),
         ("failed-stop-without-fencing", "/(ash|fir)/", "fuser.*would fence ash", "--update true"),
         ("hold-overridden", "/node1/", "node1 may have been a primary.*Back up", "Power on"),
         ("remote-in-maintenance", "cib|pengine|crm_mon", "start pacemaker_remote", "start corosync"),

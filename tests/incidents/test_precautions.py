@@ -69,7 +69,7 @@ def test_a_recorded_takeover_by_hand_is_told_and_maintenance_is_not_ended():
     report = sample_report(SAMPLES / "replication/pgsql-takeover-by-hand.tar.xz")
     screen = tell(report)
     assert list_takeovers(report) == [("db-frankfurt2", "yes")]
-    assert_in_order(screen, "pg_dumpall", "Decide which copy", GUIDE, "Only when", "end maintenance mode")
+    assert_in_order(screen, "pg_dumpall", "Decide which copy", GUIDE, "Wait until", "end maintenance mode")
     assert "maintenance-mode=false" not in screen
     assert screen.count("property maintenance-mode is true") <= 1
     assert "Is the server running" not in screen  # that was before the replication worked

@@ -66,11 +66,11 @@ def test_a_main_fact_is_on_the_screen(name, fact):
 @pytest.mark.parametrize(
     ("name", "steps"),
     [
-        ("fork-failed", "raise the limit .* Goal: the daemons .* service corosync start .* `ver: 1`"),
-        ("pacemakerd-fork-fails", "raise the limit .* Goal: the daemons .* service pacemaker start"),
+        ("fork-failed", "raise the limit .* Make sure that the daemons .* service corosync start .* `ver: 1`"),
+        ("pacemakerd-fork-fails", "raise the limit .* Make sure that the daemons .* service pacemaker start"),
         ("cib-writer-fork-fails", "raise the limit .* cibadmin --query .* pkill -PIPE"),
         ("respawn-limit", "who or which script killed .* explain hung-shutdown.* restart Pacemaker on zebra"),
-        ("agent-fork-fails", "raise the limit .* Goal: vip is down .* --cleanup"),
+        ("agent-fork-fails", "raise the limit .* Make sure that vip is down .* --cleanup"),
         ("stop-refused-then-forced", "start corosync pacemaker .* Pacemaker has to be stopped before Corosync"),
     ],
 )

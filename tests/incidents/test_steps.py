@@ -80,7 +80,7 @@ def test_the_first_step_mends_the_cause_that_a_finding_states(sample, words):
 def test_lockspaces_that_were_left_are_listed_before_the_guide_is_named():
     look, goal, *_ = list_actions(sample_report(ROOT / "sample_logs/rules/ORD107/bad-uncontrolled-lockspace"))
     assert "`dlm_tool ls`" in look
-    assert re.match(r"Goal: .* node1 .* explain restart-with-dlm", goal)
+    assert re.match(r"Make sure that .* node1 .* explain restart-with-dlm", goal)
 
 
 @pytest.mark.slow

@@ -162,7 +162,7 @@ def level(preposition, *more):
 def test_a_node_that_no_device_switched_on_is_left_off(tmp_path, preposition):
     (fenced,) = of(whole := report(tmp_path, level(preposition)), "FEN601")
     assert "could not be switched on again" in fenced["title"]
-    assert "Goal: the cluster runs again on node2" in fenced["advice"]
+    assert "tart the cluster on node2" in fenced["advice"]
     assert "Power on node2" in str(whole["postmortem"]["incidents"][0]["actions"])
 
 

@@ -4,7 +4,7 @@ import re
 
 POSTPONEMENT = re.compile(r"\b[Dd]o not\b[^.]*\byet\b")
 PROHIBITION = re.compile(r"\b[Dd]o not\b")
-LIFT = re.compile(r"\b(?:[Uu]ntil|[Uu]nless|[Oo]nly when|[Dd]ecide|Goal:|pcmklog explain)")
+LIFT = re.compile(r"\b(?:[Uu]ntil|[Uu]nless|[Oo]nly when|[Dd]ecide|pcmklog explain)")
 """The words with which a step says what ends a prohibition, or which decision it leaves to the reader."""
 
 

@@ -9,7 +9,7 @@ A mark stands before the sentences that it is about, and is not shown:
     [reads: service] Read its error log. [reads] Ask who worked there.
     [goal: rebuild-replica] <node> follows the primary again.
 
-A `goal` is one sentence on a state for which there is no runbook; it may name a guide of `pcmklog explain`.
+A `goal` completes "Make sure that" with a state for which there is no runbook.  It may name a guide.
 If that guide has an `outline`, the outline follows the sentence.
 What only sends the reader to a log names that log, and is left out of an incident whose bundle has it.
 What can lose data names its damage, an entry of damages.toml.  It is advised only if the bundle has a sign of that
@@ -119,7 +119,7 @@ def word_stated_goals(text: str) -> str:
 def _word_goal(goal: re.Match[str]) -> str:
     guide, aim = goal.groups()
     outline = load_guides().get(guide, {}).get("outline", "")
-    return " ".join(filter(None, ("[interrupts] Goal:", aim, outline, refer_to_guides([guide]))))
+    return " ".join(filter(None, ("[interrupts] Make sure that", aim, outline, refer_to_guides([guide]))))
 
 
 def refer_to_guides(names: Iterable[str | None]) -> str:

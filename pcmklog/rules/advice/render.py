@@ -46,6 +46,7 @@ from pcmklog.rules.advice.guard import (
     STATED_GOAL,
     Signs,
     choose_gravest,
+    continue_sentence,
     guard_step,
     list_marks,
     split_passages,
@@ -71,7 +72,7 @@ STACK_LABELS = {"With CMAN:": CMAN, "With Corosync 1.x:": PLUGIN, "On SysV:": SY
 PLACES = {"any": "any node", "each": "each node"}
 INDENT = "   "
 SAME_CAUTION = "Caution: the same applies here."
-NOT_YET = "That can stop services or fence a node, so go by the steps of the incident, or first read"
+NOT_YET = "This can stop services or fence a node, so follow the steps for the incident, or first read"
 RUNS_NOTHING = "runs nothing"  # a value that is set if the node of a command has no service or quorum to lose
 DANGER = "Danger:"
 """Begins the warning above a command that forces an operation, resets a node or discards data."""
@@ -130,17 +131,16 @@ def list_values(goal: Goal) -> dict[str, str]:
     return {**dict(goal.values), "node": listing(goal.nodes)}
 
 
-def describe_goal(goal: Goal) -> str:
-    """Return a goal as a clause."""
-    aim = load_runbooks()[goal.name].form[goal.form]["aim"]
-    return fill_text(aim, list_values(goal).get) + (
-        f" ({when[0].lower()}{when[1:]})" if (when := goal.get("when")) else ""
-    )
+def write_instruction(goal: Goal) -> str:
+    """Return the sentence with which the runbook of a goal opens, behind the condition of that goal."""
+    line = load_runbooks()[goal.name].form[goal.form]["step"].partition("\n")[0]
+    instruction = fill_text(f"{strip_marks(line).removesuffix(':')}.", list_values(goal).get)
+    return continue_sentence(f"{when},", instruction) if (when := goal.get("when")) else instruction
 
 
 def state_goals(step: AdviceStep) -> AdviceStep:
     """Return a step with its goals in words, for a reader who gets no runbook here."""
-    lines = [f"Goal: {describe_goal(goal)}. {NOT_YET} `pcmklog explain {goal.name}`." for goal in step.goals]
+    lines = [f"{write_instruction(goal)} {NOT_YET} `pcmklog explain {goal.name}`." for goal in step.goals]
     return step._replace(text="\n".join(filter(None, (step.text, *lines))), goals=())
 
 

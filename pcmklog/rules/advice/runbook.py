@@ -1,17 +1,18 @@
-"""The runbooks: the only advice that starts, stops, reloads or cleans up.  Each was played in the lab.
+"""The runbooks: the only advice that starts, stops, reloads or cleans up.  Each was tested in the lab.
 
 A file of `runbooks/` is named after its goal, and has these keys:
 
-    form.NAME    the goal in words (`aim`), and the `step` that reaches it.  A reference chooses one with `form=NAME`.
+    form.NAME    the `step` that reaches the goal.  A reference chooses one with `form=NAME`.
+                 The default form also has the goal in words (`aim`), as the heading in `pcmklog explain`.
                  With `repaired=yes`, the sentence `repaired` of the form opens its step
     rank         the lower comes first in a plan
     stops        true if it can stop something; then the input has to rule out each hazard within its reach
     conditions   checks of conditions.py that must hold
     instead      checks under which another goal takes its place
     reach        the hazards that it can `never` set off, or only if they are tied to its `resource`.  All others count
-    admits       the hazards under which it was played, each with the check that makes a case like that play
+    admits       the hazards under which it was tested, each with the check that makes a case like that test
     ends         those of them that are over afterwards
-    follows      the runbooks after which it was played
+    follows      the runbooks after which it was tested
     announces    what else it may bring about, see conditions.py
     power        the step before any other on a node that may be off
     check        a step that only reads, and comes before all repairs

@@ -4,14 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from pcmklog.model import AdviceStep, Goal
+from pcmklog.model import AdviceStep
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.guard import continue_sentence
 from pcmklog.rules.advice.hazard_steps import find_guide, get_entry, load_words, write_condition, write_decision
 from pcmklog.rules.advice.recovery import Ruling, join_clauses
-from pcmklog.rules.advice.render import fill_text, list_values
+from pcmklog.rules.advice.render import write_instruction
 from pcmklog.rules.advice.resource_cautions import describe_runbook
-from pcmklog.rules.advice.runbook import load_runbooks
 from pcmklog.state.hazards import Hazard
 from pcmklog.words import fill_placeholders
 
@@ -28,11 +27,10 @@ def _write_goal(ruling: Ruling, state: FinalState) -> str:
         return ruling.reason
     words, goal = load_words().withheld, ruling.goal
     conditions = [*(write_condition(hazard, goal, state) for hazard in ruling.hazards), *ruling.until]
-    instruction = _write_instruction(goal)
+    instruction = write_instruction(goal)
     if conditions:
-        opening = fill_placeholders(words["until"], {"conditions": join_clauses(conditions, "and")})
-        instruction = continue_sentence(opening, instruction)
-        sentences = [ruling.reason, *describe_runbook(goal, state), instruction]
+        instruction = continue_sentence("Then," if goal.get("when") else "Then", instruction)
+        sentences = [ruling.reason, *describe_runbook(goal, state), *_write_conditions(conditions), instruction]
     else:
         sentences = [*describe_runbook(goal, state), instruction, ruling.reason]
     if ruling.hazards:
@@ -44,9 +42,10 @@ def _write_goal(ruling: Ruling, state: FinalState) -> str:
     return " ".join(filter(None, sentences))
 
 
-def _write_instruction(goal: Goal) -> str:
-    """Return the line with which the step of a runbook opens, without its commands."""
-    line = load_runbooks()[goal.name].form[goal.form]["step"].partition("\n")[0]
-    instruction = fill_text(line.removesuffix(":"), list_values(goal).get)
-    when = goal.get("when")
-    return f"{instruction} ({when[0].lower()}{when[1:]})." if when else f"{instruction}."
+def _write_conditions(conditions: Sequence[str]) -> list[str]:
+    """Return a sentence for the first condition, and another sentence for all further conditions."""
+    words, (first, *others) = load_words().withheld, dict.fromkeys(conditions)
+    sentences = [fill_placeholders(words["until"], {"conditions": first})]
+    if others:
+        sentences.append(fill_placeholders(words["until-also"], {"conditions": join_clauses(others, "and")}))
+    return sentences

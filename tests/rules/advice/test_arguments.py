@@ -95,13 +95,13 @@ def test_an_agent_is_asked_for_its_metadata_only_where_its_name_is_known(tmp_pat
 @pytest.mark.parametrize(
     ("files", "code", "aim"),
     [
-        ({"messages": HUNG}, "ORD108", "tries erpdb again"),
-        ({"messages": REFUSED, "cib.xml": FENCED}, "FEN608", "can fence with f-gce again"),
-        ({"messages": REFUSED}, "FEN608", "can fence with <fence device> again"),
+        ({"messages": HUNG}, "ORD108", "the cluster tries erpdb again"),
+        ({"messages": REFUSED, "cib.xml": FENCED}, "FEN608", "Clear the failures of f-gce"),
+        ({"messages": REFUSED}, "FEN608", "Clear the failures of <fence device>"),
     ],
 )
 def test_a_goal_has_the_name_that_is_known(tmp_path, files, code, aim):
-    assert f"Goal: the cluster {aim}" in advice_on(tmp_path, code, **files)
+    assert aim in advice_on(tmp_path, code, **files)
 
 
 @pytest.mark.slow

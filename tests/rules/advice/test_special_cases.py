@@ -62,7 +62,7 @@ def test_the_plan_leads_to_a_running_node(name, commands):
     steps = read_steps(name)
     positions = [steps.index(command) for command in commands]
     assert positions == sorted(positions)
-    assert "Goal:" not in steps
+    assert "Wait until" not in steps
 
 
 @pytest.mark.parametrize(

@@ -67,7 +67,7 @@ ROOTS = {
     "by default": (
         place(DB, extra=f"<rsc_defaults>{pairs('d', 'is-managed=false')}</rsc_defaults>"),
         ["unmanaged"],
-        "Goal: the resource defaults",
+        "Make sure that the resource defaults",
     ),
     "maintenance": (place(DB, properties="maintenance-mode=true"), ["unmanaged"], "maintenance-mode --update false"),
     "stop-all": (place(DB, properties="stop-all-resources=true"), ["stop-all"], "stop-all-resources --update false"),
