@@ -1,13 +1,12 @@
-"""Choose the obstacles that a runbook would run into, and write the steps that remove them beforehand."""
+"""Choose the obstacles that a runbook would run into, and choose the steps that remove them beforehand."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
 from pcmklog import packaged
-from pcmklog.model import AdviceStep, Goal
+from pcmklog.model import Goal
 from pcmklog.rules.advice.final_state import FinalState
-from pcmklog.rules.advice.hazard_steps import render_template
 from pcmklog.rules.advice.interruptions import map_hosts
 from pcmklog.rules.advice.resource_cautions import MAX_NAMED, MAX_QUOTED_CHARS, PLAIN, Reach, find_runbook_reach
 from pcmklog.rules.advice.runbook import STARTS
@@ -17,17 +16,13 @@ from pcmklog.store import Store
 from pcmklog.words import fill_placeholders, list_first
 
 
-def write_preparations(goal: Goal, state: FinalState) -> list[AdviceStep]:
-    """Return the steps that have to precede the runbook of a goal, whether it is given or withheld."""
+def list_preparations(goal: Goal, state: FinalState) -> Iterator[tuple[str, Mapping[str, str]]]:
+    """Yield the template and the values of each step that precedes a runbook, whether it is given or withheld."""
     found = [*_list_for_stops(find_runbook_reach(goal, state), state)]
     if goal.name in STARTS:
         found += (obstacle for node in goal.nodes for obstacle in _list_for_start(node, state))
-    steps: list[AdviceStep] = []
     for obstacle in found:
-        template = f"[changes] <danger> {_get_words(obstacle)['step']}"
-        values = {**_list_values(obstacle, state), "danger": _describe(obstacle, state)}
-        steps += render_template(template, state.environment, values)
-    return steps
+        yield _get_words(obstacle)["step"], {**_list_values(obstacle, state), "danger": _describe(obstacle, state)}
 
 
 def describe_start_obstacles(node: str, state: FinalState) -> list[str]:

@@ -13,7 +13,7 @@ from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.guard import continue_sentence
 from pcmklog.rules.advice.hazard_steps import load_words, render_template
-from pcmklog.rules.advice.preparations import write_preparations
+from pcmklog.rules.advice.preparations import list_preparations
 from pcmklog.rules.advice.render import RUNS_NOTHING, fill_text, list_values
 from pcmklog.rules.advice.resource_cautions import describe_runbook, list_warned_by_command
 from pcmklog.rules.advice.runbook import (
@@ -149,7 +149,7 @@ class Recovery:
 
     def _withhold(self, goal: Goal, hazards: Sequence[Hazard], objection: Objection) -> Ruling:
         self._is_stop_withheld |= goal.name == UNIT_STOPPED  # what follows could start a second copy
-        checks = write_preparations(goal, self.state)
+        checks = [*_write_preparations(goal, self.state)]
         reason, until, is_refused = objection
         return Ruling(goal, (), hazards, reason, checks=checks, until=until, is_refused=is_refused)
 
@@ -240,7 +240,12 @@ def _write_checks(goal: Goal, state: FinalState) -> Iterator[AdviceStep]:
         yield from render_template(load_words().caution["plug"], state.environment, {"node": fenced})
     if book.check:
         yield from render_template(book.check, state.environment, list_values(goal))
-    yield from write_preparations(goal, state)
+    yield from _write_preparations(goal, state)
+
+
+def _write_preparations(goal: Goal, state: FinalState) -> Iterator[AdviceStep]:
+    for template, values in list_preparations(goal, state):
+        yield from render_template(template, state.environment, values)
 
 
 def _render(template: str, goal: Goal, notes: str, environment: Environment) -> list[AdviceStep]:
