@@ -27,7 +27,9 @@ from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, AdviceStep
 from pcmklog.parsers.daemons import get_role
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.rules.advice.circumstances import is_possible
 from pcmklog.rules.advice.final_state import FinalState
+from pcmklog.rules.advice.passages import choose_passages
 from pcmklog.rules.advice.plan import Action, is_risky, plan_actions
 from pcmklog.rules.engine import causes
 from pcmklog.state.history.change import Change
@@ -61,9 +63,19 @@ def add_actions(
     attrd = {own.node for own in report.findings if own.severity in GRAVE and get_role(own.daemon) == "attrd"}
     state = replace(state, without_attrd=attrd) if attrd else state
     plan = plan_actions(confined, state.with_nodes(failed) if failed else state, at_stake)
-    plan = plan.as_prevention() if is_restored(store, report) else plan
+    plan = plan.as_prevention() if is_restored(store, report) or _is_latent(report, state) else plan
     note("plan_actions", plan.actions)
-    return replace(report, tests=tests, plan=plan, verification=advise_verification(store, report, plan.actions))
+    prevention = tuple(choose_passages(lesson, partial(is_possible, state)) for lesson in report.prevention)
+    verification = advise_verification(store, report, plan.actions)
+    return replace(report, tests=tests, plan=plan, verification=verification, prevention=prevention)
+
+
+def _is_latent(report: IncidentReport, state: FinalState) -> bool:
+    """Return whether an incident is only a wrong setting in a file, while the logs end with all nodes as members."""
+    is_in_files = all(causes.is_setting(finding) and finding.at is None for finding in report.findings)
+    if not is_in_files or report.incident.outages or state.hazards or not state.nodes:
+        return False
+    return all(standing == "member" and ("", node) in state.started for node, standing in state.nodes.items())
 
 
 def _drop_needless(store: Store, report: IncidentReport, actions: Iterable[Action]) -> Iterator[Action]:

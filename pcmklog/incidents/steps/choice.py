@@ -79,6 +79,7 @@ def choose_repairs(store: Store, report: IncidentReport) -> list[Action]:
         if about not in settled | goals | list_started(chosen) and not is_told:
             origin = (action.fault.code,) if action.fault else ()
             chosen.insert(0 if is_first else len(chosen), action._replace(origin=origin))
+    chosen += [*_list_settings_of_new_stack(chosen)]
     return [*chosen, *_list_boot_settings(store, report, [action.step for action in chosen])]
 
 
@@ -191,6 +192,14 @@ def _list_boot_settings(store: Store, report: IncidentReport, chosen: Collection
         start, setting, *_ = *list_safe_steps(finding.steps), None, None
         if setting and setting not in chosen and is_plain_start(start) and only_runs(setting, AT_BOOT):
             yield Action(setting, restores=False, stage=Stage.FOLLOW_UP)
+
+
+def _list_settings_of_new_stack(chosen: Sequence[Action]) -> Iterator[Action]:
+    """Yield the steps of a rule that adapt the boot of a node to the stack that its repair switches it to."""
+    for action in chosen:
+        if action.fault and any(goal.get("stack") for goal in action.step.goals):
+            settings = (step for step in list_safe_steps(action.fault.steps) if only_runs(step, AT_BOOT))
+            yield from (Action(step, restores=False, stage=Stage.FOLLOW_UP) for step in settings if step != action.step)
 
 
 def _has_booted(store: Store, node: str, since: float) -> bool:

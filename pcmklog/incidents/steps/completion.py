@@ -26,7 +26,7 @@ from pcmklog.incidents.steps.lasting_harms import (
     list_stray_copies,
     list_ways_back,
 )
-from pcmklog.incidents.steps.stack import advise_on_stack
+from pcmklog.incidents.steps.stack import advise_on_hung_shutdown, advise_on_stack
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import AdviceStep, Finding
 from pcmklog.rules.advice.plan import Action, Stage
@@ -67,7 +67,8 @@ def complete_actions(store: Store, report: IncidentReport, chosen: Sequence[Acti
         is_urgent = any(one.restores for one in (*actions, *barriers)) or not is_unsure
         is_urgent &= not any(one.step.commands and one.step.effect != "reads" and not one.restores for one in actions)
         closing.append(Action(step, restores=is_urgent and not is_restored(store, report), stage=Stage.FOLLOW_UP))
-    return [*actions, *closing]
+    waiting = advise_on_hung_shutdown(store, report) if report.diagnosis else ()
+    return [*waiting, *actions, *closing]
 
 
 def advise_verification(store: Store, report: IncidentReport, actions: Sequence[Action]) -> AdviceStep | None:

@@ -39,7 +39,6 @@ def advise_on_stack(store: Store, report: IncidentReport, chosen: Sequence[Actio
     if lacks_fencing and not any(has_goal(action.step, FAILURE_CLEARED) for action in chosen):
         yield from _make_action(store, _find_blocking_stop(store, report), "unfenced-stop")
     yield from _advise_on_leftovers(store, report)
-    yield from _advise_on_hung_shutdown(store, report)
     forks = (f for f in (report.root, *report.main_facts) if f.code in graph.of_forks and f.variant != "killed")
     inside = (f for f in forks if not f.resources and _is_of_child(f) and find_stack(store, f) == "plugin-v0")
     for action in _make_action(store, next(inside, None), "leave-plugin-v0"):
@@ -76,10 +75,11 @@ def _advise_on_leftovers(store: Store, report: IncidentReport) -> Iterator[Actio
         yield from [Action(step, origin=("stop-left-running",))] if step else ()
 
 
-def _advise_on_hung_shutdown(store: Store, report: IncidentReport) -> Iterator[Action]:
+def advise_on_hung_shutdown(store: Store, report: IncidentReport) -> Iterator[Action]:
     """Yield the look at a shutdown that a wrong setting has left hanging; the repair may be for other nodes only."""
     hung = (f for f in report.findings if f.code in load_graph().hung_shutdowns and is_setting(report.root))
-    yield from _make_action(store, next((f for f in hung if _is_running_since(store, f)), None), "check-shutdown")
+    for action in _make_action(store, next((f for f in hung if _is_running_since(store, f)), None), "check-shutdown"):
+        yield action._replace(is_preamble=True)
 
 
 def _is_running_since(store: Store, finding: Finding) -> bool:

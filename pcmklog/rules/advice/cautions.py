@@ -108,7 +108,7 @@ def _describe_failed_stops(services: Collection[str], state: FinalState) -> Iter
     placement = state.placement
     units = {unit for service in services for unit in placement.cib.units(service)} if placement else set()
     if failed := {*services, *units}.intersection(state.failed_stops):
-        yield _fill(load_cautions()["failed-stop"]["fences" if state.environment.may_fence else "blocks"], names=failed)
+        yield _fill(load_cautions()["failed-stop"]["fences" if state.can_fence else "blocks"], names=failed)
 
 
 def _warns_of_failed_stop(goal: Goal) -> bool:

@@ -20,6 +20,8 @@ from pcmklog.state.placement.needs import collect_reachable, map_successors
 from pcmklog.state.procedures.unloaded_settings import UNKNOWN_SETTING
 from pcmklog.state.replication.copies import list_replicated
 
+Announcement = Callable[[Goal, FinalState], Iterable[str]]
+
 RELOADABLE = re.compile(r"totem\.(?:token\w*|consensus|join|hold|merge|max_messages|window_size)|.*config_version")
 PAIR = 2
 STACK_UNITS = ("corosync", "pacemaker", "cman", "openais", "heartbeat", "sbd", "dlm")
@@ -175,7 +177,7 @@ def _do_all_nodes_run(goal: Goal, state: FinalState) -> bool:
 
 def _list_unseen(goal: Goal, state: FinalState) -> Collection[str]:
     """Return the absent nodes that the cluster fences once it has quorum; not those that it has seen leave."""
-    if not (state.select("no-quorum") and state.environment.may_fence):
+    if not state.select("no-quorum"):
         return ()
     placement = state.placement
     is_current = placement and state.running and placement.cib.has_status and not placement.cib.has_quorum
@@ -188,9 +190,28 @@ def _list_late(goal: Goal, state: FinalState) -> Collection[str]:
     """Return the nodes that can be fenced while they start, because the first of them bring the quorum."""
     has_device = QDEVICE in state.environment.companions
     is_pair = len(state.nodes) == PAIR and not has_device and all(config.waits_for_all for config in state.configs)
-    if is_pair or not (state.can_fence and goal.nodes[1:]):
+    if is_pair or not goal.nodes[1:]:
         return ()
     return _list_lost(state) if state.running else goal.nodes
+
+
+def _require_fencing(announcement: Announcement) -> Announcement:
+    """Return an announcement that lists nobody in a cluster that cannot fence."""
+    return lambda goal, state: announcement(goal, state) if state.can_fence else ()
+
+
+def _list_lone(goal: Goal, state: FinalState) -> Collection[str]:
+    """Return the nodes that could act alone, unless they reached their peers last time and nothing is in doubt."""
+    if not _can_act_alone(goal, state):
+        return ()
+    if state.select("partition") or state.dropped or not _has_fitting_files(goal, state):
+        return goal.nodes
+    return () if {*goal.nodes} <= {*state.find_connected()} else goal.nodes
+
+
+def _list_second_hosts(_goal: Goal, state: FinalState) -> Collection[str]:
+    """Return the lost nodes on which a service may still run, because nothing fences them."""
+    return () if state.environment.may_fence else [node for node in _list_lost(state) if node not in state.unused]
 
 
 def needs_respawn(goal: Goal, state: FinalState) -> bool:
@@ -242,7 +263,7 @@ CHECKS: Mapping[str, Callable[[Goal, FinalState], bool]] = {
     "unit-is-no-resource": lambda goal, state: _is_unit_free(goal, state, None),
     "unit-serves-no-resource": lambda goal, state: _is_unit_free(goal, state, goal.nodes),
 }
-ANNOUNCEMENTS: Mapping[str, Callable[[Goal, FinalState], Iterable[str]]] = {
+ANNOUNCEMENTS: Mapping[str, Announcement] = {
     "moves": lambda goal, state: forecast_runbook(goal, state).services,
     "stops": list_displaced,
     "restarts": lambda goal, state: (
@@ -251,13 +272,11 @@ ANNOUNCEMENTS: Mapping[str, Callable[[Goal, FinalState], Iterable[str]]] = {
     "resync": lambda _, state: list_replicated(state.placement.cib) if state.placement else (),
     "first-start": list_untried,
     "checks": lambda goal, _: [goal.get("resource") or "the services"],
-    "lone-start": lambda goal, state: goal.nodes if _can_act_alone(goal, state) else (),
-    "startup-fencing": _list_unseen,
-    "late-fencing": _list_late,
-    "unclean-stop": lambda goal, state: (
-        goal.nodes if state.environment.may_fence and goal.form != MISSING_DAEMONS else ()
-    ),
-    "second-copies": lambda _, state: () if state.environment.may_fence else _list_lost(state),
+    "lone-start": _list_lone,
+    "startup-fencing": _require_fencing(_list_unseen),
+    "late-fencing": _require_fencing(_list_late),
+    "unclean-stop": _require_fencing(lambda goal, _: () if goal.form == MISSING_DAEMONS else goal.nodes),
+    "second-copies": _list_second_hosts,
     "fencing": lambda _, state: _list_lost(state),
 }
 """Each gives the resources or nodes that a runbook may hit."""

@@ -12,6 +12,7 @@ from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.fencing.devices import lacks_fence_device
 from pcmklog.state.hazards import Hazard, list_hazards, list_hazards_in_cib, list_unseen, list_unsettled_settings
+from pcmklog.state.nodes.last_runs import list_connected_nodes, list_unused_nodes
 from pcmklog.state.nodes.outsiders import list_fenced_nodes, list_waiting_nodes
 from pcmklog.state.nodes.presence import NodeState, find_lasting_start, find_node_states
 from pcmklog.state.nodes.roster import (
@@ -72,6 +73,8 @@ class FinalState:
     failed_stops: Collection[str] = ()  # the resources that have failed to stop at some time in the logs
     find_manual_work: Callable[[], Mapping[str, Sequence[ManualWork]]] = dict  # on the storage of each resource
     lacks_fence_device: bool = False  # the input proves that the cluster has none
+    unused: Collection[str] = ()  # the nodes that have run no resource since their Pacemaker started
+    find_connected: Callable[[], Collection[str]] = tuple  # the nodes whose last Corosync reached all peers
 
     @property
     def can_fence(self) -> bool:
@@ -94,13 +97,21 @@ class FinalState:
         return [hazard for hazard in self.hazards if hazard.kind == kind]
 
     def are_idle(self, nodes: Collection[str]) -> bool:
-        """Return whether a restart of some nodes costs nothing: they run no service, and the quorum is lost already."""
-        lacking = self.select("no-quorum")
-        if not (nodes and lacking and lacking[0].is_idle):
+        """Return whether a restart of some nodes costs nothing: they run no service, and have no quorum to lose."""
+        if not nodes or self.may_host(nodes):
             return False
+        sides = self.select("partition")
+        if sides and all(side.is_idle and {*nodes} <= {*side.nodes}.intersection(self.waiting) for side in sides):
+            return True
+        lacking = self.select("no-quorum")
+        if not (lacking and lacking[0].is_idle):
+            return False
+        return all(self.nodes.get(node) in ("member", "no pacemaker") for node in nodes)
+
+    def may_host(self, nodes: Collection[str]) -> bool:
+        """Return whether a resource runs on one of some nodes, or the place of a resource is unknown."""
         places = self.find_places().values()
-        may_host = any(place.state == "unknown" or not {*nodes}.isdisjoint(place.nodes) for place in places)
-        return not may_host and all(self.nodes.get(node) in ("member", "no pacemaker") for node in nodes)
+        return any(place.state == "unknown" or not {*nodes}.isdisjoint(place.nodes) for place in places)
 
     def get_environment(self, node: str | None) -> Environment:
         """Return the environment of a node, or that of the cluster."""
@@ -160,6 +171,8 @@ def read_final_state(store: Store) -> FinalState:
         waiting=list_waiting_nodes(store),
         failed_stops=history.list_failed_stops(),
         lacks_fence_device=lacks_fence_device(store),
+        unused=list_unused_nodes(store),
+        find_connected=lambda: list_connected_nodes(store),
         find_manual_work=lambda: _find_manual_work(store),
     )
 

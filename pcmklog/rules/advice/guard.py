@@ -15,6 +15,7 @@ What only sends the reader to a log names that log, and is left out of an incide
 What can lose data names its damage, an entry of damages.toml.  It is advised only if the bundle has a sign of that
 damage, and then behind the check that confirms it.  Without a sign, the step ends with the check.
 A change that is dangerous only in some clusters names its risks, which are entries of risks.toml.
+A warning that is true only in some clusters is a conditional passage, which passages.py describes.
 """
 
 from __future__ import annotations
@@ -27,6 +28,7 @@ from typing import Any, NamedTuple
 
 from pcmklog import packaged
 from pcmklog.model import PcmklogError
+from pcmklog.rules.advice.passages import choose_passages
 from pcmklog.rules.advice.runbook import load_guides
 from pcmklog.rules.advice.table import EFFECTS, LOGS
 from pcmklog.table_keys import read_record
@@ -108,7 +110,8 @@ def strip_marks(text: str) -> str:
     """Return a step without its marks."""
     if "[" not in text:
         return text
-    return MARK.sub(lambda found: "" if found[1] else found[0], word_stated_goals(text).replace(THEN, ""))
+    worded = choose_passages(word_stated_goals(text))
+    return MARK.sub(lambda found: "" if found[1] else found[0], worded.replace(THEN, ""))
 
 
 def word_stated_goals(text: str) -> str:

@@ -52,6 +52,7 @@ from pcmklog.rules.advice.guard import (
     strip_marks,
     word_stated_goals,
 )
+from pcmklog.rules.advice.passages import choose_passages
 from pcmklog.rules.advice.runbook import load_runbooks
 from pcmklog.rules.advice.signs import list_signs
 from pcmklog.rules.advice.step_guard import StepGuard
@@ -355,7 +356,7 @@ class _Renderer:
         guarded = guard_step(text, self.signs)
         goals = [*map(self._read_goal, LAID_OUT_GOAL.findall(guarded))]
         step, guarded = _Step(), LAID_OUT_GOAL.sub("", guarded).strip() if goals else guarded.removesuffix("\n")
-        guarded = self._replace_if_harmful(guarded)
+        guarded = choose_passages(self._replace_if_harmful(guarded), self._is_possible)
         for goal in (goal for goal in goals if goal.get("sets")):
             self._try_edits(step, load_commands()["reload-corosync-conf"].default, goal.get)
         for part in _split_parts(self._choose_by_stack(guarded.split("\n"))):
@@ -375,6 +376,11 @@ class _Renderer:
             return None
         return step.finish()._replace(goals=tuple(goals), has_guide=has_guide, template=template)
 
+    def _is_possible(self, circumstance: str) -> bool:
+        from pcmklog.rules.advice.circumstances import is_possible, read_state  # noqa: PLC0415 - few steps need it
+
+        return is_possible(read_state(self.environment), circumstance)
+
     def _replace_if_harmful(self, text: str) -> str:
         """Return a step, or what is advised instead if one of its risks rules it out."""
         replacement = self.guard.find_replacement(text)
@@ -388,7 +394,9 @@ class _Renderer:
         commands += ((command.name, self.lookup) for command in literals if command)
         existing = [(name, lookup) for name, lookup in commands if load_commands()[name].choose(self.environment)]
         if cautions := [own for own in self.guard.list_cautions(text, existing) if own not in step.cautions]:
-            step.lines.append(f"{INDENT * bool(step.lines)}{CAUTION} {' '.join(cautions)}")
+            step.lines.append(
+                f"{INDENT * bool(step.lines)}{CAUTION} {choose_passages(' '.join(cautions), self._is_possible)}"
+            )
             step.cautions += cautions
 
     def _lacks_argument(self, part: Sequence[str]) -> bool:
@@ -485,7 +493,7 @@ class _Renderer:
             consequence, precondition = map(_flatten, forecast.caution)
             spelling = replace(spelling, consequence=consequence, precondition=precondition)
         warning = self._render_warning(spelling, lookup)
-        if spelling.if_stopped and on == "node" and self.guard.is_stopped(lookup("node")):
+        if spelling.if_stopped and on == "node" and self.guard.runs_nothing(lookup("node")):
             sentences = (sentence for one in (spelling, *choice.alternatives) for sentence in one.if_stopped)
             warning = " ".join(dict.fromkeys(sentences))
         is_repeated = place == step.place and warning == step.warning  # it stands above the previous command
@@ -508,14 +516,14 @@ class _Renderer:
     def _render_warning(self, spelling: Spelling, lookup: Lookup) -> str:
         if not spelling.precondition or lookup(RUNS_NOTHING):
             return ""
-        working_fencing = ", and fencing works" if self.environment.may_fence else ""
+        working_fencing = "[if-fencing], and fencing works[end]"
         spelling = replace(spelling, precondition=spelling.precondition.replace(WORKING_FENCING, working_fencing))
         word = DANGER if spelling.is_drastic else CAUTION
-        outcome = (
-            "the node can be fenced" if self.environment.may_fence else "that resource is blocked (fencing is off)"
-        )
+        reason = "no fence device exists" if self.environment.may_fence else "fencing is off"
+        outcome = f"[if-fencing]the node can be fenced[else]that resource is blocked ({reason})[end]"
         consequence = spelling.consequence.replace(FAILED_STOP, f"if a stop fails, {outcome}")
-        return self._fill_text(f"{word} this {consequence}. Do it only if {spelling.precondition}.", lookup)
+        warning = f"{word} this {consequence}. Do it only if {spelling.precondition}."
+        return self._fill_text(choose_passages(warning, self._is_possible), lookup)
 
     def _add_literal(self, step: _Step, code: str, indent: str) -> None:
         command = find_by_spelling(code)

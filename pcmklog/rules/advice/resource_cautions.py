@@ -93,7 +93,7 @@ def describe_reach(reach: Reach, state: FinalState, warned: Collection[str] = ()
     if unforced := [own for own in mounts if _keeps_users(own)]:
         cautions.append(_describe_mounts("busy-fences" if _fences_after_stop(unforced, state) else "busy", unforced))
     started = (cib.resources[name] for name in reach.starts if name in cib.resources and name not in warned)
-    if state.environment.may_fence and (fencing := [own.id for own in started if _fences_after_start(cib, own)]):
+    if state.can_fence and (fencing := [own.id for own in started if _fences_after_start(cib, own)]):
         cautions.append(_fill("on-fail", names=_list_names(fencing)))
     return cautions
 
@@ -168,7 +168,7 @@ def _keeps_users(mount: Resource) -> bool:
 
 def _fences_after_stop(resources: Iterable[Resource], state: FinalState) -> bool:
     policies = (next((op.on_fail for op in own.operations if op.name == "stop"), "") for own in resources)
-    return state.environment.may_fence and any(policy in ("", "fence") for policy in policies)
+    return state.can_fence and any(policy in ("", "fence") for policy in policies)
 
 
 def _fences_after_start(cib: Cib, resource: Resource) -> bool:
@@ -182,7 +182,7 @@ def _fences_after_start(cib: Cib, resource: Resource) -> bool:
 
 def _describe_held_fencing(goal: Goal, state: FinalState) -> Iterator[str]:
     """Yield which nodes are fenced for a failed stop once their resources are managed again."""
-    if goal.name != MAINTENANCE_ENDED or state.placement is None or not state.environment.may_fence:
+    if goal.name != MAINTENANCE_ENDED or state.placement is None or not state.can_fence:
         return
     cib = state.placement.cib
     for name in cib.units(goal.get("resource")) or cib.resources:

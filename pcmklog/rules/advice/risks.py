@@ -63,6 +63,11 @@ class Cluster:
             return self.placement.cib.is_fencing_enabled
         return self.state.environment.may_fence
 
+    @property
+    def can_fence(self) -> bool:
+        """Whether fencing is enabled, and the input does not rule out a fence device."""
+        return self.may_fence and self.state.can_fence
+
     @cached_property
     def fencing_forecast(self) -> Assessment:
         """What follows when fencing is enabled."""
@@ -303,7 +308,7 @@ def _assess_network(cluster: Cluster, lookup: Lookup) -> Assessment:
         return UNDECIDED
     if not _reaches_running_node(cluster, lookup("node")):
         return NO_DANGER
-    return _warn("network", "fenced" if cluster.may_fence else "split")
+    return _warn("network", "fenced" if cluster.can_fence else "split")
 
 
 def _reaches_running_node(cluster: Cluster, node: str | None) -> bool:
@@ -319,7 +324,7 @@ def _assess_packages(cluster: Cluster, lookup: Lookup) -> Assessment:
 
 
 def _assess_restart(cluster: Cluster, lookup: Lookup) -> Assessment:
-    if not cluster.may_fence:
+    if not cluster.can_fence:
         return NO_DANGER
     running = [name for name in cluster.list_affected(lookup("resource")) if cluster.list_hosts(name)]
     if stuck := next((name for name in running if name in cluster.failed_stops), None):
@@ -340,7 +345,7 @@ def _assess_placement(cluster: Cluster, lookup: Lookup) -> Assessment:
 
 
 def _assess_operations(cluster: Cluster, lookup: Lookup) -> Assessment:
-    if cluster.placement is None or not cluster.may_fence:
+    if cluster.placement is None or not cluster.can_fence:
         return NO_DANGER
     resources = cluster.placement.cib.resources
     for name in cluster.list_affected(lookup("resource")):

@@ -40,9 +40,15 @@ class StepGuard(NamedTuple):
                 cautions += [load_risks()[risk].general] if needs_general else found.cautions
         return [*dict.fromkeys(filter(None, cautions))]
 
-    def is_stopped(self, node: str | None) -> bool:
-        """Return whether the cluster is known to be stopped on a node."""
-        return node is not None and isinstance(self.cluster, Store) and is_cluster_stopped(self.cluster, node)
+    def runs_nothing(self, node: str | None) -> bool:
+        """Return whether the cluster is known to be stopped on a node, or Pacemaker is and has left no resource."""
+        if node is None or not isinstance(self.cluster, Store):
+            return False
+        from pcmklog.rules.advice.final_state import read_final_state  # noqa: PLC0415 - few commands ask
+
+        state = read_final_state(self.cluster)
+        is_vacant = state.nodes.get(node) == "no pacemaker" and not state.may_host([node])
+        return is_vacant or is_cluster_stopped(self.cluster, node)
 
     def _assess(self, risk: str, lookup: Lookup) -> Assessment:
         if self.cluster is None:

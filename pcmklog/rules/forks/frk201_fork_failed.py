@@ -14,6 +14,7 @@ Resources can be neither monitored nor stopped, so the node may be fenced. pacem
 ## What to do
 1. [changes] On <node>, raise the limit of processes that was reached, or free memory. Find out which it was:
    @show-task-limit
+   @show-cgroup-task-limits
    @show-process-limit
    @show-memory
 2. [reads] Find out which user has the most processes:

@@ -21,7 +21,7 @@ In a two-node cluster both keep quorum, so only fencing decides.
 3. [reads] If a node came back with its old state, see `pcmklog explain work-on-node`; CMAN stops such a node itself.
 4. [interrupts: quorum-device] Add a second knet link over other hardware, and a quorum device or a third node in the
    place of `two_node`. In a two-node cluster give the fence devices a random delay (`pcmk_delay_max`), so that the
-   nodes do not fence each other. With unfencing, a change of a fence device restarts the services.
+   nodes do not fence each other.[if-unfencing] With unfencing, a change of a fence device restarts the services.[end]
 """
 
 from __future__ import annotations

@@ -56,7 +56,8 @@ def expected_votes_differ(store: Store) -> Iterator[Finding]:
             wrong,
             None if expected > total else "warning",
         )
-        yield replace(finding, variant="wrong-total", extra={"total": str(total)})
+        variant = "cman-total" if all(config.is_cman for config in wrong) else "wrong-total"
+        yield replace(finding, variant=variant, extra={"total": str(total)})
 
 
 def _get_expected(config: CorosyncConfig) -> int | None:

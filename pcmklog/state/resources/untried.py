@@ -9,7 +9,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.nodes.roster import load_last_placement
 from pcmklog.state.placement.history import find_input, load_cib
-from pcmklog.state.resources.places import find_places, read_service_history
+from pcmklog.state.resources.places import ServiceHistory, find_places, read_service_history
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store
 
@@ -21,13 +21,22 @@ def list_untried(store: Store) -> set[str]:
     is_up = shown | {name: bool(place.nodes) for name, place in places.items() if place.state != "unknown"}
     untried = set()
     for name in [name for name in is_up if not is_up[name]] if any(is_up.values()) else ():
-        last = max((run.first_seen for run in read_service_history(store).runs.get(name, ())), default=None)
+        last = _find_last_run(read_service_history(store), name)
         resource = placement.cib.resources.get(name) if placement else None
         unit = f"/{resource.agent_type.removesuffix('.service')}.service" if resource else None
         later = read_change_history(store).list_between(last, inf) if unit and last else ()
         if last is None or any(unit and unit in change.target for change in later):
             untried.add(name)
     return untried
+
+
+def _find_last_run(history: ServiceHistory, name: str) -> float | None:
+    """Return when a resource last began to run.  A recurring monitor shows a run that began before the logs."""
+    if runs := history.runs.get(name):
+        return max(run.first_seen for run in runs)
+    return min(
+        (row.ts for row in history.results.get(name, ()) if row.task == "monitor" and row.interval), default=None
+    )
 
 
 def is_deleted(store: Store, resources: Iterable[str], since: float | None) -> bool:
