@@ -268,6 +268,7 @@ class AdviceStep(NamedTuple):
     goals: tuple[Goal, ...] = ()
     has_guide: bool = False  # it leaves the recovery to one
     template: str = ""  # of a step that reads a log, until it is known which logs the bundle has
+    additions: tuple[str, ...] = ()  # its last lines, on what else the change needs in this cluster
 
 
 KNOWN_LINE = "known-line"

@@ -75,7 +75,7 @@ def _is_latent(report: IncidentReport, state: FinalState) -> bool:
     is_in_files = all(causes.is_setting(finding) and finding.at is None for finding in report.findings)
     if not is_in_files or report.incident.outages or state.hazards or not state.nodes:
         return False
-    return all(standing == "member" and ("", node) in state.started for node, standing in state.nodes.items())
+    return not (state.unseen or state.unconfirmed) and {*state.nodes.values()} == {"member"}
 
 
 def _drop_needless(store: Store, report: IncidentReport, actions: Iterable[Action]) -> Iterator[Action]:

@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
+from functools import partial
 from typing import Any
 
 from pcmklog import packaged
 from pcmklog.model import Goal
+from pcmklog.rules.advice.circumstances import is_possible
 from pcmklog.rules.advice.conditions import ANNOUNCEMENTS
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.hazard_steps import load_words
 from pcmklog.rules.advice.interruptions import Interruptions, forecast_runbook, map_hosts
+from pcmklog.rules.advice.passages import choose_passages
 from pcmklog.rules.advice.render import REFERENCE, parse_reference
 from pcmklog.rules.advice.runbook import FAILURE_CLEARED, FENCING_RETRIED, load_runbooks
 from pcmklog.rules.advice.table import FAILED_STOP, load_commands
@@ -20,6 +23,7 @@ from pcmklog.words import fill_placeholders, list_first, listing
 
 MAX_NAMED = 4
 MAX_CONSTRUCTS = 2
+UNKNOWN_CHANGE = "change-is-known"
 WITH_STOPS = ("moves", "checks", "restarts")
 """The announcements that name services which the cluster may stop."""
 
@@ -60,9 +64,19 @@ def load_cautions() -> Mapping[str, Any]:
 
 
 def choose_wording(wordings: Mapping[str, str], name: str, state: FinalState) -> str:
-    """Return an entry of hazards.toml, or its wording without fencing if the cluster cannot fence."""
+    """Return an entry of hazards.toml, as it applies to this cluster."""
     without_fencing: Mapping[str, str] = load_cautions()["without-fencing"]
-    return wordings[name] if state.can_fence else without_fencing.get(name, wordings[name])
+    wording = wordings[name] if state.can_fence else without_fencing.get(name, wordings[name])
+    facts = _describe_dead_links(state) if name == UNKNOWN_CHANGE else ()
+    return " ".join((choose_passages(wording, partial(is_possible, state)), *facts))
+
+
+def _describe_dead_links(state: FinalState) -> Iterator[str]:
+    """Yield a sentence for each link that is down, because a reload must not remove the links that replace it."""
+    for link in sorted({dead.link for dead in state.dead_links}):
+        pairs = {" and ".join(sorted(dead.nodes)) for dead in state.dead_links if dead.link == link}
+        places = {f"between {pair}" for pair in pairs}
+        yield _fill(load_cautions()["reload"]["dead-link"], link=[link], places=places)
 
 
 def _describe_interruption(forecast: Interruptions, state: FinalState) -> str:

@@ -202,7 +202,17 @@ def _frame(
     distinct: dict[str, Action] = {}
     for action in actions:
         distinct.setdefault(action.step.text, action)
-    return Plan(sorted(distinct.values(), key=lambda action: not action.restores))
+    return Plan([*_drop_repeated_additions(sorted(distinct.values(), key=lambda action: not action.restores))])
+
+
+def _drop_repeated_additions(actions: Iterable[Action]) -> Iterator[Action]:
+    """Yield the actions so that a runbook does not repeat what the repair before it has asked for."""
+    given: set[str] = set()
+    for action in actions:
+        repeated = given.intersection(action.step.additions) if action.stage == Stage.RUNBOOK else set()
+        lines = (line for line in action.step.text.split("\n") if line.strip() not in repeated)
+        yield action._replace(step=action.step._replace(text="\n".join(lines)))
+        given.update(action.step.additions)
 
 
 def _assign_parts(actions: Sequence[Action]) -> list[Action]:

@@ -113,6 +113,7 @@ class _Step:
             effect=choose_gravest(self.effects),
             changes=tuple(self.changes),
             is_harmless=bool(self.harmless) and all(self.harmless),
+            additions=tuple(line.strip() for line in self.additions),
         )
 
     def add_effect(self, effect: str, *, is_harmless: bool) -> None:

@@ -6,19 +6,21 @@ from math import inf
 
 from pcmklog.state.fencing.startup import has_met
 from pcmklog.state.history.changes import read_change_history
-from pcmklog.state.nodes.roster import MESSAGING, load_last_placement, map_last_states
+from pcmklog.state.nodes.roster import load_last_placement, map_last_states
 from pcmklog.state.nodes.run_index import find_last_run
+from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.places import read_service_history
+from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.store import Store, once
 
 
 @once
 def list_connected_nodes(store: Store) -> set[str]:
-    """Return the members and the cleanly stopped nodes whose last Corosync reached all peers, with no change since."""
+    """Return the nodes whose last Corosync reached all peers, unless the node has gone down or something changed."""
     states, connected = map_last_states(store), set()
     for node, state in states.items():
         run = find_last_run(store, node, MESSAGING, inf)
-        if state not in ("stopped", "member") or run is None or run.began is None:
+        if state not in ("member", "stopped", "no corosync") or run is None or run.began is None:
             continue
         has_met_all = all(has_met(store, node, peer, run.began, inf) for peer in states if peer != node)
         if has_met_all and not read_change_history(store).list_between(run.began, inf):
@@ -30,7 +32,8 @@ def list_unused_nodes(store: Store) -> set[str]:
     """Return the nodes whose Pacemaker started within the logs, and that no log or CIB shows with a resource."""
     history, placement = read_service_history(store), load_last_placement(store)
     used = {run.node for runs in history.runs.values() for run in runs}
-    used.update(row.node for rows in history.results.values() for row in rows if row.task == "start" or row.interval)
+    used.update(row.node for rows in history.results.values() for row in rows if row.task == "start")
+    used.update(failure.node or "" for failure in find_failures(store))
     if placement:
         used.update(node for resource in placement.resources.values() for node in resource.running_on)
     controllers = {node: find_last_run(store, node, "controller", inf) for node in map_last_states(store)}

@@ -31,12 +31,10 @@ def list_untried(store: Store) -> set[str]:
 
 
 def _find_last_run(history: ServiceHistory, name: str) -> float | None:
-    """Return when a resource last began to run.  A recurring monitor shows a run that began before the logs."""
+    """Return when a resource last began to run.  A failed monitor shows a run that began before the logs."""
     if runs := history.runs.get(name):
         return max(run.first_seen for run in runs)
-    return min(
-        (row.ts for row in history.results.get(name, ()) if row.task == "monitor" and row.interval), default=None
-    )
+    return min((outage.began for outage in history.outages.get(name, ()) if outage.sign == "monitor"), default=None)
 
 
 def is_deleted(store: Store, resources: Iterable[str], since: float | None) -> bool:

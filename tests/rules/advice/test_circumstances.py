@@ -12,6 +12,7 @@ from pcmklog.rules.advice.conditions import ANNOUNCEMENTS
 from pcmklog.rules.advice.environment import Environment, stack_environment
 from pcmklog.rules.advice.final_state import FinalState, read_cib_state, read_final_state
 from pcmklog.rules.advice.guard import write_plain_step
+from pcmklog.rules.advice.recovery import Recovery
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.advice.runbook import load_guides, load_runbooks
 from pcmklog.state.hazards import Hazard
@@ -117,7 +118,7 @@ def test_a_lone_start_is_not_feared_for_a_node_that_last_reached_its_peers():
 
 @pytest.mark.slow
 def test_the_plan_for_mixed_plugin_versions_waits_repairs_and_starts():
-    incident = analyze_briefly([SAMPLES / "bundles/plugin-v0-with-v1.tar.bz2"])["incidents"][0]
+    incident = analyze([SAMPLES / "bundles/plugin-v0-with-v1.tar.bz2"], page=True)["postmortem"]["incidents"][0]
     restoring = " ".join(incident["now"])
     places = [restoring.index(text) for text in ("ps -eo", "`ver: 1`", "service corosync start")]
     assert places == sorted(places)
@@ -147,3 +148,10 @@ def test_a_resource_whose_monitor_failed_has_run(tmp_path):
     lines = (f"Nov 22 07:34:1{n} a pacemaker-controld[7]:  notice: {text}\n" for n, text in enumerate(results))
     (tmp_path / "messages").write_text("".join(lines))
     assert read_state(tmp_path).untried == {"new"}
+
+
+@pytest.mark.slow
+def test_a_withheld_reload_identifies_the_link_that_is_down():
+    state = read_state(SAMPLES / "hazards/last-link-removed.tar.xz")
+    reason = Recovery(state).rule_on(Goal("corosync-reloaded")).reason
+    assert re.search(r"link 0 .*lx-app02", reason)
