@@ -206,6 +206,7 @@ FORMS: dict[str, Form] = {
         resource=Keys("mounted worked volatile busy busy-fences on-fail held-fencing"),
         unmodelled=Keys("alone others", construct=WORDS),
         unfencing=Keys("probe probe-if-old"),
+        reload=Keys("dead-link"),
         **{
             "failed-stop": Keys("general fences blocks"),
             "without-fencing": Keys("lone-start cannot-act-alone waits-for-peers"),

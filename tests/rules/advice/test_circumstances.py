@@ -12,13 +12,16 @@ from pcmklog.rules.advice.conditions import ANNOUNCEMENTS
 from pcmklog.rules.advice.environment import Environment, stack_environment
 from pcmklog.rules.advice.final_state import FinalState, read_cib_state, read_final_state
 from pcmklog.rules.advice.guard import write_plain_step
+from pcmklog.rules.advice.plan import Action, plan_actions
 from pcmklog.rules.advice.recovery import Recovery
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.advice.runbook import load_guides, load_runbooks
 from pcmklog.state.hazards import Hazard
+from tests.rules.checks import bundles
+from tests.rules.checks import cibs as checked
 from tests.state.placement.cibs import DOWN, FENCE, cib, node, place, primitive
 from tests.support.paths import SAMPLES
-from tests.support.reports import analyze_briefly
+from tests.support.reports import analyze_briefly, sample_report
 
 NO_DEVICE = cib("", fence="")
 BOTH = dict.fromkeys("ab", NO_DEVICE)
@@ -118,7 +121,7 @@ def test_a_lone_start_is_not_feared_for_a_node_that_last_reached_its_peers():
 
 @pytest.mark.slow
 def test_the_plan_for_mixed_plugin_versions_waits_repairs_and_starts():
-    incident = analyze([SAMPLES / "bundles/plugin-v0-with-v1.tar.bz2"], page=True)["postmortem"]["incidents"][0]
+    incident = sample_report(SAMPLES / "bundles/plugin-v0-with-v1.tar.bz2")["postmortem"]["incidents"][0]
     restoring = " ".join(incident["now"])
     places = [restoring.index(text) for text in ("ps -eo", "`ver: 1`", "service corosync start")]
     assert places == sorted(places)
@@ -138,10 +141,12 @@ def test_wrong_expected_votes_on_cman_get_its_commands(tmp_path):
 def test_a_resource_whose_monitor_failed_has_run(tmp_path):
     results = (
         "Result of start operation for ip on a: ok",
+        "Result of monitor operation for db on a: not running",
         "Transition 2 action 15 (db_monitor_10000 on a): expected 'ok' but got 'not running'",
         "Result of stop operation for db on a: ok",
         "Result of start operation for db on a: error",
         "Result of stop operation for db on a: ok",
+        "Result of probe operation for new on a: not running",
         "Result of start operation for new on a: error",
         "Result of stop operation for new on a: ok",
     )
@@ -155,3 +160,16 @@ def test_a_withheld_reload_identifies_the_link_that_is_down():
     state = read_state(SAMPLES / "hazards/last-link-removed.tar.xz")
     reason = Recovery(state).rule_on(Goal("corosync-reloaded")).reason
     assert re.search(r"link 0 .*lx-app02", reason)
+
+
+@pytest.mark.slow
+def test_a_runbook_does_not_repeat_the_delay_that_its_repair_asks_for(tmp_path):
+    device = checked.primitive("ipmi", "stonith:fence_ipmilan", {"pcmk_host_list": "a b"})
+    xml = checked.cib(device, status=checked.online("a") + checked.online("b"))
+    paths = bundles.write(tmp_path, {"cib.xml": xml, "corosync.conf": bundles.corosync("a b")})
+    state = replace(read_final_state(examine(paths, select=["LOG"]).store), unseen=(), unconfirmed=())
+    template = "1. [changes] Set two_node.\n@goal corosync-reloaded sets=quorum.two_node=1"
+    plan = plan_actions(map(Action, render_steps(template, state.environment, {}.get)), state)
+    text = " ".join(action.step.text for action in plan.actions)
+    assert "corosync-cfgtool -R" in text
+    assert text.count("pcmk_delay_max") == 1
