@@ -12,7 +12,7 @@ from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.fencing.devices import lacks_fence_device
 from pcmklog.state.hazards import Hazard, list_hazards, list_hazards_in_cib, list_unseen, list_unsettled_settings
-from pcmklog.state.membership.links import DeadLink, list_links_left_down
+from pcmklog.state.membership.links import DeadLink, list_fallen_links
 from pcmklog.state.nodes.last_runs import list_connected_nodes, list_unused_nodes
 from pcmklog.state.nodes.outsiders import list_fenced_nodes, list_waiting_nodes
 from pcmklog.state.nodes.presence import NodeState, find_lasting_start, find_node_states
@@ -75,7 +75,7 @@ class FinalState:
     find_manual_work: Callable[[], Mapping[str, Sequence[ManualWork]]] = dict  # on the storage of each resource
     lacks_fence_device: bool = False  # the input proves that the cluster has none
     unused: Collection[str] = ()  # the nodes that have run no resource since their Pacemaker started
-    dead_links: Sequence[DeadLink] = ()  # that are down while another link connects the same nodes
+    dead_links: Sequence[DeadLink] = ()  # the links that are down between two members
     find_connected: Callable[[], Collection[str]] = tuple  # the nodes whose last Corosync reached all peers
 
     @property
@@ -174,7 +174,7 @@ def read_final_state(store: Store) -> FinalState:
         failed_stops=history.list_failed_stops(),
         lacks_fence_device=lacks_fence_device(store),
         unused=list_unused_nodes(store),
-        dead_links=list_links_left_down(store),
+        dead_links=[link for link in list_fallen_links(store) if all(nodes.get(end) == "member" for end in link.nodes)],
         find_connected=lambda: list_connected_nodes(store),
         find_manual_work=lambda: _find_manual_work(store),
     )

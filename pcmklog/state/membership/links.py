@@ -63,6 +63,13 @@ def list_links_left_down(store: Store) -> list[DeadLink]:
     return found
 
 
+def list_fallen_links(store: Store) -> list[DeadLink]:
+    """Return the links whose last message says that they are down, whatever is known about the other links."""
+    pairs = _read_histories(store).items() if store.has(DOWN) else ()
+    outages = (find_outage(link, pair, history, None, inf) for pair, links in pairs for link, history in links.items())
+    return [outage for outage in outages if outage]
+
+
 def count_links_left(store: Store, pair: Pair) -> int:
     """Return how many links between two nodes are not known to be down when the logs end."""
     histories = _read_histories(store).get(pair, {})

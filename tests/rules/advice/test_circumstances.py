@@ -151,7 +151,8 @@ def test_a_resource_whose_monitor_failed_has_run(tmp_path):
         "Result of stop operation for new on a: ok",
     )
     lines = (f"Nov 22 07:34:1{n} a pacemaker-controld[7]:  notice: {text}\n" for n, text in enumerate(results))
-    (tmp_path / "messages").write_text("".join(lines))
+    later = "Nov 22 07:50:00 a pacemaker-controld[7]:  notice: State transition S_TRANSITION_ENGINE -> S_IDLE\n"
+    (tmp_path / "messages").write_text("".join(lines) + later)
     assert read_state(tmp_path).untried == {"new"}
 
 

@@ -10,6 +10,7 @@ from pcmklog.rules.advice.conditions import CHECKS
 from pcmklog.rules.advice.environment import stack_environment
 from pcmklog.rules.advice.final_state import FinalState, read_final_state
 from pcmklog.rules.advice.hazard_steps import is_dormant, render_template, write_condition, write_warning
+from pcmklog.rules.advice.passages import choose_passages
 from pcmklog.rules.advice.plan import Action, Stage, plan_actions
 from pcmklog.rules.advice.recovery import Recovery
 from pcmklog.rules.advice.runbook import load_guides
@@ -63,7 +64,7 @@ def test_a_partition_names_only_sides_that_exist(running, apart, sides):
 )
 def test_an_edit_is_followed_by_the_restart_that_applies_it(code, sample, guide):
     advice = " ".join(examine_sample(code, sample).advice.split())
-    assert f"{load_guides()[guide]['outline']} See `pcmklog explain {guide}`." in advice
+    assert f"{choose_passages(load_guides()[guide]['outline'])} See `pcmklog explain {guide}`." in advice
 
 
 @pytest.mark.parametrize(("third", "is_silent"), [({}, True), ({"c": "down"}, False)])

@@ -13,6 +13,7 @@ from pcmklog.rules.advice.cautions import load_cautions
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.guard import load_risks
+from pcmklog.rules.advice.passages import choose_passages
 from pcmklog.rules.advice.recovery import Recovery, Ruling
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.advice.resource_cautions import describe_runbook
@@ -60,7 +61,8 @@ def render(folder, files, step, **values):
 
 def list_cases(step, risk):
     """Return the names of the cautions of a risk that a step shows, in its first line."""
-    patterns = {case: re.sub(r"\\{\w+\\}", ".+", re.escape(own)) for case, own in load_risks()[risk].caution.items()}
+    texts = {case: choose_passages(own) for case, own in load_risks()[risk].caution.items()}
+    patterns = {case: re.sub(r"\\{\w+\\}", ".+", re.escape(own)) for case, own in texts.items()}
     return [case for case, pattern in patterns.items() if re.search(pattern, step.text.splitlines()[0])]
 
 

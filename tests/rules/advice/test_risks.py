@@ -10,6 +10,7 @@ from pcmklog.pipeline import examine
 from pcmklog.rules.advice.edits import Assessment
 from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.rules.advice.guard import CAUTION, load_risks, write_plain_step
+from pcmklog.rules.advice.passages import choose_passages
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.rules.advice.risks import assess_risk
 from pcmklog.rules.engine.user_steps import check_step
@@ -50,7 +51,7 @@ def render(folder, files, step, **values):
 def list_cases(step, risk):
     """Return the names of the cautions of a risk that a step shows, in its first line."""
     entry, first = load_risks()[risk], step.text.splitlines()[0]
-    texts = {**entry.caution, "general": entry.general}
+    texts = {**entry.caution, "general": choose_passages(entry.general, lambda _: False)}
     parts = {case: text.replace("}", "{").split("{")[::2] for case, text in texts.items() if text}
     return [case for case, own in parts.items() if first.startswith(CAUTION) and all(part in first for part in own)]
 
