@@ -151,8 +151,11 @@ def test_a_resource_whose_monitor_failed_has_run(tmp_path):
         "Result of stop operation for new on a: ok",
     )
     lines = (f"Nov 22 07:34:1{n} a pacemaker-controld[7]:  notice: {text}\n" for n, text in enumerate(results))
-    later = "Nov 22 07:50:00 a pacemaker-controld[7]:  notice: State transition S_TRANSITION_ENGINE -> S_IDLE\n"
-    (tmp_path / "messages").write_text("".join(lines) + later)
+    (tmp_path / "messages").write_text("".join(lines))
+    states = {"ip": "Started a", "db": "Stopped", "new": "Stopped"}
+    listed = "".join(f" {name}\t(ocf::heartbeat:anything):\t{state}\n" for name, state in states.items())
+    header = "Stack: corosync\nCurrent DC: a (version 2.0.5) - partition with quorum\n\nOnline: [ a ]\n\n"
+    (tmp_path / "crm_mon.txt").write_text(f"{header}Full list of resources:\n\n{listed}")
     assert read_state(tmp_path).untried == {"new"}
 
 
