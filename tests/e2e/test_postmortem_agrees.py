@@ -105,9 +105,9 @@ def test_the_undated_mark_of_a_later_boot_is_no_evidence(run):
     assert "systemd-journald: -- Boot" not in text
 
 
-def test_a_shutdown_that_still_hangs_gets_a_step_after_the_repair_of_its_cause():
+def test_a_shutdown_that_still_hangs_gets_a_step_before_the_repair_of_its_cause():
     steps = write_postmortem("bundles/plugin-v0-with-v1.tar.bz2").partition("## What to do")[2]
-    assert "\n2. The shutdown of Pacemaker on node2 had not finished" in steps
+    assert "\n1. The shutdown of Pacemaker on node2 had not finished" in steps
 
 
 def test_a_clock_that_is_a_millisecond_ahead_moves_no_line_into_the_second_before():

@@ -38,12 +38,12 @@ FIRST_STEPS = {
     "FRK207/bad-foreign-process": "the process that holds the socket",
     "FRK210/bad-watchdog-timeout": "stonith-watchdog-timeout --delete",
     "FRK210/bad-watchdog-too-short": "twice SBD_WATCHDOG_TIMEOUT",
-    "VER302/bad": "with `ver: 1`",
+    "VER302/bad": "set `ver: 1`",
     "VER303/bad": "chkconfig pacemaker off",
     "VER308/bad": "Set `ver:`",
     "VER309/bad-build-without-cman": "built for this stack",
     "VER309/bad-plugin-under-cman": "Remove the `service { name: pacemaker }` block",
-    "VER313/bad": "the same `service { name: pacemaker }` block",
+    "VER313/bad": "add the block if it is missing",
 }
 
 
