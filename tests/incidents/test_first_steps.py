@@ -18,7 +18,7 @@ OFF = [(at, node, text.replace("(reboot)", "(off)")) for at, node, text in LOST]
 SCREENS = {
     "storage/iscsi_startup_manual": ["return to plans1", "--cleanup"],
     "storage/drbd_split_brain": ["1. The copies of r0 may differ", "2. Back up both copies", "Repair the link"],
-    "storage/all_paths_lost": ["Power on scans1", "multipath -ll", "Start the cluster"],
+    "storage/all_paths_lost": ["If scans1 is off", "multipath -ll", "Start the cluster"],
 }
 
 
