@@ -32,7 +32,7 @@ import re
 import shlex
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from copy import deepcopy
-from dataclasses import dataclass, field, replace
+from dataclasses import replace
 from itertools import count, pairwise
 from typing import Literal, NamedTuple
 
@@ -45,7 +45,6 @@ from pcmklog.rules.advice.guard import (
     HARMLESS,
     STATED_GOAL,
     Signs,
-    choose_gravest,
     continue_sentence,
     guard_step,
     list_marks,
@@ -56,6 +55,7 @@ from pcmklog.rules.advice.guard import (
 from pcmklog.rules.advice.passages import choose_passages
 from pcmklog.rules.advice.runbook import load_runbooks
 from pcmklog.rules.advice.signs import list_signs
+from pcmklog.rules.advice.step_draft import StepDraft
 from pcmklog.rules.advice.step_guard import StepGuard
 from pcmklog.rules.advice.table import FAILED_STOP, WORKING_FENCING, Choice, Spelling, find_by_spelling, load_commands
 from pcmklog.state.nodes.stacks import CMAN, PLUGIN, SYSV
@@ -72,7 +72,6 @@ ABOUT_PACEMAKER = re.compile(r"[Pp]acemaker|\b(?:crm_\w+|pcs|stonith_admin|cibad
 STACK_LABELS = {"With CMAN:": CMAN, "With Corosync 1.x:": PLUGIN, "On SysV:": SYSV}
 PLACES = {"any": "any node", "each": "each node"}
 INDENT = "   "
-SAME_CAUTION = "Caution: the same applies here."
 NOT_YET = "This can stop services or fence a node, so follow the steps for the incident, or first read"
 RUNS_NOTHING = "runs nothing"  # a value that is set if the node of a command has no service or quorum to lose
 DANGER = "Danger:"
@@ -84,43 +83,6 @@ class Reference(NamedTuple):
 
     name: str
     arguments: Mapping[str, str]
-
-
-@dataclass
-class _Step:
-    """The lines of a step while it is rendered."""
-
-    lines: list[str] = field(default_factory=list)
-    notes: list[str] = field(default_factory=list)
-    cautions: list[str] = field(default_factory=list)  # for its risks; they are among its lines
-    additions: list[str] = field(default_factory=list)  # what else this cluster needs; they end the step
-    place: str | None = None  # of the command in the last line; None below a sentence
-    warning: str = ""  # of the last command
-    commands: list[str] = field(default_factory=list)
-    command_lines: list[str] = field(default_factory=list)
-    effects: list[str] = field(default_factory=list)
-    changes: list[tuple[str, str, str]] = field(default_factory=list)
-    is_safe: bool = True
-    edits: list[Edit] = field(default_factory=list)
-    refusal: str = ""  # why the last command is not advised
-    harmless: list[bool] = field(default_factory=list)  # of each mark and command that does more than read
-
-    def finish(self) -> AdviceStep:
-        return AdviceStep(
-            "\n".join((*self.lines, *dict.fromkeys(self.additions))),
-            tuple(self.commands),
-            self.is_safe,
-            command_lines=tuple(self.command_lines),
-            effect=choose_gravest(self.effects),
-            changes=tuple(self.changes),
-            is_harmless=bool(self.harmless) and all(self.harmless),
-            additions=tuple(line.strip() for line in self.additions),
-        )
-
-    def add_effect(self, effect: str, *, is_harmless: bool) -> None:
-        self.effects.append(effect)
-        if effect != "reads":
-            self.harmless.append(is_harmless)
 
 
 def render_advice(template: str, environment: Environment, lookup: Lookup | None = None) -> str:
@@ -258,7 +220,7 @@ def describe_place(on: str, node: str | None, all_nodes: frozenset[str] = frozen
     return PLACES.get(on, on)
 
 
-def _introduce(step: _Step, warning: str, place: str, releases: str) -> None:
+def _introduce(step: StepDraft, warning: str, place: str, releases: str) -> None:
     """Write what comes between a sentence and its command: the warning, the place, and the releases that have it."""
     where = f"On {place}{f' ({releases})' if releases else ''}:"
     follows_sentence = step.place is None and bool(step.lines)
@@ -325,6 +287,25 @@ def _write_refusal(spelling: Spelling, edit: Edit, failure: str) -> str:
     )
 
 
+def _record_command(step: StepDraft, name: str, spellings: Sequence[Spelling], on: str, lookup: Lookup) -> None:
+    """Note what a command does.  The first spelling is the chosen one, and the others are its alternatives."""
+    chosen = spellings[0]
+    step.commands.append(name)
+    step.add_effect(chosen.effect, is_harmless=chosen.is_harmless)
+    step.command_lines += (fill_command(run, lookup) for one in spellings for run in one.run)
+    if chosen.effect != "reads":
+        step.changes += ((fill_command(run, lookup), on, lookup("node") or "") for run in chosen.run)
+    step.is_safe &= not chosen.is_drastic
+
+
+def _add_forecast(spelling: Spelling, forecast: Forecast) -> Spelling:
+    """Return a spelling with the caution of a forecast, unless it has its own."""
+    if not forecast.caution or spelling.precondition:
+        return spelling
+    consequence, precondition = map(_flatten, forecast.caution)
+    return replace(spelling, consequence=consequence, precondition=precondition)
+
+
 def _flatten(text: str) -> str:
     """Return a sentence with names from a bundle so that none of them can pass for a command."""
     return " ".join(text.replace("`", "'").split())
@@ -356,14 +337,14 @@ class _Renderer:
                 return None
         guarded = guard_step(text, self.signs)
         goals = [*map(self._read_goal, LAID_OUT_GOAL.findall(guarded))]
-        step, guarded = _Step(), LAID_OUT_GOAL.sub("", guarded).strip() if goals else guarded.removesuffix("\n")
+        step, guarded = StepDraft(), LAID_OUT_GOAL.sub("", guarded).strip() if goals else guarded.removesuffix("\n")
         guarded = choose_passages(self._replace_if_harmful(guarded), self._is_possible)
         for goal in (goal for goal in goals if goal.get("sets")):
             self._try_edits(step, load_commands()["reload-corosync-conf"].default, goal.get)
         for part in _split_parts(self._choose_by_stack(guarded.split("\n"))):
             if step.commands and self._lacks_argument(part):
                 continue
-            before = deepcopy(step) if step.lines else _Step()
+            before = deepcopy(step) if step.lines else StepDraft()
             self._add_cautions(step, part)
             for line in part:
                 self._add_line(step, line)
@@ -388,7 +369,7 @@ class _Renderer:
             return split_template(lay_out_template(f"1. {replacement}"))[1].rstrip()
         return self.guard.drop_wants(text)
 
-    def _add_cautions(self, step: _Step, part: Sequence[str]) -> None:
+    def _add_cautions(self, step: StepDraft, part: Sequence[str]) -> None:
         """Add the cautions for the risks of some sentences and their commands, unless the step already has them."""
         text = "\n".join(part)
         commands = [(name, self._bind(own)) for name, own in map(parse_reference, LAID_OUT_REFERENCE.findall(text))]
@@ -450,7 +431,7 @@ class _Renderer:
             values["when"] = self._fill_text(values["when"], self.lookup)
         return Goal(name, tuple(_split_nodes(values.pop("node", ""))), form, (*values.items(),))
 
-    def _add_line(self, step: _Step, line: str) -> None:
+    def _add_line(self, step: StepDraft, line: str) -> None:
         code = line.strip()[1:-1] if COMMAND.fullmatch(line.strip()) else ""
         if code.startswith("@"):
             self._add_reference(step, parse_reference(code))
@@ -464,7 +445,7 @@ class _Renderer:
             step.is_safe &= not line.lstrip().startswith(f"{DANGER} ")  # as the author of a rule may write
             step.lines.append(self._fill_text(line, self.lookup))
 
-    def _try_edits(self, step: _Step, spelling: Spelling, lookup: Lookup) -> Forecast:
+    def _try_edits(self, step: StepDraft, spelling: Spelling, lookup: Lookup) -> Forecast:
         """Return what a command would do after the earlier ones of its step, and note in the step if it is refused."""
         if spelling.is_free_form:
             self.forecast = None
@@ -478,39 +459,41 @@ class _Renderer:
             step.refusal = _write_refusal(spelling, edits[0], forecast.failure)
         return forecast
 
-    def _add_reference(self, step: _Step, reference: Reference) -> None:
+    def _add_reference(self, step: StepDraft, reference: Reference) -> None:
         choice = load_commands()[reference.name].choose(self.environment)
         if choice is None:
             return
         spelling, lookup = choice.spelling, self._bind(reference.arguments)
         commands = [f"{INDENT}{line}" for line in _render_commands(choice, lookup)]
-        on = fill_command(reference.arguments["on"], self.lookup) if "on" in reference.arguments else spelling.on
-        if any(map(self.lookup, PLACEHOLDER.findall(on))):  # no name for a command, but good in a sentence
-            on = self._fill_text(on, self.lookup)
+        on = self._choose_target(reference, spelling)
         place = describe_place(on, lookup("node"), self.environment.nodes)
         if place == step.place and set(commands) <= set(step.lines):
             return
-        forecast = self._try_edits(step, spelling, lookup)
-        if forecast.caution and not spelling.precondition:
-            consequence, precondition = map(_flatten, forecast.caution)
-            spelling = replace(spelling, consequence=consequence, precondition=precondition)
-        warning = self._render_warning(spelling, lookup)
-        if spelling.if_stopped and on == "node" and self.guard.runs_nothing(lookup("node")):
-            sentences = (sentence for one in (spelling, *choice.alternatives) for sentence in one.if_stopped)
-            warning = " ".join(dict.fromkeys(sentences))
-        is_repeated = place == step.place and warning == step.warning  # it stands above the previous command
-        is_known = warning and warning == step.warning and not spelling.is_drastic
-        shown = "" if is_repeated else SAME_CAUTION if is_known else warning
+        spelling = _add_forecast(spelling, self._try_edits(step, spelling, lookup))
+        warning = self._choose_warning(spelling, choice, on, lookup)
+        shown = step.shorten_warning(warning, place, is_drastic=spelling.is_drastic)
         _introduce(step, shown, place, self.environment.describe_undecided(spelling.when))
         step.warning = warning
         step.lines += commands
-        step.commands.append(reference.name)
-        step.add_effect(spelling.effect, is_harmless=spelling.is_harmless)
-        step.command_lines += (fill_command(run, lookup) for one in (spelling, *choice.alternatives) for run in one.run)
-        if spelling.effect != "reads":
-            step.changes += ((fill_command(run, lookup), on, lookup("node") or "") for run in spelling.run)
-        step.is_safe &= not spelling.is_drastic
+        _record_command(step, reference.name, (spelling, *choice.alternatives), on, lookup)
         step.place = "" if choice.alternatives else place  # what follows an alternative must not seem part of it
+        self._add_note(step, spelling, lookup)
+
+    def _choose_target(self, reference: Reference, spelling: Spelling) -> str:
+        """Return where a command is typed, as its reference or else the table says."""
+        on = fill_command(reference.arguments["on"], self.lookup) if "on" in reference.arguments else spelling.on
+        if any(map(self.lookup, PLACEHOLDER.findall(on))):  # no name for a command, but good in a sentence
+            return self._fill_text(on, self.lookup)
+        return on
+
+    def _choose_warning(self, spelling: Spelling, choice: Choice, on: str, lookup: Lookup) -> str:
+        """Return the warning for a command, which can differ on a node that runs nothing."""
+        if spelling.if_stopped and on == "node" and self.guard.runs_nothing(lookup("node")):
+            sentences = (sentence for one in (spelling, *choice.alternatives) for sentence in one.if_stopped)
+            return " ".join(dict.fromkeys(sentences))
+        return self._render_warning(spelling, lookup)
+
+    def _add_note(self, step: StepDraft, spelling: Spelling, lookup: Lookup) -> None:
         if spelling.note and spelling.note not in self.notes and lookup("note") != "no":
             self.notes.add(spelling.note)
             step.notes.append(f"{INDENT}{spelling.note}")
@@ -527,7 +510,7 @@ class _Renderer:
         warning = f"{word} this {consequence}. Do it only if {spelling.precondition}."
         return self._fill_text(choose_passages(warning, self._is_possible), lookup)
 
-    def _add_literal(self, step: _Step, code: str, indent: str) -> None:
+    def _add_literal(self, step: StepDraft, code: str, indent: str) -> None:
         command = find_by_spelling(code)
         choice = command.choose(self.environment) if command else None
         step.commands.append(command.name if command else "")

@@ -1,0 +1,56 @@
+"""Collect the lines, commands and effects of a step while render.py writes it."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+from pcmklog.model import AdviceStep
+from pcmklog.rules.advice.edits import Edit
+from pcmklog.rules.advice.guard import choose_gravest
+
+SAME_CAUTION = "Caution: the same applies here."
+
+
+@dataclass
+class StepDraft:
+    """The lines of a step while it is rendered."""
+
+    lines: list[str] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
+    cautions: list[str] = field(default_factory=list)  # for its risks; they are among its lines
+    additions: list[str] = field(default_factory=list)  # what else this cluster needs; they end the step
+    place: str | None = None  # of the command in the last line; None below a sentence
+    warning: str = ""  # of the last command
+    commands: list[str] = field(default_factory=list)
+    command_lines: list[str] = field(default_factory=list)
+    effects: list[str] = field(default_factory=list)
+    changes: list[tuple[str, str, str]] = field(default_factory=list)
+    is_safe: bool = True
+    edits: list[Edit] = field(default_factory=list)
+    refusal: str = ""  # why the last command is not advised
+    harmless: list[bool] = field(default_factory=list)  # of each mark and command that does more than read
+
+    def finish(self) -> AdviceStep:
+        """Return the completed step."""
+        return AdviceStep(
+            "\n".join((*self.lines, *dict.fromkeys(self.additions))),
+            tuple(self.commands),
+            self.is_safe,
+            command_lines=tuple(self.command_lines),
+            effect=choose_gravest(self.effects),
+            changes=tuple(self.changes),
+            is_harmless=bool(self.harmless) and all(self.harmless),
+            additions=tuple(line.strip() for line in self.additions),
+        )
+
+    def add_effect(self, effect: str, *, is_harmless: bool) -> None:
+        """Note the effect of a sentence or a command."""
+        self.effects.append(effect)
+        if effect != "reads":
+            self.harmless.append(is_harmless)
+
+    def shorten_warning(self, warning: str, place: str, *, is_drastic: bool) -> str:
+        """Return what is shown of a warning that the previous command may have too."""
+        if place == self.place and warning == self.warning:
+            return ""
+        return SAME_CAUTION if warning and warning == self.warning and not is_drastic else warning
