@@ -221,9 +221,10 @@ FORMS: dict[str, Form] = {
         loop=CheckedByLoader(guide_for=WORDS, until_for=WORDS),
         until=WORDS,
         replication=Keys("roles backup rivals writers off stopped"),
-        caution=Keys("plug taken monitor split"),
+        caution=Keys("plug outage taken monitor split"),
         withheld=Keys(
-            "until until-also until-hazard until-unseen until-later hazard unseen unseen-note unspelled guides runbooks"
+            "until until-also until-hazard until-unseen until-later until-stopped "
+            "hazard unseen unseen-note unspelled guides runbooks"
         ),
         standing=WORDS,
         unmet=WORDS,

@@ -167,7 +167,7 @@ def _explain_cluster(
                 report = _add_open_stops(store, report)
         if diagnosis and has_leads and place < MAX_WITH_LINES:
             report = _add_key_lines(store, report, findings, own)
-        yield _add_advice(store, report, has_settings=diagnosis is not None and place < MIN_DIAGNOSED)
+        yield _add_advice(store, report, own, has_settings=diagnosis is not None and place < MIN_DIAGNOSED)
 
 
 def _add_durations(store: Store, report: IncidentReport) -> IncidentReport:
@@ -200,13 +200,16 @@ def _add_key_lines(
     return report
 
 
-def _add_advice(store: Store, report: IncidentReport, *, has_settings: bool) -> IncidentReport:
+def _add_advice(
+    store: Store, report: IncidentReport, incidents: Sequence[Incident], *, has_settings: bool
+) -> IncidentReport:
     """Return the report with its settings and steps.  A part of a plan could do harm, so it fails whole."""
     if has_settings:
         with contain_errors(store, "the search for deciding settings"):
             report = _add_decisions(store, report)
     with contain_errors(store, "the choice of steps"):
-        return add_actions(store, report, read_final_state(store), get_recorder(store, report.incident.id))
+        recorder, is_first = get_recorder(store, report.incident.id), report.incident.id == incidents[0].id
+        return add_actions(store, report, read_final_state(store), recorder, starts_cluster=is_first)
     return report
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 from math import inf
@@ -22,6 +22,7 @@ from pcmklog.incidents.steps.completion import (
 )
 from pcmklog.incidents.steps.done import find_step_done
 from pcmklog.incidents.steps.remedies import CLEANUP, CLEANUP_OF_NODE, advise_recovery
+from pcmklog.incidents.steps.stopped_cluster import add_cluster_start, keep_next_step
 from pcmklog.incidents.trace import Recorder
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, AdviceStep
@@ -30,7 +31,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.circumstances import is_possible
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.passages import choose_passages
-from pcmklog.rules.advice.plan import Action, is_risky, plan_actions
+from pcmklog.rules.advice.plan import Action, Plan, is_risky, plan_actions
 from pcmklog.rules.engine import causes
 from pcmklog.state.history.change import Change
 from pcmklog.state.history.changes import read_change_history
@@ -45,9 +46,17 @@ DELETED = "Nothing is left to repair: the configuration no longer has {names}."
 
 
 def add_actions(
-    store: Store, report: IncidentReport, state: FinalState, recorder: Recorder | None = None
+    store: Store,
+    report: IncidentReport,
+    state: FinalState,
+    recorder: Recorder | None = None,
+    *,
+    starts_cluster: bool = False,
 ) -> IncidentReport:
-    """Return the report with the steps that undo its chains, repair what made it worse, and end what lasts."""
+    """Return the report with the steps that undo its chains, repair what made it worse, and end what lasts.
+
+    Only one incident of a cluster `starts_cluster` if all nodes were stopped afterwards.
+    """
     note = partial(_note_pass, recorder or Recorder(is_on=False))
     actions = note("choose_repairs", _drop_needless(store, report, choose_repairs(store, report)))
     left, repairs = _drop_done(store, report, [*actions, *_advise_way_back(store, report)])
@@ -62,12 +71,28 @@ def add_actions(
     confined = [action._replace(resources=_list_reached(report, action)) for action in actions]
     attrd = {own.node for own in report.findings if own.severity in GRAVE and get_role(own.daemon) == "attrd"}
     state = replace(state, without_attrd=attrd) if attrd else state
-    plan = plan_actions(confined, state.with_nodes(failed) if failed else state, at_stake)
-    plan = plan.as_prevention() if is_restored(store, report) or _is_latent(report, state) else plan
+    make_plan = partial(plan_actions, state=state.with_nodes(failed) if failed else state, at_stake=at_stake)
+    is_over = is_restored(store, report) or _is_latent(report, state)
+    plan = make_plan(confined).as_prevention() if is_over else make_plan(confined)
+    if starts_cluster:
+        plan = _start_stopped_cluster(store, report, confined, plan, make_plan)
     note("plan_actions", plan.actions)
     prevention = tuple(choose_passages(lesson, partial(is_possible, state)) for lesson in report.prevention)
     verification = advise_verification(store, report, plan.actions)
     return replace(report, tests=tests, plan=plan, verification=verification, prevention=prevention)
+
+
+def _start_stopped_cluster(
+    store: Store,
+    report: IncidentReport,
+    actions: Sequence[Action],
+    plan: Plan,
+    make_plan: Callable[[Sequence[Action]], Plan],
+) -> Plan:
+    """Return the plan for some actions, made anew if it would leave the cluster stopped on all nodes."""
+    is_over = not any(action.restores for action in plan.actions)
+    extended = add_cluster_start(store, report, actions, is_over=is_over)
+    return keep_next_step(make_plan(extended), plan) if extended else plan
 
 
 def _is_latent(report: IncidentReport, state: FinalState) -> bool:

@@ -19,6 +19,7 @@ from pcmklog.rules.engine.causes import is_setting, load_graph
 from pcmklog.state.nodes.presence import find_lasting_start, find_node_states
 from pcmklog.state.nodes.run_index import find_running_pacemaker, has_pacemaker_started
 from pcmklog.state.nodes.stacks import find_stack
+from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, read_runs
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -31,7 +32,7 @@ def advise_on_stack(store: Store, report: IncidentReport, chosen: Sequence[Actio
     graph = load_graph()
     if list_started(chosen):
         orphaned = (finding for finding in report.findings if finding.code in graph.orphans and not finding.variant)
-        yield from _make_action(store, next((f for f in orphaned if _are_in_the_way(store, f)), None), "end-orphans")
+        yield from _advise_on_orphans(store, next((f for f in orphaned if _are_in_the_way(store, f)), None))
     elif report.root.code in graph.daemon_ends:
         unsaved = (f for f in report.findings if f.code in graph.unsaved and _is_running_since(store, f))
         yield from _make_action(store, next(unsaved, None), "resume-writes")
@@ -63,6 +64,20 @@ def _is_of_child(finding: Finding) -> bool:
 def _make_action(store: Store, finding: Finding | None, entry: str) -> Iterator[Action]:
     if finding and (step := render_step(store, finding, get_step(entry), {})):
         yield Action(step, (finding.node,), origin=(entry,))
+
+
+def _advise_on_orphans(store: Store, orphans: Finding | None) -> Iterator[Action]:
+    """Yield the step that ends leftover daemons.  It warns of the controller's exit unless none was ever started."""
+    if orphans is not None:
+        lacks_controller = _never_had_controller(store, orphans.node or "")
+        yield from _make_action(store, orphans, "end-orphans-without-controller" if lacks_controller else "end-orphans")
+
+
+def _never_had_controller(store: Store, node: str) -> bool:
+    """Return whether a node's log covers each start of Corosync and pacemakerd, and shows no controller."""
+    runs = [run for run in read_runs(store) if run.node == node]
+    starts = [run.began for run in runs if run.role in (MCP, MESSAGING)]
+    return bool(starts) and None not in starts and all(run.role != "controller" for run in runs)
 
 
 def _advise_on_leftovers(store: Store, report: IncidentReport) -> Iterator[Action]:

@@ -332,8 +332,12 @@ def _can_set_off(action: Action, hazard: Hazard, state: FinalState) -> bool:
 
 def _find_guarded(body: Sequence[Action], hazard: Hazard, state: FinalState) -> int | None:
     """Return the place of the first repair that can set a hazard off; a runbook that is given has been ruled on."""
-    repairs = ((n, own) for n, own in enumerate(body) if own.stage != Stage.RUNBOOK and not own.is_preamble)
+    repairs = ((n, own) for n, own in enumerate(body) if own.stage != Stage.RUNBOOK and not _only_prepares(own))
     return next((place for place, action in repairs if _can_set_off(action, hazard, state)), None)
+
+
+def _only_prepares(action: Action) -> bool:
+    return action.is_preamble and action.step.effect != "interrupts"
 
 
 def _warn(hazards: Iterable[Hazard], state: FinalState, stage: Stage, *, restores: bool) -> list[Action]:

@@ -19,6 +19,7 @@ from pcmklog.rules.advice.resource_cautions import describe_runbook, list_warned
 from pcmklog.rules.advice.runbook import (
     FAILURE_CLEARED,
     MISSING_DAEMONS,
+    NODE_RESTARTED,
     NODE_RUNS,
     REPLACES,
     STANDBY_ENDED,
@@ -135,7 +136,19 @@ class Recovery:
             for special in map(self._rule_on, list_special_cases(general.goal, self.state)):
                 if special.steps:
                     return special
-        return general
+        return self._split_restart(general.goal) if _needs_outage(general, self.state) else general
+
+    def _split_restart(self, restart: Goal) -> Ruling:
+        """Return a stop that precedes the repairs, and a withheld start that is judged on the state after that stop."""
+        words, values = load_words(), list_values(restart)
+        start = Goal(NODE_RUNS, restart.nodes, values=(*restart.values, (REPLACES, restart.name)))
+        after = Recovery(self.state.with_nodes(dict.fromkeys(restart.nodes, "stopped")))
+        hazards = [hazard for hazard in after.state.hazards if is_withheld_by(hazard, start, after.state)]
+        unmet = after._find_unmet(start) or Objection()
+        until = [fill_text(words.withheld["until-stopped"], values.get), *unmet.until]
+        stop = render_template(words.caution["outage"], self.state.environment, values)
+        checks = [*_write_preparations(restart, self.state), *stop]
+        return Ruling(start, (), hazards, unmet.reason, checks=checks, until=until, is_refused=unmet.is_refused)
 
     def _rule_on(self, goal: Goal) -> Ruling:
         state = self.state
@@ -231,6 +244,17 @@ class Recovery:
         yield from describe_runbook(goal, self.state, list_warned_by_command(goal, self.state))
         if not self._given and (unseen := self._list_unseen(goal)):
             yield name_hazards(load_words().withheld["unseen-note"], unseen, "or")
+
+
+def _needs_outage(ruling: Ruling, state: FinalState) -> bool:
+    """Return whether a withheld restart waits for a separated node's services, which nothing else would stop."""
+    goal = ruling.goal
+    if goal.name != NODE_RESTARTED or len(goal.nodes) != 1 or ruling.is_refused:
+        return False
+    if state.nodes.get(goal.node) != "separated" or goal.node in state.without_attrd:
+        return False
+    is_host = any(place.state == "running" and goal.node in place.nodes for place in state.find_places().values())
+    return is_host and any(hazard.kind == "partition" for hazard in ruling.hazards)
 
 
 def _write_checks(goal: Goal, state: FinalState) -> Iterator[AdviceStep]:

@@ -84,6 +84,17 @@ def is_cluster_stopped(store: Store, node: str) -> bool:
     return not (find_running_pacemaker(store, node) or find_running_pacemaker(store, node, MCP))
 
 
+def find_cluster_stop(store: Store) -> float | None:
+    """Return when the last node was stopped, if each node's own log ends with an orderly stop of the cluster."""
+    ends = []
+    for node, state in map_last_states(store).items():
+        run = find_last_run(store, node, MESSAGING, inf)
+        if state not in WITHOUT_COROSYNC or run is None or run.how != "stopped" or run.ended is None:
+            return None
+        ends.append(run.ended)
+    return max(ends, default=None)
+
+
 def list_unconfirmed(store: Store) -> set[str]:
     """Return the nodes that have no logs, and that no status shows."""
     placement = load_last_placement(store)

@@ -17,6 +17,7 @@ from pcmklog.rules.advice.runbook import load_guides
 from pcmklog.state.fencing.loops import is_in_loop
 from pcmklog.state.fencing.requests import FencingRow
 from pcmklog.state.hazards import Hazard
+from pcmklog.state.resources.places import Place
 from tests.rules.checks.bundles import corosync, write
 from tests.support.rule_samples import examine_sample
 
@@ -105,3 +106,46 @@ def test_a_fencing_loop_is_broken_before_the_repair_and_the_node_returns_after_i
     assert "may still use shared data" in warning.text
     assert (stopgap.effect, start.commands, cleanup.commands) == ("changes", (), ())
     assert "explain node-runs" in start.text
+
+
+def plan_restart_of_separated_node(host, *hazards):
+    """Return the plan that repairs and restarts n1, while n2 waits without quorum."""
+    state = replace(
+        WELL,
+        nodes={"n1": "separated", "n2": "separated"},
+        hazards=[Hazard("partition", ("n2",), is_idle=True), *hazards],
+        find_places=lambda: {"db": Place("running", (host,))},
+    )
+    [repair] = render_template("[changes] Repair <node>.\n@goal node-restarted", state.environment, {"node": "n1"})
+    return plan_actions([Action(repair, ("n1",))], state).actions
+
+
+def test_a_separated_node_that_runs_services_is_stopped_before_its_repair_and_started_after_it():
+    stop, repair, start = (action.step for action in plan_restart_of_separated_node("n1"))
+    assert (stop.effect, repair.text) == ("interrupts", "Repair n1.")
+    assert "Decide when you can accept" in stop.text
+    assert "Then start the cluster on n1" in start.text
+    assert "runs no service" not in start.text
+
+
+def test_the_stop_of_a_separated_node_comes_after_the_warnings():
+    warning, stop, *_ = plan_restart_of_separated_node("n1", Hazard("dlm"))
+    assert (warning.stage, stop.step.effect) == (Stage.HAZARD, "interrupts")
+
+
+def test_a_separated_node_without_services_needs_no_outage():
+    assert all(action.step.effect != "interrupts" for action in plan_restart_of_separated_node("n2"))
+
+
+@pytest.mark.parametrize(
+    ("kind", "runbook"),
+    [
+        ("partition", "node-restarted"),
+        ("partition", "corosync-reloaded"),
+        ("partition", "node-runs"),
+        ("no-quorum", "node-restarted"),
+        ("no-quorum", "pacemaker-restarted"),
+    ],
+)
+def test_a_wait_for_the_end_of_services_states_the_decision_that_ends_them(kind, runbook):
+    assert "you have decided" in write_condition(Hazard(kind, ("n2",)), Goal(runbook, ("n1",)), WELL)
