@@ -155,7 +155,7 @@ FORMS: dict[str, Form] = {
     "incidents/lessons.toml": Keys(reason=Names(Keys("cause prevent of_path"))),
     "incidents/sequences/faults.toml": Keys(fault=RECORD, missing=Keys("unlogged_starts unclean_stop daemon_killed")),
     "incidents/story/story.toml": Keys(
-        "consequences milestones", reactions=Names(Keys("links unless text needs_outage"))
+        "consequences milestones responses", reactions=Names(Keys("links unless text needs_outage"))
     ),
     "ingest/catalog/meanings.toml": Keys(subjects=WORDS, wordings=WORDS, kinds=Names(WORDS)),
     "ingest/time/sync/pairs.toml": Keys(pair=RECORD),

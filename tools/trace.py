@@ -6,7 +6,6 @@ import argparse
 import re
 import sys
 from collections.abc import Iterator, Sequence
-from difflib import SequenceMatcher
 from pathlib import Path
 
 from pcmklog.incidents.claims import AnyClaim
@@ -19,10 +18,8 @@ from pcmklog.incidents.trace import Item, Recorder, get_recorder, start_trace
 from pcmklog.model import PcmklogError
 from pcmklog.pipeline import assemble_report, examine, explain
 from pcmklog.query.examined import Examined
-from pcmklog.report import use_report_zone
 from pcmklog.report.data.types import Report
 from pcmklog.report.privacy.redactor import Redactor
-from pcmklog.report.text import summary
 from pcmklog.report.wording import escape_controls
 from pcmklog.rules.advice.plan import Action
 
@@ -63,7 +60,7 @@ def write_trace(report: IncidentReport, recorder: Recorder) -> Iterator[str]:
 
 
 def write_remarks(report: Report, incident: str) -> Iterator[str]:
-    """Yield the settings of an incident and of the whole bundle, the planned work, and what the screen cut."""
+    """Yield the settings of an incident and of the whole bundle, and the planned work."""
     postmortem = report["postmortem"]
     for part in (*(entry for entry in postmortem["incidents"] if entry["id"] == incident), postmortem):
         for entry in part.get("reactions", ()):
@@ -71,11 +68,6 @@ def write_remarks(report: Report, incident: str) -> Iterator[str]:
             yield f"setting   {names}{' (minor)' if entry.get('is_minor') else ''}  {entry['text']}"
     for work in postmortem.get("planned_work", ()):
         yield f"work      {work['procedure']} {work['outcome']}{' (minor)' if work['is_minor'] else ''}  {work['text']}"
-    with use_report_zone(report):
-        uncut, shown = summary.render_uncut(report).splitlines(), summary.render(report).splitlines()
-    for tag, start, end, _, _ in SequenceMatcher(None, uncut, shown, autojunk=False).get_opcodes():
-        if tag != "equal":
-            yield from (f"cut       {line}" for line in uncut[start:end] if line)
 
 
 def _name_question(question: object) -> str:

@@ -21,7 +21,7 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
     at, on = _format_time(claim.at), _format_place(claim)
     match claim:
         case concluded.Concluded():
-            return fill_entry(claim.kind, "text", _collect_values(claim))
+            return fill_entry(claim.kind, "text", collect_values(claim))
         case concluded.NodeUnavailable():
             return _describe_absence(claim)
         case concluded.WaitsForAll():
@@ -70,14 +70,15 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
 
 def name_concluded(claim: concluded.Concluded) -> str:
     """Return a cause as a short clause to follow "because"; empty if it has none, or a name in it is not known."""
-    values = _collect_values(claim)
+    values = collect_values(claim)
     needed = PLACEHOLDER.findall(get_entry(claim.kind).because)
     if claim.is_derived and (NOBODY in values.values() or not all(map(values.get, needed))):
         return ""
     return fill_entry(claim.kind, "because", values)
 
 
-def _collect_values(claim: concluded.Concluded) -> dict[str, str]:
+def collect_values(claim: concluded.Concluded) -> dict[str, str]:
+    """Return the values for the placeholders of a claim's entry in the catalogue."""
     values = {"node": claim.node or "", "on": _format_place(claim), "role": claim.role or ""}
     values |= {"at": _format_time(claim.at), "booted": _format_time(claim.booted)}
     return values | {"length": duration(claim.seconds) if claim.seconds else ""} | dict(claim.values)

@@ -111,7 +111,7 @@ def _explain_outage(report: IncidentReport, because: str) -> str:
         return f"{describe_effect([finding], is_opening=True)}, because {because}."
     if finding.code in load_graph().halting and not (report.outages or is_trigger or finding.names_end):
         return f"{describe_effect([finding, *report.headline.also_on])} because {because}."
-    if _is_fault_in_move(report) and (harm := describe_harm(report.outages, report.state)):
+    if is_fault_in_move(report) and (harm := describe_harm(report.outages, report.state)):
         return f"{harm} During the stop, {describe_effect([finding])} because {because}."
     if len(down := {one.outage.resource for one in report.outages}) == 1:
         because = name_main_cause(report, down.pop())
@@ -121,7 +121,7 @@ def _explain_outage(report: IncidentReport, because: str) -> str:
 def _explain_fault(report: IncidentReport, because: str) -> str:
     """Return the headline of an incident without a known downtime; empty if its finding says enough."""
     finding = report.headline.finding
-    out = [one.name for one in report.state if isinstance(one, NodeEndState) and _has_stayed_out(one, report)]
+    out = [one.name for one in report.state if isinstance(one, NodeEndState) and has_stayed_out(one, report)]
     if len(out) == 1 and not report.outages and is_caused_by_change(report) and not finding.resources:
         return f"{out[0]} is out of the cluster because {because}."
     if is_late_start(finding) and is_caused_by_change(report):
@@ -139,13 +139,13 @@ def _state_events(report: IncidentReport, because: str) -> Headline:
     first, *later = (introduce_claim(claim).text for claim in events)
     harm, series = describe_harm(report.outages, report.state), _describe_series(report.series)
     text = _join(first, series, *later, harm) if report.first_failure else _join(harm, first, series)
-    cause = f"The cause: {because}." if because and _says_more(report, events) else ""
+    cause = f"The cause: {because}." if because and explains_events(report, events) else ""
     if harm or not because:
         return Headline(_join(text, cause), events)
     return Headline(_join(text, cause), events, _describe_lasting_harm(report), _describe_pause(report))
 
 
-def _says_more(report: IncidentReport, events: Sequence[Found]) -> bool:
+def explains_events(report: IncidentReport, events: Sequence[Found]) -> bool:
     """Return whether the main cause explains the events of a headline, and does not just repeat them."""
     cause, first = report.main_cause, events[0].finding
     if (
@@ -195,7 +195,7 @@ def _describe_series(kills: Sequence[Finding]) -> str:
     return f"Killed from {clock(kills[0].at)} to {clock(kills[-1].at)}: {'; '.join(by_node)}."
 
 
-def _has_stayed_out(node: NodeEndState, report: IncidentReport) -> bool:
+def has_stayed_out(node: NodeEndState, report: IncidentReport) -> bool:
     """Return whether a node has been out ever since an incident, and not since a later one."""
     left = node.state.since or (node.state.absence and node.state.absence.left)
     is_own = bool(left and left <= (report.incident.ended or 0.0) + REACTION_S)
@@ -212,7 +212,7 @@ def _belongs_in_headline(report: IncidentReport) -> bool:
     return report.root.id == report.headline.finding.id and any(get_entry(kind).in_headline for kind in kinds)
 
 
-def _is_fault_in_move(report: IncidentReport) -> bool:
+def is_fault_in_move(report: IncidentReport) -> bool:
     """Return whether a machine failed while its services were being stopped anyway: it did not take them down."""
     fault, rows = report.headline.finding, [claim.outage for claim in report.outages]
     if fault.code not in load_graph().of_machine or fault.at is None:

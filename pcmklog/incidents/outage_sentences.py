@@ -35,7 +35,7 @@ def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndS
     rows = [row for row in rows if row.sign != "silence"]
     ends = [one for one in states if isinstance(one, observed.ServiceEndState)]
     down = {name for one in ends if one.place.state in ("down", "unpromoted") for name in one.resources}
-    rows = [row for row in rows if not any(_carries(row, other) for other in rows)]
+    rows = [row for row in rows if not any(carries(row, other) for other in rows)]
     still = [row for row in rows if row.ended is None and down.intersection(row.resources)]
     if not (names := [*dict.fromkeys(row.resource for row in still or rows)]):
         return ""
@@ -155,7 +155,7 @@ def describe_moves(rows: Sequence[Row]) -> str:
     return f"{move} interrupted {list_first(lengths, MAX_NODES)}."
 
 
-def _carries(role: Row, service: Row) -> bool:
+def carries(role: Row, service: Row) -> bool:
     """Return whether a promoted role came back within the outage of a group, as storage below it does."""
     is_within = role.ended is not None and service.began <= role.began and role.ended <= (service.ended or inf)
     return bool((role.role, service.role) == ("promoted", "started") and len(service.resources) > 1 and is_within)

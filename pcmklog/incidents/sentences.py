@@ -243,7 +243,7 @@ def introduce_claim(claim: AnyClaim, line: Evidence | None = None, lead: str = "
 
 
 def _introduce_line(claim: observed.ProgramLogged, time: str, line: Evidence | None, lead: str) -> Sentence:
-    program, quote = _split_quote(claim, line)
+    program, quote = split_quote(claim, line)
     program, where = "systemd" if UNIT_CHILD.fullmatch(program) else program, _name_node(claim)
     who = f"{program} {where}".strip() if program else claim.node if where else "the node"
     return Sentence(capitalize_clause(f"{lead}{_name_failure(claim)}{who} logged{time and f' at {time}'}:"), quote)
@@ -334,7 +334,7 @@ def _name_error(claim: AnyClaim) -> str:
     return finding.quote or finding.extra.get("reason", "")
 
 
-def _split_quote(claim: observed.ProgramLogged, line: Evidence | None) -> tuple[str, str]:
+def split_quote(claim: observed.ProgramLogged, line: Evidence | None) -> tuple[str, str]:
     """Return program and message; where the line has both in one piece, as a message without a program.
 
     What looks like a program may be the word by which a secret behind it is recognised later.

@@ -87,11 +87,12 @@ def lacks_logs(store: Store, node: str | None) -> bool:
 
 def has_kernel_log(store: Store, subject: Subject) -> bool:
     """Return whether a log of that node and time has lines of the kernel; many bundles hold only the cluster's."""
-    return any(file.source in _list_kernel_sources(store) for file in _list_searched(store, subject))
+    return any(file.source in list_kernel_sources(store) for file in _list_searched(store, subject))
 
 
 @once
-def _list_kernel_sources(store: Store) -> set[int]:
+def list_kernel_sources(store: Store) -> set[int]:
+    """Return the ids of the files that have messages from the kernel."""
     return {row.source for row in store.rows(KERNEL_SOURCES)}
 
 

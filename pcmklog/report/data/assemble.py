@@ -195,6 +195,10 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         postmortem["other_stops"] = [entry for own in stops for entry in describe_others(own)]
         postmortem["reactions"] = _list_reactions(store, stores, incidents, window)
         postmortem["span"] = build_span(stops, incidents, window)
+        if incidents:
+            from pcmklog.report.narrative.build import add_narratives  # noqa: PLC0415 - only an incident needs it
+
+            add_narratives(postmortem, {part.name: part.store for part in parts} or {None: store}, incidents, stops)
         return reword_unnamed_node(result | {"postmortem": postmortem})
 
 

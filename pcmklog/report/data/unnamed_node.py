@@ -34,6 +34,10 @@ def _is_log_line(value: dict[str, Any]) -> bool:
     return "file" in value and "line" in value and "text" in value
 
 
+def _is_literal_span(value: dict[str, Any]) -> bool:
+    return value.keys() <= {"kind", "text", "line"} and value.get("kind") in ("name", "command", "quote")
+
+
 def _list_quotations(value: object) -> Iterator[str]:
     """Yield the quoted lines that contain the word `localhost` themselves."""
     if isinstance(value, dict):
@@ -51,7 +55,7 @@ def _reword(value: Any, quotations: Sequence[str], *, is_in_input: bool) -> Any:
         return name_this_node(value, quotations, only_as_place=is_in_input)
     if isinstance(value, list):
         return [_reword(item, quotations, is_in_input=is_in_input) for item in value]
-    if isinstance(value, dict) and not _is_log_line(value):
+    if isinstance(value, dict) and not _is_log_line(value) and not _is_literal_span(value):
         return {
             key: item if key in LITERAL_KEYS else _reword(item, quotations, is_in_input=is_in_input)
             for key, item in value.items()

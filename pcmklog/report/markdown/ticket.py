@@ -9,10 +9,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from pcmklog.report import actions, facts, order, status_output, wording
+from pcmklog.report.document.postmortem import build_postmortem
 from pcmklog.report.excerpts import truncate_line
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.markdown import key_events
-from pcmklog.report.markdown.account import LONGEST, write_blocks
+from pcmklog.report.markdown.document import list_blocks
 from pcmklog.report.markdown.markup import (
     escape_and_shorten,
     escape_markdown,
@@ -24,6 +25,12 @@ from pcmklog.report.markdown.markup import (
 from pcmklog.report.order import LinkedFinding
 from pcmklog.report.sequences.timing import TimedSequence, list_timed_sequences
 from pcmklog.words import IN_UTC, display_zone, in_utc, join_first, times
+
+LONGEST = 30_000
+"""Characters: a field of Jira takes 32,767, a comment on GitHub 65,536."""
+
+DETAILED = (10, 3, 1, 0)
+"""How many incidents get a section of their own; the first number with which the analysis fits applies."""
 
 EVIDENCE, LINE, PLACES, PATH = 3, 240, 4, 160
 """Lines that prove a finding, characters of each, pointers to further lines, and characters of a pointer."""
@@ -48,8 +55,25 @@ def render(report: Report) -> str:
 # ---------------------------------------------------------------------- the head
 
 
+def _write_analysis(report: Report, room: int) -> list[str]:
+    """Return the post-mortem for an engineer within `room` characters.  The details of later incidents go first."""
+    blocks: list[str] = []
+    for detailed in DETAILED if report["postmortem"]["overview"] else DETAILED[:1]:
+        blocks = list_blocks(build_postmortem(report, "engineer", detailed))
+        if _length(blocks) <= room:
+            return blocks
+    kept = []
+    for block in blocks:
+        if len(block) > room:  # the first rows of a table or list are complete without the others
+            kept += [block[:room].rpartition("\n")[0]] if block.startswith(("| ", "- ")) and "```" not in block else []
+            break
+        kept.append(block)
+        room -= len(block) + 2
+    return [*kept, "*The HTML report has the rest of this analysis.*"]
+
+
 def _head(report: Report) -> Iterator[str]:
-    yield from write_blocks(report, LONGEST // 2)
+    yield from _write_analysis(report, LONGEST * 2 // 3)
     yield "# Details"
     bundle = facts.get_section(report, "bundle")
     yield (

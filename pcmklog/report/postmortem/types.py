@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Any, Literal, NotRequired, TypedDict
 
+from pcmklog.report.narrative.types import ClusterNarrative, Narrative
 from pcmklog.report.postmortem.plan_parts import PlanStep
 
 Part = Literal[
@@ -316,6 +317,7 @@ class Incident(Steps):
     timeline: list[TimelineEntry]  # views show it in place of `related`, unless it is empty
     timeline_left_out: int
     leads: dict[str, list[LeadRow]]  # the best of `changed`, `differs` and `new`; a list without any is missing
+    narrative: NotRequired[Narrative]  # the sentences of the summary and the post-mortem
     # Only with notes on the incident:
     attribution: NotRequired[str]  # which parts are the author's, and what was checked
     automatic: NotRequired[dict[str, Any]]  # the keys that notes replace, with the values of the rules
@@ -506,6 +508,7 @@ class Postmortem(TypedDict):
     needed: list[str]
     requests: list[CollectionRequest]
     short_paths: NotRequired[list[ShortPath]]
+    narrative: NotRequired[ClusterNarrative]
     statements: NotRequired[list[Statement]]  # only with notes
 
 

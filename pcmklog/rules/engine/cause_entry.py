@@ -12,6 +12,10 @@ class CauseEntry(NamedTuple):
     # The wording.
     text: str = ""
     because: str = ""
+    sentence: str = ""
+    mechanism: str = ""
+    explanation: str = ""
+    event: str = ""
     cause: str = ""
     fact: str = ""
     brief: str = ""

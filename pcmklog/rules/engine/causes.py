@@ -97,6 +97,7 @@ class Graph(NamedTuple):
     failed_fencings: tuple[str, ...]
     node_losses: tuple[str, ...]
     node_ends: tuple[str, ...]
+    self_fencings: tuple[str, ...]
     deliberate: tuple[str, ...]
     from_outside: tuple[str, ...]
     lingering: tuple[str, ...]

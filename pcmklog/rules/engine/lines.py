@@ -184,6 +184,7 @@ def _build_finding(entry: LineEntry, episode: Sequence[_Line], severity: str | N
         variant=next(variants, entry.variant),
         quote=words["text"] if has_quote else "",
         lead=f"{lead.format_map(words).rstrip(' :(')}." if has_quote and lead and rest in ("", ")") else "",
+        is_of_line=True,
     )
 
 

@@ -95,6 +95,7 @@ def status_finding(
         severity=severity,
         confidence=CONFIDENCE,
         variant=variant,
+        is_of_line=True,
     )
 
 

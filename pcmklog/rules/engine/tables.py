@@ -101,6 +101,12 @@ class StatementEntry(NamedTuple):
     because: str = ""
 
 
+LESSON_TEXTS = (
+    "variant", "prevent", "repair", "impact", "risk", "phrase",
+    "event", "cause", "because", "mechanism", "explanation", "possible", "daemon", "operation",
+)  # fmt: skip
+
+
 class Lesson(NamedTuple):
     """A `[[lesson]]` entry: what the post-mortem says of a variant or operation, or without one of any finding."""
 
@@ -113,6 +119,16 @@ class Lesson(NamedTuple):
     in_cause: bool
     blind: bool = False
     phrase: str = ""
+    # The sentences of a post-mortem, and which further variants, daemon and operation they are for.
+    event: str = ""
+    cause: str = ""
+    because: str = ""
+    mechanism: str = ""
+    explanation: str = ""
+    possible: str = ""
+    also: tuple[str, ...] = ()
+    daemon: str = ""
+    operation: str = ""
 
 
 class Impact(NamedTuple):
@@ -331,8 +347,14 @@ def _read_statement(entry: Section) -> StatementEntry:
 
 
 def _read_lesson(entry: Section) -> Lesson:
-    texts = {key: entry.get(key, "") for key in ("variant", "prevent", "repair", "impact", "risk", "phrase")}
-    return Lesson(**texts, silent=entry.flag("silent"), in_cause=entry.flag("in_cause"), blind=entry.flag("blind"))
+    texts = {key: entry.get(key, "") for key in LESSON_TEXTS}
+    return Lesson(
+        **texts,
+        silent=entry.flag("silent"),
+        in_cause=entry.flag("in_cause"),
+        blind=entry.flag("blind"),
+        also=entry.strings("also"),
+    )
 
 
 def _read_texts(entry: Section) -> dict[str, str]:

@@ -8,6 +8,10 @@ With `is_check`, the step only tells suspects apart.  With `in_headline`, the ca
 With `is_link`, a deeper cause takes its place in the headline.  An entry has all keys of the one that it `extends`.
 With `is_circumstance`, the cause is told beside the findings and quotations of an incident, and replaces none.
 
+A post-mortem also has the `mechanism`, a sentence on how the cause leads to the failure, the `explanation`, which is the
+general rule, and the `event`, a row of the timeline.  The entry of a claim that has a class has its cause `sentence`
+in place of `text`.  In all of these texts, backticks mark names.
+
 `<if peer>` stands for the entry's `if.peer` if that value is not empty, and `<case how>` for `case.how.VALUE`.
 Otherwise they stand for `else.peer` and `else.how`, or for nothing.
 """
@@ -35,7 +39,7 @@ LIKE = ("reasons", "error", "unless_reasons", "breaks", "below")
 PHRASE_MAPS = ("grounds", "parts", "mechanisms", "suspicions", "unit-settings")
 """The tables that are not entries, but map names to phrases."""
 NO_ENTRY = CauseEntry()
-Wording = Literal["text", "because", "fact", "brief", "so"]
+Wording = Literal["text", "because", "fact", "brief", "so", "sentence", "mechanism", "explanation", "event"]
 FENCE_DEVICE = "fence device"
 """What a remedy is about if it lets a failed fencing succeed."""
 
@@ -97,19 +101,24 @@ def get_step(entry: str) -> str:
 
 
 def fill_entry(entry: str, key: Wording, values: Mapping[str, str]) -> str:
-    """Return a text of an entry with its values; empty if it has none."""
+    """Return a text of an entry with its values, as plain text; empty if it has none."""
+    return fill_placeholders(expand_entry(entry, key, values).replace("`", ""), values)
+
+
+def expand_entry(entry: str, key: Wording, values: Mapping[str, str]) -> str:
+    """Return a text of an entry with its conditions decided.  It still has its placeholders and backticks."""
     table = get_entry(entry)
 
-    def look_up(placeholder: str) -> str | None:
+    def decide(placeholder: str) -> str | None:
         keyword, _, name = placeholder.partition(" ")
         if keyword not in ("if", "case") or not name:
-            return values.get(placeholder)
+            return None
         wording = table.else_.get(name, "")
         if value := values.get(name):
             wording = table.if_[name] if keyword == "if" else table.case[name].get(value, wording)
-        return fill_placeholders(wording, look_up)
+        return fill_placeholders(wording, decide)
 
-    return fill_placeholders(getattr(table, key), look_up)
+    return fill_placeholders(getattr(table, key), decide)
 
 
 def fill_phrase(phrases: str, key: str, values: Mapping[str, str]) -> str:

@@ -1,54 +1,38 @@
-"""The startup or shutdown that went wrong, in a few lines of the summary."""
+"""The startup or shutdown that went wrong next to a good one, in a few rows."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from typing import NamedTuple
-
-from pcmklog.incidents.sequences.faults import load_fault_models
 from pcmklog.report import wording
+from pcmklog.report.document.model import Block, Piece, Table, TableRow, make_section, plain
 from pcmklog.report.facts import Report
 from pcmklog.report.postmortem.types import Waterfall
 from pcmklog.report.sequences.comparison import ComparisonTable, StepCell, compare_with_good
 from pcmklog.report.sequences.timing import TimedSequence, format_offset, has_whole_second
-from pcmklog.report.text.blocks import Line, StyledText
-from pcmklog.report.text.cells import measure_width, pad_to_width
-from pcmklog.report.text.paragraphs import INDENT
-from pcmklog.words import format_node
+from pcmklog.words import NOBODY, format_node
 
-MAX_ROWS, GAP = 4, "  "
+MAX_ROWS = 4
 FORKED = "forked "  # with a daemon, a step of the stack models
 
 
-class BrokenSequence(NamedTuple):
-    """The lines of the table, and the findings of which they say all."""
-
-    lines: Sequence[Line] = ()
-    findings: frozenset[str] = frozenset()
-
-
-def write_broken_sequence(report: Report, waterfall: Waterfall, width: int) -> BrokenSequence:
-    """Return the marked steps and those that led to them; a narrow screen loses the good sequence, and then all."""
+def write_comparison(report: Report, waterfall: Waterfall) -> list[Block]:
+    """Return the marked steps and those that led to them; nothing if fewer than two are known."""
     failing, good = waterfall["failing"], waterfall["good"]
     table = compare_with_good(report, failing["id"], good["id"] if good else None, waterfall)
     places = _select_rows(table) if table else []
     if table is None or len(places) < 2:
-        return BrokenSequence()
-    title = f"{failing['kind'].capitalize()} of {format_node(failing['node'])} ({failing['id']})"
-    head = [title, failing["node"], *(f"{walk.sequence['node']} ({walk.sequence['id']})" for walk in table.walks[1:])]
-    rows = [wording.flatten_texts(head), *(_write_row(table, place, places[0]) for place in places)]
-    styles = ["head", *("error" if table.rows[place][1][0].mood == "bad" else "" for place in places)]
-    shown, models = {table.rows[place][0] for place in places}, load_fault_models()
-    faults = (fault for fault in table.walks[0].sequence["faults"] if fault["step"] in shown)
-    whole = {code for code, own in models.items() if any(model.is_whole for model in own)}
-    told = frozenset(fault["finding"] for fault in faults if fault["code"] in whole)
+        return []
     is_compared = sum(cell.at is not None for place in places for cell in table.rows[place][1][1:]) > 1
-    for count in (3, 2) if is_compared else (2,):
-        widths = [max(measure_width(row[column]) for row in rows) for column in range(count)]
-        texts = [INDENT + GAP.join(map(pad_to_width, row, widths)).rstrip() for row in rows]
-        if max(map(measure_width, texts)) <= width:
-            return BrokenSequence([(StyledText(*pair),) for pair in zip(texts, styles, strict=True)], told)
-    return BrokenSequence()
+    count = 3 if is_compared else 2
+    sequences = (f"{format_node(walk.sequence['node'])} ({walk.sequence['id']})" for walk in table.walks)
+    rows = [
+        TableRow(
+            [*map(plain, _write_row(table, place, places[0])[:count])], 1 if table.rows[place][1][0].is_fault else None
+        )
+        for place in places
+    ]
+    node = Piece("this node") if failing["node"] == NOBODY else Piece(failing["node"], "name")
+    heading = [Piece(f"{failing['kind'].capitalize()} of "), node]
+    return make_section(heading, [Table(["Step", *sequences][:count], rows, main_column=1)])
 
 
 def _select_rows(table: ComparisonTable) -> list[int]:
@@ -71,7 +55,7 @@ def _write_row(table: ComparisonTable, place: int, first: int) -> list[str]:
         step, texts = "daemons forked", [_describe_forks(walk) for walk in table.walks]
     else:
         texts = [_describe_cell(cell, origin) for cell, origin in zip(cells, table.rows[first][1], strict=True)]
-    return [f"{'✗' if cells[0].is_fault else ' '} {wording.flatten_text(step)}", *wording.flatten_texts(texts)]
+    return [f"✗ {step}" if cells[0].is_fault else step, *texts]
 
 
 def _describe_forks(walk: TimedSequence) -> str:

@@ -1,0 +1,178 @@
+"""Decide what a document says about one incident: its narrative, with the parts that an author has replaced."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import cached_property
+
+from pcmklog.report import facts, wording
+from pcmklog.report.document.model import Block, Text, drop_full_stop, join_texts, make_paragraphs, plain
+from pcmklog.report.document.writer import Writer
+from pcmklog.report.facts import Row
+from pcmklog.report.narrative.types import EventLine, Narrative, Prose
+from pcmklog.report.postmortem.types import NOTES, Entry, Incident, TimelineEntry, is_concluded, select_entries
+
+NOTED_KINDS = ("noted", "cited")
+
+
+class Account:
+    """The texts of one incident."""
+
+    def __init__(self, writer: Writer, incident: Incident) -> None:
+        self.writer, self.incident = writer, incident
+        self.narrative = incident.get("narrative") or _read_entries(incident)
+        self.is_concluded = is_concluded(incident)
+        # The notes on another incident can reject a cause that this one shares.
+        self.is_overruled = self.is_concluded or ("automatic" in incident and "attribution" not in incident)
+        rows = facts.get_rows(writer.report, "incidents")
+        self.row: Row = next((row for row in rows[incident["number"] - 1 :] if row["id"] == incident["id"]), {})
+
+    @property
+    def is_established(self) -> bool:
+        """Whether the root cause is known."""
+        return self.incident["grade"] == "cause" if self.is_overruled else self.narrative["is_established"]
+
+    @property
+    def is_significant(self) -> bool:
+        """Whether it needs more than one line next to another incident."""
+        has_harm = self.narrative["downtime"] or self.narrative["fenced"] or self.row.get("services")
+        return bool(has_harm or self.row.get("open") or self.incident["severity"] == "critical" or self.has_notes)
+
+    @property
+    def has_notes(self) -> bool:
+        """Whether an author has written about it."""
+        return "attribution" in self.incident
+
+    @cached_property
+    def title(self) -> Text:
+        """The title, without a full stop."""
+        if self.incident["title"].get("basis") == NOTES:
+            return drop_full_stop(self.writer.mark(self.incident["title"]["text"]))
+        return drop_full_stop(self.writer.resolve(self.narrative["event" if self.is_overruled else "title"]))
+
+    @property
+    def impact(self) -> Text:
+        """The first paragraph."""
+        noted = [entry for entry in self.incident["impact"] if entry.get("basis") == NOTES]
+        if not noted:
+            return self.writer.resolve(self.narrative["impact"])
+        return join_texts(*(self.writer.read_markup(entry["text"]) for entry in noted))
+
+    @property
+    def has_noted_impact(self) -> bool:
+        """Whether an author's description replaces our outages."""
+        return any(entry.get("basis") == NOTES for entry in self.incident["impact"])
+
+    @property
+    def chain(self) -> Text:
+        """How each event led to the next.  It rests on our cause, so an author's cause withdraws it."""
+        return [] if self.is_overruled else self.writer.resolve(self.narrative["chain"])
+
+    @property
+    def cause(self) -> list[Block]:
+        """The cause sentence, or else the first failure."""
+        if not self.is_overruled:
+            return make_paragraphs(self.writer.resolve(self.narrative["cause"]))
+        if not self.is_concluded:
+            return make_paragraphs(plain(self.incident["not_established"]))
+        texts = (entry for entry in self.incident["cause"] if not _is_citation(entry))
+        return [block for entry in texts for block in self.writer.write_entry(entry)]
+
+    @property
+    def explanation(self) -> Text:
+        """The general rule behind the cause."""
+        return [] if self.is_overruled else self.writer.resolve(self.narrative["explanation"])
+
+    def list_evidence(self) -> Iterator[list[Block]]:
+        """Yield the cited facts, ours before an author's."""
+        if not self.is_overruled:
+            yield from (make_paragraphs(self.writer.resolve(fact)) for fact in self.narrative["evidence"])
+        noted = (entry for entry in (*self.incident["cause"], *self.incident["evidence"]) if _is_citation(entry))
+        yield from map(self.writer.write_entry, noted)
+
+    def list_unless_overruled(self, sentences: Sequence[Prose]) -> list[Text]:
+        """Return sentences that hold only together with our diagnosis."""
+        return [] if self.is_overruled else [*map(self.writer.resolve, sentences)]
+
+    def list_events(self) -> list[EventLine]:
+        """Return the timeline with an author's entries, and without a cause that the author has rejected."""
+        rows = self.narrative["timeline"]
+        if self.is_overruled:
+            kept = {row["source"] for row in self.incident["timeline"] if row["kind"] in ("cause", "repair")}
+            rows = [row for row in rows if not row["is_cause"] or facts.format_location(row["line"] or {}) in kept]
+        cited = {facts.format_location(row["line"]) for row in rows if row["line"]}
+        noted = (row for row in self.incident["timeline"] if row["kind"] in NOTED_KINDS and row["at"])
+        added = [_read_row(row) for row in noted if row["source"] not in cited]
+        return sorted((*rows, *added), key=lambda row: row["at"])
+
+
+def _is_citation(entry: Entry) -> bool:
+    return entry.get("basis") == NOTES and bool(entry["lines"] or entry.get("unverified"))
+
+
+def _read_row(row: TimelineEntry) -> EventLine:
+    file, _, number = (row["source"] or "").rpartition(":")
+    text: Prose = [{"kind": "unmarked", "text": row.get("for_customer", row["text"])}]
+    if row["kind"] == "cited":
+        text = ["The log contains ", {"kind": "quote", "text": row["text"]}, "."]
+    return {
+        "at": row["at"] or "",
+        "node": row["node"],
+        "text": text,
+        "line": {"node": row["node"], "file": file, "line": int(number), "text": ""} if number.isdigit() else None,
+        "is_milestone": row["kind"] in ("down", "up"),
+        "is_cause": row["kind"] in ("cause", "repair") and not row["findings"],
+        "is_estimate": row.get("is_estimate", False),
+    }
+
+
+def _read_entries(incident: Incident) -> Narrative:
+    """Return a narrative made of the entries, for a report that an earlier version has stored."""
+    automatic: Incident = {**incident, **incident.get("automatic", {})}  # type: ignore[typeddict-item]
+    causes = select_entries(automatic, "cause")
+    is_established = bool(causes) and not automatic.get("not_established")
+    failures = [*incident["trigger"], *incident.get("failure", ())]
+    proofs = (line for entry in (*causes, *failures, *incident["evidence"]) for line in entry["lines"])
+    rows = (row for row in automatic.get("timeline", ()) if row["at"] and row["linked"] and not row.get("is_detail"))
+    title = _join_entries([automatic["title"]])
+    return {
+        "title": title,
+        "event": title,
+        "impact": _join_entries(automatic["impact"]),
+        "consequences": [],
+        "chain": _join_entries(failures),
+        "outages": [],
+        "downtime": [],
+        "fenced": [],
+        "is_established": is_established,
+        "cause": _join_entries(causes) if is_established else title,
+        "explanation": _join_entries(incident.get("grounds", ())),
+        "changes": None,
+        "evidence": [_quote_line(line) for line in proofs],
+        "possible_causes": [_join_entries([entry]) for entry in automatic.get("suspects", ())],
+        "factors": [_join_entries([entry]) for entry in (*incident["worse"], *incident.get("reactions", ()))],
+        "timeline": [*map(_read_row, rows)],
+        "final_state": _join_entries(incident["state"]),
+    }
+
+
+def _join_entries(entries: Sequence[Entry]) -> Prose:
+    texts = (wording.flatten_text(f"{entry['text']} {entry.get('quote', '')}") for entry in entries)
+    joined = " ".join(filter(None, texts))
+    return [{"kind": "unmarked", "text": joined}] if joined else []
+
+
+def _quote_line(line: dict[str, object]) -> Prose:
+    return [{"kind": "quote", "text": "", "line": line}, " (", {"kind": "citation", "text": "", "line": line}, ")."]
+
+
+def list_accounts(writer: Writer) -> list[Account]:
+    """Return the incidents that the report describes, the most urgent first."""
+    incidents = (*writer.postmortem["incidents"], *writer.postmortem.get("other_incidents", ()))
+    return [Account(writer, incident) for incident in sorted(incidents, key=lambda incident: incident["number"])]
+
+
+def split_accounts(accounts: Sequence[Account]) -> tuple[list[Account], list[Account]]:
+    """Return the incidents that need a full account, and the small ones that get one line."""
+    main = [account for account in accounts if account.is_significant or account is accounts[0]]
+    return main, [account for account in accounts if account not in main]

@@ -1,0 +1,141 @@
+"""Describe the cluster, its software and the logs, and give the warnings that apply to all times and results."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from pcmklog.report import facts, wording
+from pcmklog.report.document.model import Block, Fields, Piece, Text, join_texts, make_paragraphs, make_section, plain
+from pcmklog.report.document.writer import Writer
+from pcmklog.report.facts import Report
+from pcmklog.words import NOBODY, listing, natural
+
+PRODUCTS = ("pacemaker", "corosync", "cman")
+MAX_NODES = 16
+STACKS = {1: "with the Pacemaker plugin (ver: 0)", 2: "with the Pacemaker plugin (ver: 1)", 3: "on CMAN", 4: ""}
+
+
+def list_names(names: Iterable[str], most: int = MAX_NODES) -> Text:
+    """Return names as an English list, and count those beyond `most`."""
+    ordered = sorted(names, key=natural)
+    texts: list[Text] = [[Piece(name, "name")] for name in ordered[:most]]
+    texts += [plain(f"{len(ordered) - most} others")] if ordered[most:] else []
+    return join_texts(join_texts(*texts[:-1], separator=", "), *texts[-1:], separator=" and ")
+
+
+def name_cluster(report: Report) -> Text:
+    """Return "cluster `name`", or the names of several; nothing if the input has none."""
+    if several := facts.get_rows(report, "clusters"):
+        return [*plain("clusters "), *list_names(str(row.get("name")) for row in several)]
+    name = facts.get_section(report, "cluster").get("name")
+    return [*plain("cluster "), Piece(name, "name")] if name else []
+
+
+def describe_software(report: Report) -> str:
+    """Return the products with their versions, and the stack unless it is the current one."""
+    found: dict[str, dict[str, None]] = {product: {} for product in PRODUCTS}
+    for node in facts.list_members(report):
+        for product, version in facts.get_versions(node, " (estimated)").items():
+            if product in found and version:
+                found[product][version] = None
+    products = [
+        f"{facts.format_product_name(name)} {listing(_drop_estimates(own))}" for name, own in found.items() if own
+    ]
+    software, stack = ", ".join(products), facts.format_cluster_stack(report)
+    option = facts.get_section(report, "cluster").get("option")
+    if software and option in STACKS and stack != "CMAN":
+        return f"{software} {'' if option == 3 and found['cman'] else STACKS[option]}".strip()
+    if stack == "stack not known":
+        return software
+    return f"{software} ({stack})" if software else stack
+
+
+def _drop_estimates(versions: Iterable[str]) -> list[str]:
+    known = [*versions]
+    return [version for version in known if not version.endswith("(estimated)")] or known
+
+
+def describe_period(report: Report) -> str:
+    """Return the time that the logs cover, with its zone; without logs, the day of the findings."""
+    first, last = facts.get_section(report, "bundle").get("span") or (None, None)
+    if not (first and last):
+        return wording.find_single_date(report)
+    (day, began), (last_day, ended) = (wording.format_timestamp(at)[:19].split() for at in (first, last))
+    period = f"{day}, {began} to {ended}" if day == last_day else f"{day} {began} to {last_day} {ended}"
+    return f"{period} {wording.get_zone_name()}"
+
+
+def describe_zones(report: Report) -> str:
+    """Return the time zones of the log files, if the report uses another one."""
+    zones = wording.format_other_zones(report)
+    return f"Times are given in {wording.get_zone_name()}, but the nodes use {zones}." if zones else ""
+
+
+def write_environment(writer: Writer) -> list[Block]:
+    """Return the section of a post-mortem."""
+    report = writer.report
+    nodes = [str(node["name"]) for node in facts.list_members(report) if node["name"] != NOBODY]
+    members = [*plain("nodes " if nodes[1:] else "node "), *list_names(nodes)] if nodes else []
+    cluster = name_cluster(report)[1:]
+    notes = facts.get_section(report, "case_notes")
+    period = describe_period(report)
+    unlogged = [node["name"] for node in facts.list_members(report) if not any(node.get("span") or ())]
+    missing = [*plain("There are no logs from "), *list_names(unlogged), Piece(".")] if unlogged and period else []
+    remarks = join_texts(plain(describe_zones(report)), missing)
+    fields = {
+        "Case": plain(notes.get("case", "")),
+        "Author": plain(notes.get("author", "")),
+        "Cluster": join_texts(cluster, members, separator=", with "),
+        "Software": plain(describe_software(report)),
+        "Fencing": _describe_fencing(writer),
+        "Logs": join_texts(plain(period), remarks, separator=". "),
+        "Input": [Piece(name, "name")] if (name := facts.get_section(report, "bundle").get("name")) else [],
+    }
+    return make_section("Environment", [Fields([(label, text) for label, text in fields.items() if text])])
+
+
+def _describe_fencing(writer: Writer) -> Text:
+    fencing = writer.postmortem["narrative"]["fencing"] if "narrative" in writer.postmortem else None
+    if fencing is None or fencing["is_enabled"] is None:
+        return []
+    if not fencing["is_enabled"]:
+        return plain("disabled")
+    if devices := fencing["devices"]:
+        return [*plain(f"enabled, with device{'s' if devices[1:] else ''} "), *list_names(devices)]
+    return plain("enabled, but the CIB has no fence device")
+
+
+def write_header(writer: Writer) -> list[Block]:
+    """Return the line below the title of a summary."""
+    report = writer.report
+    cluster = name_cluster(report)
+    if cluster:
+        cluster = [Piece(cluster[0].text.capitalize()), *cluster[1:]]
+    subject = join_texts(cluster, plain(describe_software(report)), separator=", ")
+    period = describe_period(report)
+    has_logs = all(facts.get_section(report, "bundle").get("span") or [None])
+    when = f"{'Logs from' if has_logs else 'Input from'} {period}." if period else ""
+    return make_paragraphs(join_texts([*subject, Piece(".")] if subject else [], plain(when)), tone="quiet")
+
+
+def write_warnings(writer: Writer) -> list[Block]:
+    """Return what limits the whole result: unread logs, cut files, and a chosen time range."""
+    postmortem = writer.postmortem
+    scope = facts.describe_time_range(writer.report)
+    warnings = (postmortem.get("unread", ""), postmortem.get("incomplete", ""))
+    return [
+        *make_paragraphs(*map(writer.mark, warnings), tone="warning"),
+        *make_paragraphs(writer.mark(f"{scope}." if scope else "")),
+    ]
+
+
+def write_time_remarks(writer: Writer, *, has_zones: bool) -> list[Block]:
+    """Return what the times of the report rest on, and why cited lines can show other times."""
+    wrong = next(filter(facts.is_clock_correction, writer.findings.values()), None)
+    has_incidents = bool(writer.postmortem["incidents"])
+    remarks = [
+        writer.postmortem["assumed"],
+        f"{wrong['title']} Its log lines can show other times." if wrong and has_incidents else "",
+        describe_zones(writer.report) if has_zones else "",
+    ]
+    return make_paragraphs(writer.mark(" ".join(filter(None, remarks))), tone="quiet")

@@ -1,0 +1,69 @@
+"""The document on logs without an incident."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pcmklog.report import facts
+from pcmklog.report.document import background
+from pcmklog.report.document.actions import write_review_actions
+from pcmklog.report.document.excerpt import describe_events, write_excerpt
+from pcmklog.report.document.model import Block, make_paragraphs, plain
+from pcmklog.report.document.writer import Writer
+from pcmklog.report.postmortem.build import suggest_reading
+from pcmklog.report.postmortem.scope import list_usual_limits
+
+IF_FAILED_ANYWAY = "If a service failed anyway, run `pcmklog evidence`."
+LINE_WIDTH = 80  # for the sentence on good startups, which counts the nodes if their names need more
+
+
+def write_opening(writer: Writer) -> Iterator[Block]:
+    """Yield the sentences that follow the result."""
+    report = writer.report
+    yield from make_paragraphs(describe_events(writer))
+    yield from make_paragraphs(*(writer.read_markup(entry["text"]) for entry in writer.postmortem["summary"]))
+    if facts.get_rows(report, "sequences") and not facts.get_section(report, "window"):
+        from pcmklog.report.sequences.timing import describe_good_sequences  # noqa: PLC0415 - few reports need it
+
+        yield from make_paragraphs(writer.mark(describe_good_sequences(report, LINE_WIDTH)))
+
+
+def write_review(writer: Writer, *, is_complete: bool) -> Iterator[Block]:
+    """Yield the sections.  Unless the review `is_complete`, it omits what holds for every bundle."""
+    postmortem, report = writer.postmortem, writer.report
+    findings = [note for note in postmortem["notes"] if note["severity"] != "info"]
+    is_excerpt, is_brief = "paste" in postmortem and not is_complete, _is_planned_work(writer) and not is_complete
+    yield from background.write_notes(writer, "Findings", findings)
+    yield from write_excerpt(writer)
+    yield from background.write_line_meanings(writer)
+    yield from background.write_work(writer, postmortem.get("planned_work", []), has_steps=is_complete)
+    yield from background.write_stops(writer)
+    yield from background.write_expected(writer)
+    yield from background.write_responses(writer)
+    if is_complete:
+        yield from background.write_known_problems(writer)
+        yield from background.write_risks(writer)
+    if not (is_excerpt or is_brief):
+        yield from background.write_checked(writer)
+    usual = list_usual_limits(report) if is_excerpt or is_brief else []
+    yield from background.write_limits(writer, [one for one in postmortem["not_covered"] if one["text"] not in usual])
+    if not is_brief:
+        steps = [step for step in postmortem["actions"] if not (is_excerpt and step == suggest_reading(report))]
+        yield from write_review_actions(writer, steps)
+    if not is_brief or any(row["kind"] != "clock" for row in facts.get_rows(report, "lacks")):
+        yield from background.write_needed(writer)
+    if writer.reader == "engineer" and not is_brief:
+        yield from background.write_notes(writer, "Also noted", postmortem["notes"][len(findings) :])
+        yield from background.write_node_remarks(writer)
+    yield from () if is_complete else background.mention_risks(writer)
+    yield from make_paragraphs(writer.read_markup(IF_FAILED_ANYWAY) if is_brief else plain(""), tone="quiet")
+
+
+def _is_planned_work(writer: Writer) -> bool:
+    """Return whether the logs show planned interruptions, and nothing to act on or to doubt."""
+    postmortem, report = writer.postmortem, writer.report
+    work = postmortem.get("planned_work", [])
+    is_open = any(entry["outcome"] == "unfinished" for entry in work)
+    is_open |= not all(entry.get("is_of_work") for entry in postmortem.get("other_stops", ()))
+    has_more = postmortem["summary"] or is_open or facts.get_section(report, "window") or facts.is_excerpt(report)
+    return postmortem["mood"] == "healthy" and bool(postmortem["planned"] or work) and not has_more

@@ -1,0 +1,181 @@
+"""The sections about one incident, which the summary and the post-mortem share."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from pcmklog.report import facts, wording
+from pcmklog.report.document.account import Account
+from pcmklog.report.document.model import (
+    Block,
+    Piece,
+    Table,
+    TableRow,
+    Text,
+    end_sentence,
+    join_texts,
+    list_texts,
+    make_list,
+    make_paragraphs,
+    make_section,
+    plain,
+    spell_plainly,
+)
+from pcmklog.report.document.writer import Writer
+from pcmklog.report.narrative.types import EventLine, OutageLine
+from pcmklog.report.postmortem.types import NOTES, Entry, select_entries
+from pcmklog.report.quotations import format_message
+from pcmklog.words import NOBODY, join_first
+
+MAX_TIMES = 4  # in one cell
+UNLINKED = "The logs do not show whether these are related to the incident."
+
+
+def write_outage_table(writer: Writer, lines: Sequence[OutageLine]) -> list[Block]:
+    """Return the table of outages."""
+    rows = [
+        TableRow(
+            [
+                writer.resolve(line["service"]),
+                plain(join_first(line["times"], MAX_TIMES)),
+                plain(line["duration"]),
+                writer.resolve(line["reason"]),
+            ]
+        )
+        for line in lines
+    ]
+    return [Table(("Service", "Down at", "Duration", "Reason"), rows, main_column=3)] if rows else []
+
+
+def write_changes(account: Account) -> list[Block]:
+    """Return the changes since the failed operation last worked."""
+    changes, writer = account.narrative["changes"], account.writer
+    if changes is None or (account.is_overruled and account.is_established):
+        return []
+    opening, closing = (make_paragraphs(writer.resolve(text)) for text in (changes["opening"], changes["closing"]))
+    listed = list_texts(map(writer.resolve, changes["changes"]))
+    return make_section("Changes since this last worked", [*opening, *listed, *closing])
+
+
+def write_findings(account: Account, *, has_nearby: bool = True) -> list[Block]:
+    """Return the sections that follow the root cause."""
+    narrative = account.narrative
+    is_rejected = account.is_overruled and not account.incident.get("automatic", {}).get("not_established")
+    factors = [] if is_rejected else map(account.writer.resolve, narrative["factors"])
+    rejected = [entry for entry in account.incident["ruled_out"] if entry.get("basis") == NOTES]
+    return [
+        *write_changes(account),
+        *make_section("Evidence", make_list(account.list_evidence())),
+        *make_section("Possible causes", list_texts(account.list_unless_overruled(narrative["possible_causes"]))),
+        *make_section("Ruled out", make_list(map(account.writer.write_entry, rejected))),
+        *make_section("Contributing factors", list_texts(factors)),
+        *(write_nearby(account) if has_nearby else ()),
+    ]
+
+
+def write_nearby(account: Account) -> list[Block]:
+    """Return the faults and log messages of that time that have no known link to the incident."""
+    writer, incident = account.writer, account.incident
+    items = [writer.write_entry(entry) for entry in incident["nearby"] if entry["text"] or entry["quote"]]
+    if not account.is_overruled:
+        shown = _list_quotations(account)
+        lines = (entry for entry in select_entries(incident, "key_lines") if not _is_shown(entry, shown))
+        items += (make_paragraphs(_write_key_line(writer, entry)) for entry in lines)
+    listed = make_list(items)
+    return make_section("Nearby log messages", [*make_paragraphs(plain(UNLINKED)), *listed] if listed else ())
+
+
+def _list_quotations(account: Account) -> set[str]:
+    """Return the messages and the places of the lines that other sections have."""
+    narrative = account.narrative
+    changes = narrative["changes"]["changes"] if narrative["changes"] else []
+    texts = (narrative["cause"], narrative["chain"], *narrative["evidence"], *narrative["possible_causes"], *changes)
+    pieces = [piece for text in texts for piece in account.writer.resolve(text)]
+    quoted = {piece.text.rstrip("…") for piece in pieces if piece.kind in ("quote", "command")}
+    return quoted | {facts.format_location(piece.line) for piece in pieces if piece.line}
+
+
+def _is_shown(entry: Entry, shown: set[str]) -> bool:
+    if not entry["lines"]:
+        return False
+    line = entry["lines"][0]
+    message = format_message(line["text"])
+    return facts.format_location(line) in shown or any(len(quote) > 20 and quote in message for quote in shown)
+
+
+def _write_key_line(writer: Writer, entry: Entry) -> Text:
+    line = entry["lines"][0] if entry["lines"] else None
+    node = [Piece(line["node"], "name")] if line and line["node"] not in (None, NOBODY) else []
+    time = wording.format_short_time(writer.report, entry["at"]) if entry["at"] else ""
+    if line and entry.get("needs_proof"):
+        return writer.cite([*plain("Not all nodes have the line "), writer.quote_line(line)], entry["lines"])
+    if line and not entry["text"]:
+        event = join_texts(node or plain("the node"), plain("logged"), [writer.quote_line(line)])
+    else:
+        event = join_texts([*plain("on "), *node, Piece(",")] if node and time else [], writer.mark(entry["text"]))
+    return writer.cite(
+        join_texts(plain(f"At {time}{'' if node and entry['text'] else ','}" if time else ""), event), entry["lines"]
+    )
+
+
+def write_timeline(account: Account, heading: str = "Timeline") -> list[Block]:
+    """Return the timeline; nothing if it would have a single row."""
+    events = account.list_events()
+    if len(events) < 2:
+        return []
+    return make_section(heading, [write_event_table(account.writer, events, account.incident["date"])])
+
+
+def write_event_table(writer: Writer, events: Sequence[EventLine], date: str) -> Table:
+    """Return events as a table.  If any is not of `date`, a time has its day wherever the day changes."""
+    times = [wording.format_timestamp(event["at"])[:19].split() for event in events]
+    previous = date if all(day == date for day, _ in times) else ""
+    rows = []
+    for event, (day, time) in zip(events, times, strict=True):
+        when = " ".join(filter(None, ("about" if event["is_estimate"] else "", day if day != previous else "", time)))
+        node = [Piece(event["node"], "name")] if event["node"] else []
+        source = [writer.locate(event["line"])] if event["line"] else []
+        cells = [plain(when), node, end_sentence(writer.resolve(event["text"])), source]
+        rows.append(TableRow(cells, 2 if event["is_milestone"] else None))
+        previous = day
+    return Table((f"Time ({wording.get_zone_name()})", "Node", "Event", "Source"), rows, main_column=2, is_obvious=True)
+
+
+def write_notes_on(account: Account) -> list[Block]:
+    """Return what an author has recorded as done, and the author's remarks."""
+    writer, incident = account.writer, account.incident
+    done = make_list(map(writer.write_entry, incident.get("done", ())))
+    remarks = (block for entry in incident.get("remarks", ()) for block in writer.write_entry(entry))
+    return [*make_section("Actions taken", done), *make_section("Remarks", remarks)]
+
+
+def write_related(account: Account, entries: Sequence[Entry]) -> list[Block]:
+    """Return the other findings of an incident, for an engineer."""
+    writer = account.writer
+    texts = (writer.refer(writer.mark(entry["text"]), entry["finding"]) for entry in entries)
+    return make_section("Related events", list_texts(texts))
+
+
+def write_checked_causes(account: Account) -> Iterator[Block]:
+    """Yield the causes that were ruled out, and the changes without a link, for an engineer."""
+    incident, writer = account.incident, account.writer
+    ours = [entry for entry in incident["ruled_out"] if entry.get("basis") != NOTES]
+    yield from make_section("Ruled out", make_list(map(writer.write_entry, ours)))
+    yield from make_section("No link found", make_list(map(writer.write_entry, incident.get("no_link", ()))))
+
+
+def list_small_incidents(accounts: Sequence[Account]) -> list[Block]:
+    """Return one line for each small incident; those with the same title share it."""
+    alike: dict[str, list[Account]] = {}
+    for account in sorted(accounts, key=lambda own: own.incident["title"]["at"] or ""):
+        alike.setdefault(spell_plainly(account.title), []).append(account)
+    return list_texts(map(_describe_small, alike.values()))
+
+
+def _describe_small(accounts: Sequence[Account]) -> Text:
+    first, writer = accounts[0], accounts[0].writer
+    times = [wording.format_short_time(writer.report, at) for own in accounts if (at := own.incident["title"]["at"])]
+    remarks = [f"at {join_first(times, MAX_TIMES)}"] if times else []
+    if writer.reader == "engineer":
+        remarks.append(f"incident {join_first([own.incident['id'] for own in accounts], MAX_TIMES)}")
+    return end_sentence(join_texts(first.title, plain(f"({'; '.join(remarks)})" if remarks else "")))

@@ -1,0 +1,173 @@
+"""Arrange the summary for a terminal.  Its first lines say what was down, for how long, why, and whether it is over."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from pcmklog.report import facts
+from pcmklog.report.document import background, environment, overview, review, sections
+from pcmklog.report.document.account import Account, list_accounts, split_accounts
+from pcmklog.report.document.actions import write_actions
+from pcmklog.report.document.excerpt import drop_explained, write_excerpt
+from pcmklog.report.document.model import (
+    Block,
+    Document,
+    Fields,
+    Text,
+    Tone,
+    end_sentence,
+    join_texts,
+    make_paragraphs,
+    make_section,
+    plain,
+)
+from pcmklog.report.document.postmortem import describe_final_state, list_interruptions, summarize_interruptions
+from pcmklog.report.document.writer import Writer
+from pcmklog.report.facts import Report
+from pcmklog.report.postmortem.scope import list_log_limits
+from pcmklog.report.postmortem.types import make_entry
+from pcmklog.words import join_first
+
+TONES: dict[str, Tone] = {"faulty": "faulty", "warned": "warned", "healthy": "healthy"}
+MAX_EXPLAINED = 4  # of several incidents; the table and the steps cover all
+MAX_FINDINGS = 6
+FIND_CAUSE = (
+    "To list all changes and unusual log messages, run `pcmklog evidence`. `pcmklog ask` consults a language model."
+)
+ONE_INCIDENT = "To see one incident with its evidence and timeline, add `--incident <id>`."
+
+
+def build_summary(report: Report, *, details: bool = False) -> Document:
+    """Return the summary.  `details` is for a reader without the HTML report, who gets the leads separately."""
+    writer = Writer(report, "engineer", repeats_date=False)
+    postmortem, accounts = writer.postmortem, list_accounts(writer)
+    tone = TONES.get(postmortem["mood"], "strong")
+    head = [*environment.write_header(writer), *environment.write_warnings(writer)]
+    if not accounts:
+        title = writer.mark(f"{postmortem['result']}.")
+        blocks = [*head, *review.write_opening(writer), *background.write_statements(writer)]
+        blocks += review.write_review(writer, is_complete=details)
+        blocks += environment.write_time_remarks(writer, has_zones=True)
+        return Document(title, [*blocks, *_repeat_result(title)], tone)
+    main, small = split_accounts(accounts)
+    title = end_sentence(main[0].title)
+    if main[1:]:
+        body = [*_write_several(writer, accounts, details=details)]
+        result = [*overview.name_incidents(writer), *plain(". The most urgent: "), *title]
+    else:
+        body, result = [*_write_single(main[0], small, details=details)], title
+    closing = [*_write_background(writer, accounts, details=details), *_write_hints(writer, accounts, details=details)]
+    return Document(title, [*head, *body, *closing, *_repeat_result(result)], tone)
+
+
+def _repeat_result(result: Text) -> list[Block]:
+    return make_paragraphs([*plain("Result: "), *result], tone="strong")
+
+
+def _write_answers(account: Account, impact: Text, final_state: Text) -> Iterator[Block]:
+    """Yield the three short answers, and the rest of an author's cause."""
+    fields = {"Impact": impact, "Root cause": overview.describe_cause_briefly(account), "Final state": final_state}
+    yield Fields([(label, text) for label, text in fields.items() if text])
+    yield from account.cause[1:]
+    yield from make_paragraphs(plain(account.incident.get("attribution", "")), tone="quiet")
+
+
+def _write_single(account: Account, small: Sequence[Account], *, details: bool) -> Iterator[Block]:
+    writer = account.writer
+    impact = join_texts(account.impact, summarize_interruptions(account))
+    yield from _write_answers(account, impact, describe_final_state(writer, [account]))
+    yield from background.write_statements(writer)
+    yield from _explain(account, details=details)
+    outages = [] if account.has_noted_impact else [*account.narrative["outages"], *list_interruptions(writer)]
+    if outages[1:] or not account.narrative["outages"]:
+        yield from make_section("Outages", sections.write_outage_table(writer, outages))
+    if not (details or "paste" in writer.postmortem):
+        yield from sections.write_timeline(account)
+    yield from write_excerpt(writer)
+    yield from _write_related(account, details=details)
+    yield from make_section("Other incidents", sections.list_small_incidents(small))
+    labels = {own.incident["id"]: f"incident {own.incident['id']}" for own in (account, *small)}
+    has_other_steps = any(own.incident["actions"] or own.incident["prevention"] for own in small)
+    yield from write_actions(writer, [account, *small], labels if has_other_steps else None)
+    yield from sections.write_notes_on(account)
+
+
+def _explain(account: Account, *, details: bool) -> Iterator[Block]:
+    """Yield the chain, the general rule, and the sections that support the cause."""
+    writer = account.writer
+    consequences = [] if account.has_noted_impact else map(writer.resolve, account.narrative["consequences"])
+    yield from make_section(
+        "Explanation", make_paragraphs(account.chain, account.explanation, join_texts(*consequences))
+    )
+    waterfall = account.incident.get("waterfall")
+    if waterfall and waterfall.get("is_first_fault") and not facts.is_excerpt(writer.report):
+        from pcmklog.report.document.comparison import write_comparison  # noqa: PLC0415 - few incidents have one
+
+        comparison = write_comparison(writer.report, waterfall)
+    else:
+        comparison = []
+    yield from sections.write_findings(account, has_nearby=not details or bool(account.incident["nearby"]))
+    yield from comparison
+    yield from sections.write_checked_causes(account) if details else ()
+
+
+def _write_related(account: Account, *, details: bool) -> list[Block]:
+    if not (details or facts.is_excerpt(account.writer.report)):  # somebody chose each line of an excerpt
+        return []
+    return sections.write_related(account, drop_explained(account.writer, account.incident["related"]))
+
+
+def _write_several(writer: Writer, accounts: Sequence[Account], *, details: bool) -> Iterator[Block]:
+    first, labels = accounts[0], overview.number_incidents(writer, accounts)
+    count = len(facts.get_rows(writer.report, "incidents"))
+    impact = join_texts(first.impact, plain(f"This is the most urgent of {count:,} incidents."))
+    yield from _write_answers(first, impact, describe_final_state(writer, accounts))
+    yield from background.write_statements(writer)
+    totals = make_paragraphs(overview.summarize_incidents(writer, accounts))
+    yield from make_section("All incidents", [*totals, *overview.write_incident_table(writer, accounts, labels)])
+    others = [own for own in accounts[1:] if own.has_notes or own.row.get("open") or count <= MAX_EXPLAINED]
+    others.sort(key=lambda account: not account.has_notes)
+    for account in (first, *others[: max(MAX_EXPLAINED - 1, sum(own.has_notes for own in others))]):
+        blocks = [] if account is first else [*_write_answers(account, account.impact, [])]
+        blocks += _explain(account, details=details)
+        if account is first:
+            blocks += () if details or "paste" in writer.postmortem else sections.write_timeline(account)
+            blocks += _write_related(account, details=details)
+        heading = [*plain(f"Incident {account.incident['id']}: "), *account.title]
+        yield from make_section(heading, [*blocks, *sections.write_notes_on(account)])
+    yield from make_section("Other interruptions", sections.write_outage_table(writer, list_interruptions(writer)))
+    yield from write_excerpt(writer)
+    yield from write_actions(writer, accounts, {key: f"incident {key}" for key in labels})
+
+
+def _write_background(writer: Writer, accounts: Sequence[Account], *, details: bool) -> Iterator[Block]:
+    postmortem, report = writer.postmortem, writer.report
+    work = [entry for entry in postmortem.get("planned_work", ()) if details or not entry["is_minor"]]
+    yield from background.write_work(writer, work)
+    yield from background.write_responses(writer)
+    yield from background.write_line_meanings(writer)
+    lacks_logs = any(row["kind"] == "logs" for row in facts.get_rows(report, "lacks"))
+    if details or lacks_logs or "paste" in postmortem or not all(account.is_established for account in accounts):
+        yield from background.write_needed(writer)
+    gaps = {key for key, finding in writer.findings.items() if facts.is_log_gap(finding)}
+    notes = [note for note in postmortem["notes"] if details or note["severity"] != "info" or note["finding"] in gaps]
+    yield from background.write_notes(writer, "Also noted", notes)
+    limits = postmortem["not_covered"] if details else [*map(make_entry, list_log_limits(report))]
+    yield from background.write_limits(writer, limits)
+    yield from background.write_node_remarks(writer) if details else ()
+    yield from background.mention_risks(writer) if details else ()
+    yield from environment.write_time_remarks(writer, has_zones=True)
+
+
+def _write_hints(writer: Writer, accounts: Sequence[Account], *, details: bool) -> list[Block]:
+    """Return the ids by which other commands know the incident, and where to look next."""
+    first, hints = accounts[0], []
+    keys = [key for key in first.row.get("findings", ()) if key in writer.findings]
+    if findings := [f"{key} ({writer.findings[key].get('code')})" for key in keys]:
+        noun = "the findings" if findings[1:] else "finding"
+        hints.append(f"Incident {first.incident['id']} consists of {noun} {join_first(findings, MAX_FINDINGS)}.")
+    if accounts[1:]:
+        hints.append(ONE_INCIDENT)
+    if not (first.is_established or details or "case_notes" in writer.report or "paste" in writer.postmortem):
+        hints.append(FIND_CAUSE)
+    return make_paragraphs(writer.read_markup(" ".join(hints)), tone="quiet")

@@ -1,0 +1,80 @@
+"""Lay out a document as Markdown (CommonMark with tables), in which no text is markup."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from itertools import groupby
+from textwrap import indent
+from typing import assert_never
+
+from pcmklog.report.document.model import Block, Code, Document, Fields, Items, Paragraph, Section, Table, Text
+from pcmklog.report.markdown.markup import escape_markdown, format_code_block, format_code_span, format_table
+
+DEEPEST_HEADING = 6
+LIST_NUMBER = re.compile(r"^(\d+)([.)])(?= |$)")
+CODE_KINDS = ("name", "command", "citation")
+
+
+def render_document(document: Document, level: int = 1) -> str:
+    """Return a document whose title is a heading of some level."""
+    return "\n\n".join(list_blocks(document, level)) + "\n"
+
+
+def list_blocks(document: Document, level: int = 1) -> list[str]:
+    """Return the blocks of a document, each of which is complete in itself."""
+    return [*_write_block(Section(document.title, document.blocks), level)]
+
+
+def format_text(text: Text, *, is_in_table: bool = False) -> str:
+    """Return a text on one line, with names as code."""
+    parts = []
+    for is_code, pieces in groupby(text, lambda piece: piece.kind in CODE_KINDS):
+        words = "".join(f'"{piece.text}"' if piece.kind == "quote" else piece.text for piece in pieces)
+        inside = format_code_span(words) if is_code else escape_markdown(words)
+        if is_code and is_in_table:
+            inside = inside.replace("|", r"\|")
+        before, after = (" " if edge.isspace() and not is_code else "" for edge in (words[:1], words[-1:]))
+        parts.append(f"{before}{inside}{after}" if inside else before)
+    return LIST_NUMBER.sub(r"\1\\\2", "".join(parts).strip())
+
+
+def _write_blocks(blocks: Sequence[Block], level: int) -> Iterator[str]:
+    return (part for block in blocks for part in _write_block(block, level) if part)
+
+
+def _write_block(block: Block, level: int) -> Iterator[str]:
+    match block:
+        case Paragraph():
+            mark = {"": "", "quiet": "*"}.get(block.tone, "**")
+            text = format_text(block.text)
+            yield f"{mark}{text}{mark}" if text else ""
+        case Code():
+            yield format_code_block(block.lines, "sh")
+        case Items():
+            yield from _write_items(block, level)
+        case Table():
+            yield format_table(map(escape_markdown, block.heads), (_write_cells(*row) for row in block.rows))
+        case Fields():
+            yield "\n".join(f"- **{label}:** {format_text(text)}" for label, text in block.fields)
+        case Section():
+            yield f"{'#' * min(level, DEEPEST_HEADING)} {format_text(block.heading)}"
+            yield from _write_blocks(block.blocks, level + 1)
+        case _:
+            assert_never(block)
+
+
+def _write_items(items: Items, level: int) -> Iterator[str]:
+    written = []
+    for number, blocks in enumerate(items.items, items.first_number or 0):
+        mark = "- " if items.first_number is None else f"{number}. "
+        text = indent("\n\n".join(_write_blocks(blocks, level)), " " * len(mark), lambda line: line != "\n")
+        written.append(mark + text[len(mark) :])
+    is_tight = items.first_number is None and all(len(blocks) == 1 for blocks in items.items)
+    yield from ["\n".join(written)] if is_tight else written
+
+
+def _write_cells(cells: Sequence[Text], emphasis: int | None) -> Iterator[str]:
+    for place, cell in enumerate(cells):
+        text = format_text(cell, is_in_table=True)
+        yield f"**{text}**" if text and place == emphasis else text

@@ -1,0 +1,99 @@
+"""Add the narratives to the post-mortem of a report."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from pcmklog.database.internal_errors import contain_errors
+from pcmklog.database.rows import group_rows
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.report.data.planned import Stops
+from pcmklog.report.narrative.cause import list_factors, list_possible_causes, write_cause, write_explanation
+from pcmklog.report.narrative.chain import write_chain
+from pcmklog.report.narrative.context import Case
+from pcmklog.report.narrative.evidence import list_evidence
+from pcmklog.report.narrative.final_state import is_restored, write_final_state
+from pcmklog.report.narrative.impact import list_consequences, summarize_downtime, write_impact
+from pcmklog.report.narrative.outages import list_interruptions, list_outage_lines
+from pcmklog.report.narrative.prose import join_sentences, say
+from pcmklog.report.narrative.timeline import list_event_lines
+from pcmklog.report.narrative.title import write_title
+from pcmklog.report.narrative.types import ClusterNarrative, Fencing, Narrative
+from pcmklog.report.postmortem.types import Postmortem, Waterfall
+from pcmklog.rules.advice.final_state import read_final_state
+from pcmklog.store import Store
+from pcmklog.words import told_on
+
+MAX_WITH_TIMELINE = 30  # incidents; each timeline needs several queries
+
+
+def add_narratives(
+    postmortem: Postmortem,
+    stores: Mapping[str | None, Store],
+    reports: Sequence[IncidentReport],
+    stops: Sequence[Stops],
+) -> None:
+    """Add the narrative of each incident, and that of all together.  `stores` are those of the clusters by name."""
+    if not reports:
+        return
+    by_id = {report.incident.id: report for report in reports}
+    for place, incident in enumerate((*postmortem["incidents"], *postmortem["other_incidents"])):
+        report = by_id[incident["id"]]
+        case = Case(stores[report.cluster], report)
+        with contain_errors(case.store, "the wording of an incident"), report.bind_day():
+            incident["narrative"] = write_narrative(case, incident["waterfall"], has_timeline=place < MAX_WITH_TIMELINE)
+    with contain_errors(stores[reports[0].cluster], "the wording of the final state"):
+        with told_on(reports[0].headline.finding.at or reports[0].incident.began):
+            postmortem["narrative"] = _write_cluster_narrative(stores, reports, stops)
+
+
+def write_narrative(case: Case, waterfall: Waterfall | None = None, *, has_timeline: bool = True) -> Narrative:
+    """Return the account of one incident.  The caller binds its day."""
+    title, event = write_title(case)
+    return {
+        "title": title,
+        "event": event,
+        "impact": write_impact(case),
+        "consequences": list_consequences(case),
+        "chain": write_chain(case),
+        "outages": list_outage_lines(case),
+        "downtime": summarize_downtime(case),
+        "fenced": [finding.node or "" for finding in case.fencings] or case.fenced,
+        "is_established": case.cause is not None,
+        "cause": write_cause(case),
+        "explanation": write_explanation(case),
+        "changes": None,
+        "evidence": list_evidence(case, waterfall),
+        "possible_causes": list_possible_causes(case, frozenset()),
+        "factors": list_factors(case),
+        "timeline": list_event_lines(case) if has_timeline else [],
+        "final_state": write_final_state(case.store, [case.report]),
+    }
+
+
+def _write_cluster_narrative(
+    stores: Mapping[str | None, Store], reports: Sequence[IncidentReport], stops: Sequence[Stops]
+) -> ClusterNarrative:
+    by_cluster = group_rows(reports, "cluster")
+    states = []
+    for name, own in by_cluster.items():
+        states += [say("This is the state of cluster `<name>`", name=name)] if name else []
+        states.append(write_final_state(stores[name], own))
+    interruptions, summary = list_interruptions(stops)
+    return {
+        "fencing": _describe_fencing(stores[None]) if None in stores else None,
+        "interruptions": interruptions,
+        "interruptions_summary": summary,
+        "final_state": join_sentences(states),
+        "is_restored": all(is_restored(stores[name], own) for name, own in by_cluster.items()),
+    }
+
+
+def _describe_fencing(store: Store) -> Fencing:
+    final = read_final_state(store)
+    resources = final.placement.cib.resources.values() if final.placement else ()
+    devices = [resource.id for resource in resources if resource.is_fence_device]
+    if not final.environment.may_fence:
+        return {"is_enabled": False, "devices": devices}
+    is_enabled = final.placement.cib.is_fencing_enabled if final.placement else None
+    return {"is_enabled": is_enabled, "devices": devices}

@@ -1,0 +1,162 @@
+"""Write the root cause of an incident, or else its first failure, with possible causes and contributing factors."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from pcmklog.incidents.claims import AnyClaim, concluded, observed
+from pcmklog.incidents.conclusions import describe_grounds
+from pcmklog.incidents.decision_sentences import describe_decision
+from pcmklog.incidents.diagnosis.ruled_out import list_kernel_sources
+from pcmklog.incidents.grades import ACTS
+from pcmklog.incidents.lessons import find_lesson
+from pcmklog.incidents.main_cause import name_cause
+from pcmklog.incidents.sentences import describe_claim
+from pcmklog.model import Evidence
+from pcmklog.report.narrative import findings
+from pcmklog.report.narrative.chain import select_barriers
+from pcmklog.report.narrative.claims import list_names, word_claim, word_explanation, word_link
+from pcmklog.report.narrative.context import Case
+from pcmklog.report.narrative.prose import (
+    add_citation,
+    drop_repeats,
+    join_sentences,
+    make_sentence,
+    quote,
+    say,
+    unmarked,
+)
+from pcmklog.report.narrative.types import Prose
+
+MAX_CAUSES, MAX_SUSPECTS = 3, 3
+DOUBTS = ("typed then", "undated", "only")  # the grounds that say how well a cause is known
+SUSPECT_ROLES = ("cause", "candidate", "before", "clue")
+NO_KERNEL_LOG = "[no kernel log] "  # opens a possible cause that a kernel log would have shown
+
+
+def list_causes(case: Case) -> list[AnyClaim]:
+    """Return the main cause, and the further conclusions that belong to it."""
+    if case.cause is None:
+        return []
+    graded = [claim for claim in case.report.select_graded("cause") if claim.role == "cause"]
+    further = [claim for claim in graded if not isinstance(claim, (*ACTS, observed.ProgramLogged))]
+    return [case.cause, *(claim for claim in further if claim is not case.cause)][:MAX_CAUSES]
+
+
+def write_cause(case: Case) -> Prose:
+    """Return the cause sentence, or the first failure if the cause is not established."""
+    if case.cause is None:
+        return _describe_failure(case)
+    return join_sentences(_word_cause(case, claim) for claim in list_causes(case))
+
+
+def _word_cause(case: Case, claim: AnyClaim) -> Prose:
+    sentence = word_claim(claim, case.report.find_line(claim))
+    if isinstance(claim, observed.ProgramLogged):
+        return join_sentences([make_sentence(unmarked(name_cause(claim))), sentence])
+    return sentence
+
+
+def _describe_failure(case: Case) -> Prose:
+    """Return the first failure with the error that explains it best."""
+    failure = case.first_failure
+    event = make_sentence(findings.word_lesson(failure, "cause")) or findings.word_event(failure)
+    errors = (claim for claim in case.report.select_graded("failure") if isinstance(claim, observed.ProgramLogged))
+    message = next((claim.quote for claim in errors), failure.quote if failure.lead and not failure.is_of_line else "")
+    return join_sentences([event, say("The error was <message>", message=quote(message)) if message else []])
+
+
+def write_explanation(case: Case) -> Prose:
+    """Return the general rule behind the cause, and how well the cause is known."""
+    report = case.report
+    if case.cause is None:
+        return join_sentences([findings.word_lesson(case.first_failure, "explanation"), *_describe_search(case)])
+    general = next(filter(None, map(word_explanation, list_causes(case))), [])
+    if not general and not isinstance(case.cause, concluded.Conclusion):
+        general = findings.word_lesson(report.root, "explanation")
+    doubts = replace(case.cause, grounds=tuple(ground for ground in case.cause.grounds if ground.kind in DOUBTS))
+    return join_sentences([general, unmarked(describe_grounds(doubts))])
+
+
+def _describe_search(case: Case) -> Iterator[Prose]:
+    """Yield why the cause is open, if something other than a quiet log is the reason."""
+    diagnosis = case.report.diagnosis
+    if diagnosis is None:
+        yield ["This incident was not examined for its cause."]
+    elif diagnosis.is_incomplete:
+        yield ["The analysis is incomplete, so the logs may show a cause that was not found."]
+    elif (searched := diagnosis.nothing_found) and (searched.gap or not searched.has_logs):
+        yield make_sentence(unmarked(describe_claim(searched)))
+
+
+def list_possible_causes(case: Case, listed: frozenset[tuple[str, int]]) -> list[Prose]:
+    """Return the candidates for an open cause, without those whose lines are `listed` as changes."""
+    report = case.report
+    is_partly_open = report.open_trigger or report.open_failures or isinstance(case.cause, observed.Found)
+    if case.cause is not None and not is_partly_open:
+        return []
+    suspects = sorted(report.select_graded("suspect"), key=_rank_suspect)
+    concluded_from = {claim.evidence for claim in suspects if claim.role != "before"}
+    suspects = [claim for claim in suspects if claim.role != "before" or claim.evidence not in concluded_from]
+    usual = sum(claim.family == concluded.NOT_RULED_OUT for claim in suspects)
+    sentences = []
+    for claim in suspects[: max(MAX_SUSPECTS, usual)]:
+        line = report.find_line(claim)
+        if line is None or (line.file, line.line) not in listed:
+            sentences.append(_word_suspect(claim, line))
+    if case.cause is None and not (sentences or listed or case.is_excerpt):
+        sentences += _list_usual_causes(case)
+    return drop_repeats(sentences)
+
+
+def _rank_suspect(claim: AnyClaim) -> tuple[int, bool]:
+    is_weak = claim.family == concluded.NOT_RULED_OUT or isinstance(claim, observed.HostRecorded)
+    return SUSPECT_ROLES.index(claim.role or "clue"), is_weak
+
+
+def _word_suspect(claim: AnyClaim, line: Evidence | None) -> Prose:
+    sentence = add_citation(word_claim(claim, line), None if claim.family == concluded.NOT_RULED_OUT else line)
+    if isinstance(claim, concluded.EffectStands):
+        return join_sentences([sentence, word_link(claim)])
+    return sentence
+
+
+def _list_usual_causes(case: Case) -> Iterator[Prose]:
+    """Yield the usual causes of the first failure that the bundle can neither show nor exclude."""
+    failure = case.first_failure
+    with_kernel_log = {row.node for row in case.store.sources if row.id in list_kernel_sources(case.store)}
+    for template in findings.find_template(failure, "possible").splitlines():
+        if not template.startswith(NO_KERNEL_LOG):
+            yield findings.fill_template(template, failure)
+        elif failure.node not in with_kernel_log:
+            sentence = findings.fill_template(template.removeprefix(NO_KERNEL_LOG), failure)
+            yield join_sentences([sentence, ["The bundle contains no kernel log from that node."]]) if sentence else []
+
+
+def list_factors(case: Case) -> list[Prose]:
+    """Return what exposed or prolonged the fault, with the settings that decided how the cluster reacted."""
+    report, sentences = case.report, []
+    for claim in report.worse:
+        if claim not in select_barriers(case):
+            sentences.append(_word_factor(claim, report.find_line(claim)))
+    for told in report.decisions:
+        if told.is_shown:
+            proofs = (setting.proof for setting in told.decision.settings if setting.proof)
+            names = [getattr(setting, "name", "") or setting.element for setting in told.decision.settings]
+            sentence = unmarked(describe_decision(told.decision, told.resources), names)
+            sentences.append(add_citation(sentence, next(map(report.read_line, proofs), None)))
+    return drop_repeats(sentences)
+
+
+def _word_factor(claim: AnyClaim, line: Evidence | None) -> Prose:
+    finding = claim.finding
+    if isinstance(claim, observed.Found):
+        return add_citation(findings.word_title(claim.finding), line)
+    if isinstance(claim, observed.RuleStates):
+        sentence = add_citation(unmarked(claim.text, list_names(claim)), line)
+    else:
+        sentence = add_citation(word_claim(claim, line), line)
+    error = finding.quote or finding.extra.get("reason", "") if finding and find_lesson(finding, "repair") else ""
+    is_quoted = isinstance(claim, concluded.RecoveryWaited) and bool(claim.quote)
+    return join_sentences([sentence, say("The error was <text>", text=quote(error)) if error and not is_quoted else []])

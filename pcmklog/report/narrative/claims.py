@@ -1,0 +1,216 @@
+"""Word single claims: what somebody did, what a program logged, and what the diagnosis concludes."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from pcmklog.incidents.claims import AnyClaim, concluded, observed
+from pcmklog.incidents.conclusions import collect_values, describe_mechanism
+from pcmklog.incidents.diagnosis.catalogue import Wording, expand_entry, fill_phrase, get_entry
+from pcmklog.incidents.grades import ACTS
+from pcmklog.incidents.main_cause import name_cause
+from pcmklog.incidents.sentences import UNIT_CHILD, describe_claim, split_quote
+from pcmklog.model import Evidence
+from pcmklog.report.narrative import findings
+from pcmklog.report.narrative.lengths import spell_duration
+from pcmklog.report.narrative.prose import (
+    CODE,
+    Value,
+    command,
+    compose,
+    join_sentences,
+    make_sentence,
+    quote,
+    say,
+    unmarked,
+)
+from pcmklog.report.narrative.types import Prose
+from pcmklog.state.host.changes.as_activities import TOOLS
+from pcmklog.state.host.changes.change import LOGS_REQUESTS
+from pcmklog.words import NOBODY, PLACEHOLDER, clock
+
+ANONYMOUS = ("", "somebody")
+NAME_FIELDS = ("target", "need", "unit", "resource", "path", "device", "victim", "program", "source")
+
+
+def word_command(user: str, text: str, tool: str = "") -> Prose:
+    """Return who ran a command, as a clause."""
+    if user in ANONYMOUS:
+        return compose("<command> was run", command=command(text))
+    is_account = user not in TOOLS.values() and " " not in user
+    verb = "began a task with the command" if tool in LOGS_REQUESTS else "ran"
+    subject = compose("user `<user>`", user=user) if is_account else unmarked(user)
+    return compose("<who> <verb> <command>", who=subject, verb=verb, command=command(text))
+
+
+def name_claim(claim: AnyClaim, line: Evidence | None = None) -> Prose:
+    """Return an act, an event or a logged message as a clause, without its time and node."""
+    match claim:
+        case observed.CommandRun():
+            return word_command(claim.user, claim.quote, claim.tool)
+        case observed.ProgramLogged():
+            return _word_message(claim, line, node=None)
+        case observed.PacemakerStarted():
+            return compose("Pacemaker started on `<nodes>`", nodes=claim.nodes)
+        case observed.NoPlace():
+            return _word_barrier(claim)
+        case concluded.Concluded():
+            return word_entry(claim, "text")
+        case _:
+            return unmarked(describe_claim(claim).removesuffix("."), list_names(claim))
+
+
+def word_claim(claim: AnyClaim, line: Evidence | None = None) -> Prose:
+    """Return any claim as one or more sentences, with its time and node."""
+    match claim:
+        case observed.Found():
+            return make_sentence(findings.word_lesson(claim.finding, "cause")) or findings.word_title(claim.finding)
+        case observed.ProgramLogged():
+            return _add_time(_word_message(claim, line, node=claim.node), claim.at)
+        case concluded.EffectStands():
+            return _word_effect(claim)
+        case concluded.KnownProblem():
+            return say("<title>", title=unmarked(f"This matches a known problem: {describe_claim(claim)}"))
+        case observed.PacemakerStarted() | observed.ShutdownRequested():
+            return _add_time(name_claim(claim), claim.at)
+        case observed.Observed():
+            return _add_time(_add_node(name_claim(claim), claim.node), claim.at)
+        case _ if isinstance(claim, ACTS):
+            return _add_time(_add_node(name_claim(claim), claim.node), claim.at)
+        case _:
+            return make_sentence(word_entry(claim, "sentence") or name_claim(claim))
+
+
+def _add_time(clause: Prose, at: float | None) -> Prose:
+    return make_sentence(clause) if at is None else say("At <time>, <clause>", time=clock(at), clause=clause)
+
+
+def _add_node(clause: Prose, node: str | None) -> Prose:
+    return compose("<clause> on `<node>`", clause=clause, node=node) if node and node != NOBODY else clause
+
+
+def _word_message(claim: observed.ProgramLogged, line: Evidence | None, node: str | None) -> Prose:
+    program, message = split_quote(claim, line)
+    if program:
+        writer = _add_node(compose("`<name>`", name="systemd" if UNIT_CHILD.fullmatch(program) else program), node)
+    else:
+        writer = compose("`<node>`", node=node) if node else ["the node"]
+    return compose("<writer> logged <message>", writer=writer, message=quote(message))
+
+
+def _word_barrier(claim: observed.NoPlace) -> Prose:
+    """Return what kept a resource from running, without the ids of the CIB."""
+    reason = unmarked(claim.reason.text, (*claim.reason.ids, claim.reason.subject))
+    template = {
+        "blocked": "<reason>",
+        "blocked later": "later, there was a further obstacle: <reason>",
+        "no recovery": "Pacemaker did not recover the service because <reason>",
+        "no failover": "no other node could take over because <reason>",
+    }[claim.effect]
+    if claim.is_older_than_logs:
+        template += ". That failure is older than the logs of the node, and Pacemaker tried no new start"
+    return compose(template, reason=reason)
+
+
+def _word_effect(claim: concluded.EffectStands) -> Prose:
+    """Return what a change did, with the texts of an edit."""
+    state = _add_node(word_entry(claim, "text"), None if claim.nodes[1:] else claim.node)
+    if claim.nodes[1:]:
+        state = compose("<state> on `<nodes>`", state=state, nodes=claim.nodes)
+    sentences = [_add_time(state, claim.at)]
+    if claim.new and claim.old:
+        sentences.append(say("The edit replaced <old> with <new>", old=quote(claim.old), new=quote(claim.new)))
+    elif claim.new:
+        sentences.append(say("The edit added <new>", new=quote(claim.new)))
+    if claim.is_requested and claim.role == "candidate":
+        sentences.append(["The log shows the request, but not its result."])
+    return join_sentences(sentences)
+
+
+def word_link(claim: concluded.EffectStands) -> Prose:
+    """Return what the changed thing is to the service that failed; nothing if its name shows that."""
+    values = _list_values(claim)
+    values["it"] = claim.need if claim.need.startswith("/") else claim.target
+    suspicion = fill_phrase("suspicions", claim.effect, values) if claim.role == "candidate" else ""
+    if claim.target.lower() == claim.user.lower():
+        return []
+    return make_sentence(unmarked(suspicion or fill_phrase("parts", claim.part, values), list_names(claim)))
+
+
+def word_mechanism(claim: AnyClaim) -> Prose:
+    """Return how a cause leads to the failure; nothing if the catalogue does not say."""
+    if isinstance(claim, observed.Found):
+        return make_sentence(findings.word_lesson(claim.finding, "mechanism"))
+    if mechanism := make_sentence(
+        word_entry(claim, "mechanism") or unmarked(describe_mechanism(claim), list_names(claim))
+    ):
+        return mechanism
+    return word_link(claim) if isinstance(claim, concluded.EffectStands) else []
+
+
+def word_explanation(claim: AnyClaim) -> Prose:
+    """Return the general rule behind a cause; nothing if the catalogue has none."""
+    if isinstance(claim, concluded.KnownProblem):
+        return unmarked(claim.match.problem.what)
+    if explanation := word_entry(claim, "explanation"):
+        return explanation
+    return findings.word_lesson(claim.finding, "explanation") if claim.finding else []
+
+
+def word_because(claim: AnyClaim) -> Prose:
+    """Return a cause as a short clause that can follow "because"; nothing if it has none."""
+    if isinstance(claim, observed.Found):
+        return findings.word_lesson(claim.finding, "because") or findings.name_event(claim.finding)
+    return unmarked(name_cause(claim), list_names(claim))
+
+
+def word_entry(claim: AnyClaim, key: Wording) -> Prose:
+    """Return a text of the claim's entry in the catalogue; nothing if it has none, or lacks a value."""
+    values = _list_values(claim)
+    template = expand_entry(_name_entry(claim), key, values)
+    if key != "text" and not all(values.get(needed) for needed in PLACEHOLDER.findall(template)):
+        return []
+    in_code = {needed for _, code in CODE.findall(template) for needed in PLACEHOLDER.findall(code)}
+    if not in_code:  # such as the cause of a user
+        return unmarked("".join(map(str, compose(template.replace("`", ""), values))), list_names(claim))
+    typed: dict[str, Value] = {own: unmarked(value) for own, value in values.items()}
+    typed |= {own: _split_names(values[own]) for own in in_code if own in values}
+    return compose(template, typed)
+
+
+def _split_names(value: str) -> str | list[str]:
+    """Return the names of a value that `conclude` has joined into a list, because claims store only texts."""
+    names = value.replace(" and ", ", ").split(", ")
+    return names if names[1:] and not any(" " in own for own in names) else value
+
+
+def _name_entry(claim: AnyClaim) -> str:
+    if isinstance(claim, concluded.Concluded):
+        return claim.kind
+    return claim.effect if isinstance(claim, concluded.EffectStands) else type(claim).__name__
+
+
+def _list_values(claim: AnyClaim) -> dict[str, str]:
+    if isinstance(claim, concluded.Concluded):
+        length = {"length": spell_duration(claim.seconds)} if claim.seconds else {}
+        return collect_values(replace(claim, seconds=None)) | length | dict(claim.values)
+    values = {key: value for key, value in vars(claim).items() if isinstance(value, str)}
+    values |= {key: ", ".join(getattr(claim, key, ())) for key in ("nodes", "missing", "peers")}
+    seconds = getattr(claim, "seconds", None)
+    return values | {"at": clock(claim.at) if claim.at else "", "length": spell_duration(seconds) if seconds else ""}
+
+
+def list_names(claim: AnyClaim) -> list[str]:
+    """Return the values of a claim that are names."""
+    if isinstance(claim, observed.RuleStates):
+        return [value for value in claim.named if " " not in value and not value[:1].isdigit()]
+    if isinstance(claim, concluded.ParameterChanged):
+        return [claim.value.owner, claim.value.name]
+    if isinstance(claim, observed.NoPlace):
+        return [*claim.reason.ids, claim.reason.subject]
+    if isinstance(claim, concluded.Concluded):
+        entry = get_entry(claim.kind)
+        codes = (code for _, code in CODE.findall(f"{entry.text} {entry.because}"))
+        return [claim.get_value(needed) for code in codes for needed in PLACEHOLDER.findall(code)]
+    names = (getattr(claim, field, "") for field in NAME_FIELDS)
+    return [own for own in names if isinstance(own, str) and " " not in own and own != own.capitalize()]

@@ -1,0 +1,91 @@
+"""What the parts of one narrative share: the incident, its outages in groups, its cause and its first failure."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import cached_property
+
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.observed import ServiceDown, ServiceEndState
+from pcmklog.incidents.grades import is_symptom
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.outage_sentences import carries
+from pcmklog.incidents.story.links import cite_finding
+from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.model import Finding
+from pcmklog.rules.engine.causes import list_ancestors, load_graph
+from pcmklog.state.resources.tables import Outage
+from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.store import Store
+from pcmklog.words import natural
+
+
+@dataclass(frozen=True)
+class Case:
+    """An incident together with the store of its cluster."""
+
+    store: Store
+    report: IncidentReport
+
+    @cached_property
+    def is_excerpt(self) -> bool:
+        """Whether the input is a few lines that somebody chose."""
+        return is_excerpt(self.store)
+
+    @cached_property
+    def logs_end(self) -> float | None:
+        """When the logs end."""
+        return find_coverage(self.store).find_end()
+
+    @cached_property
+    def main_outages(self) -> list[ServiceDown]:
+        """The outages that the fault led to, without a promoted role that only went along with its group."""
+        claims = [claim for claim in self.report.main_outages if claim.is_of_fault]
+        return [claim for claim in claims if not any(carries(claim.outage, other.outage) for other in claims)]
+
+    def is_still_down(self, outage: Outage) -> bool:
+        """Return whether an outage is known to last until the end of the logs."""
+        states = (state for state in self.report.state if isinstance(state, ServiceEndState))
+        down = {name for state in states if state.place.state in ("down", "unpromoted") for name in state.resources}
+        return outage.ended is None and not outage.is_removed and not down.isdisjoint(outage.resources)
+
+    @cached_property
+    def fencings(self) -> list[Finding]:
+        """The findings about nodes that the cluster fenced."""
+        return sorted(self.select_findings(load_graph().fencings), key=lambda finding: finding.at or 0.0)
+
+    @cached_property
+    def fenced(self) -> list[str]:
+        """The nodes that were fenced."""
+        absent = (absence.node for absence in self.report.incident.absences if absence.fenced)
+        return sorted({*absent, *(finding.node for finding in self.fencings if finding.node)}, key=natural)
+
+    def select_findings(self, codes: tuple[str, ...] | list[str] | frozenset[str]) -> list[Finding]:
+        """Return the findings of the incident that have one of some codes."""
+        return [finding for finding in self.report.findings if finding.code in codes]
+
+    @cached_property
+    def path(self) -> list[Finding]:
+        """The findings that led from the root to the most severe one, including both."""
+        headline = self.report.headline.finding
+        by_id = {finding.id: finding for finding in self.report.findings}
+        return [*reversed([*list_ancestors(headline, by_id)]), headline]
+
+    @cached_property
+    def first_failure(self) -> Finding:
+        """The earliest failure on that path."""
+        first = self.report.first_failure
+        return first.finding if first else self.path[0]
+
+    @cached_property
+    def cause(self) -> AnyClaim | None:
+        """The root cause, if it is established.  An error that only gives a reason for a failure is not one."""
+        report = self.report
+        if report.main_cause is not None:
+            return report.main_cause
+        if report.grade != "cause":
+            return None
+        causes = report.select_graded("cause")
+        if causes:
+            return causes[0]
+        return None if is_symptom(report.root) else cite_finding(report.root)

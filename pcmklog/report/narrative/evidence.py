@@ -1,0 +1,129 @@
+"""List the cited facts that support the cause of an incident, or else show its first failure."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import PurePosixPath
+
+from pcmklog.incidents.claims import AnyClaim, concluded, observed
+from pcmklog.incidents.conclusions import describe_grounds
+from pcmklog.incidents.grades import ACTS
+from pcmklog.incidents.story.links import cite_finding
+from pcmklog.model import Evidence, Line
+from pcmklog.report import wording
+from pcmklog.report.narrative.cause import list_causes
+from pcmklog.report.narrative.chain import list_acts
+from pcmklog.report.narrative.claims import word_claim
+from pcmklog.report.narrative.context import Case
+from pcmklog.report.narrative.lengths import spell_duration
+from pcmklog.report.narrative.prose import add_citation, cite, compose, quote_line, say, unmarked
+from pcmklog.report.narrative.types import Prose
+from pcmklog.report.postmortem.types import Waterfall, WaterfallSequence, WaterfallStep
+from pcmklog.words import NOBODY, clock
+
+MAX_FACTS = 5
+CONFIRMATIONS = ("first use", "peer", "repaired", "worked without", "corrected")  # grounds that compare with a good run
+PACEMAKER_START, UNIT_START = "pacemakerd started", "start of {}"  # steps of a waterfall
+
+
+def list_evidence(case: Case, waterfall: Waterfall | None) -> list[Prose]:
+    """Return the facts, each line once: the cause first, then the failure, and last the comparison with a good run."""
+    facts: dict[object, Prose] = {}
+    order = [*_compare_boots(case, waterfall)]
+    for claim in _list_proven(case):
+        is_covered = bool(order) and isinstance(claim, concluded.UnitStartedLate)
+        for line, sentence in () if is_covered else _word_proofs(case, claim):
+            facts.setdefault((line.node, " ".join(line.text.split()[-8:])), sentence)
+    sentences = [*order[:1], *facts.values()][: MAX_FACTS - len(order[1:])]
+    return [*sentences, *order[1:], *_confirm_cause(case)]
+
+
+def _list_proven(case: Case) -> Iterator[AnyClaim]:
+    report = case.report
+    yield from list_acts(case)
+    errors = [claim for claim in report.cause if isinstance(claim, observed.ProgramLogged) and claim.role == "cause"]
+    quoted = {claim.evidence for claim in errors}
+    yield from (claim for claim in list_causes(case) if claim.evidence not in quoted)
+    yield from errors[:2]
+    if not errors or case.cause is None:
+        yield cite_finding(case.first_failure)
+    if not errors and report.headline.finding not in case.fencings:
+        yield report.headline
+
+
+def _word_proofs(case: Case, claim: AnyClaim) -> Iterator[tuple[Evidence, Prose]]:
+    line = case.report.find_line(claim)
+    if line is None:
+        return
+    if isinstance(claim, (*ACTS, observed.ProgramLogged)):
+        yield line, add_citation(word_claim(claim, line), line)
+        return
+    if isinstance(claim, concluded.EffectStands) and line.line <= 1:  # only the time of the file shows the change
+        return
+    yield line, _quote_proof(case, line)
+    proofs = claim.finding.evidence if isinstance(claim, observed.Found) else claim.evidence
+    for proof in proofs[1:2]:
+        is_comparison = isinstance(proof, Line) and (other := case.report.read_line(proof)) and other.node != line.node
+        if is_comparison and other:
+            yield other, _quote_proof(case, other)
+
+
+def _quote_proof(case: Case, line: Evidence) -> Prose:
+    source = next((row for row in case.store.sources if row.path == line.file), None)
+    node = line.node if line.node != NOBODY else None
+    if source and source.role in ("config", "binary") and source.format != "journal":
+        is_cib = line.text.lstrip().startswith("<") and PurePosixPath(line.file).name != "cluster.conf"
+        place = ["The CIB"] if is_cib else compose("`<file>`", file=PurePosixPath(line.file).name)
+        template = "<place> on `<node>` contains <message>" if node and not is_cib else "<place> contains <message>"
+        return add_citation(compose(template, place=place, node=node or "", message=quote_line(line)), line)
+    is_log = source is None or source.role == "log" or source.format == "journal"
+    if node:
+        template = "`<node>` logged <message>" if is_log else "A file from `<node>` contains <message>"
+    else:
+        template = "The input contains <message>"
+    return add_citation(compose(template, node=node or "", message=quote_line(line)), line)
+
+
+def _confirm_cause(case: Case) -> Iterator[Prose]:
+    """Yield the comparisons with good runs that the cause has passed."""
+    for claim in list_causes(case)[:1]:
+        if grounds := tuple(ground for ground in claim.grounds if ground.kind in CONFIRMATIONS):
+            yield unmarked(describe_grounds(replace(claim, grounds=grounds)))
+
+
+def _compare_boots(case: Case, waterfall: Waterfall | None) -> Iterator[Prose]:
+    """Yield when Pacemaker and a late unit started, in the failed boot and then in a good one."""
+    cause = case.cause
+    if not (isinstance(cause, concluded.UnitStartedLate) and waterfall):
+        return
+    if (failing := _find_starts(waterfall["failing"], cause.unit)) is None:
+        return
+    pacemaker, unit = failing
+    template = "Pacemaker started at <first><cited>, but `<unit>` was not ready until <then><also>"
+    times = {"first": _format_time(pacemaker), "then": _format_time(unit)}
+    yield say(template, times, cited=_cite_step(pacemaker), also=_cite_step(unit), unit=cause.unit)
+    good = waterfall["good"]
+    if good and (starts := _find_starts(good, cause.unit)):
+        pacemaker, unit = starts
+        lead = wording.measure_seconds(unit["at"], pacemaker["at"]) or 0.0
+        template = "In a good boot of `<node>`, `<unit>` was ready<cited> <length> before Pacemaker started<also>"
+        values = {"node": good["node"], "unit": cause.unit, "length": spell_duration(lead)}
+        if lead > 0:
+            yield say(template, values, cited=_cite_step(unit), also=_cite_step(pacemaker))
+
+
+def _find_starts(sequence: WaterfallSequence, unit: str) -> tuple[WaterfallStep, WaterfallStep] | None:
+    steps = {step["step"]: step for step in sequence["steps"]}
+    pacemaker, own = steps.get(PACEMAKER_START), steps.get(UNIT_START.format(unit))
+    return (pacemaker, own) if pacemaker and own else None
+
+
+def _format_time(step: WaterfallStep) -> str:
+    at = wording.parse_utc_time(step["at"])
+    return clock(at.timestamp() if at else None)
+
+
+def _cite_step(step: WaterfallStep) -> Prose:
+    line = step["evidence"]
+    return cite(Evidence(*(line[key] for key in Evidence._fields))) if line else []

@@ -1,0 +1,193 @@
+"""Write the final state: whether the outage is over, and then the services and nodes at the end of the logs."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+
+from pcmklog.incidents.claims.observed import NodeEndState, ServiceEndState
+from pcmklog.incidents.end_states import sort_end_states
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.model import GRAVE
+from pcmklog.report.narrative.prose import be, compose, join_sentences, list_prose, make_sentence, say
+from pcmklog.report.narrative.types import Prose
+from pcmklog.rules.advice.final_state import read_final_state
+from pcmklog.state.resources.left_down import list_down_services
+from pcmklog.store import Store
+from pcmklog.words import clock
+
+MAX_CLAUSES = 4  # on services, and as many on nodes
+FATES = {
+    "down": "<was> not running",
+    "unpromoted": "had no promoted instance",
+    "stopped": "had been stopped cleanly",
+    "removed": "had been removed from the configuration",
+}
+UNCONCERNED = {
+    "stopped": "had the cluster software stopped",
+    "down": "<was> shut down",
+    "offline": "<was> offline",
+}
+
+
+def write_final_state(store: Store, reports: Sequence[IncidentReport]) -> Prose:
+    """Return the paragraph for some incidents of one cluster."""
+    states = sort_end_states(dict.fromkeys(state for report in reports for state in (*report.state, *report.also_out)))
+    services = [state for state in states if isinstance(state, ServiceEndState)]
+    nodes = [state for state in states if isinstance(state, NodeEndState)]
+    clauses = [
+        [*_group_clauses(_list_service_states(store, services))],
+        [*_group_clauses(_list_node_states(store, nodes)), *_describe_online(store, nodes)],
+    ]
+    if sum(map(len, clauses)) <= 2:
+        clauses = [[clause for own in clauses for clause in own]]
+    first, *others = [list_prose(own, ", and " if own[1:] else "") for own in clauses if own] or [[]]
+    sentences = [say("At the end of the logs, <states>", states=first) if first else [], *map(make_sentence, others)]
+    return join_sentences([_judge_outcome(store, reports, services), *sentences, *_list_remarks(store, reports, nodes)])
+
+
+def is_restored(store: Store, reports: Sequence[IncidentReport]) -> bool:
+    """Return whether everything that some incidents hit is known to be back, and nothing else is down."""
+    states = (state for report in reports for state in (*report.state, *report.also_out))
+    has_recovered = all(report.incident.recovery.fact.is_yes for report in reports)
+    is_complete = not is_excerpt(store) and not list_down_services(store)
+    all_members = all(state == "member" for state in read_final_state(store).nodes.values())
+    return has_recovered and is_complete and all_members and all(state.is_well for state in states)
+
+
+def _judge_outcome(store: Store, reports: Sequence[IncidentReport], services: Sequence[ServiceEndState]) -> Prose:
+    rows = [claim.outage for report in reports for claim in report.outages]
+    down = {name for state in services if state.place.state in ("down", "unpromoted") for name in state.resources}
+    is_several = len(reports) > 1
+    if any(row.ended is None and not row.is_removed and down.intersection(row.resources) for row in rows):
+        return ["Not all outages are over." if is_several else "The outage is not over."]
+    running = {name for state in services if state.is_well for name in state.resources}
+    if any(row.ended is None and not row.is_removed and not running.issuperset(row.resources) for row in rows):
+        return [f"The logs do not show whether {'all outages are' if is_several else 'the outage is'} over."]
+    if rows and (down or list_down_services(store)):
+        return [f"The {'outages' if is_several else 'outage'} ended, but not all services were running afterwards."]
+    if rows:
+        return ["All outages are over." if is_several else "The outage is over."]
+    if any(report.incident.is_open for report in reports):
+        return ["The problem is not resolved."]
+    recovered = [report.incident.recovered for report in reports if _is_seen_recovered(report)]
+    if len(recovered) == len(reports):
+        return [f"The cluster had recovered by {clock(max(filter(None, recovered)))}."]
+    return [] if is_excerpt(store) else ["The logs do not show whether the problem is resolved."]
+
+
+def _is_seen_recovered(report: IncidentReport) -> bool:
+    """Return whether an incident without an outage has ended; a failed resource may be down without one."""
+    is_of_service = any(finding.resources and finding.severity in GRAVE for finding in report.findings)
+    if (is_of_service and not report.state) or report.root.variant == "left-out":
+        return False
+    is_well = all(state.is_well for state in report.state)
+    return is_well and report.incident.recovery.fact.is_yes and report.incident.recovered is not None
+
+
+def _group_clauses(states: Iterable[tuple[str, str, dict[str, str | Sequence[str]]]]) -> Iterator[Prose]:
+    """Yield one clause for all names that have the same template and values."""
+    alike: dict[str, tuple[str, dict[str, str | Sequence[str]], list[str]]] = {}
+    for name, template, values in states:
+        alike.setdefault(repr((template, values)), (template, values, []))[2].append(name)
+    groups = [*alike.values()]
+    for template, values, names in groups[:MAX_CLAUSES]:
+        yield compose(f"`<names>` {template}", values, names=names, was=be(names))
+    if rest := [name for _, _, names in groups[MAX_CLAUSES:] for name in names]:
+        yield compose("the JSON report has the state of `<names>`", names=rest)
+
+
+def _list_service_states(
+    store: Store, states: Sequence[ServiceEndState]
+) -> Iterator[tuple[str, str, dict[str, str | Sequence[str]]]]:
+    covered = {name for state in states for name in state.resources}
+    for service in list_down_services(store):
+        if service.fate in FATES and covered.isdisjoint(service.resources):
+            yield service.name, FATES[service.fate], {}
+    for state in states:
+        place = state.place
+        values: dict[str, str | Sequence[str]] = {"nodes": place.nodes, "promoted": place.promoted}
+        if state.may_run_on:
+            yield state.name, "<was> blocked and possibly still running on `<node>`", {"node": state.may_run_on}
+        elif state.second_copy_on:
+            template = "<was> running on `<nodes>` and possibly also on `<node>`"
+            yield state.name, template, values | {"node": state.second_copy_on}
+        elif place.promoted:
+            yield state.name, "<was> promoted on `<promoted>`", {"promoted": place.promoted}
+        elif place.nodes:
+            role = " without a promoted instance" if place.state == "unpromoted" else ""
+            yield state.name, f"<was> running on `<nodes>`{role}", values
+        elif place.state in FATES:
+            yield state.name, "had been stopped on request" if place.state == "stopped" else FATES[place.state], {}
+
+
+def _list_node_states(
+    store: Store, states: Sequence[NodeEndState]
+) -> Iterator[tuple[str, str, dict[str, str | Sequence[str]]]]:
+    for claim in states:
+        if not claim.is_premature and (template := _name_node_state(claim)):
+            yield claim.name, template, {"daemon": claim.state.lacks} if "<daemon>" in template else {}
+    if is_excerpt(store):
+        return
+    final, known = read_final_state(store), {claim.name for claim in states}
+    yield from (
+        (node, UNCONCERNED[state], {})
+        for node, state in final.nodes.items()
+        if state in UNCONCERNED and node not in known
+    )
+    yield from ((node, "<was> in standby mode", {}) for node in _list_standby(store) if _is_member(node, states))
+
+
+def _name_node_state(claim: NodeEndState) -> str:
+    """Return the predicate for a node that an incident hit; nothing if it is an ordinary member again."""
+    state = claim.state
+    if state.state == "broken pacemaker":
+        return "<was> running without `<daemon>`" if state.lacks else "<was> running Corosync but no working Pacemaker"
+    if state.state == "no corosync" or (claim.has_failed and state.state == "stopped"):
+        return "<was> not running Corosync"
+    if state.state == "no pacemaker":
+        return "<was> running Corosync but not Pacemaker"
+    if state.is_waiting:
+        return "<was> waiting for the other nodes without quorum"
+    return {
+        "member": "had rejoined with Corosync, although the logs do not show Pacemaker working there"
+        if state.is_pacemaker_unseen
+        else "",
+        "booted": "had booted but had not rejoined the cluster",
+        "separated": "<was> running but had not rejoined the other nodes",
+        "stopped": UNCONCERNED["stopped"],
+        "down": "had not rejoined the cluster",
+    }.get(state.state, "")
+
+
+def _is_member(node: str, states: Sequence[NodeEndState]) -> bool:
+    return not any(claim.name == node and (claim.is_premature or _name_node_state(claim)) for claim in states)
+
+
+def _list_standby(store: Store) -> list[str]:
+    final = read_final_state(store)
+    nodes = final.placement.cib.nodes if final.placement else {}
+    members = [node for node, state in final.nodes.items() if state == "member" and node in nodes]
+    return [node for node in members if nodes[node].attributes.flag("standby")]
+
+
+def _describe_online(store: Store, states: Sequence[NodeEndState]) -> Iterator[Prose]:
+    """Yield that all nodes were online, or which of those that an incident hit were."""
+    final = read_final_state(store)
+    standby = _list_standby(store)
+    online = [node for node, state in final.nodes.items() if state == "member" and _is_member(node, states)]
+    online = [node for node in online if node not in final.unconfirmed and node not in standby]
+    if len(online) == len(final.nodes) > 1 and not is_excerpt(store):
+        yield ["both nodes were online" if len(online) == 2 else f"all {len(online)} nodes were online"]
+    elif back := [claim.name for claim in states if _is_member(claim.name, states) and claim.name not in standby]:
+        yield compose("`<nodes>` had rejoined the cluster", nodes=back)
+
+
+def _list_remarks(store: Store, reports: Sequence[IncidentReport], nodes: Sequence[NodeEndState]) -> Iterator[Prose]:
+    states = [state for report in reports for state in report.state]
+    if unseen := [service.name for service in list_down_services(store) if service.fate == "unseen"]:
+        yield say("`<names>` stopped, and the logs do not show a later start", names=unseen)
+    if joining := [claim.name for claim in nodes if claim.may_be_joining]:
+        yield say("The logs end seconds after the boot of `<nodes>`, possibly before it could rejoin", nodes=joining)
+    if any(report.is_unrepaired for report in reports) and all(state.is_well for state in states):
+        yield ["The logs show no repair of the cause, so the fault can return."]

@@ -1,0 +1,268 @@
+"""Word the impact of an incident: what was down and for how long, and whether a node was fenced."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from pcmklog.database.rows import group_rows
+from pcmklog.incidents.claims.observed import (
+    NodeEndState,
+    NoOutage,
+    PrimaryLost,
+    RuleStates,
+    SecondaryMissing,
+    ServiceDown,
+)
+from pcmklog.incidents.downtime import measure_downtime, was_cut_off
+from pcmklog.incidents.outage_sentences import group_alike
+from pcmklog.incidents.sentences import describe_claim
+from pcmklog.report.data.waits import describe_main_wait
+from pcmklog.report.narrative import findings
+from pcmklog.report.narrative.context import Case
+from pcmklog.report.narrative.lengths import count_seconds, has_exact_begin, spell_duration, spell_outage, spell_range
+from pcmklog.report.narrative.prose import be, compose, date, drop_repeats, join_sentences, list_prose, say, unmarked
+from pcmklog.report.narrative.types import Prose
+from pcmklog.rules.engine.causes import load_graph
+from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.resources.tables import NO_WRITES, Outage
+from pcmklog.state.resources.waits import select_main_waits
+from pcmklog.words import clock, day, display_zone, is_other_day, times
+
+MAX_SENTENCES = 3  # on outages; the table has all
+
+
+def write_impact(case: Case) -> Prose:
+    """Return the first paragraph of a post-mortem."""
+    if case.main_outages:
+        opening = [*_describe_outages(case)]
+    else:
+        opening = [_date_event(case), *_describe_no_outage(case)]
+    return join_sentences([*opening, *_describe_fencing(case)])
+
+
+def name_services(rows: Sequence[Outage]) -> Prose:
+    """Return services with their kind, for their first mention."""
+    names = [*dict.fromkeys(row.resource for row in rows)]
+    are_groups = all(row.resource == row.parent and row.resources[1:] for row in rows)
+    kind = "resource group" if are_groups else "resource"
+    return compose(f"{kind}{'s' if names[1:] else ''} `<names>`", names=names)
+
+
+def name_condition(claim: ServiceDown, *, is_plural: bool = False) -> str:
+    """Return the predicate for a service during its outage, such as "was down"."""
+    row, was = claim.outage, "were" if is_plural else "was"
+    if claim.may_have_run or row.sign == "silence":
+        return "may have been down"
+    if row.cause == NO_WRITES:
+        return "could not complete writes"
+    if row.role == "promoted":
+        return "had no promoted instance"
+    return f"{was} unresponsive" if row.cause == "paused" else f"{was} down"
+
+
+def _describe_outages(case: Case) -> Iterator[Prose]:
+    by_service: dict[tuple[str, str], list[ServiceDown]] = {}
+    for claim in case.main_outages:
+        by_service.setdefault((claim.outage.resource, claim.outage.role), []).append(claim)
+    repeated = [claims for claims in by_service.values() if claims[1:] and not claims[0].outage.is_partial]
+    single = [claim for claims in by_service.values() if claims not in repeated for claim in claims]
+    groups = [*((claims, True) for claims in repeated), *((claims, False) for claims in group_alike(single))]
+    groups.sort(key=lambda group: all(claim.outage.ended is not None for claim in group[0]))
+    for place, (claims, is_repeated) in enumerate(groups[:MAX_SENTENCES]):
+        describe = _describe_repeats if is_repeated else _describe_outage
+        yield describe(case, claims, _Dating(claims[0].outage.began, is_first=not place))
+    if rest := [claim.outage for claims, _ in groups[MAX_SENTENCES:] for claim in claims]:
+        names = [*{row.resource for row in rest}]
+        yield say("<services> <were> affected too", services=name_services(rest), were=be(names))
+
+
+class _Dating:
+    """The day and the time zone, which only the first sentence of a paragraph has."""
+
+    def __init__(self, at: float, *, is_first: bool) -> None:
+        self.day = date(f" on {day(at)}") if is_first and not is_other_day(at) else []
+        self.zone = date(f" {display_zone().name}") if is_first else []
+
+
+def _describe_outage(case: Case, claims: Sequence[ServiceDown], dating: _Dating) -> Prose:
+    """Return the sentences on services that went down and came back together."""
+    claim, row = claims[0], claims[0].outage
+    is_plural = len({one.outage.resource for one in claims}) > 1
+    subject = name_services([one.outage for one in claims])
+    if row.ended is None:
+        return _describe_open_outage(case, claim, subject, dating, is_plural=is_plural)
+    length = spell_outage(row)
+    condition = name_condition(claim, is_plural=is_plural)
+    template = (
+        f"<subject> {condition}{' on `<node>`' if row.is_partial else ''}{' for <length>' if length else ''}<day>"
+    )
+    if has_exact_begin(row) and row.is_end_seen:
+        template += " at <began><zone>" if int(row.began) == int(row.ended) else ", from <began> to <ended><zone>"
+    else:
+        template += ", until <ended><zone>" if row.is_end_seen else ", until <ended><zone> at the latest"
+    values = {"length": length, "began": clock(row.began), "ended": clock(row.ended), "node": row.source}
+    sentence = say(template, values, subject=subject, day=dating.day, zone=dating.zone)
+    return join_sentences([sentence, *_qualify_outage(claim)])
+
+
+def _describe_open_outage(case: Case, claim: ServiceDown, subject: Prose, dating: _Dating, *, is_plural: bool) -> Prose:
+    row, was = claim.outage, "were" if is_plural else "was"
+    verb, state = "went down", f"{was} still down"
+    if claim.may_have_run:
+        verb, state = "may have gone down", f"{was} still blocked"
+    elif row.cause == NO_WRITES:
+        verb, state = "stopped completing writes", "had not recovered"
+    elif row.role == "promoted":
+        verb, state = "lost the promoted instance", "still had none"
+    template = f"<subject> {verb}{' on `<node>`' if row.is_partial else ''}<day> <begin><zone>"
+    later = ""
+    if row.is_removed:
+        template += f" and {was} removed from the configuration"
+    elif claim.status:
+        template += f'. The status output reports "{claim.status}"'
+    elif row.unseen_on:
+        template += ". The logs do not show whether another node took over"
+    elif case.is_still_down(row) and not row.is_partial:
+        seconds = count_seconds(row.latest, case.logs_end) if case.logs_end else 0
+        later = f", {spell_duration(seconds)} later" if seconds >= 1 else ""
+        template += f" and {state} at the end of the logs<later>"
+    else:
+        template += ", and the logs do not show a recovery"
+    values = {"begin": spell_begin(row), "later": later, "node": row.source}
+    sentence = say(template, values, subject=subject, day=dating.day, zone=dating.zone)
+    return join_sentences([sentence, *_qualify_outage(claim)])
+
+
+def spell_begin(row: Outage) -> str:
+    """Return when a service went down, no more precisely than the logs show it."""
+    if row.earliest is None:
+        return f"no later than {clock(row.latest)}"
+    if has_exact_begin(row):
+        return f"at {clock(row.began)}" if row.basis == "seen" else f"at about {clock(row.began)}"
+    return f"between {clock(row.earliest)} and {clock(row.latest)}"
+
+
+def _qualify_outage(claim: ServiceDown) -> Iterator[Prose]:
+    row = claim.outage
+    if claim.may_have_run:
+        yield say("The stop failed, so the service may have kept running on `<node>`", node=row.source)
+    elif row.is_partial:
+        yield ["Other instances may have been running."]
+    elif claim.is_only_started and row.target:
+        yield say("The service was started on `<node>`, but clients may not have reached it there", node=row.target)
+
+
+def _describe_repeats(case: Case, claims: Sequence[ServiceDown], dating: _Dating) -> Prose:
+    """Return the sentences on a service that was down several times."""
+    rows = sorted((claim.outage for claim in claims), key=lambda row: row.began)
+    last, length = rows[-1], measure_downtime(rows)
+    template = f"<subject> {name_condition(claims[0])} {times(len(rows))}<day>"
+    total = spell_range(length.least, length.most) if length and last.ended is not None else ""
+    if last.ended is not None:
+        template += " between <began> and <ended><zone>" + (", for <total> in total" if total else "")
+    elif case.is_still_down(last):
+        template += ", first at <began><zone>. The last outage began <last> and lasted until the end of the logs"
+    else:
+        template += ", first at <began><zone>. The last outage began <last>, and the logs do not show a recovery"
+    values = {"began": clock(rows[0].began), "ended": clock(last.ended), "last": spell_begin(last), "total": total}
+    return say(template, values, subject=name_services(rows), day=dating.day, zone=dating.zone)
+
+
+def _date_event(case: Case) -> Prose:
+    """Return the most severe event with its day and time."""
+    finding = case.report.headline.finding
+    clause, at = findings.word_lesson(finding, "event"), case.report.headline.at
+    if at is None or not clause:
+        return findings.word_event(finding)
+    dating = _Dating(at, is_first=True)
+    return say("<event><day> at <time><zone>", event=clause, day=dating.day, time=clock(at), zone=dating.zone)
+
+
+def _describe_no_outage(case: Case) -> Iterator[Prose]:
+    for claim in case.report.impact:
+        if not isinstance(claim, NoOutage):
+            continue
+        if claim.is_orderly and not (claim.left_stopped or claim.unplaced or claim.open_stops):
+            yield ["The logs show only orderly stops or moves of services during this incident."]
+        elif claim.owners and not (claim.unplaced or claim.left_stopped):
+            yield say("A separate outage of `<names>` belongs to another incident", names=claim.down_meanwhile)
+        else:
+            yield unmarked(describe_claim(replace(claim, effect="")))
+
+
+def _describe_fencing(case: Case) -> Iterator[Prose]:
+    failed = [finding.node for finding in case.select_findings(load_graph().failed_fencings) if finding.node]
+    opening = [] if case.main_outages else [case.report.headline.finding]
+    if case.fenced:
+        is_said = len(case.fenced) == 1 and any(finding in case.fencings for finding in opening)
+        yield [] if is_said else say("Node `<nodes>` <was> fenced", nodes=case.fenced, was=be(case.fenced))
+    elif failed:
+        is_said = any(finding.code in load_graph().failed_fencings for finding in opening)
+        yield [] if is_said else say("Pacemaker tried to fence `<nodes>`, but the fencing failed", nodes=failed)
+    elif resets := case.select_findings(load_graph().self_fencings):
+        yield [] if resets[0] in opening else findings.word_event(resets[0])
+    elif not case.is_excerpt and case.logs_end is not None:
+        yield ["No node was fenced in this incident." if read_fencings(case.store) else "No node was fenced."]
+
+
+def list_consequences(case: Case) -> list[Prose]:
+    """Return what the incident meant for the data and the redundancy, and what prolonged an outage."""
+    report, sentences = case.report, []
+    for claim in report.impact:
+        if isinstance(claim, PrimaryLost | SecondaryMissing | RuleStates):
+            sentences.append(unmarked(describe_claim(claim)))
+        elif isinstance(claim, NoOutage) and not case.fenced:
+            sentences.append(unmarked(claim.effect))
+    if report.locked_out:
+        template = "These are the outages as Pacemaker saw them. `<name>` may have served clients between its restarts"
+        sentences.append(say(template, name=report.locked_out))
+    for claim in case.main_outages[:1]:
+        sentences += _explain_length(case, claim.outage)
+    return drop_repeats([*sentences, *_describe_absences(case)])
+
+
+def _explain_length(case: Case, row: Outage) -> Iterator[Prose]:
+    if was_cut_off(row) and row.ended and not case.select_findings(load_graph().pauses):
+        template = (
+            "`<name>` kept running on `<node>` until <time>. The longer duration applies only if the network fault"
+            " also kept clients from reaching that node"
+        )
+        yield say(template, name=row.resource, node=row.source, time=clock(row.began))
+    elif row.ended and not has_exact_begin(row):
+        yield ["A duration is given as a range if the logs do not show exactly when the service went down."]
+    waits = select_main_waits(row, case.report.waits.get(row, ()))
+    if waits and waits[0].subject not in case.report.root.resources:
+        yield unmarked(describe_main_wait(waits))
+
+
+def _describe_absences(case: Case) -> Iterator[Prose]:
+    """Yield for how long nodes were out of the cluster."""
+    incident = case.report.incident
+    bare = {claim.absence for claim in case.report.returns if claim.lacks_pacemaker}
+    over = [one for one in incident.absences if one.rejoined and one.rejoined > one.noticed and one not in bare]
+    for node, (first, *others) in [*group_rows(over, "node").items()][:MAX_SENTENCES]:
+        if not others:
+            since, until = clock(first.noticed), clock(first.rejoined)
+            yield say(
+                "Node `<node>` was out of the cluster from <since> to <until>", node=node, since=since, until=until
+            )
+    out = [state.name for state in case.report.state if isinstance(state, NodeEndState) and state.has_failed]
+    if out and incident.is_open and not case.main_outages and not case.is_excerpt:
+        yield say("The cluster has lost redundancy, because no service can fail over to `<nodes>`", nodes=out)
+
+
+def summarize_downtime(case: Case) -> Prose:
+    """Return the services that were down with their durations, for a table of incidents."""
+    phrases = []
+    for name, rows in group_rows((claim.outage for claim in case.report.outages), "resource").items():
+        total = measure_downtime(rows)
+        if any(row.ended is None for row in rows):
+            is_down = any(map(case.is_still_down, rows))
+            length = "until the end of the logs" if is_down else "no recovery logged"
+        elif rows[1:] and total:
+            length = f"{times(len(rows))}, {spell_range(total.least, total.most)}".rstrip(", ")
+        else:
+            length = spell_outage(rows[0])
+        phrases.append(compose("`<name>` (<length>)" if length else "`<name>`", name=name, length=length))
+    return list_prose(phrases)

@@ -1,0 +1,205 @@
+"""Write the table of outages, in which each outage has its own reason."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from math import inf
+
+from pcmklog.database.rows import coalesce
+from pcmklog.incidents.claims.observed import NoPlace, ServiceDown
+from pcmklog.incidents.downtime import REACTION_S, merge_outages
+from pcmklog.incidents.outage_sentences import carries, group_alike
+from pcmklog.model import Finding
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.report.data.planned import Stops
+from pcmklog.report.narrative import findings
+from pcmklog.report.narrative.claims import name_claim, word_command
+from pcmklog.report.narrative.context import Case
+from pcmklog.report.narrative.impact import spell_begin
+from pcmklog.report.narrative.lengths import count_seconds, measure_outage, spell_duration, spell_outage, spell_range
+from pcmklog.report.narrative.prose import compose, join_sentences, list_names, make_sentence, say
+from pcmklog.report.narrative.types import OutageLine, Prose
+from pcmklog.rules.engine.causes import load_graph
+from pcmklog.state.config.changes import Change
+from pcmklog.state.host.actions.activity import Activity
+from pcmklog.state.nodes.shutdowns import find_shutdown
+from pcmklog.state.planned import Order
+from pcmklog.state.resources.outage_reasons import JOIN_S, find_return_before
+from pcmklog.state.resources.tables import MOVES, NO_WRITES, Outage
+from pcmklog.store import Store
+from pcmklog.words import clock
+
+MAX_ROWS = 40
+FAILURE_S = 130.0  # by which the begin of a failed operation may precede the outage; above the usual timeouts
+
+
+def list_outage_lines(case: Case) -> list[OutageLine]:
+    """Return a row for each outage of an incident, in order of time; services with the same course share one."""
+    groups = sorted(group_alike(case.report.outages), key=lambda claims: claims[0].outage.began)
+    lines: list[OutageLine] = [
+        {
+            "service": _name_rows([claim.outage for claim in claims]),
+            "times": [spell_begin(claims[0].outage).removeprefix("at ")],
+            "duration": _spell_length(case, claims[0]),
+            "reason": _find_reason(case, claims),
+        }
+        for claims in groups
+    ]
+    return lines if len(lines) <= MAX_ROWS else _merge_lines(lines)
+
+
+def _merge_lines(lines: Sequence[OutageLine]) -> list[OutageLine]:
+    """Return one row for each service and reason, for an incident with very many outages."""
+    alike: dict[str, list[OutageLine]] = {}
+    for line in lines:
+        alike.setdefault(repr((line["service"], line["reason"])), []).append(line)
+    merged = []
+    for first, *others in alike.values():
+        times = [time for line in (first, *others) for time in line["times"]]
+        duration = f"the last one: {others[-1]['duration']}" if others else first["duration"]
+        merged.append(first | {"times": times, "duration": duration})
+    return merged
+
+
+def _name_rows(rows: Sequence[Outage]) -> Prose:
+    names = list_names((row.resource for row in rows), MAX_ROWS)
+    if rows[0].is_partial:
+        return compose("<names> on `<node>`", names=names, node=rows[0].source)
+    return compose("<names> (promoted role)", names=names) if rows[0].role == "promoted" else names
+
+
+def _spell_length(case: Case, claim: ServiceDown) -> str:
+    row = claim.outage
+    if row.ended is not None:
+        return spell_outage(row) or f"until {clock(row.ended)}"
+    if row.is_removed:
+        return "until it was removed"
+    if not case.is_still_down(row):
+        return "no recovery logged"
+    seconds = count_seconds(row.latest, case.logs_end) if case.logs_end else 0
+    return f"until the end of the logs ({spell_duration(seconds)})" if seconds >= 1 else "until the end of the logs"
+
+
+def _find_reason(case: Case, claims: Sequence[ServiceDown]) -> Prose:
+    """Return why some services went down."""
+    row = claims[0].outage
+    if row.reason == "failback":
+        return _describe_orderly(case.store, row, None)
+    if row.cause == "paused":
+        return say("`<node>` was paused while the service was running there", node=row.source)
+    if row.cause == NO_WRITES:
+        why = "waited for its secondary" if row.sign == "secondary lost" else "could not store its data"
+        return say("The primary on `<node>` <why>", node=row.source, why=why)
+    failures = [make_sentence(findings.name_event(finding)) for finding in list_failures(case, claims)[:2]]
+    if row.reason == "fencing" and not failures:
+        return say("`<node>` was fenced while the service was running there", node=row.source)
+    if row.cause == "node lost":
+        lost = say("`<node>` dropped out of the cluster while the service was running there", node=row.source)
+        return join_sentences([lost, *failures[:1]])
+    if row.cause == "stopped" and (stop := _explain_stop(case, row)):
+        return join_sentences([stop, *failures[:1]])
+    if failures:
+        return join_sentences(failures)
+    if row.cause == "failed":
+        return say("The service failed on `<node>`", node=row.source)
+    if row.cause == "recovery":
+        return say("Pacemaker stopped the service on `<node>` as part of a recovery", node=row.source)
+    return _describe_orderly(case.store, row, None)
+
+
+def list_failures(case: Case, claims: Sequence[ServiceDown]) -> list[Finding]:
+    """Return the failed operations of some services during their outage, in order of time."""
+    row = claims[0].outage
+    names = {name for claim in claims for name in claim.outage.resources}
+    earlier = (one.outage.ended for one in case.report.outages if names.intersection(one.outage.resources))
+    previous = max((ended for ended in earlier if ended and ended <= row.began), default=-inf)
+    since, until = max(row.began - FAILURE_S, previous - 1), coalesce(row.ended, inf)
+    failed = [finding for finding in case.report.findings if finding.operation and finding.severity != "info"]
+    during = [one for one in failed if one.at and one.at <= until and since <= max(one.at, coalesce(one.until, -inf))]
+    own = [finding for finding in during if names.intersection(map(strip_instance, finding.resources))]
+    near = [finding for finding in during if abs(coalesce(finding.at, inf) - row.began) <= JOIN_S]
+    return sorted(own or (near if row.reason == "failure" and row.cause != "node lost" else ()), key=_get_time)
+
+
+def _get_time(finding: Finding) -> float:
+    return finding.at or 0.0
+
+
+def _explain_stop(case: Case, row: Outage) -> Prose:
+    """Return why Pacemaker stopped a service that had not failed, if the incident shows that."""
+    for loss in case.select_findings(load_graph().quorum_losses):
+        is_near = -REACTION_S <= row.began - coalesce(loss.at, inf) <= JOIN_S
+        if is_near and row.source in (loss.node, *loss.nodes) and loss.variant != "policy-ignore":
+            return say("Pacemaker stopped the service because `<node>` had lost quorum", node=row.source)
+    if row.reason in MOVES:
+        return []
+    if find_shutdown(case.store, row.source, row.began):
+        return say("The service was stopped because Pacemaker was shutting down on `<node>`", node=row.source)
+    barriers = [claim for claim in case.report.select_graded("cause") if isinstance(claim, NoPlace)]
+    if barriers and row.reason == "stop":
+        return make_sentence(name_claim(barriers[0]))
+    return []
+
+
+def _describe_orderly(store: Store, row: Outage, order: Order | None) -> Prose:
+    """Return why a service was stopped or moved in an orderly way."""
+    values = {"source": row.source, "node": row.destination or ""}
+    is_move = row.destination not in (None, row.source)
+    if row.cause == "removed" or row.is_removed:
+        return ["The service was removed from the configuration."]
+    if find_shutdown(store, row.source, row.began):
+        verb = "moved" if is_move else "stopped"
+        return say("The service <verb> because Pacemaker was shutting down on `<source>`", values, verb=verb)
+    if is_move and (
+        row.reason == "failback" or (order is None and find_return_before(store, row.destination, row.began))
+    ):
+        return say("The service moved back to `<node>` after that node had rejoined the cluster", values)
+    what = "The service moved to `<node>`" if is_move else "The service was stopped on `<source>`"
+    if isinstance(order, Activity) and order.kind == "command" and not order.is_equivalent:
+        return say(f"{what} after <act>", values, act=word_command(order.user, order.subject, order.tool))
+    if isinstance(order, Change):
+        return say(f"{what} after a change of the configuration", values)
+    return say(f"{what} in an orderly way", values)
+
+
+def list_interruptions(stops: Sequence[Stops]) -> tuple[list[OutageLine], Prose]:
+    """Return the outages that belong to no incident as rows, one for each service and reason, and their summary."""
+    alike: dict[str, tuple[Prose, list[Outage]]] = {}
+    for store, row, order in sorted(_list_stopped(stops), key=lambda found: found[1].began):
+        reason = _describe_orderly(store, row, order)
+        alike.setdefault(repr((row.resource, row.role, row.ended is None, reason)), (reason, []))[1].append(row)
+    lines: list[OutageLine] = [
+        {
+            "service": _name_rows(rows[:1]),
+            "times": [clock(row.began) for row in rows],
+            "duration": _spell_lengths(rows) + (" each" if rows[1:] and rows[0].ended else ""),
+            "reason": reason,
+        }
+        for reason, rows in alike.values()
+    ]
+    over = [row for _, rows in alike.values() for row in rows if row.ended is not None]
+    if not over:
+        return lines, []
+    kind = "moves" if all(row.reason in MOVES for row in over) else "stops or moves"
+    if over[1:]:
+        template = f"Orderly {kind} caused {len(over)} other interruptions of <length>"
+    else:
+        template = f"An orderly {'move' if kind == 'moves' else 'stop'} caused one other interruption of <length>"
+    return lines, say(template, length=_spell_lengths(over))
+
+
+def _list_stopped(stops: Sequence[Stops]) -> Iterator[tuple[Store, Outage, Order | None]]:
+    for own in stops:
+        for stop in (*own.planned, *own.others):
+            rows = merge_outages(stop.outages)
+            yield from ((own.store, row, stop.order) for row in rows if not any(carries(row, one) for one in rows))
+        yield from ((own.store, row, None) for rows in own.older for row in merge_outages(rows))
+
+
+def _spell_lengths(rows: Sequence[Outage]) -> str:
+    if rows[0].ended is None:
+        return "no later start logged"
+    bounds = [*map(measure_outage, rows)]
+    longest = [most for _, most in bounds if most is not None]
+    length = spell_range(min(least for least, _ in bounds), max(longest) if len(longest) == len(rows) else None)
+    return length or "unknown length"

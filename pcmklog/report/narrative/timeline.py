@@ -1,0 +1,201 @@
+"""Choose and word the rows of an incident's timeline: one short event each, with its node and citation."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+
+from pcmklog.incidents.claims import concluded, observed
+from pcmklog.incidents.claims.base import Claim
+from pcmklog.incidents.first_failure import is_restated
+from pcmklog.incidents.grades import ACTS
+from pcmklog.incidents.story.entry import (
+    CameBack,
+    Consequences,
+    MovedBack,
+    NodeLeft,
+    StoryEntry,
+    WentDown,
+    load_story_table,
+)
+from pcmklog.incidents.story.links import cite_finding, list_links
+from pcmklog.model import Finding
+from pcmklog.report.narrative import findings
+from pcmklog.report.narrative.claims import name_claim, word_command, word_entry
+from pcmklog.report.narrative.context import Case
+from pcmklog.report.narrative.prose import be, make_sentence, say, unmarked
+from pcmklog.report.narrative.types import EventLine, Prose
+from pcmklog.state.host.actions.activity import Activity
+from pcmklog.state.resources.tables import NO_WRITES
+from pcmklog.words import NOBODY, format_iso
+
+MAX_ROWS = 12  # further rows are added only for outages, fencing operations and recoveries
+MAX_MILESTONES = 40
+IMPORTANCE = ("cause", "trigger", "exposure", "repair", "fault", "left", "work", "up", "booted", "start", "consequence")
+"""The kinds of entries that can be rows; if there are too many, the last kinds are dropped first."""
+ORDER = (
+    "left",
+    "work",
+    "cause",
+    "trigger",
+    "exposure",
+    "start",
+    "repair",
+    "fault",
+    "consequence",
+    "down",
+    "booted",
+    "up",
+)
+"""The order of rows that have the same time."""
+
+
+def list_event_lines(case: Case, changes: Sequence[EventLine] = ()) -> list[EventLine]:
+    """Return the timeline in order of time.  `changes` are rows that are added if no other row has their line."""
+    entries = [*_drop_restated(entry for entry in _list_entries(case) if entry.at is not None and entry.kind in ORDER)]
+    entries.sort(key=lambda entry: (round(entry.at or 0.0, 3), ORDER.index(entry.kind)))
+    rows = [(entry, row) for entry in entries if (row := _write_row(case, entry))]
+    rows = [*{_identify(row): (entry, row) for entry, row in reversed(rows)}.values()][::-1]
+    milestones = [row for _, row in rows if row["is_milestone"]]
+    if len(milestones) > MAX_MILESTONES:  # the table of outages has all
+        milestones = [*milestones[: MAX_MILESTONES // 2], *milestones[-MAX_MILESTONES // 2 :]]
+    others = sorted((pair for pair in rows if not pair[1]["is_milestone"]), key=lambda pair: _rank(case, pair[0]))
+    room = max(MAX_ROWS - len(milestones), MAX_ROWS // 2)
+    kept = {*map(id, milestones), *(id(row) for _, row in others[:room])}
+    lines = [row for _, row in rows if id(row) in kept]
+    lines += [change for change in changes if all(change["line"] != row["line"] for row in lines)]
+    return sorted(lines, key=lambda row: row["at"])
+
+
+def _identify(row: EventLine) -> object:
+    return row["at"][:19], row["node"], repr(row["text"])
+
+
+def _rank(case: Case, entry: StoryEntry) -> tuple[bool, int]:
+    is_on_path = any(finding.id in entry.findings for finding in case.path)
+    return not (is_on_path or entry.kind == "cause"), IMPORTANCE.index(entry.kind)
+
+
+def _list_entries(case: Case) -> Iterator[StoryEntry]:
+    """Yield the events of the incident, with one entry for each finding."""
+    by_id = {finding.id: finding for finding in case.report.findings}
+    for entry in list_links(case.store, case.report):
+        if isinstance(entry.subject, Consequences):
+            claims = map(cite_finding, entry.subject.findings)
+            split = (_make_entry(entry, claim) for claim in claims)
+            yield from (own for own in split if _is_event(case, by_id.get(own.findings[0]), is_detail=True))
+        elif isinstance(entry.subject, observed.Found):
+            if _is_event(case, entry.subject.finding, is_detail=entry.is_detail):
+                yield entry._replace(kind="fault") if entry.kind == "worse" else entry
+        elif not _repeats_act(case, entry):
+            yield entry
+
+
+def _make_entry(group: StoryEntry, claim: observed.Found) -> StoryEntry:
+    proof = next(iter(claim.evidence), None)
+    return group._replace(at=claim.at, node=claim.node, subject=claim, proof=proof, findings=(claim.finding.id,))
+
+
+def _is_event(case: Case, finding: Finding | None, *, is_detail: bool) -> bool:
+    if finding is None:
+        return False
+    is_milestone = finding.code in load_story_table()["milestones"]
+    return not is_detail or is_milestone or finding in case.path or finding in case.fencings
+
+
+def _repeats_act(case: Case, entry: StoryEntry) -> bool:
+    """Return whether a conclusion only describes the effect of a command that has a row of its own."""
+    if not isinstance(entry.subject, concluded.EffectStands | concluded.ParameterChanged):
+        return False
+    acts = (claim for claim in case.report.list_reasons() if isinstance(claim, ACTS) and claim.at)
+    return any(abs((claim.at or 0.0) - (entry.at or 0.0)) <= 2 for claim in acts)
+
+
+def _drop_restated(entries: Iterable[StoryEntry]) -> Iterator[StoryEntry]:
+    """Yield the entries without the findings that are another rule's view of an earlier one."""
+    seen: list[Finding] = []
+    for entry in entries:
+        if not isinstance(entry.subject, observed.Found):
+            yield entry
+        elif not any(is_restated(other, entry.subject.finding) for other in seen[:MAX_MILESTONES]):
+            seen.append(entry.subject.finding)
+            yield entry
+
+
+def _write_row(case: Case, entry: StoryEntry) -> EventLine | None:
+    line = None if entry.proof is None else case.report.read_line(entry.proof)
+    subject = entry.subject
+    node = entry.node or (line.node if line else None)
+    text = _word_entry(case, entry, node)
+    at = entry.at
+    if isinstance(subject, observed.NodeReturned) and subject.absence.rejoined and not subject.lacks_pacemaker:
+        is_own_line = subject.absence.booted is None
+        at, line = subject.absence.rejoined, line if is_own_line else None
+    if not text or (stamp := format_iso(at)) is None:
+        return None
+    is_fencing = isinstance(subject, observed.Found) and subject.finding in case.fencings
+    return {
+        "at": stamp,
+        "node": None if node == NOBODY else node,
+        "text": text,
+        "line": line._asdict() if line else None,
+        "is_milestone": is_fencing or isinstance(subject, WentDown | CameBack),
+        "is_cause": entry.kind in ("cause", "repair") and not entry.findings,
+        "is_estimate": isinstance(subject, WentDown) and subject.is_estimate,
+    }
+
+
+def _word_entry(case: Case, entry: StoryEntry, node: str | None) -> Prose:
+    """Return an event without its time; nothing for a state or a conclusion, which is no event."""
+    match subject := entry.subject:
+        case WentDown():
+            return _word_begin(subject)
+        case CameBack():
+            state = {"promoted": "promoted", NO_WRITES: "completing writes"}.get(subject.role, "running")
+            state = state if subject.is_seen else f"found {state}"
+            return say("`<names>` <was> <state> again", names=subject.services, was=be(subject.services), state=state)
+        case MovedBack(row):
+            return say("`<name>` began to move back to this node", name=row.resource)
+        case NodeLeft(order=None):
+            return ["The cluster software was stopped." if subject.is_complete else "The node began to shut down."]
+        case NodeLeft(order=Activity() as order) | (Activity() as order):
+            is_typed = order.kind == "command" and not order.is_equivalent
+            return make_sentence(
+                word_command(order.user, order.subject, order.tool) if is_typed else unmarked(order.text)
+            )
+        case Claim():
+            return _word_claim(case, entry, node)
+        case _:
+            return []
+
+
+def _word_begin(down: WentDown) -> Prose:
+    what = "may have gone down" if down.is_doubted else "went down"
+    what = {"promoted": "lost the promoted instance", NO_WRITES: "stopped completing writes"}.get(down.role, what)
+    return say("`<names>` <what>", names=down.services, what=what)
+
+
+def _word_claim(case: Case, entry: StoryEntry, node: str | None) -> Prose:
+    match claim := entry.subject:
+        case observed.Found():
+            return findings.word_row(claim.finding, node)
+        case observed.NodeReturned():
+            if claim.lacks_pacemaker:
+                return ["Corosync started again, but Pacemaker did not."]
+            return ["The node booted." if claim.absence.rejoined is None else "The node rejoined the cluster."]
+        case observed.PacemakerStarted() if claim.nodes == (node,):
+            return ["Pacemaker started."]
+        case observed.ShutdownRequested():
+            return ["Pacemaker was asked to shut down."]
+        case concluded.EffectStands():
+            return make_sentence(word_entry(claim, "text"))
+        case observed.ProgramLogged():
+            is_first_error = claim is next((one for one in case.report.cause if type(one) is type(claim)), None)
+            return make_sentence(name_claim(claim, case.report.find_line(claim))) if is_first_error else []
+        case observed.Observed() | observed.PacemakerStarted() | observed.CommandRun():
+            return make_sentence(name_claim(claim))
+        case observed.HostRecorded() | observed.ConfigurationChanged():
+            return make_sentence(name_claim(claim))
+        case _ if isinstance(claim, concluded.Conclusion):
+            return make_sentence(word_entry(claim, "event"))
+        case _:
+            return []

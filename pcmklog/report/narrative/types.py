@@ -1,0 +1,92 @@
+"""The shape of the narratives in the JSON report."""
+
+from __future__ import annotations
+
+from typing import Any, Literal, NotRequired, TypedDict
+
+SpanKind = Literal["name", "command", "quote", "citation", "unmarked", "date"]
+
+
+class Span(TypedDict):
+    """A part of a sentence that is not our own plain text.
+
+    An `unmarked` text comes from a rule or a table that does not type its values; `names` are known to be names in it.
+    A `date` repeats the day or the time zone, and can be omitted below a heading that has both.
+    A `citation` has a `line`, and so has a `quote` without a text, which stands for the message of that line.
+    """
+
+    kind: SpanKind
+    text: str
+    line: NotRequired[dict[str, Any]]
+    names: NotRequired[list[str]]
+
+
+Prose = list[str | Span]
+
+
+class OutageLine(TypedDict):
+    """A row of the table of outages.  Several `times` are interruptions with the same reason."""
+
+    service: Prose
+    times: list[str]
+    duration: str
+    reason: Prose
+
+
+class EventLine(TypedDict):
+    """A row of the timeline.  An outage, a fencing operation and a recovery are `is_milestone`."""
+
+    at: str
+    node: str | None
+    text: Prose
+    line: dict[str, Any] | None
+    is_milestone: bool
+    is_cause: bool
+    is_estimate: bool
+
+
+class ChangeList(TypedDict):
+    """The changes since the failed operation last worked, between an introduction and closing remarks."""
+
+    opening: Prose
+    changes: list[Prose]
+    closing: Prose
+
+
+class Narrative(TypedDict):
+    """The account of one incident.  A part that is not known is empty."""
+
+    title: Prose  # one sentence without its full stop
+    event: Prose  # the same without the cause
+    impact: Prose
+    consequences: list[Prose]  # for the data and the redundancy
+    chain: Prose  # how each event led to the next
+    outages: list[OutageLine]
+    downtime: Prose  # for a table of incidents
+    fenced: list[str]
+    is_established: bool
+    cause: Prose  # or else the first failure
+    explanation: Prose
+    changes: ChangeList | None
+    evidence: list[Prose]
+    possible_causes: list[Prose]
+    factors: list[Prose]
+    timeline: list[EventLine]
+    final_state: Prose
+
+
+class Fencing(TypedDict):
+    """Whether fencing is enabled at the end of the logs, if that is known, and the configured devices."""
+
+    is_enabled: bool | None
+    devices: list[str]
+
+
+class ClusterNarrative(TypedDict):
+    """What is said once about all incidents of a report."""
+
+    fencing: Fencing | None
+    interruptions: list[OutageLine]  # that belong to no incident
+    interruptions_summary: Prose
+    final_state: Prose
+    is_restored: bool  # all services and nodes that an incident hit are known to be back

@@ -1,0 +1,181 @@
+"""Lay out a document for a terminal."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import zip_longest
+from typing import assert_never
+
+from pcmklog.report import wording
+from pcmklog.report.document.model import (
+    Block,
+    Code,
+    Document,
+    Fields,
+    Items,
+    Paragraph,
+    Piece,
+    Section,
+    Table,
+    TableRow,
+    Text,
+    join_texts,
+    plain,
+)
+from pcmklog.report.text.commands import wrap_shell_command
+from pcmklog.report.text.lines import Line, Run, measure_line, paint_line, split_words, wrap_words
+
+NARROWEST = 20
+INDENT, GAP = 2, 2
+MIN_MAIN_COLUMN = 28  # cells; with less room, the cells of a row follow each other
+MAX_SIDE_COLUMN = 24
+
+
+def render_document(document: Document, width: int, *, colour: bool = False) -> str:
+    """Return a document in lines of `width` cells, except for commands that cannot be folded."""
+    layout = _Layout(max(width, NARROWEST), has_marks=not colour)
+    title = layout.wrap(document.title, 0, document.tone) if document.title else []
+    lines = [*title, *layout.write_blocks(document.blocks, 0, follows_title=True)]
+    return "".join(f"{paint_line(line, colour=colour)}\n" for line in lines)
+
+
+class _Layout:
+    """Writes blocks as lines of one width."""
+
+    def __init__(self, width: int, *, has_marks: bool) -> None:
+        self._width, self._has_marks = width, has_marks
+
+    def wrap(self, text: Text, indent: int, tone: str = "") -> list[Line]:
+        """Return a text in indented lines."""
+        lines = wrap_words(split_words(text, tone, has_marks=self._has_marks), self._width - indent)
+        return [[Run(" " * indent), *line] for line in lines]
+
+    def write_blocks(self, blocks: Sequence[Block], indent: int, *, follows_title: bool = False) -> Iterator[Line]:
+        """Yield blocks, with an empty line between those that do not belong together."""
+        previous: Block | None = None
+        for block in blocks:
+            if follows_title and not isinstance(block, Paragraph):
+                follows_title = False
+                yield []
+            elif not follows_title and _are_apart(previous, block):
+                yield []
+            yield from self._write_block(block, indent)
+            previous = block
+
+    def _write_block(self, block: Block, indent: int) -> Iterable[Line]:
+        indent = min(indent, self._width // 3)
+        match block:
+            case Paragraph():
+                return self.wrap(block.text, indent, block.tone)
+            case Code():
+                return self._write_code(block, indent + INDENT)
+            case Items():
+                return self._write_items(block, indent)
+            case Table():
+                return self._write_table(block, indent)
+            case Fields():
+                return self._write_fields(block, indent)
+            case Section():
+                return [*self.wrap(block.heading, indent, "strong"), *self.write_blocks(block.blocks, indent + INDENT)]
+            case _:
+                assert_never(block)
+
+    def _write_code(self, code: Code, indent: int) -> Iterator[Line]:
+        """Yield code.  Several lines that are not commands get no indent, which would change a here-document."""
+        margin = " " * indent if code.are_commands or len(code.lines) == 1 else ""
+        for line in (wording.escape_controls(line).replace("\n", " ") for line in code.lines):
+            parts = wrap_shell_command(line, self._width, margin) if code.are_commands else [margin + line]
+            yield from ([Run(part, ("command",))] for part in parts)
+
+    def _write_items(self, items: Items, indent: int) -> Iterator[Line]:
+        for number, blocks in enumerate(items.items, items.first_number or 0):
+            mark = "- " if items.first_number is None else f"{number}. "
+            lines = [line for block in blocks for line in self._write_nested(block, indent + len(mark))]
+            if isinstance(blocks[0], Paragraph):
+                yield [Run(" " * indent + mark), *lines.pop(0)[1:]]
+            else:
+                yield [Run(" " * indent + mark.rstrip())]
+            yield from lines
+
+    def _write_nested(self, block: Block, indent: int) -> Iterable[Line]:
+        return (
+            self.wrap(block.text, indent, block.tone)
+            if isinstance(block, Paragraph)
+            else self._write_block(block, indent)
+        )
+
+    def _write_fields(self, fields: Fields, indent: int) -> Iterator[Line]:
+        margin = indent + max((len(label) for label, _ in fields.fields), default=0) + GAP
+        for label, text in fields.fields:
+            if self._width - margin < MIN_MAIN_COLUMN:
+                yield from (*self.wrap(plain(label), indent, "strong"), *self.wrap(text, indent + INDENT))
+                continue
+            first, *others = self.wrap(text, margin)
+            yield [Run(" " * indent), Run(label, ("strong",)), Run(" " * (margin - indent - len(label))), *first[1:]]
+            yield from others
+
+    def _write_table(self, table: Table, indent: int) -> Iterator[Line]:
+        filled = [place for place in range(len(table.heads)) if any(row.cells[place] for row in table.rows)]
+        cells = [[self._split_cell(table, row, place) for place in filled] for row in table.rows]
+        if not table.is_obvious:
+            cells.insert(0, [split_words(plain(table.heads[place]), "quiet", has_marks=False) for place in filled])
+        main = filled.index(table.main_column) if table.main_column in filled else len(filled) - 1
+        widths = _fit_columns(cells, main, self._width - indent)
+        if widths is None:
+            yield from self._write_rows_as_text(table, indent)
+            return
+        for row in cells:
+            wrapped = [wrap_words(words, width) for words, width in zip(row, widths, strict=True)]
+            for parts in zip_longest(*wrapped, fillvalue=[]):
+                yield _join_cells(parts, widths, indent)
+
+    def _split_cell(self, table: Table, row: TableRow, place: int) -> list[Line]:
+        """Return the words of a cell.  A column of single names needs no backticks."""
+        text = row.cells[place]
+        has_marks = self._has_marks and (place == table.main_column or len(text) > 1)
+        return split_words(text, "strong" if place == row.emphasis else "", has_marks=has_marks)
+
+    def _write_rows_as_text(self, table: Table, indent: int) -> Iterator[Line]:
+        """Yield each row as a line of its leading cells, with the other cells below it."""
+        for row in table.rows:
+            labelled = (
+                cell if table.is_obvious or not place else [Piece(f"{table.heads[place]}: "), *cell]
+                for place, cell in enumerate(row.cells[: table.main_column])
+                if cell
+            )
+            lead = join_texts(*labelled, separator=" " if table.is_obvious else "; ")
+            yield from self.wrap(lead, indent) if lead else ()
+            yield from self.wrap(join_texts(*row.cells[table.main_column :]), indent + INDENT)
+
+
+def _are_apart(previous: Block | None, block: Block) -> bool:
+    if previous is None or isinstance(block, Code):
+        return False
+    return not (isinstance(previous, Paragraph) and isinstance(block, Items))
+
+
+def _fit_columns(rows: Sequence[Sequence[list[Line]]], main: int, room: int) -> list[int] | None:
+    """Return the widths of the columns; None if the main column would be too narrow."""
+    natural, narrowest = [], []
+    for column in zip(*rows, strict=True):
+        natural.append(max(sum(map(measure_line, words)) + len(words) - 1 for words in column))
+        narrowest.append(max(measure_line(word) for words in column for word in words))
+    gaps = GAP * (len(natural) - 1)
+    for limit in (room, MAX_SIDE_COLUMN, MAX_SIDE_COLUMN * 2 // 3, 1):
+        widths = [max(least, min(most, limit)) for least, most in zip(narrowest, natural, strict=True)]
+        left = room - gaps - sum(widths) + widths[main]
+        is_enough = left >= min(natural[main], MIN_MAIN_COLUMN if limit < MAX_SIDE_COLUMN else 2 * MIN_MAIN_COLUMN)
+        if is_enough:
+            widths[main] = min(left, natural[main])
+            return widths
+    return None
+
+
+def _join_cells(parts: Sequence[Line], widths: Sequence[int], indent: int) -> Line:
+    line, padding = [], indent
+    for part, width in zip(parts, widths, strict=True):
+        if part:
+            line += [Run(" " * padding), *part]
+            padding = 0
+        padding += width - measure_line(part) + GAP
+    return line
