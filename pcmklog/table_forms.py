@@ -40,7 +40,7 @@ RULE_TABLE = Keys(
 
 _CONDITION = Keys("text program agent setting value")
 KNOWN_PROBLEM = Keys(
-    problem=Keys("kind title what remedy check command on sources packages rank is_stated"),
+    problem=Keys("kind title what remedy check command on sources packages rank is_stated refuted_by"),
     releases=Keys("product since fixed only_if_known agent"),
     symptom=Keys("text program"),
     requires=_CONDITION,
@@ -146,8 +146,9 @@ FORMS: dict[str, Form] = {
     ),
     "incidents/failures/vocabulary.toml": Keys(
         "trouble harmless summary closing survivable lost_peer ready client restated stated obstacle inability results "
-        "specific relayed killing"
+        "specific relayed killing hints"
     ),
+    "incidents/leads/consequences.toml": Keys(setting=Keys("path points")),
     "incidents/leads/leads.toml": Keys(
         "general_folders general_words logs_changes runs_module symptoms bookkeeping echoes echoing_checks",
         topics=Names(Keys("signs words")),

@@ -88,6 +88,7 @@ class IncidentReport:
     returns: tuple[NodeReturned, ...]
     prevention: tuple[str, ...]
     read_line: ReadLine = field(compare=False, repr=False)
+    no_link: tuple[AnyClaim, ...] = ()  # changes that are not refuted, but have no known link to the failure
     state: tuple[EndState, ...] = ()
     also_out: tuple[NodeEndState, ...] = ()  # nodes that run without the cluster in the end, and are in no incident
     key_lines: tuple[Lead, ...] = ()  # to be quoted, where the cause is open
@@ -270,7 +271,8 @@ def arrange_claims(  # noqa: PLR0913 - the last three qualify the impact
         nearby=told.nearby,
         worse=told.worse,
         related=(*parts.list_related(),),
-        ruled_out=told.diagnosis.ruled_out,
+        ruled_out=(*told.diagnosis.ruled_out, *told.diagnosis.refuted),
+        no_link=told.diagnosis.no_link,
         returns=tuple(
             NodeReturned(absence=one, **cite("logged", None, one.rejoined or one.booted, one.node))
             for one in absences

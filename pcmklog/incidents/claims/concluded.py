@@ -149,9 +149,10 @@ class ParameterChanged(Claim):
 
 
 class RuledOut(Claim):
-    """An `act` near a harm did not lead to it, on the claim's grounds."""
+    """An `act` near a failure failed a test. Unless it `is_refuted`, the test only found no link to the failure."""
 
     act: str
+    is_refuted: bool = False
 
 
 class EffectStands(Claim):

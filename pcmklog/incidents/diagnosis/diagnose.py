@@ -39,6 +39,7 @@ from pcmklog.incidents.diagnosis.questions import (
     WhyPlanned,
     WhyRedundancyFailed,
 )
+from pcmklog.incidents.diagnosis.refutation import split_dismissed
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.diagnosis.ruled_out import find_missing_time, get_log_span, has_system_log, lacks_logs, rule_out
 from pcmklog.incidents.diagnosis.rulings import link_suspect, select_links
@@ -142,12 +143,14 @@ def diagnose_incident(
     note("_choose_remedies", Remedy, (*remedies, *afterwards))
     note("_list_circumstances", Claim, claims)
     note("order_claims", Claim, ordered := order_claims(claims))
+    refuted, no_link = split_dismissed([*first, *second], claims)
     return Diagnosis(
         claims=ordered,
         reason=reason.name if reason else None,
         nothing_found=_record_search(store, unexplained) if unexplained and not has_clue else None,
         ruled_out=_try_listing(case, rule_out, store, unexplained) if unexplained else (),
-        refuted=_list_refuted([*first, *second], claims),
+        refuted=refuted,
+        no_link=no_link,
         not_covered=_try_listing(case, describe_log_limits, store, subject, has_cause=not is_open) if subject else (),
         root=root,
         is_trigger=is_trigger,
@@ -232,13 +235,6 @@ def _ask_leads(
     if links and failure and has_left_nothing(case.store, failure.subject.finding):  # nearness in time is too little
         links = [link for link in links if link.has_role("cause", "candidate")]
     return [link for link in links if link.has_role("cause")][:1] or links
-
-
-def _list_refuted(answers: Sequence[Answer], claims: Sequence[AnyClaim]) -> tuple[AnyClaim, ...]:
-    """Return each act that was ruled out once, unless it has a part in another harm."""
-    told = {claim.evidence for claim in claims}
-    refuted = [claim for answer in answers for link in answer.links for claim in link.ruled_out]
-    return tuple({claim.evidence: claim for claim in reversed(refuted) if claim.evidence not in told}.values())[::-1]
 
 
 def _list_guesses(answers: Sequence[Answer]) -> list[AnyClaim]:

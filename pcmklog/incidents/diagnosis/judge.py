@@ -42,7 +42,7 @@ Refutation = Literal[
     "other node", "not needed", "undone", "too early", "not loaded", "undated", "content", "restored",
     "worked here", "worked on peer", "first value", "not repaired", "rival",
 ]  # fmt: skip
-"""Why a change is ruled out; `catalogue/grounds.toml` has the words."""
+"""The test that a change failed. `catalogue/grounds.toml` has the words, and `refutation.py` says which refute it."""
 
 
 class Ties(NamedTuple):

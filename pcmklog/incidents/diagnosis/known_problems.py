@@ -9,6 +9,7 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import Conclusion, KnownProblem, goes_deeper
 from pcmklog.incidents.claims.observed import ProgramLogged, RuleStates
 from pcmklog.incidents.diagnosis.catalogue import Remedy, name_subject
+from pcmklog.incidents.diagnosis.collected_state import is_refuted_by_state
 from pcmklog.incidents.diagnosis.moves.statements import has_complaint_ended
 from pcmklog.incidents.diagnosis.questions import Case, Link
 from pcmklog.incidents.failures.concern import Concern, list_failed_output
@@ -40,7 +41,7 @@ def find_known_problems(case: Case, claims: Sequence[AnyClaim]) -> Link:
     later = [proof for one in case.findings for proof in one.evidence[:MAX_EVIDENCE]]
     output = _list_agent_output(case, root)
     matches = [one for one in match_lines(case.store, [*first, *later]) if not one.is_harmless]
-    matches = _drop_foreign(case, root, matches)
+    matches = _drop_refuted(case, root, _drop_foreign(case, root, matches))
     misfits = [one for one in match_lines(case.store, output) if one.problem.packages and one.confirmation]
     matches += (one for one in misfits if all(one.problem != other.problem for other in matches))
     first += (record.proof for one in misfits for record in one.records)
@@ -68,6 +69,11 @@ def _drop_foreign(case: Case, root: Finding, matches: Sequence[Match]) -> list[M
     concern = Concern(case.store, subject)
     foreign = [one for one in setups if all(concern.rejects(record.text) for record in one.records)]
     return [one for one in matches if one not in foreign]
+
+
+def _drop_refuted(case: Case, root: Finding, matches: Sequence[Match]) -> list[Match]:
+    """Return the problems that the collected state of the node does not contradict."""
+    return [one for one in matches if not is_refuted_by_state(case, root, one)]
 
 
 def _list_agent_output(case: Case, root: Finding) -> list[int]:

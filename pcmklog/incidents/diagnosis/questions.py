@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role
+from pcmklog.incidents.claims.concluded import RuledOut
 from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import Remedy
 from pcmklog.incidents.failures.ranking import Telling
@@ -190,7 +191,7 @@ class Link:
     remedies: tuple[Remedy, ...] = ()
     is_fallback: bool = False
     residue: tuple[AnyClaim, ...] = ()
-    ruled_out: tuple[AnyClaim, ...] = ()
+    ruled_out: tuple[RuledOut, ...] = ()
 
     @property
     def is_conclusive(self) -> bool:

@@ -28,7 +28,8 @@ class Diagnosis:
     reason: str | None = None
     nothing_found: NothingStandsOut | None = None
     ruled_out: tuple[AnyClaim, ...] = ()
-    refuted: tuple[AnyClaim, ...] = ()  # the changes that the judge has ruled out
+    refuted: tuple[AnyClaim, ...] = ()  # the changes that the logs refute
+    no_link: tuple[AnyClaim, ...] = ()  # the changes for which no link to the failure was found
     not_covered: tuple[str, ...] = ()
     root: Finding | None = None
     is_trigger: bool = False

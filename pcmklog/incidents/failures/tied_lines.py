@@ -59,9 +59,15 @@ def read_tied_lines(store: Store, subject: Subject) -> tuple[TieFinder, list[tup
 
 
 def reports_trouble(line: LogLine) -> bool:
-    """Return whether a line has the level of an error or a word for trouble."""
+    """Return whether a line has the level of an error or a word for trouble, and is no routine hint."""
     line = unwrap(line)
-    return line.program != "sudo" and (line.level in ERROR_LEVELS or has_trouble_word(line.message))
+    is_trouble = line.program != "sudo" and (line.level in ERROR_LEVELS or has_trouble_word(line.message))
+    return is_trouble and not is_hint(line.message)
+
+
+def is_hint(message: str) -> bool:
+    """Return whether a message is only the routine advice that a program appends to another message."""
+    return "\\n" not in message and load_vocabulary("hints", re.NOFLAG).search(message) is not None
 
 
 def is_fatal(line: LogLine) -> bool:

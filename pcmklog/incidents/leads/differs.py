@@ -5,9 +5,11 @@ What is a node's own, such as its name and address, is no difference.
 
 from __future__ import annotations
 
+import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
+from pcmklog import packaged
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.leads.focus import Focus
 from pcmklog.incidents.leads.lead import ContentDiffers, Lead, Limit, LinesDiffer, ValuesDiffer, rank_leads
@@ -184,6 +186,16 @@ def _compare_values(kind: str, points: float, values: Mapping[str, Values], rela
         subject = ValuesDiffer(kind, name, {node: value and value[0] for node, value in listed.items()})
         proofs = {value[0]: value[1] for value in reversed(listed.values()) if value and value[1]}
         score = points + rate_relations(found) + PER_MANY * (len(differing) > MANY)
+        if kind in SETTING_FILES:
+            score += rate_consequence(name)
         first, *others = (*proofs.values(), None)
         lines = (first, *filter(None, others)) if first and kind in SETTING_FILES else ()
         yield Lead(subject, score, proof=None if lines else first, lines=lines, relations=found, sort=kind)
+
+
+def rate_consequence(path: str) -> float:
+    """Return the points for what follows if a setting of corosync.conf or cluster.conf differs between the nodes."""
+    for entry in packaged.table(__package__, "consequences.toml")["setting"]:
+        if re.search(entry["path"], path):
+            return float(entry["points"])
+    return 0.0

@@ -110,7 +110,7 @@ def _rank_evidence(done: Examined, choice: Choice) -> EvidenceLists:
         "summary": "",
         "unread": "",
         "other_incidents": [incident.id for incident in done.incidents if incident.id != choice.about],
-        "changed": [], "differs": [], "new": [], "stands": [], "ruled_out": [], "afterwards": [],
+        "changed": [], "differs": [], "new": [], "stands": [], "ruled_out": [], "no_link": [], "afterwards": [],
         "left_out": {}, "limits": [],
     }  # fmt: skip
     leads = Leads(store, focus or focus_on_span(0.0, 0.0, (), own), FOR_EVIDENCE)
@@ -125,8 +125,9 @@ def _rank_evidence(done: Examined, choice: Choice) -> EvidenceLists:
     with told_on(focus.onset if focus else None):
         for name, ranked in lists.items():
             found[name] = write_lead_rows(ranked, read_lead_lines(store, ranked))
-        diagnoses = (report.diagnosis for report in choice.done.reports or () if report.diagnosis and own)
+        diagnoses = [report.diagnosis for report in choice.done.reports or () if report.diagnosis and own]
         found["ruled_out"] = [describe_claim(claim) for diagnosis in diagnoses for claim in diagnosis.refuted]
+        found["no_link"] = [describe_claim(claim) for diagnosis in diagnoses for claim in diagnosis.no_link]
         found["afterwards"] = [*_list_afterwards(store, choice.incident, done.incidents)] if choice.incident else []
     found["limits"] = [*map(describe_limit, leads.limits)]
     return found

@@ -30,6 +30,7 @@ def fit_evidence(found: EvidenceLists, size: int, bundle: str) -> EvidenceLists:
     """Return the evidence with the entries that `render_evidence` prints in `size` bytes."""
     fitted: EvidenceLists = {**found, "summary": _cut_summary(found["summary"], size // SUMMARY_SHARE)}
     fitted["ruled_out"] = found.get("ruled_out", [])[: size // BYTES_PER_RULED_OUT]
+    fitted["no_link"] = found.get("no_link", [])[: size // BYTES_PER_RULED_OUT - len(fitted["ruled_out"])]
     fitted["afterwards"] = found.get("afterwards", [])[: size // BYTES_PER_LATER_ACT]
     writer = _Writer(found, bundle)
     empty: EvidenceLists = {**fitted, "changed": [], "differs": [], "new": [], "stands": []}
@@ -84,6 +85,9 @@ class _Writer:
             yield from ("", "# Afterwards: what was done next", *(f"- {_shorten(text, SHORTENED)}" for text in later))
         if ruled_out := found["ruled_out"]:
             yield from ("", "# Ruled out", *(f"- {_shorten(text, SHORTENED)}" for text in ruled_out))
+        if no_link := found["no_link"]:
+            yield from ("", "# No link found", *(f"- {_shorten(text, SHORTENED)}" for text in no_link))
+        if ruled_out or no_link:
             yield "These keep their rank above, because a test sees only what the bundle has."
         yield from ("", *self._write_notes(found))
 

@@ -30,6 +30,7 @@ class EvidenceLists(TypedDict):
     new: list[LeadRow]
     stands: list[LeadRow]
     afterwards: list[str]  # what was done after the failure
-    ruled_out: list[str]  # changes near the harm, each with the test that it failed
+    ruled_out: list[str]  # changes near the failure that the logs refute, each with the reason
+    no_link: list[str]  # the other changes near the failure, for which no link to it was found
     left_out: dict[ListName, int]
     limits: list[str]

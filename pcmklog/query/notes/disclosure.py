@@ -24,14 +24,15 @@ MAX_NAMED = 20
 def drop_application_lines(store: Store, found: EvidenceLists, report: Section) -> EvidenceLists:
     """Return the evidence without the lines of applications that the report does not cite; both have the true names.
 
-    The sentences on later acts and on refuted changes have no lines to judge them by, and are all left out.
+    The sentences on later acts and on dismissed changes have no lines to judge them by, and are all left out.
     """
     cited = {(line["file"], line["line"]) for line in list_evidence(report)}
 
     def is_allowed(line: Section) -> bool:
         return (line["file"], line["line"]) in cited or name_application(store, line) is None
 
-    reduced: EvidenceLists = {**found, "afterwards": [], "ruled_out": [], "limits": [*found["limits"], LEFT_OUT]}
+    reduced: EvidenceLists = {**found, "afterwards": [], "ruled_out": [], "no_link": []}
+    reduced["limits"] = [*found["limits"], LEFT_OUT]
     for name in LISTS:
         rows = (row for row in found[name] if all(map(is_allowed, _read_source(store, row))))
         reduced[name] = [{**row, "lines": [*filter(is_allowed, row["lines"])]} for row in rows]
@@ -45,7 +46,7 @@ def list_applications(store: Store, found: EvidenceLists, sent: EvidenceLists, r
         for row in found[name][: len(sent[name])]:
             lines += (*_read_source(store, row), *row["lines"])
     names = sorted({writer for line in lines if (writer := name_application(store, line))})
-    if sent["afterwards"] or sent["ruled_out"]:
+    if sent["afterwards"] or sent["ruled_out"] or sent["no_link"]:
         names.append("logged commands")
     return names
 

@@ -12,6 +12,7 @@ from pcmklog.incidents.claims.concluded import (
     Conclusion,
     EffectStands,
     KnownProblem,
+    RuledOut,
     WaitsForAll,
 )
 from pcmklog.incidents.claims.observed import (
@@ -137,7 +138,8 @@ def _write_parts(
         "nearby": [*_write_causes(report, report.nearby, is_nearby=True)],
         "worse": worse,
         "related": _write_related(report),
-        "ruled_out": [_write_claim(report, claim) | {"at": None} for claim in report.ruled_out],
+        "ruled_out": [_write_dismissed(report, claim) for claim in report.ruled_out],
+        "no_link": [_write_dismissed(report, claim) for claim in report.no_link],
         "state": write_states(report, is_alone=is_alone),
         **write_plan(report.plan),  # type: ignore[typeddict-item]  # mypy takes `**` to need the optional keys
         "steps_of": (headline.finding if is_about_headline else report.root).id,
@@ -324,6 +326,13 @@ def _make_entry(report: IncidentReport, claim: AnyClaim, sentence: Sentence, *, 
 def _write_claim(report: IncidentReport, claim: AnyClaim, *, has_line: bool = False) -> Entry:
     sentence = introduce_claim(claim, report.find_line(claim) if has_line else None)
     return _make_entry(report, claim, sentence, has_line=has_line)
+
+
+def _write_dismissed(report: IncidentReport, claim: AnyClaim) -> Entry:
+    """Return the entry for something that is no cause. A change cites its line, and the summary omits it."""
+    entry = _write_claim(report, claim, has_line=isinstance(claim, RuledOut))
+    entry["at"] = None
+    return omit_from_summary(entry) if isinstance(claim, RuledOut) else entry
 
 
 def _write_causes(

@@ -303,6 +303,7 @@ class Incident(Steps):
     worse: list[Entry]
     related: list[Entry]
     ruled_out: list[Entry]
+    no_link: NotRequired[list[Entry]]  # changes that are not refuted, but have no known link to the failure
     state: list[Entry]
     series: NotRequired[list[str]]
     same_steps_as: NotRequired[str]  # the first incident, if its required steps do all that those of this one do

@@ -22,6 +22,8 @@ KINDS = ("bug", "setup", "harmless")
 ID = re.compile(r"[a-z0-9]+(?:-[a-z0-9]+)*")
 TEXTS = ("title", "what", "remedy", "check", "command", "on")
 DEFAULT_RANK = 5
+COLLECTED_STATES = ("subnet-present", "interface-present", "ring-address-present")
+"""The states of a node that can refute a problem; `incidents/diagnosis/collected_state.py` checks them."""
 
 
 class Symptom(NamedTuple):
@@ -87,6 +89,7 @@ class Problem(NamedTuple):
     samples: tuple[str, ...]
     counter_samples: tuple[str, ...]
     packages: tuple[str, ...] = ()  # whose versions have to fit each other
+    refuted_by: str = ""  # one of `COLLECTED_STATES`
 
 
 _user_problems: dict[str, Problem] = {}
@@ -152,6 +155,7 @@ def parse_problem(data: Mapping[str, Any], path: Path) -> Problem:
             **texts,
             sources=head.strings("sources"),
             packages=head.strings("packages"),
+            refuted_by=head.choice("refuted_by", COLLECTED_STATES) if "refuted_by" in head.data else "",
             rank=head.get("rank", DEFAULT_RANK),
             is_stated=head.flag("is_stated"),
             releases=_read_releases(table),

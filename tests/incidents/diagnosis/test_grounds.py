@@ -29,6 +29,6 @@ def test_a_cause_comes_with_its_grounds_and_its_author(report, view):
     assert ("had worked before" in text) == (view != "postmortem")
 
 
-def test_the_nearer_change_is_only_among_what_was_ruled_out(report, folder, run):
-    assert "# Ruled out\n- ops ran: chmod 600 /etc/issue" in run("evidence", folder).stdout
+def test_the_nearer_change_is_only_among_those_without_a_link(report, folder, run):
+    assert "# No link found\n- ops ran: chmod 600 /etc/issue" in run("evidence", folder).stdout
     assert "/etc/issue" not in render(report, "text")

@@ -18,6 +18,7 @@ from pcmklog.incidents.diagnosis.harms import describe_link_loss, list_harms
 from pcmklog.incidents.diagnosis.judge import NEAR_S, Verdict, judge_changes
 from pcmklog.incidents.diagnosis.questions import REACTION_S, Case, Link, WhyFailed
 from pcmklog.incidents.diagnosis.reach import Hit
+from pcmklog.incidents.diagnosis.refutation import is_refuted
 from pcmklog.incidents.failures.harm import Harm
 from pcmklog.incidents.failures.line_ties import names_any
 from pcmklog.incidents.failures.subjects import describe_subject, find_stems
@@ -50,7 +51,8 @@ def blame_changes(failure: Failure) -> Iterator[Link]:
 def explain_harm(case: Case, harm: Harm, failure: Failure | None = None) -> Iterator[Link]:
     """Yield a link for the cause of a harm or for each suspect, and one with the changes that were ruled out."""
     store = case.store
-    verdicts = judge_changes(harm, _read_history(store, harm))
+    history = _read_history(store, harm)
+    verdicts = judge_changes(harm, history)
     case.recorder.note_losers(verdicts)
     causes = [one for one in verdicts if one.role == "cause"]
     for place, own in enumerate([causes] if causes else ([one] for one in verdicts if one.role)):
@@ -63,7 +65,7 @@ def explain_harm(case: Case, harm: Harm, failure: Failure | None = None) -> Iter
         acts = tuple(replace(claim, role=role) for claim in claims[1:] if causes and fits)
         gives_way = not fits or entry.gives_way
         yield Link(claims, remedies=(*remedies,), is_fallback=gives_way, residue=acts)
-    yield Link(ruled_out=(*_list_ruled_out(harm, verdicts),))
+    yield Link(ruled_out=(*_list_ruled_out(harm, verdicts, history),))
 
 
 def list_network_changes(store: Store, loss: LinkLoss) -> list[Change]:
@@ -219,7 +221,7 @@ def _list_grounds(harm: Harm, verdict: Verdict) -> Iterator[Ground]:
         yield Ground("only", harm.name)
 
 
-def _list_ruled_out(harm: Harm, verdicts: Sequence[Verdict]) -> Iterator[RuledOut]:
+def _list_ruled_out(harm: Harm, verdicts: Sequence[Verdict], history: ChangeHistory) -> Iterator[RuledOut]:
     """Yield the acts that a reader might suspect: those on needed things, and the latest others."""
     seen = {one.change.activity for one in verdicts if one.role}
     dated = (one for one in verdicts if not one.change.activity.is_undated and one.change.kind != "ran")
@@ -230,7 +232,7 @@ def _list_ruled_out(harm: Harm, verdicts: Sequence[Verdict]) -> Iterator[RuledOu
             at, node = one.control or (one.end.at if one.refutation == "undone" else None, None)
             value, ground = one.change.value, Ground(one.refutation, harm.name, node, at)
             act = f"{one.change.detail} of {value.owner} was changed" if value else one.change.activity.text
-            yield RuledOut(act=act, grounds=(ground,), **_cite(one.change))
+            yield RuledOut(act=act, grounds=(ground,), is_refuted=is_refuted(one, harm, history), **_cite(one.change))
 
 
 def find_change_of_device(case: Case, device: str, before: float) -> Link | None:

@@ -73,8 +73,10 @@ def mask_quoted_lines(store: Store, report: Section) -> Section:
         return (line["file"], line["line"]) in cited or name_application(store, line) is None
 
     def mask_incident(incident: Section) -> Section:
-        allowed = [entry for entry in incident["key_lines"] if all(map(is_allowed, entry["lines"]))]
-        return incident | {"key_lines": allowed}
+        return incident | {
+            part: [entry for entry in incident[part] if all(map(is_allowed, entry["lines"]))]
+            for part in ("key_lines", "ruled_out", "no_link")
+        }
 
     def mask_pasted(row: Section) -> Section:
         if is_allowed(row["evidence"]):

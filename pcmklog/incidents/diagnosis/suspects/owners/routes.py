@@ -20,6 +20,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from pcmklog.parsers.cib.model import Resource
+    from pcmklog.store import Store
 
 NO_INTERFACE = re.compile(r"Unable to find nic or netmask")  # findif.sh searches the routes, not the addresses
 
@@ -34,9 +35,7 @@ def find_missing_route(case: Case, error: Error) -> Suspect | None:
         return None
     cib = case.load_cib(finding.at)
     resource = cib.resources.get(error.resource) if cib else None
-    interfaces, addresses = read_interfaces(case.store, finding.node)
-    up = {interface.name for interface in interfaces if interface.is_up}
-    own = _select_matching_address(resource, (one for one in addresses if one.interface in up)) if resource else None
+    own = find_subnet_address(case.store, finding.node, resource) if resource else None
     if own is None:
         return None
     subnet = str(ip_interface(f"{own.address}/{own.prefix}").network)
@@ -50,6 +49,13 @@ def find_missing_route(case: Case, error: Error) -> Suspect | None:
         address=own.address,
     )
     return Suspect(POSSIBLE, [claim], [make_remedy("restore-subnet-route", finding, values)])
+
+
+def find_subnet_address(store: Store, node: str, resource: Resource) -> Address | None:
+    """Return a node's address in the subnet of an address resource, on an interface that was up."""
+    interfaces, addresses = read_interfaces(store, node)
+    up = {interface.name for interface in interfaces if interface.is_up}
+    return _select_matching_address(resource, (one for one in addresses if one.interface in up))
 
 
 def _select_matching_address(resource: Resource, addresses: Iterable[Address]) -> Address | None:
