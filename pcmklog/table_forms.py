@@ -307,6 +307,7 @@ FORMS: dict[str, Form] = {
     "state/sequences/companions.toml": Names(Keys("ready stopping ended")),
     "state/sequences/models/orders.toml": Keys(order=Keys("parent versions roles")),
     "state/sequences/models/*": Keys("stacks", startup=_STEP, shutdown=_STEP),
+    "state/status/commands.toml": Keys("readers logged failures"),
     "state/storage/layers.toml": Keys(
         layer=Names(Keys("field came went noun startup shutdown may_not_wait files settings", units=WORDS)),
         providers=WORDS,

@@ -44,7 +44,7 @@ def _has_interface(case: Case, finding: Finding, node: str) -> bool:
 
 def _has_ring_address(case: Case, finding: Finding, node: str) -> bool:
     last_run = find_last_run(case.store, node, MESSAGING, inf)
-    if last_run and last_run.how == "running" and (last_run.began or inf) > (finding.at or -inf):
+    if last_run and last_run.how == "running" and (last_run.began or -inf) > (finding.at or -inf):
         return False
     _, addresses = read_interfaces(case.store, node)
     own = {one.address for one in addresses if one.interface != "lo"}

@@ -45,7 +45,8 @@ class Fact(NamedTuple):
     what it is about (a node, a resource, the target of fencing, a unit), `state` what is said of it in one of few
     words, `said` in the words of the output.  `node` is where it was so, `action` what was tried (of a replica its
     device, `drbd0`), `reason` why it failed.  Beside SAP HANA there are also clone (one that is not managed) and ban
-    (a negative location constraint, with its id as `action`).
+    (a negative location constraint, with its id as `action`).  A member is an unmanaged member of a group, with
+    the managed member that can stop only after it as `action`.
     """
 
     line: int

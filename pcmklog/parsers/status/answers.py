@@ -56,6 +56,7 @@ OF_ALL = ("pcs", "systemctl start")  # `pcs cluster start --all` puts the name o
 SMALL = 1 << 16  # bytes of a text that may be a guide
 LONGEST = 2000  # bytes; no command prints longer lines
 NEXT = "<next>"  # as a name: the word behind the command
+LAST = "<last>"  # as a name: the last word of the command
 CLOSING = {
     '"': '"',
     "'": "'",
@@ -186,13 +187,22 @@ def read(number: int, line: str, command: str = "") -> Iterator[Answer]:
             named = NODE.match(line[: found.start()]) if one.tool in OF_ALL else None
             host = fields.pop("host", "") or (named["name"] if named else "")
             host = "" if host == fields.get("name") else host  # what one node says of another
-            if fields.get("name") == NEXT:
-                fields["name"] = next((word for which in one.command if (word := _behind(which, command))), "")
+            fields["name"] = _resolve_name(fields.get("name", ""), one, command)
             subject, name, state, node, action, reason = (fields.get(key, "") for key in FIELDS)
             fact = Fact(number, subject, name, state, line.strip(), node, action, reason.rstrip(". "))
             if (subject, name) not in told:
                 told.add((subject, name))
                 yield Answer(fact, one.tool, host)
+
+
+def _resolve_name(name: str, template: Template, command: str) -> str:
+    """Return what a fact is about. DRBD reports some errors for a minor number, while the command has the resource."""
+    if name == NEXT:
+        return next((word for which in template.command if (word := _behind(which, command))), "")
+    is_minor = template.tool == "drbdadm" and name.isdecimal()
+    if name == LAST or (is_minor and "drbdadm " in command):
+        return command.rsplit(maxsplit=1)[-1]
+    return f"minor {name}" if is_minor else name
 
 
 def _behind(which: str, command: str) -> str:

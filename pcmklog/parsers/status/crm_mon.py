@@ -18,6 +18,7 @@ from typing import NamedTuple
 from pcmklog.parsers.software.facts import is_known_attribute
 from pcmklog.parsers.status import _operations
 from pcmklog.parsers.status._failed_list import FailedList
+from pcmklog.parsers.status._groups import GroupReader
 from pcmklog.parsers.status._snapshot import (
     Fact,
     Snapshot,
@@ -195,6 +196,7 @@ class _Reader:
         self.bundles: list[str] = []
         self.cloned: dict[str, str] = {}  # the resource in each clone
         self.failed: FailedList | None = None
+        self.groups = GroupReader()
 
     def line(self, line: TextLine) -> None:
         """Reads one line by the section that it stands in."""
@@ -216,13 +218,16 @@ class _Reader:
             if not name.startswith(("clone set", "resource group", "resources", "container bundle", "node ")):
                 self.close()
                 self.section = name
+            self.groups.read(self.snapshot, line, ())
             return
         if self.failed:
             self.failed.read(line, text)
         elif self.section.startswith(("failed", "fencing", "pending")):
             _operations.read_failure(self.snapshot, line.number, text)
         else:
+            known = len(self.snapshot.facts)
             any(reads(line.number, text) for reads in self._readers())
+            self.groups.read(self.snapshot, line, self.snapshot.facts[known:])
 
     def _readers(self) -> Iterator[Callable[[int, str], bool]]:
         yield from (self._summary, self._warning, self._stopping, self._attribute, self._ban, self._failure)

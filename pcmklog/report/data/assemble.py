@@ -72,6 +72,7 @@ from pcmklog.state.renames import list_node_renames
 from pcmklog.state.resources.left_down import list_down_services
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.record import list_sequences
+from pcmklog.state.status.commands import find_failed_command
 from pcmklog.state.unexplained import list_left_down
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import IN_UTC, display_zone, format_iso, in_utc, listing, natural
@@ -174,7 +175,13 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             works = [[*describe_work(own)] for own in stops]
         work = [entry for own in works for entry in own]
         paste = None if parts or window else _explain_excerpt(store, meanings, incidents)
-        outcome = decide_result(result, work, sum(line.often for line in unexplained[MAX_LISTED_TEXTS:]), paste)
+        outcome = decide_result(
+            result,
+            work,
+            sum(line.often for line in unexplained[MAX_LISTED_TEXTS:]),
+            paste,
+            None if window else find_failed_command(store),
+        )
         if parts:
             result["clusters"], verdict = judge_clusters(result, parts, incidents, activities, works)
         else:

@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
+import textwrap
 from collections.abc import Sequence
 from typing import NamedTuple
 
 from pcmklog.model import UNREAD_CIB
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Row, get_rows, get_section
+from pcmklog.state.status.commands import FailedCommand
 from pcmklog.words import count_failed_checks, list_first
 
 CLUSTER_FILES = ("corosync.conf", "cluster.conf", "cib.xml", "ha.cf")
 BAD_STARTS = ("skipped-at-boot", "isolated-start")  # variants that are over, but may come again with the next boot
 MAX_NODES = 3
+MAX_QUOTED_CHARS = 200
 ALL_CLEAR = "No faults found"
 NO_KNOWN_FAULT = "No known fault found"
 TOO_FEW_LINES = "These few lines show no known fault, and cannot rule one out"
@@ -20,17 +23,27 @@ WITHOUT_LOGS = "This input shows no known fault, and cannot rule one out"
 
 
 class Result(NamedTuple):
-    """The result in a sentence without its full stop.  The `mood` is `faulty`, `warned` or `healthy`."""
+    """The result in a sentence without its full stop.  The `mood` is `faulty`, `warned` or `healthy`.
+
+    If it `quotes_error`, nothing is known beyond that error, and a general step would not help.
+    """
 
     text: str
     mood: str
+    quotes_error: bool = False
 
 
-def decide_result(report: Row, work: Sequence[Row] = (), unlisted: int = 0, paste: Row | None = None) -> Result:
+def decide_result(
+    report: Row,
+    work: Sequence[Row] = (),
+    unlisted: int = 0,
+    paste: Row | None = None,
+    failed: FailedCommand | None = None,
+) -> Result:
     """Return the result of a report that has no verdict or post-mortem yet.
 
     `work` is its planned work, and `unlisted` counts the errors for which `open_lines` has no room.
-    `paste` is the explanation of a short paste.
+    `paste` is the explanation of a short paste, and `failed` is the first command that failed in it.
     """
     mood, counts = _rate_findings(report), facts.format_severity_counts(report)
     if facts.list_internal_errors(report):
@@ -38,6 +51,38 @@ def decide_result(report: Row, work: Sequence[Row] = (), unlisted: int = 0, past
         return Result(f"Analysis incomplete; {found}", "warned" if mood == "healthy" else mood)
     if mood == "faulty":
         return Result(f"Faults found: {counts}", mood)
+    is_unexplained = _name_concern(report, work) in ("", NO_KNOWN_FAULT) and not (paste and paste["has_known_error"])
+    if failed and is_unexplained:
+        return Result(_describe_failed_command(failed), "warned", quotes_error=True)
+    result = _decide_without_fault(report, work, unlisted, paste)
+    if is_unexplained and (error := _describe_first_error(report, paste)):
+        return Result(f"{result.text}. {error}", result.mood, quotes_error=True)
+    return result
+
+
+def _describe_failed_command(failed: FailedCommand) -> str:
+    where = f" on {failed.command.host}" if failed.command.host else ""
+    return f"The command {failed.command.program} failed{where}: {_shorten(failed.error.text)}"
+
+
+def _describe_first_error(report: Row, paste: Row | None) -> str:
+    """Return a sentence on the earliest unexplained error of a log excerpt, apart from those of unrelated programs."""
+    related = {facts.format_location(row["evidence"]) for row in get_rows(paste or {}, "quoted") if not row["is_apart"]}
+    errors = [row for row in get_rows(report, "open_lines") if facts.format_location(row["evidence"]) in related]
+    if not errors:
+        return ""
+    first = min(errors, key=lambda row: (row["at"] is None, row["at"] or ""))
+    when = f" at {at:%H:%M:%S}" if (at := wording.parse_display_time(first["at"])) else ""
+    return f"The earliest unexplained error is from {first['daemon'] or 'an unknown program'}{when}"
+
+
+def _shorten(text: str) -> str:
+    return textwrap.shorten(text, MAX_QUOTED_CHARS, placeholder=" [...]").rstrip(".")
+
+
+def _decide_without_fault(report: Row, work: Sequence[Row], unlisted: int, paste: Row | None) -> Result:
+    """Return the result of a complete analysis in which no finding is an error."""
+    mood, counts = _rate_findings(report), facts.format_severity_counts(report)
     concern = _name_concern(report, work)
     text = concern or _name_absence(report)
     pasted = get_rows(paste or {}, "quoted")

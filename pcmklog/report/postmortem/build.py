@@ -88,7 +88,7 @@ def build_postmortem(  # noqa: PLR0913 - all but three have a default
         "incomplete": "",
         "unread": facts.describe_incompleteness(report),
         "summary": [] if reports else _summarize(report),
-        "actions": [] if reports else _list_actions(report),
+        "actions": [] if reports else _list_actions(report, result),
         "overview": build_overview(reports),
         "incidents": incidents,
         "further_incidents": _list_further(report, reports, {one["id"] for one in incidents}),
@@ -115,13 +115,14 @@ def build_postmortem(  # noqa: PLR0913 - all but three have a default
     }
 
 
-def _list_actions(report: Report) -> list[str]:
+def _list_actions(report: Report, result: Result) -> list[str]:
     """Return the step of a report without an incident; missing logs are asked for once, among what is needed."""
     first = report["verdict"].get("root_causes", [])[:1]
     for finding in (row for row in facts.get_rows(report, "findings") if row["id"] in first):
         if _is_requested(report, finding) or (facts.is_log_gap(finding) and finding["variant"] == "silent"):
             return []
-    return [*filter(None, [report["verdict"]["next"] or _suggest_step(report)])]
+    general = "" if result.quotes_error else _suggest_step(report)
+    return [*filter(None, [report["verdict"]["next"] or general])]
 
 
 def add_planned_work(report: Report, postmortem: Postmortem, work: Sequence[WorkEntry], next_step: str) -> None:

@@ -54,6 +54,7 @@ SERIAL = compile_lazily(
 )
 """What differs between the repetitions of a line; other numbers may be nodes, results or settings."""
 UNIT = compile_lazily(r"[\w@.-]+(?=\.service\b)")
+CATALOG_LINE = compile_lazily(r"\s*(?:--|░░)(?! Boot | Reboot )(?P<subject> Subject: )?")
 RESULTS = ("resource.failed", "resource.not_running", "resource.timed_out")
 ECHOES = ("resource.unexpected_result", "resource.failure_recorded")
 UNIT_ECHOES = ("unit.starting", "unit.failed", "unit.start_failed")
@@ -176,7 +177,7 @@ def _identify_line(line: _Pasted) -> tuple[object, ...]:
 
 def _read_paste(store: Store, answers: Sequence[LineAnswer]) -> Iterator[_Pasted]:
     """Yield the log lines, and the errors among other text; those of several nodes in order of time."""
-    records = read_short_input(store)
+    records = [*_drop_catalog_text(read_short_input(store))]
     events = dict[Proof, Event](store.known([one.proof for one in records if isinstance(one.proof, int)]).items())
     logged = dict[Proof, str](
         (one.proof, one.message) for one in read_lines(store, None, -inf, inf) if not one.continues
@@ -202,6 +203,16 @@ def _read_paste(store: Store, answers: Sequence[LineAnswer]) -> Iterator[_Pasted
             continue
         elif answer or record.proof in further or describe_line("", record.text):
             yield _Pasted(record, record.text, "", answer)
+
+
+def _drop_catalog_text(records: Sequence[Record]) -> Iterator[Record]:
+    """Yield the records without the general explanations that `journalctl -x` adds from systemd's catalog."""
+    is_in_catalog = False
+    for record in records:
+        line = CATALOG_LINE.match(record.text)
+        is_in_catalog = line is not None and (is_in_catalog or line["subject"] is not None)
+        if not is_in_catalog:
+            yield record
 
 
 def _find_further_lines(records: Sequence[Record], logged: set[Proof]) -> Iterator[Proof]:

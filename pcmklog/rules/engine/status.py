@@ -13,7 +13,8 @@ from dataclasses import replace
 from pcmklog.model import Finding
 from pcmklog.rules.engine.candidates import Candidate, MergeRule, Origin
 from pcmklog.rules.engine.tables import StatusEntry
-from pcmklog.state.status.status_facts import Stated, has_dated_logs, list_status_facts
+from pcmklog.state.status.merged import list_merged_facts
+from pcmklog.state.status.status_facts import Stated, has_dated_logs
 from pcmklog.store import Store, once
 from pcmklog.words import clock
 
@@ -33,26 +34,9 @@ def status_facts(store: Store) -> list[Stated]:
 
     A guest of Proxmox VE that a task names by number only gets the name that others use.
     """
-    facts = drop_refuted(list_status_facts(store))
+    facts = list_merged_facts(store)
     names = {f"guest {guest['id']}": fact.name for fact in facts if (guest := GUEST.fullmatch(fact.name))}
     return [fact._replace(name=names.get(fact.name, fact.name)) for fact in facts] if names else facts
-
-
-def drop_refuted(facts: Sequence[Stated]) -> list[Stated]:
-    """Drop the state of a replica that its text shows anew, and a lost ping before a status with all nodes online."""
-    latest = {
-        (one.proof.source, one.host, one.tool, one.name): one.snapshot for one in facts if one.subject == "replica"
-    }
-    nodes = [one for one in facts if one.subject == "node"]
-    last_status = {one.proof.source: one.proof.line for one in nodes}
-    are_online = all(one.state == "online" for one in nodes)
-
-    def is_refuted(fact: Stated) -> bool:
-        if fact.subject == "replica" and fact.host:
-            return latest[fact.proof.source, fact.host, fact.tool, fact.name] != fact.snapshot
-        return fact.tool == "ping" and are_online and fact.proof.line < last_status.get(fact.proof.source, 0)
-
-    return [fact for fact in facts if not is_refuted(fact)]
 
 
 def facts_about(store: Store, subject: str, *states: str) -> list[Stated]:

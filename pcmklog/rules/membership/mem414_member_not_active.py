@@ -9,6 +9,8 @@ an error.
 Running services that status output shows as unmanaged, frozen by rgmanager or ignored by Proxmox HA. Without any log,
 these and the maintenance mode of the whole cluster are a warning.
 
+A node that Proxmox HA calls dead, although other output shows that it is a member or that its HA services are disabled.
+
 From logs, as a warning: a node that was rebooted in order and has not started the cluster after a minute; one that
 `PCMK_node_start_state` made join in standby; the only spare node if it has been stopped or in standby for ten minutes
 when the logs end; and the maintenance mode of the whole cluster, if the logs show it set and not ended. That is only
@@ -41,7 +43,8 @@ from pcmklog.state.membership.missing_members import find_node_aliases
 from pcmklog.state.nodes.left_out import LeftOut, find_left_out
 from pcmklog.state.nodes.misnamed import find_wrong_names
 from pcmklog.state.resources.outside.units import find_unmanaged_deaths
-from pcmklog.state.status.status_facts import Stated, group_by_snapshot, has_dated_logs, list_status_facts
+from pcmklog.state.status.merged import list_merged_facts
+from pcmklog.state.status.status_facts import Stated, group_by_snapshot, has_dated_logs
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
@@ -80,7 +83,7 @@ def member_not_active(store: Store) -> Iterator[Finding]:
     told = {(one.node, "standby" if one.reason in ("standby", *START_STATES) else "offline") for one in left_out}
     leftovers = find_node_aliases(store) | find_wrong_names(store)  # CFG711 reports their entries
     told |= {(name, "offline") for name in leftovers}
-    facts = list_status_facts(store)
+    facts = list_merged_facts(store)
     if maintenance := _report_maintenance(store):
         yield maintenance
         facts = [fact for fact in facts if fact.name != "maintenance mode"]

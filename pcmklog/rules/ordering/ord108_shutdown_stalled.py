@@ -6,7 +6,8 @@ terminating in a timely manner`), the controller's escalation timer expired, a r
 shut down ... because of`), or systemd's stop timeout expired; and a shutdown that was not complete long before the
 log ends. Where it waits for a resource whose stop failed or has not ended, the finding names that resource; status
 output that shows the shutdown beside a failed stop is enough. A shutdown that only took long because resources stop
-slowly is information. A Corosync that waits for Pacemaker is ORD102.
+slowly is information. A Corosync that waits for Pacemaker is ORD102. Status output can also show an unmanaged member of
+a group, which keeps the members before it from being stopped.
 
 ## Why it matters
 The resources of the node are unavailable until the shutdown is complete: no other node may start them. If the node is
@@ -48,6 +49,7 @@ from pcmklog.state.nodes.run_index import find_last_run, has_pacemaker_started
 from pcmklog.state.resources.held_stops import HeldStop, find_failed_stop, find_running_stop, is_fenced, is_given_up
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MESSAGING
+from pcmklog.state.status.status_facts import Stated
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, duration
 
@@ -296,6 +298,28 @@ def detect_status(store: Store) -> Iterator[Candidate]:
             found = _report_failed_stop(found, held, f", according to {fact.tool}", is_over=False)
             candidate = status_candidate(store, fact, found, stage=FIRST)
             yield candidate._replace(merge=candidate.merge._replace(any_zone=True))
+        elif member := _find_unmanaged_member(store, fact):
+            yield status_candidate(store, fact, _report_unmanaged_member(fact, member), stage=FIRST)
+
+
+def _find_unmanaged_member(store: Store, stopping: Stated) -> Stated | None:
+    """Return an unmanaged group member on a node that is shutting down, if the node's latest status shows one."""
+    resources = [one for one in facts_about(store, "resource") if stopping.host in (None, one.node)]
+    members = (one for one in facts_about(store, "member", "holds") if stopping.host in (None, one.node))
+    return next((one for one in members if resources and one.snapshot == resources[-1].snapshot), None)
+
+
+def _report_unmanaged_member(stopping: Stated, member: Stated) -> Finding:
+    found = status_finding(stopping, member.node, "")
+    return replace(
+        found,
+        title=f"The shutdown of Pacemaker on {member.node} hung because {member.name} is unmanaged: "
+        f"{member.action} is in the same group, and can stop only after {member.name}.",
+        evidence=(member.proof, *found.evidence),
+        extra={"resource": member.name, "earlier member": member.action},
+        daemon=stopping.name,
+        variant="unmanaged-member",
+    )
 
 
 def _find_listed_stop(store: Store, node: str | None) -> HeldStop | None:

@@ -5,6 +5,8 @@
   left or restarted.
 - A single election that took a minute or longer.
 - `Election storm detected` of Pacemaker.
+- In a log excerpt, as a warning: a join that the DC postponed, and that only a new round completed a minute or more
+  later.
 
 Elections after a change of the membership, or after a command has replaced the CIB or its nodes, are normal.
 
@@ -28,6 +30,7 @@ from collections.abc import Iterator
 from itertools import pairwise
 
 from pcmklog.database.rows import sort_rows
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
@@ -82,6 +85,34 @@ def election_loop(store: Store) -> Iterator[Finding]:
             evidence=(event.id,),
             severity=None if event.kind == "election.storm" else "warning",
         )
+    yield from _report_stalled_joins(store)
+
+
+def _report_stalled_joins(store: Store) -> Iterator[Finding]:
+    """Yield the join rounds that a DC postponed, and that a later round replaced only after a long time."""
+    if not is_excerpt(store):
+        return
+    postponed: dict[str | None, Event] = {}
+    for event in store.events("join.delayed", "join.synced"):
+        if event.ts is None or "join" not in event.fields:
+            continue
+        if event.kind == "join.delayed":
+            postponed.setdefault(event.node, event)
+            continue
+        first = postponed.pop(event.node, None)
+        if first is None or first.ts is None or first.fields["join"] == event.fields["join"]:
+            continue
+        if HELD <= event.ts - first.ts <= LATEST + HELD:
+            yield Finding(
+                event.node,
+                f"The DC postponed a join at {clock(first.ts)}, and this log excerpt shows no completed join for the "
+                f"next {duration(event.ts - first.ts)}.",
+                at=first.ts,
+                until=event.ts,
+                evidence=(first.id, event.id),
+                severity="warning",
+                variant="join-stalled",
+            )
 
 
 def _loops(elections: list[Event], changes: list[list[float]], begun: list[float]) -> Iterator[list[Event]]:

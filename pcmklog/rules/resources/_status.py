@@ -75,15 +75,25 @@ def failed_operations(store: Store, wanted: Callable[[Stated], bool]) -> Iterato
 
 
 def abandoned_resources(
-    store: Store, tools: Sequence[str], title: str, variant: str, superseded_by: Sequence[str] = ()
+    store: Store,
+    tools: Sequence[str],
+    title: str,
+    variant: str,
+    superseded_by: Sequence[str] = (),
+    *,
+    blocked: str = "",
 ) -> Iterator[Candidate]:
-    """Yield the resources that these tools show as left alone by their manager until somebody looks after them."""
+    """Yield the resources that these tools show as left alone by their manager until somebody looks after them.
+
+    `blocked` is the title for a failed resource that the cluster has blocked.
+    """
     with_operation = {(fact.snapshot, fact.name) for fact in facts_about(store, "operation")}
     for fact in facts_about(store, "resource", "failed", "blocked"):
         if fact.tool in tools:
             node = fact.reason or fact.node
-            what = title.format(name=fact.name, where=f" on {node}" if node else "")
-            finding = status_finding(fact, node, what, variant=variant)
+            is_blocked = bool(blocked) and fact.state == "blocked" and "FAILED" in fact.said
+            what = (blocked if is_blocked else title).format(name=fact.name, where=f" on {node}" if node else "")
+            finding = status_finding(fact, node, what, variant="state-blocked" if is_blocked else variant)
             finding = replace(finding, resources=(fact.name,), extra={"resource": fact.name})
             candidate = status_candidate(store, fact, finding, superseded_by, same_resources=True)
             if (fact.snapshot, fact.name) in with_operation:

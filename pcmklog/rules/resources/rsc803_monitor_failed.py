@@ -121,4 +121,5 @@ def detect_status(store: Store) -> Iterator[Candidate]:
         "{name} was in the state FAILED{where}",
         "state-failed",
         ("RSC80",),
+        blocked="{name} was FAILED and blocked{where}",
     )

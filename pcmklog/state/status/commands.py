@@ -79,4 +79,5 @@ def find_error(command: PastedCommand) -> OutputLine | None:
     if is_reader or is_comment:
         return None
     failure = compile_pattern("|".join(table["failures"]))
-    return next((line for line in command.output if failure.search(line.text)), None)
+    logged = compile_pattern(table["logged"])
+    return next((line for line in command.output if failure.search(line.text) and not logged.search(line.text)), None)

@@ -34,10 +34,8 @@ class NodeState:
 
     def list_disabled(self, units: Iterable[str]) -> list[str]:
         """Return those of the units that neither run nor start at boot."""
-        shown = ((name, self.units.get(name, {})) for name in units)
-        return [
-            name for name, unit in shown if unit.get("UnitFileState") in NOT_ENABLED and unit.get("ActiveState") != "active"
-        ]
+        inactive = {name: unit for name, unit in self.units.items() if unit.get("ActiveState") != "active"}
+        return [name for name in units if inactive.get(name, {}).get("UnitFileState") in NOT_ENABLED]
 
 
 @dataclass
@@ -71,7 +69,8 @@ class MergedState:
         if fact.subject == "replica":
             if fact.state == "declined" and (fact.host, fact.name) in self.down_replicas:
                 return True
-            return bool(fact.host) and self.replicas[fact.proof.source, fact.host, fact.tool, fact.name] != fact.snapshot
+            latest = self.replicas[fact.proof.source, fact.host, fact.tool, fact.name]
+            return bool(fact.host) and latest != fact.snapshot
         is_before_status = fact.proof.line < self.last_node_list.get(fact.proof.source, 0)
         return fact.tool == "ping" and self.are_all_online and is_before_status
 
