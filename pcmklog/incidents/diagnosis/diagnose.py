@@ -14,7 +14,7 @@ from typing import ParamSpec, TypeVar
 from pcmklog.incidents.assessment import Chains, drop_guesses, order_claims
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Basis, Claim, Role, cite
-from pcmklog.incidents.claims.concluded import EffectStands, ParameterChanged, RecoveryWaited, is_misstep
+from pcmklog.incidents.claims.concluded import EffectStands, ParameterChanged, RecoveryWaited, RuledOut, is_misstep
 from pcmklog.incidents.claims.observed import FencingDelayed, Found, HostRecorded, NothingStandsOut, ProgramLogged
 from pcmklog.incidents.diagnosis.aggravations import find_aggravations
 from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, Remedy, get_step, make_remedy
@@ -143,7 +143,7 @@ def diagnose_incident(
     note("_choose_remedies", Remedy, (*remedies, *afterwards))
     note("_list_circumstances", Claim, claims)
     note("order_claims", Claim, ordered := order_claims(claims))
-    refuted, no_link = split_dismissed([*first, *second], claims)
+    refuted, no_link = split_dismissed(_list_dismissed([*first, *second]), claims)
     return Diagnosis(
         claims=ordered,
         reason=reason.name if reason else None,
@@ -235,6 +235,10 @@ def _ask_leads(
     if links and failure and has_left_nothing(case.store, failure.subject.finding):  # nearness in time is too little
         links = [link for link in links if link.has_role("cause", "candidate")]
     return [link for link in links if link.has_role("cause")][:1] or links
+
+
+def _list_dismissed(answers: Sequence[Answer]) -> list[RuledOut]:
+    return [claim for answer in answers for link in answer.links for claim in link.ruled_out]
 
 
 def _list_guesses(answers: Sequence[Answer]) -> list[AnyClaim]:

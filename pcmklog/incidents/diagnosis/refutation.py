@@ -6,7 +6,7 @@ refutes nothing. Neither does a success on a peer, because the change may break 
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims import AnyClaim
@@ -16,7 +16,6 @@ from pcmklog.incidents.failures.reasons import OF_WHOLE_NODE
 from pcmklog.state.history.changes import ChangeHistory
 
 if TYPE_CHECKING:
-    from pcmklog.incidents.diagnosis.chain import Answer
     from pcmklog.incidents.diagnosis.judge import Verdict
 
 REPEATABLE = ("start", "stop")
@@ -50,7 +49,7 @@ def _is_comparable(success: Success, harm: Harm, history: ChangeHistory) -> bool
 
 
 def split_dismissed(
-    answers: Sequence[Answer], claims: Sequence[AnyClaim]
+    tested: Iterable[RuledOut], claims: Sequence[AnyClaim]
 ) -> tuple[tuple[RuledOut, ...], tuple[RuledOut, ...]]:
     """Return the refuted changes and those without a link, each once, unless one of the `claims` cites it.
 
@@ -58,7 +57,7 @@ def split_dismissed(
     """
     cited = {claim.evidence for claim in claims}
     dismissed: dict[object, RuledOut] = {}
-    for claim in (claim for answer in answers for link in answer.links for claim in link.ruled_out):
+    for claim in tested:
         if claim.evidence in cited:
             continue
         earlier = dismissed.get(claim.evidence)

@@ -12,7 +12,7 @@ from pcmklog.rules.known.table import COLLECTED_STATES
 from pcmklog.state.history.changes import ChangeHistory
 from tests.support.diagnosis import line, report_of, said, start
 
-SUDO = "sudo[300]:      ops : TTY=pts/0 ; PWD=/home/ops ; USER=root ; COMMAND=/usr/bin/"
+SUDO = "sudo[300]:      ops : TTY=pts/0 ; PWD=/ ; USER=root ; COMMAND=/usr/bin/"
 FULL = "widgetd[700]: cannot write /srv/shop/data/index: No space left on device"
 LOOPBACK = "1: lo    inet 127.0.0.1/8 scope host lo\\       valid_lft forever preferred_lft forever\n"
 CONF = "totem {\n version: 2\n}\nnodelist {\n node {\n  ring0_addr: 192.0.2.12\n  nodeid: 2\n }\n}\n"
