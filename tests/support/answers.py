@@ -45,7 +45,9 @@ ANSWERS = [
         "error: Resource start-up disabled since no STONITH resources have been defined",
         ("warning", "no fencing device", "on"),
     ),
-    ("drbdadm primary r0", "0: State change failed: (-2) Need access to UpToDate data", ("replica", "0", "refused")),
+    ("drbdadm primary r0", "0: State change failed: (-2) Need access to UpToDate data", ("replica", "r0", "refused")),
+    ("drbdadm primary r0 --force", "2: Failure: (127) Device minor not allocated", ("replica", "r0", "not up")),
+    ("drbdadm primary all", "2: Failure: (127) Device minor not allocated", ("replica", "minor 2", "not up")),
     ("service cman start", "Waiting for quorum... Timed-out waiting for cluster", ("quorum", "", "no")),
     ("service cman start", "cman_tool: corosync daemon didn't start Check cluster logs", ("unit", "cman", "failed")),
     ("clustat", "Timed out waiting for a response from Resource Group Manager", ("unit", "rgmanager", "silent")),
@@ -148,5 +150,5 @@ ANSWERS = [
     ("crmadmin -P", "Status of pacemakerd: 'Pacemaker daemons are shutting down' (last updated x)",
      ("unit", "pacemaker", "turning")),
     ("drbdadm attach r0", "0: Failure: (124) Device is attached to a disk (use detach first)",
-     ("replica", "0", "declined")),
+     ("replica", "r0", "declined")),
 ]  # fmt: skip

@@ -56,7 +56,7 @@ OF_ALL = ("pcs", "systemctl start")  # `pcs cluster start --all` puts the name o
 SMALL = 1 << 16  # bytes of a text that may be a guide
 LONGEST = 2000  # bytes; no command prints longer lines
 NEXT = "<next>"  # as a name: the word behind the command
-LAST = "<last>"  # as a name: the last word of the command
+LAST = "<last>"  # as a name: the last operand of the command
 CLOSING = {
     '"': '"',
     "'": "'",
@@ -200,8 +200,10 @@ def _resolve_name(name: str, template: Template, command: str) -> str:
     if name == NEXT:
         return next((word for which in template.command if (word := _behind(which, command))), "")
     is_minor = template.tool == "drbdadm" and name.isdecimal()
-    if name == LAST or (is_minor and "drbdadm " in command):
-        return command.rsplit(maxsplit=1)[-1]
+    operands = [word for word in re.split("[|;&>]|2>", command)[0].split() if not word.startswith("-")]
+    last = operands[-1] if operands else ""
+    if name == LAST or (is_minor and "drbdadm" in operands and last != "all"):
+        return last
     return f"minor {name}" if is_minor else name
 
 
