@@ -146,7 +146,7 @@ FORMS: dict[str, Form] = {
     ),
     "incidents/failures/vocabulary.toml": Keys(
         "trouble harmless summary closing survivable lost_peer ready client restated stated obstacle inability results "
-        "specific relayed killing"
+        "specific relayed killing hint"
     ),
     "incidents/leads/leads.toml": Keys(
         "general_folders general_words logs_changes runs_module symptoms bookkeeping echoes echoing_checks",
@@ -154,6 +154,10 @@ FORMS: dict[str, Form] = {
     ),
     "incidents/lessons.toml": Keys(reason=Names(Keys("cause prevent of_path"))),
     "incidents/sequences/faults.toml": Keys(fault=RECORD, missing=Keys("unlogged_starts unclean_stop daemon_killed")),
+    "incidents/since_success/sentences.toml": Keys(
+        opening=WORDS, actor=WORDS, change=WORDS, link=WORDS, closing=WORDS, step=WORDS
+    ),
+    "incidents/since_success/subsystems.toml": Keys(subsystem=RECORD),
     "incidents/story/story.toml": Keys(
         "consequences milestones", reactions=Names(Keys("links unless text needs_outage"))
     ),

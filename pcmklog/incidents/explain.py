@@ -167,6 +167,7 @@ def _explain_cluster(
                 report = _add_open_stops(store, report)
         if diagnosis and has_leads and place < MAX_WITH_LINES:
             report = _add_key_lines(store, report, findings, own)
+            report = _add_changes_since_success(store, report, findings, own)
         yield _add_advice(store, report, has_settings=diagnosis is not None and place < MIN_DIAGNOSED)
 
 
@@ -197,6 +198,19 @@ def _add_key_lines(
 
     with contain_errors(store, "the choice of lines"):
         return replace(report, key_lines=(*choose_key_lines(store, report, findings, incidents),))
+    return report
+
+
+def _add_changes_since_success(
+    store: Store, report: IncidentReport, findings: Sequence[Finding], incidents: Sequence[Incident]
+) -> IncidentReport:
+    """Return the report with the changes since the last success, unless its cause already includes a change."""
+    if report.has_originating_change:
+        return report
+    from pcmklog.incidents.since_success.search import find_since_success  # noqa: PLC0415 - few incidents need it
+
+    with contain_errors(store, "the search for changes since the last success"):
+        return replace(report, since_success=find_since_success(store, report, findings, incidents))
     return report
 
 

@@ -51,6 +51,7 @@ from pcmklog.words import natural, told_on
 if TYPE_CHECKING:
     from pcmklog.incidents.decisions import ToldDecision
     from pcmklog.incidents.leads.lead import Lead
+    from pcmklog.incidents.since_success.value import SinceSuccess
 
 MAX_PREVENTION = 3
 MAX_RISKS = 3
@@ -91,6 +92,7 @@ class IncidentReport:
     state: tuple[EndState, ...] = ()
     also_out: tuple[NodeEndState, ...] = ()  # nodes that run without the cluster in the end, and are in no incident
     key_lines: tuple[Lead, ...] = ()  # to be quoted, where the cause is open
+    since_success: SinceSuccess | None = None  # where the cause is open, or is only the last link
     first_failure: Found | None = None  # with which the way to the headline's finding began
     second_fault: Found | None = None  # that the first failure brought to light
     main_facts: tuple[Finding, ...] = ()  # further failures of the stack
@@ -160,6 +162,12 @@ class IncidentReport:
         if any(map(reports_reason, (first, *quoted))):
             return "origin"
         return "first failure" if self.second_fault or reports_reason(self.headline.finding) else "cause"
+
+    @property
+    def has_originating_change(self) -> bool:
+        """Whether the stated cause includes the change with which the fault began."""
+        origins = (*ACTS, EffectStands, ParameterChanged)
+        return any(isinstance(claim, origins) for claim in self.select_graded("cause"))
 
     @property
     def exposures(self) -> list[AnyClaim]:

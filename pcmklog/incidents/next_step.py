@@ -14,6 +14,7 @@ from pcmklog.incidents.failures.subjects import BLOCKING, is_operation
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import drop_searches, is_restored, render_step
+from pcmklog.incidents.steps.changes import add_change_steps
 from pcmklog.incidents.steps.choice import choose_repairs
 from pcmklog.incidents.steps.completion import (
     MAX_HARMS,
@@ -51,6 +52,8 @@ def add_actions(
     left, repairs = _drop_done(store, report, [*actions, *_advise_way_back(store, report)])
     actions, report = note("_drop_done", left), replace(report, repairs=tuple(repairs))
     actions = note("complete_actions", complete_actions(store, report, actions))
+    if report.since_success:
+        actions = note("add_change_steps", add_change_steps(store, report, actions))
     asked = report.diagnosis.tests if report.diagnosis else ()
     rendered = ((claim, render_step(store, report.root, test.step, test.values)) for claim, test in asked if test.step)
     tests = tuple((claim, step._replace(goals=())) for claim, step in rendered if step and step.text)

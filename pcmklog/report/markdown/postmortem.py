@@ -26,6 +26,7 @@ from pcmklog.report.markdown.open_cause import find_first_failure, list_effects,
 from pcmklog.report.postmortem.plan_parts import PREVENT, RESTORE
 from pcmklog.report.postmortem.tables import TimelineCells, format_timeline
 from pcmklog.report.postmortem.types import (
+    CHANGES_SINCE,
     LABELS,
     NOTES,
     Entry,
@@ -103,6 +104,10 @@ def _write_story(report: Report, incident: Incident) -> Iterator[str]:
     yield from _write_part(
         "Cause", [*_write_cause(report, incident), *_write_suspects(incident), *_write_key_lines(incident)]
     )
+    if section := incident.get("changes_since"):
+        changes = "\n".join(f"- {text}" for text in _write_entries(section["changes"]) if text)
+        opening, closing = _write_paragraph("", section["opening"]), _write_paragraph("", section["closing"])
+        yield from (f"### {CHANGES_SINCE}", opening, changes, closing)
     yield from _write_part("Timeline", _write_timeline(incident))
     yield from _write_part("State at the end of the logs", [write_text(" ".join(map(_get_text, incident["state"])))])
     checks = list_closing_checks(incident)

@@ -65,7 +65,12 @@ def write_incident(
 ) -> Incident:
     """Return the post-mortem without its picture; `local_time` is that of the headline on its node."""
     with report.bind_day():
-        return _write_parts(report, title, number, local_time, is_alone=is_alone)
+        incident = _write_parts(report, title, number, local_time, is_alone=is_alone)
+        if report.since_success:
+            from pcmklog.report.postmortem.changes_since import write_changes_since  # noqa: PLC0415 - few have any
+
+            incident["changes_since"] = write_changes_since(report.since_success, report.read_line)
+        return incident
 
 
 def _write_parts(

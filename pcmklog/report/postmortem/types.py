@@ -52,6 +52,9 @@ class DecidingSetting(TypedDict):
     changed_by: str | None
 
 
+CHANGES_SINCE = "Changes since this last worked"
+
+
 class Entry(TypedDict):
     """A statement in the post-mortem, with the log lines that support it."""
 
@@ -78,6 +81,14 @@ class Entry(TypedDict):
     unverified: NotRequired[bool]  # a citation of the notes that failed its check
     is_of_work: NotRequired[bool]  # a stop that an entry of `planned_work` tells too
     settings: NotRequired[list[DecidingSetting]]  # under `reactions`
+
+
+class ChangesSince(TypedDict):
+    """The last success, the changes that followed it with the most relevant first, and remarks on that list."""
+
+    opening: list[Entry]
+    changes: list[Entry]
+    closing: list[Entry]
 
 
 class WorkEntry(TypedDict):
@@ -299,6 +310,7 @@ class Incident(Steps):
     suspects: list[Entry]
     evidence: list[Entry]
     key_lines: NotRequired[list[Entry]]  # where the cause is open; quoted in order of time, and not interpreted
+    changes_since: NotRequired[ChangesSince]  # where the cause is open, or is only the last link
     nearby: list[Entry]  # a first fault that is not shown to have led to the headline, with its own cause
     worse: list[Entry]
     related: list[Entry]

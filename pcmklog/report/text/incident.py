@@ -12,6 +12,7 @@ from pcmklog.report import facts, wording
 from pcmklog.report.facts import Row
 from pcmklog.report.postmortem.plan_parts import PREVENT, RESTORE
 from pcmklog.report.postmortem.types import (
+    CHANGES_SINCE,
     LABELS,
     Entry,
     Incident,
@@ -113,6 +114,8 @@ class IncidentWriter:
         for part, label, of_first, of_others in PARTS:
             if part == "trigger" and self.sequence:
                 yield LineBlock(ALWAYS, self.sequence, self.title, is_inserted=True)
+            if part == "nearby" and self.is_first and "changes_since" in self.incident:
+                yield LineBlock(ALWAYS, [*self._write_changes_since()], self.title, is_extra=True)
             if part == "nearby" and self.key_lines:
                 yield LineBlock(ALWAYS, write_key_lines(self.out, self.key_lines), self.title, is_extra=True)
             rank = of_first if self.is_first else of_others
@@ -131,6 +134,14 @@ class IncidentWriter:
         yield from self._write_steps()
         if self.details:
             yield from self._write_prevention()
+
+    def _write_changes_since(self) -> Iterator[Line]:
+        section = self.incident["changes_since"]
+        yield from self.out.wrap(CHANGES_SINCE, StyledText(INDENT), style="head")
+        for mark, entries in (("", section["opening"]), ("- ", section["changes"]), ("", section["closing"])):
+            for entry in entries:
+                text = " ".join((entry["text"], *(f"({self.out.cite(line)})" for line in entry["lines"])))
+                yield from self.out.wrap(text, StyledText(INDENT + mark), indent=INDENT + " " * len(mark))
 
     def _is_urgent(self, part: Part, first: Entry) -> bool:
         """Return whether a part tells of a fault that the cause does not."""

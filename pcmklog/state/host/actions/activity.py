@@ -28,3 +28,6 @@ class Activity(NamedTuple):
     tool: str = ""  # that of a `HostChange`; the subject is then a line for a shell
     is_equivalent: bool = False  # nobody ran that line, but the tool did the same
     is_undated: bool = False  # `ts` is only the latest possible time
+    verb: str = ""  # what happened to a package: installed, upgraded, updated, downgraded, changed or removed
+    old_version: str = ""
+    new_version: str = ""

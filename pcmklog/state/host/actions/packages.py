@@ -83,7 +83,7 @@ def read_package_changes(store: Store, since: float, until: float) -> Iterator[A
     for ts, node, name, version in _list_unlogged_installations(store):
         if since <= ts <= until:
             text = f"package {name} was installed or updated, to version {version.text}"
-            yield Activity(ts, node, "package", text, name, version.proof)
+            yield Activity(ts, node, "package", text, name, version.proof, verb="updated", new_version=version.text)
 
 
 @once
@@ -130,4 +130,6 @@ def _parse_change(line: LogLine) -> Activity | None:
     else:  # dpkg calls it an upgrade also if the version is the same or older
         verb, versions = ("changed", f" from {old} to {new}") if old else (verb, f" to {new}")
     text = f"package {found['name']} was {verb}{versions}"
-    return Activity(line.ts, line.node, "package", text, found["name"], line.proof, is_removal=verb == "removed")
+    activity = Activity(line.ts, line.node, "package", text, found["name"], line.proof, is_removal=verb == "removed")
+    old, new = (version if version and version[0].isdigit() else "" for version in (old, new))  # dpkg writes <none>
+    return activity._replace(verb=verb, old_version=old, new_version=new)

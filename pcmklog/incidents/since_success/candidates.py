@@ -1,0 +1,230 @@
+"""Gather what people, tools, package managers, systemd and scheduled jobs changed, each with its objects."""
+
+from __future__ import annotations
+
+import posixpath
+from bisect import bisect_right
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import NamedTuple
+
+from pcmklog.database.once import once
+from pcmklog.incidents.leads.busy_times import find_occasion
+from pcmklog.incidents.leads.lead import load_lead_pattern
+from pcmklog.incidents.leads.objects import NamedObject, ObjectKind, list_objects
+from pcmklog.incidents.since_success import value
+from pcmklog.incidents.since_success.needs import list_subsystems
+from pcmklog.incidents.since_success.value import RankedChange
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.state.config.changes import read_changes
+from pcmklog.state.history.change import ANY, Change
+from pcmklog.state.host.actions.activities import Activity, read_administration
+from pcmklog.state.host.actions.job_effects import list_job_lines, list_last_runs, list_unit_commands
+from pcmklog.state.host.boots.units import CONTROLLED, read_unit_changes
+from pcmklog.state.host.changes import HostChange, read_host_changes
+from pcmklog.state.host.changes.as_activities import TOOLS
+from pcmklog.state.host.changes.scripts import parse_script
+from pcmklog.state.host.collected.written_files import list_written_files
+from pcmklog.state.host.commands.effects import list_effects
+from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.host.commands.logged import changes_cluster
+from pcmklog.store import Store
+from pcmklog.words import natural
+
+# How likely a change is to do harm, compared with a command that has a known effect.
+USUAL, UNKNOWN_EFFECT, MINOR, HARMLESS = 1.0, 0.85, 0.6, 0.3
+PACKAGE_RUN_S = 900.0  # from a package manager's command to the change of a package
+SAME_ACT_S = 10.0  # from a command to its effect on a file or unit
+RECENT_S = 86400.0  # in which jobs and units are read
+PACKAGE_MANAGER = compile_lazily(r"(?:^|[\s/])(?:apt|apt-get|aptitude|dpkg|dnf|yum|zypper|rpm|unattended-upgrades?)\s")
+KIND_BY_EFFECT: dict[str, ObjectKind] = {
+    **dict.fromkeys(("installed", "uninstalled"), "package"),
+    **dict.fromkeys(("stopped", "masked", "unmasked", "enabled", "disabled", "reloaded"), "unit"),
+    **dict.fromkeys(("account-added", "account-locked", "account-removed", "account-renumbered", "password"), "user"),
+}
+
+
+class Candidate(NamedTuple):
+    """A change with the objects that it touches.  One that `needs_link` is too common to list for being recent."""
+
+    change: RankedChange
+    objects: tuple[NamedObject, ...]
+    weight: float = USUAL
+    needs_link: bool = False
+    effects: tuple[Change, ...] = ()
+
+
+def list_candidates(store: Store, nodes: Sequence[str], until: float) -> list[Candidate]:
+    """Return the changes of all nodes up to a time, and the recent jobs and unit changes of some nodes."""
+    lasting = [one for one in _list_lasting(store) if one.change.at is None or one.change.at <= until]
+    implied = [*_list_files(store, until), *(one for node in nodes for one in _list_units(store, node, until))]
+    dated = sorted((one for one in lasting if one.change.at is not None), key=_get_time)
+    jobs = [job for node in nodes for job in _list_jobs(store, node, until)]
+    return [*lasting, *(one for one in implied if not _follows_from(one, dated)), *jobs]
+
+
+def _get_time(candidate: Candidate) -> float:
+    return candidate.change.at or 0.0
+
+
+def _follows_from(effect: Candidate, dated: Sequence[Candidate]) -> bool:
+    """Return whether a logged change that mentions a file or unit came just before the change of that file or unit."""
+    at, name = _get_time(effect), effect.objects[0].name
+    near = dated[bisect_right(dated, at - SAME_ACT_S, key=_get_time) : bisect_right(dated, at + 2, key=_get_time)]
+    return any(one.change.node == effect.change.node and name in {own.name for own in one.objects} for one in near)
+
+
+@once
+def _list_lasting(store: Store) -> list[Candidate]:
+    activities = read_administration(store)
+    by_tools = {change.proof: change for change in read_host_changes(store)}
+    packages, managers = _list_packages(activities)
+    commands = [one for one in activities if one.kind == "command" and one.proof not in managers]
+    found = [_describe_command(one) for one in commands if one.proof not in by_tools]
+    found += (_describe_host_change(one) for one in by_tools.values() if one.proof not in managers)
+    return [*packages, *filter(None, found), *_list_cib_changes(store)]
+
+
+def _list_packages(activities: Sequence[Activity]) -> tuple[list[Candidate], set[object]]:
+    """Return the package changes with the user who made them, and the proofs of the commands that they replace."""
+    packages: list[Candidate] = []
+    replaced: set[object] = set()
+    runs: dict[str | None, list[Activity]] = {}
+    for activity in activities:
+        recent = [one for one in runs.get(activity.node, ()) if activity.ts - one.ts <= PACKAGE_RUN_S]
+        if activity.kind == "command" and PACKAGE_MANAGER.search(activity.subject):
+            runs[activity.node] = [*(one for one in recent if activity.ts - one.ts <= SAME_ACT_S), activity]
+        elif activity.kind == "package":
+            replaced.update(one.proof for one in recent)
+            author = next((one for one in reversed(recent) if not one.is_anonymous), None)
+            packages.append(_describe_package(activity, author))
+    return packages, replaced
+
+
+def _describe_package(activity: Activity, author: Activity | None) -> Candidate:
+    old, new = activity.old_version, activity.new_version
+    verb = activity.verb
+    if verb == "changed":
+        verb = "reinstalled" if old == new else "upgraded" if natural(old) < natural(new) else "downgraded"
+    act = value.PackageChanged(verb, activity.subject, old, new)  # type: ignore[arg-type]
+    tool = TOOLS.get(author.tool, "") if author else ""
+    user = author.user if author and not tool else ""
+    change = RankedChange(at=activity.ts, node=activity.node, user=user, tool=tool, act=act, proof=activity.proof)
+    return Candidate(change, (NamedObject("package", activity.subject), *list_subsystems(activity.subject)))
+
+
+def _describe_command(activity: Activity) -> Candidate | None:
+    user = "" if activity.is_anonymous else activity.user
+    change = RankedChange(
+        at=activity.ts, node=activity.node, user=user, act=value.CommandRan(activity.subject), proof=activity.proof
+    )
+    if activity.is_equivalent and (effects := list_effects(activity)):  # a package manager replaced a file
+        act = value.FileModified(effects[0].target)
+        change = RankedChange(at=activity.ts, node=activity.node, tool=activity.user, act=act, proof=activity.proof)
+    return _read_command(change, activity)
+
+
+def _describe_host_change(host: HostChange) -> Candidate | None:
+    tool = TOOLS.get(host.tool, "" if host.tool in ("history", "audit") else host.tool)
+    act = value.CommandRan(host.command) if host.command else value.ModuleApplied(host.action, host.targets)
+    user = "" if tool else host.user or ""
+    change = RankedChange(at=host.ts, node=host.node, user=user, tool=tool, act=act, proof=host.proof)
+    if line := host.command or host.equivalent:
+        activity = Activity(host.ts or 0.0, host.node, "command", "", line, host.proof, folder=host.folder)
+        if host.equivalent and not host.command:
+            change = replace(change, act=value.CommandRan(line, is_equivalent=True))
+        return _read_command(change, activity._replace(tool=host.tool, is_undated=host.ts is None))
+    text = " ".join((*host.targets, host.detail))
+    names = (NamedObject("name", target) for target in host.targets if not target.startswith("/"))
+    return Candidate(change, (*list_objects(text), *names, *list_subsystems(text)), UNKNOWN_EFFECT)
+
+
+def _read_command(change: RankedChange, activity: Activity) -> Candidate | None:
+    """Return a command with its objects; None if it only reads, or if the CIB or another entry has what it did."""
+    command = activity.subject.strip()
+    script = parse_script(command, activity.folder)
+    if script is None or load_lead_pattern("runs_module").search(command):
+        return None
+    if changes_cluster(command) or is_command_of_kind(command, "stops_cluster", "starts_cluster", "clears_failures"):
+        return None
+    if is_command_of_kind(command, "reboots"):
+        return Candidate(replace(change, act=value.NodeRebooted(command)), (), MINOR)
+    effects = tuple(list_effects(activity))
+    objects = [*list_objects(command)]
+    if effects:  # other paths in the command are only read, as the source of a copy is
+        objects = [*_list_affected(effects), *(one for one in objects if one.kind not in ("path", "file", "key"))]
+    else:
+        objects += (_name_target(target, "unit") for target in script.targets)
+        objects += list_objects(posixpath.basename(command.split()[0]))
+    objects += list_subsystems(" ".join((command, *(effect.target for effect in effects))))
+    return Candidate(change, tuple(dict.fromkeys(objects)), _weigh(command, effects), effects=effects)
+
+
+def _weigh(command: str, effects: Sequence[Change]) -> float:
+    if not effects:
+        return HARMLESS if is_command_of_kind(f"{command} ", "leaves_storage_unchanged") else UNKNOWN_EFFECT
+    if all(effect.is_comment for effect in effects):
+        return HARMLESS
+    return MINOR if all(effect.kind in ("created", "reloaded") for effect in effects) else USUAL
+
+
+def _list_affected(effects: Sequence[Change]) -> Iterator[NamedObject]:
+    for effect in effects:
+        if effect.target != ANY:
+            yield _name_target(effect.target, KIND_BY_EFFECT.get(effect.kind, "name"))
+        for text in (effect.detail, effect.old, effect.new):
+            yield from list_objects(text)
+
+
+def _name_target(target: str, kind: ObjectKind) -> NamedObject:
+    if target.startswith("/"):
+        return NamedObject("path", posixpath.normpath(target))
+    typed = (one for one in list_objects(target) if one.kind in ("interface", "subnet", "address", "key"))
+    return next(typed, NamedObject(kind, target))
+
+
+def _list_cib_changes(store: Store) -> Iterator[Candidate]:
+    """Yield the changes of parameters and operations; placement and the state of nodes are the diagnosis's concern."""
+    for update in read_changes(store):
+        values = [one for one in update.values if one.kind in ("parameter", "operation")]
+        if not update.by_hand or update.is_of_agent or not values:
+            continue
+        user = update.typed.user if update.typed else update.user
+        act = value.ClusterConfigured(update.edits)
+        change = RankedChange(at=update.ts, node=update.node, user=user or "", act=act, proof=update.proof)
+        owners = dict.fromkeys(NamedObject("resource", one.owner) for one in values)
+        is_minor = all(one.kind == "operation" or one.owner in update.created for one in values)
+        yield Candidate(change, tuple(owners), MINOR if is_minor else USUAL, needs_link=True)
+
+
+def _list_files(store: Store, until: float) -> Iterator[Candidate]:
+    for file in list_written_files(store):
+        if file.ts <= until:
+            change = RankedChange(at=file.ts, node=file.node, act=value.FileModified(file.path), proof=file.proof)
+            objects = NamedObject("path", file.path), *list_subsystems(file.path)
+            yield Candidate(change, objects, UNKNOWN_EFFECT, needs_link=True)
+
+
+def _list_units(store: Store, node: str, until: float) -> Iterator[Candidate]:
+    """Yield the last start or stop of each unit, unless it was part of a boot, a shutdown or a cluster operation."""
+    steps = read_unit_changes(store, node, until - RECENT_S, until)
+    last = {step.name: step for step in steps if step.action in ("started", "stopping", "stopped", "finished")}
+    for step in last.values():
+        is_managed = CONTROLLED.search(step.description) or find_occasion(store, node, step.ts)
+        if step.action == "finished" or step.is_base_system or is_managed:
+            continue
+        is_start = step.action == "started"
+        act = value.UnitChanged("started" if is_start else "stopped", step.name)
+        change = RankedChange(at=step.ts, node=node, tool="systemd", act=act, proof=step.proof)
+        text = " ".join((step.description, *(line.text for line in list_unit_commands(store, node, step.unit))))
+        objects = NamedObject("unit", step.name.removesuffix(".service")), *list_objects(text)
+        yield Candidate(change, objects, MINOR if is_start else UNKNOWN_EFFECT, needs_link=is_start)
+
+
+def _list_jobs(store: Store, node: str, until: float) -> Iterator[Candidate]:
+    for run in list_last_runs(store, node, until - RECENT_S, until):
+        lines = [line for _, line in list_job_lines(store, run) if parse_script(line)]
+        objects = dict.fromkeys(one for line in lines for one in list_objects(line) if one.kind != "word")
+        change = RankedChange(at=run.began, node=node, user=run.user, act=value.JobRan(run.name), proof=run.proof)
+        if run.began <= until:
+            yield Candidate(change, tuple(objects), UNKNOWN_EFFECT, needs_link=True)

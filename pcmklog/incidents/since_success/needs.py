@@ -1,0 +1,151 @@
+"""List the objects on which a failed operation or daemon depends, each with the reason why it matters."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+from functools import cache
+from typing import NamedTuple
+
+from pcmklog import packaged
+from pcmklog.incidents.failures import footprints
+from pcmklog.incidents.leads.objects import NamedObject, ObjectKind, is_general, list_objects
+from pcmklog.incidents.leads.relations import list_needed
+from pcmklog.incidents.since_success.success import FENCING
+from pcmklog.incidents.since_success.value import Failed, Link, LinkKind
+from pcmklog.parsers.cib.model import Cib, Resource
+from pcmklog.state.host.peers.peer_files import read_etc_files
+from pcmklog.store import Store
+from pcmklog.table_keys import read_records
+
+MAX_DEPENDENCIES, MAX_CONFIGURED = 12, 200
+LINK_BY_PART: dict[str, LinkKind] = {
+    "agent": "agent", "parameter": "parameter", "data": "parameter", "interface": "parameter", "unit": "unit",
+    "unit file": "unit", "configured": "configured",
+}  # fmt: skip
+KIND_BY_PART: dict[str, ObjectKind] = {
+    "package": "package",
+    "unit": "unit",
+    "account": "user",
+    "interface": "interface",
+}
+VALUE_KINDS = ("path", "address", "subnet", "host", "port", "interface", "user")  # of the objects in a configuration
+SECRET = re.compile(r"(?i)pass|secret|token|key$")
+
+
+class Subsystem(NamedTuple):
+    """An entry of `subsystems.toml`."""
+
+    name: str
+    failures: str
+    changes: str
+
+
+@cache
+def load_subsystems() -> list[Subsystem]:
+    """Return the entries of `subsystems.toml`."""
+    return read_records(Subsystem, packaged.table(__package__, "subsystems.toml"), "subsystem", "subsystems.toml")
+
+
+def link_text(kind: LinkKind, text: str, owner: str = "") -> list[Link]:
+    """Return a link for each object in an error or another text."""
+    return [Link(kind, found, owner) for found in list_objects(text)]
+
+
+def list_needs(store: Store, failed: Failed, cib: Cib | None) -> list[Link]:
+    """Return the objects of what failed, and then those of the resources on which it depends."""
+    if failed.kind != "operation":
+        return [*_link_daemon(store, failed)]
+    resources = list_failed_resources(failed, cib)
+    links = [link for resource in resources for link in _link_resource(store, resource, failed.node)]
+    links.append(Link("software", NamedObject("resource", failed.resource), failed.resource))
+    for resource in list_dependencies(failed, cib):
+        own = (link for link in _link_resource(store, resource, failed.node) if link.kind != "agent")
+        links += (link._replace(kind="dependency") for link in own)
+    return links
+
+
+def list_failed_resources(failed: Failed, cib: Cib | None) -> list[Resource]:
+    """Return the failed resource, or all fence devices after a failed fencing operation."""
+    if cib is None or failed.kind != "operation":
+        return []
+    if failed.operation == FENCING:
+        return [one for one in cib.resources.values() if one.agent.startswith("stonith:")]
+    return [cib.resources[failed.resource]] if failed.resource in cib.resources else []
+
+
+def list_dependencies(failed: Failed, cib: Cib | None) -> list[Resource]:
+    """Return the resources that the failed resource starts after, or runs with."""
+    if cib is None or failed.resource not in cib.resources:
+        return []
+    names = list_needed(cib, [failed.resource])[:MAX_DEPENDENCIES]
+    return [cib.resources[name] for name in names if name in cib.resources]
+
+
+def _link_daemon(store: Store, failed: Failed) -> Iterator[Link]:
+    daemons = footprints.load_footprints()["daemon"]
+    for unit in dict.fromkeys((failed.resource, "corosync")):  # every other daemon needs Corosync
+        title = daemons[unit]["title"]
+        links = [_link_need(need, title) for need in footprints.list_daemon_needs(store, unit, failed.node)]
+        libraries = (name for name in daemons[unit].get("libraries", "").split("|") if name.isidentifier())
+        links += (Link("software", NamedObject("library", f"lib{name}"), title) for name in libraries)
+        yield from (link if unit == failed.resource else link._replace(kind="dependency") for link in links)
+    for row in store.settings("corosync.conf", "nodelist.%addr", failed.node):
+        found = (one for one in list_objects(row.value) if one.kind == "address")
+        yield from (Link("configured", one, "Corosync", "corosync.conf") for one in found)
+
+
+def _link_resource(store: Store, resource: Resource, node: str) -> Iterator[Link]:
+    needs = [*footprints.list_resource_needs(store, resource, node)]
+    for need in needs:
+        link = _link_need(need, resource.id)
+        is_agent_package = need.part == "package" and "agents" in need.name
+        yield link._replace(kind="agent") if is_agent_package else link
+    yield from _link_parameters(resource)
+    software = resource.software
+    yield from (Link("software", NamedObject("unit", unit), resource.id) for unit in software.units)
+    yield from (Link("software", NamedObject("port", port), resource.id) for port in software.ports)
+    yield from (Link("software", NamedObject("name", tool), resource.id) for tool in software.tools)
+    if account := footprints.find_account(resource):
+        yield Link("software", NamedObject("user", account), resource.id)
+    yield from _link_configuration(store, resource, node, needs)
+
+
+def _link_need(need: footprints.Need, owner: str) -> Link:
+    kind = "path" if need.name.startswith("/") else KIND_BY_PART.get(need.part, "name")
+    link_kind = LINK_BY_PART.get(need.part, "software")
+    if link_kind == "parameter" and not need.source:
+        link_kind = "software"
+    return Link(link_kind, NamedObject(kind, need.name), owner, need.source)
+
+
+def _link_parameters(resource: Resource) -> Iterator[Link]:
+    for name in resource.parameters:
+        value = resource.parameters.text(name)
+        if SECRET.search(name) or name.startswith("pcmk_") or is_general(value):
+            continue
+        found = list_objects(f"{name}={value}" if name.endswith("port") else value)
+        yield from (Link("parameter", one, resource.id, name) for one in found)
+
+
+def _link_configuration(
+    store: Store, resource: Resource, node: str, needs: Iterable[footprints.Need]
+) -> Iterator[Link]:
+    """Yield the objects in the collected files that the parameters and the unit of a resource point to."""
+    places = {need.name for need in needs if need.part in ("parameter", "unit file")}
+    files = read_etc_files(store, node, lambda path: path in places or path.rpartition("/")[0] in places)
+    for path, lines in files.items():
+        found = (one for line in lines[:MAX_CONFIGURED] for one in list_objects(line.text))
+        yield from (Link("configured", one, resource.id, path) for one in found if one.kind in VALUE_KINDS)
+
+
+def link_subsystems(signs: Iterable[str]) -> list[Link]:
+    """Return the subsystems that the errors or the kind of a failure point to."""
+    text = "\n".join(signs)
+    matching = (one for one in load_subsystems() if re.search(one.failures, text, re.IGNORECASE))
+    return [Link("subsystem", NamedObject("subsystem", one.name)) for one in matching]
+
+
+def list_subsystems(change: str) -> list[NamedObject]:
+    """Return the subsystems that a change touches."""
+    return [NamedObject("subsystem", one.name) for one in load_subsystems() if re.search(one.changes, change)]

@@ -1,0 +1,167 @@
+"""The changes since the last success, as plain values."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Literal, NamedTuple
+
+if TYPE_CHECKING:
+    from pcmklog.incidents.leads.objects import NamedObject
+    from pcmklog.model import Line
+
+LinkKind = Literal[
+    "error", "earlier error", "agent", "parameter", "unit", "software", "configured", "dependency", "difference",
+    "definition", "subsystem", "none",
+]  # fmt: skip
+
+
+class Failed(NamedTuple):
+    """What failed on a node.  For a startup or a join, `resource` is the daemon and `operation` is empty."""
+
+    kind: Literal["operation", "startup", "join"]
+    resource: str
+    operation: str
+    node: str
+    at: float
+
+
+class LastSuccess(NamedTuple):
+    """When and where the same thing last worked.  For a failed monitor, `operation` is the start of the resource."""
+
+    node: str
+    at: float
+    proof: int | Line | None
+    operation: str = ""
+
+
+class CommandRan(NamedTuple):
+    """A command was run.  If it `is_equivalent`, a tool did the same as the command without running it."""
+
+    command: str
+    is_equivalent: bool = False
+
+
+class ModuleApplied(NamedTuple):
+    """A configuration management tool applied a module or a resource type to some targets."""
+
+    module: str
+    targets: tuple[str, ...]
+
+
+class PackageChanged(NamedTuple):
+    """A package changed.  A version is empty if the log does not have it."""
+
+    verb: Literal["installed", "upgraded", "downgraded", "reinstalled", "updated", "removed"]
+    package: str
+    old_version: str = ""
+    new_version: str = ""
+
+
+class NodeRebooted(NamedTuple):
+    """A command rebooted the node or shut it down."""
+
+    command: str
+
+
+class UnitChanged(NamedTuple):
+    """systemd started or stopped a unit."""
+
+    verb: Literal["started", "stopped"]
+    unit: str
+
+
+class FileModified(NamedTuple):
+    """A file was modified, and only its modification time or a package log shows that."""
+
+    path: str
+
+
+class JobRan(NamedTuple):
+    """A scheduled job ran."""
+
+    job: str
+
+
+class ClusterConfigured(NamedTuple):
+    """The CIB was changed."""
+
+    edits: tuple[str, ...]
+
+
+Act = (
+    CommandRan | ModuleApplied | PackageChanged | NodeRebooted | UnitChanged | FileModified | JobRan | ClusterConfigured
+)
+
+
+class Link(NamedTuple):
+    """Why an object matters to the failure.
+
+    `needed` is the object as the failure has it.  `owner` is the resource, daemon or program to which it belongs, and
+    `source` is the parameter or file that mentions it.
+    """
+
+    kind: LinkKind
+    needed: NamedObject | None = None
+    owner: str = ""
+    source: str = ""
+
+
+@dataclass(frozen=True, kw_only=True)
+class RankedChange:
+    """One entry of the list.  `user` and `tool` are empty if the log does not identify them."""
+
+    at: float | None
+    node: str | None
+    user: str = ""
+    tool: str = ""
+    act: Act
+    proof: Line
+    shared: NamedObject | None = None
+    link: Link = Link("none")
+    other_nodes: tuple[str, ...] = ()  # on which the same change was made
+    is_before_success: bool = False  # it is listed because that success does not clear it
+
+    @property
+    def is_linked(self) -> bool:
+        """Whether it shares an object with the failure, rather than being only recent or in the same subsystem."""
+        return self.link.kind not in ("subsystem", "none")
+
+
+class Difference(NamedTuple):
+    """A file, listing, package or setting that differs between the nodes, and shares an object with the failure."""
+
+    name: str
+    shared: NamedObject
+    link: Link
+    proof: int | Line | None
+    objects: tuple[NamedObject, ...] = ()  # all that it mentions
+
+
+class LoggedError(NamedTuple):
+    """An error that a program logged `count` times from `at` on.  The output of a collected command has no time."""
+
+    program: str
+    message: str
+    node: str | None
+    proof: Line
+    at: float | None = None
+    count: int = 1
+
+
+@dataclass(frozen=True, kw_only=True)
+class SinceSuccess:
+    """What changed since something last worked.  `changes` and `differences` have the most relevant entry first."""
+
+    failed: Failed
+    success: LastSuccess | None
+    changes: tuple[RankedChange, ...]
+    left_out: int = 0  # further changes
+    differences: tuple[Difference, ...] = ()
+    earlier_error: LoggedError | None = None  # that preceded the exhaustion of a resource
+    collected_error: LoggedError | None = None  # of a command that the collector ran
+    nodes_without_package_log: tuple[str, ...] = ()  # only if the first change is that of a package
+
+    @property
+    def is_success_on_peer(self) -> bool:
+        """Whether the logs show the last success only on another node."""
+        return self.success is not None and self.success.node != self.failed.node
