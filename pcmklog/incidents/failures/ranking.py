@@ -26,6 +26,7 @@ from pcmklog.incidents.failures.tied_lines import (
     ROUTINE_LEVELS,
     has_trouble_word,
     is_fatal,
+    is_hint,
     is_of_run,
     is_quoted,
     is_warning,
@@ -73,7 +74,8 @@ def find_telling_lines(
     `told` are the texts that findings quote already, `troubled` the times of all findings, which are not quiet.
     """
     concern = Concern(store, subject, troubled)
-    tied, meanings = concern.list_lines(), concern.meanings
+    meanings = concern.meanings
+    tied = [(line, tie) for line, tie in concern.list_lines() if line in meanings or not is_hint(line)]
     candidates = [(line, tie) for line, tie in tied if reports_trouble(line) or _is_deciding(meanings.get(line))]
     own = [line for line, tie in tied if tie in WRITERS and subject.is_operation and is_of_run(line, subject)]
     if not candidates and not own:

@@ -71,6 +71,11 @@ def is_fatal(line: LogLine) -> bool:
     return is_own and not load_vocabulary("summary").search(line.message)
 
 
+def is_hint(line: LogLine) -> bool:
+    """Return whether a line is general advice, which says nothing about this failure."""
+    return load_vocabulary("hint").search(line.message) is not None
+
+
 def is_warning(line: LogLine) -> bool:
     """Return whether a line is a warning, by its level or its first words."""
     return line.level == "warning" or "warning:" in line.message[:40].lower()

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import posixpath
 from bisect import bisect_right
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from pcmklog.database.once import once
+from pcmklog.incidents.failures.footprints import load_footprints
 from pcmklog.incidents.leads.busy_times import find_occasion
 from pcmklog.incidents.leads.lead import load_lead_pattern
 from pcmklog.incidents.leads.objects import NamedObject, ObjectKind, list_objects
@@ -20,7 +22,9 @@ from pcmklog.state.config.changes import read_changes
 from pcmklog.state.history.change import ANY, Change
 from pcmklog.state.host.actions.activities import Activity, read_administration
 from pcmklog.state.host.actions.job_effects import list_job_lines, list_last_runs, list_unit_commands
-from pcmklog.state.host.boots.units import CONTROLLED, read_unit_changes
+from pcmklog.state.host.actions.jobs import read_job_runs
+from pcmklog.state.host.boots.unit_jobs import find_phase
+from pcmklog.state.host.boots.units import CONTROLLED, UnitChange, read_unit_changes
 from pcmklog.state.host.changes import HostChange, read_host_changes
 from pcmklog.state.host.changes.as_activities import TOOLS
 from pcmklog.state.host.changes.scripts import parse_script
@@ -36,7 +40,15 @@ USUAL, UNKNOWN_EFFECT, MINOR, HARMLESS = 1.0, 0.85, 0.6, 0.3
 PACKAGE_RUN_S = 900.0  # from a package manager's command to the change of a package
 SAME_ACT_S = 10.0  # from a command to its effect on a file or unit
 RECENT_S = 86400.0  # in which jobs and units are read
+MAX_RUNS, JUST_BEFORE_S = 2, 900.0  # of a unit or job that counts as new workload
+WORKLOAD = NamedObject("subsystem", "the workload")
+CLUSTER_TOOL = compile_lazily(r"^(?:pcs|crm|crm_\w+|cibadmin) ")
+FURTHER_COMMAND = compile_lazily(r"; (?!chmod 0?644 )")  # anything but the usual mode is worth showing
 PACKAGE_MANAGER = compile_lazily(r"(?:^|[\s/])(?:apt|apt-get|aptitude|dpkg|dnf|yum|zypper|rpm|unattended-upgrades?)\s")
+READ_KINDS = ("path", "file", "key")
+VERBS: dict[str, Literal["started", "stopped"]] = {
+    "starting": "started", "started": "started", "stopping": "stopped", "stopped": "stopped",
+}  # fmt: skip
 KIND_BY_EFFECT: dict[str, ObjectKind] = {
     **dict.fromkeys(("installed", "uninstalled"), "package"),
     **dict.fromkeys(("stopped", "masked", "unmasked", "enabled", "disabled", "reloaded"), "unit"),
@@ -131,12 +143,19 @@ def _describe_host_change(host: HostChange) -> Candidate | None:
     change = RankedChange(at=host.ts, node=host.node, user=user, tool=tool, act=act, proof=host.proof)
     if line := host.command or host.equivalent:
         activity = Activity(host.ts or 0.0, host.node, "command", "", line, host.proof, folder=host.folder)
-        if host.equivalent and not host.command:
-            change = replace(change, act=value.CommandRan(line, is_equivalent=True))
+        if not host.command:
+            change = replace(change, act=_name_equivalent(line, host.targets))
         return _read_command(change, activity._replace(tool=host.tool, is_undated=host.ts is None))
     text = " ".join((*host.targets, host.detail))
     names = (NamedObject("name", target) for target in host.targets if not target.startswith("/"))
     return Candidate(change, (*list_objects(text), *names, *list_subsystems(text)), UNKNOWN_EFFECT)
+
+
+def _name_equivalent(line: str, targets: Sequence[str]) -> value.Act:
+    """Return what a task did.  `tee` without any input stands for a file whose content was not logged."""
+    if line.startswith("tee ") and len(targets) == 1 and not FURTHER_COMMAND.search(line):
+        return value.FileModified(targets[0])
+    return value.CommandRan(line, is_equivalent=True)
 
 
 def _read_command(change: RankedChange, activity: Activity) -> Candidate | None:
@@ -145,14 +164,16 @@ def _read_command(change: RankedChange, activity: Activity) -> Candidate | None:
     script = parse_script(command, activity.folder)
     if script is None or load_lead_pattern("runs_module").search(command):
         return None
-    if changes_cluster(command) or is_command_of_kind(command, "stops_cluster", "starts_cluster", "clears_failures"):
+    is_of_cluster = changes_cluster(command) or CLUSTER_TOOL.match(command)
+    if is_of_cluster or is_command_of_kind(command, "stops_cluster", "starts_cluster"):
         return None
     if is_command_of_kind(command, "reboots"):
-        return Candidate(replace(change, act=value.NodeRebooted(command)), (), MINOR)
+        return Candidate(replace(change, act=value.NodeRebooted(command)), (), USUAL)
     effects = tuple(list_effects(activity))
     objects = [*list_objects(command)]
-    if effects:  # other paths in the command are only read, as the source of a copy is
-        objects = [*_list_affected(effects), *(one for one in objects if one.kind not in ("path", "file", "key"))]
+    if effects:
+        is_copy = all(effect.kind in ("written", "created", "filled") for effect in effects)  # it only reads its source
+        objects = [*_list_affected(effects), *(one for one in objects if not (is_copy and one.kind in READ_KINDS))]
     else:
         objects += (_name_target(target, "unit") for target in script.targets)
         objects += list_objects(posixpath.basename(command.split()[0]))
@@ -161,6 +182,8 @@ def _read_command(change: RankedChange, activity: Activity) -> Candidate | None:
 
 
 def _weigh(command: str, effects: Sequence[Change]) -> float:
+    if not effects and is_command_of_kind(command, "changes_unit"):
+        return MINOR  # a start or a reload only applies earlier changes
     if not effects:
         return HARMLESS if is_command_of_kind(f"{command} ", "leaves_storage_unchanged") else UNKNOWN_EFFECT
     if all(effect.is_comment for effect in effects):
@@ -207,24 +230,44 @@ def _list_files(store: Store, until: float) -> Iterator[Candidate]:
 
 def _list_units(store: Store, node: str, until: float) -> Iterator[Candidate]:
     """Yield the last start or stop of each unit, unless it was part of a boot, a shutdown or a cluster operation."""
-    steps = read_unit_changes(store, node, until - RECENT_S, until)
-    last = {step.name: step for step in steps if step.action in ("started", "stopping", "stopped", "finished")}
-    for step in last.values():
-        is_managed = CONTROLLED.search(step.description) or find_occasion(store, node, step.ts)
-        if step.action == "finished" or step.is_base_system or is_managed:
+    steps = [step for step in read_unit_changes(store, node, until - RECENT_S, until) if step.action in VERBS]
+    runs = Counter((step.name, step.action) for step in steps)
+    for step in {step.name: step for step in steps}.values():
+        name, verb = step.name.removesuffix(".service"), VERBS[step.action]
+        if step.is_base_system or name in load_footprints()["daemon"] or _is_orderly(store, step):
             continue
-        is_start = step.action == "started"
-        act = value.UnitChanged("started" if is_start else "stopped", step.name)
+        act = value.UnitChanged(verb, step.name)
         change = RankedChange(at=step.ts, node=node, tool="systemd", act=act, proof=step.proof)
-        text = " ".join((step.description, *(line.text for line in list_unit_commands(store, node, step.unit))))
-        objects = NamedObject("unit", step.name.removesuffix(".service")), *list_objects(text)
-        yield Candidate(change, objects, MINOR if is_start else UNKNOWN_EFFECT, needs_link=is_start)
+        commands = " ".join(line.text for line in list_unit_commands(store, node, step.unit))
+        objects = NamedObject("unit", name), *_list_specific(f"{step.description} {commands}")
+        if verb == "stopped":
+            yield Candidate(change, objects, UNKNOWN_EFFECT)
+        else:
+            workload = _list_workload(runs[step.name, step.action], until - step.ts)
+            yield Candidate(change, (*objects, *workload), MINOR, needs_link=True)
+
+
+def _is_orderly(store: Store, step: UnitChange) -> bool:
+    is_managed = CONTROLLED.search(step.description) is not None
+    return is_managed or bool(find_occasion(store, step.node, step.ts) or find_phase(store, step.node, step.ts))
 
 
 def _list_jobs(store: Store, node: str, until: float) -> Iterator[Candidate]:
+    """Yield the last run of each scheduled job, with the objects of its command and of its collected script."""
+    runs = Counter(run.name for run in read_job_runs(store, until - RECENT_S, until) if run.node == node)
     for run in list_last_runs(store, node, until - RECENT_S, until):
+        if run.kind == "oneshot" or run.began > until:
+            continue
         lines = [line for _, line in list_job_lines(store, run) if parse_script(line)]
-        objects = dict.fromkeys(one for line in lines for one in list_objects(line) if one.kind != "word")
+        objects = [one for line in lines for one in _list_specific(line)]
+        objects += _list_workload(runs[run.name], until - run.began)
         change = RankedChange(at=run.began, node=node, user=run.user, act=value.JobRan(run.name), proof=run.proof)
-        if run.began <= until:
-            yield Candidate(change, tuple(objects), UNKNOWN_EFFECT, needs_link=True)
+        yield Candidate(change, tuple(dict.fromkeys(objects)), UNKNOWN_EFFECT, needs_link=True)
+
+
+def _list_specific(text: str) -> list[NamedObject]:
+    return [one for one in list_objects(text) if one.kind != "word"]
+
+
+def _list_workload(runs: int, age_s: float) -> list[NamedObject]:
+    return [WORKLOAD] if runs <= MAX_RUNS and age_s <= JUST_BEFORE_S else []

@@ -6,10 +6,10 @@ import posixpath
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
-from pcmklog.incidents.failures.line_ties import AGENT, is_of_cluster, load_vocabulary
-from pcmklog.incidents.failures.reasons import OF_WHOLE_NODE, UNRUN, classify_reason
+from pcmklog.incidents.failures.line_ties import AGENT, is_of_cluster
+from pcmklog.incidents.failures.reasons import OF_WHOLE_NODE, classify_reason
 from pcmklog.incidents.failures.subjects import Subject
-from pcmklog.incidents.failures.tied_lines import read_tied_lines, reports_trouble, shape_line
+from pcmklog.incidents.failures.tied_lines import is_hint, read_tied_lines, reports_trouble, shape_line
 from pcmklog.incidents.since_success.value import LoggedError
 from pcmklog.state.host.collected.outputs import CommandOutput, find_outputs, number_lines
 from pcmklog.state.host.logs.lines import LogLine, read_lines
@@ -18,8 +18,10 @@ from pcmklog.store import Store
 MAX_ERRORS = 40  # different ones, of each failed operation or daemon
 MIN_REPEATS, MAX_EARLIER = 3, 4
 LOOK_BACK_S = 7 * 86400.0  # for an error that led to an exhausted resource
-CLUSTER_TOOLS = CommandOutput.named("pcs", "crm", "cibadmin", "corosync", "stonith", "pacemakerd")
-MAX_OUTPUT_LINES = 10  # a command that could not run prints little
+CLUSTER_TOOLS = CommandOutput.named("pcs", "crm", "cibadmin", "corosync (?:cfgtool|quorumtool|cmapctl)", "stonith")
+MAX_OUTPUT_LINES = 40  # a command that could not run prints little
+LOADER_ERROR = re.compile(r"error while loading shared libraries|symbol lookup error|^(?:Import|ModuleNotFound)Error: ")
+LATE_REASONS = (*OF_WHOLE_NODE, "certificate dates", "expired account")
 
 
 def list_errors(store: Store, subjects: Iterable[Subject]) -> list[LogLine]:
@@ -33,15 +35,19 @@ def list_errors(store: Store, subjects: Iterable[Subject]) -> list[LogLine]:
 
 
 def _is_error(line: LogLine) -> bool:
-    if load_vocabulary("hint").search(line.message):
-        return False
-    return line.continues or reports_trouble(line)
+    return not is_hint(line) and (line.continues or reports_trouble(line))
 
 
 def is_exhaustion(message: str) -> bool:
     """Return whether an error says that space, memory or another limited resource ran out."""
     reason = classify_reason(message)
     return reason is not None and reason.name in OF_WHOLE_NODE
+
+
+def shows_late(message: str) -> bool:
+    """Return whether an error is of a kind that shows only some time after its cause, despite successes in between."""
+    reason = classify_reason(message)
+    return reason is not None and reason.name in LATE_REASONS
 
 
 def list_earlier_errors(store: Store, errors: Sequence[LogLine]) -> list[LoggedError]:
@@ -74,5 +80,5 @@ def list_collected_errors(store: Store, nodes: Collection[str]) -> Iterator[Logg
             continue
         command = posixpath.basename(source.path).replace("_", " ")
         for proof, text in number_lines(store, source):
-            if UNRUN.search(text):
+            if LOADER_ERROR.search(text):
                 yield LoggedError(command, text.strip(), source.node, proof)

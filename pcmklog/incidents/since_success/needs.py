@@ -9,11 +9,13 @@ from typing import NamedTuple
 
 from pcmklog import packaged
 from pcmklog.incidents.failures import footprints
+from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.leads.objects import NamedObject, ObjectKind, is_general, list_objects
 from pcmklog.incidents.leads.relations import list_needed
 from pcmklog.incidents.since_success.success import FENCING
 from pcmklog.incidents.since_success.value import Failed, Link, LinkKind
 from pcmklog.parsers.cib.model import Cib, Resource
+from pcmklog.parsers.software.facts import list_port_units
 from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.store import Store
 from pcmklog.table_keys import read_records
@@ -52,16 +54,29 @@ def link_text(kind: LinkKind, text: str, owner: str = "") -> list[Link]:
     return [Link(kind, found, owner) for found in list_objects(text)]
 
 
+def link_error(message: str) -> list[Link]:
+    """Return the objects in an error.  A port that is in use also brings the units that usually listen on it."""
+    links = link_text("error", message)
+    reason = classify_reason(message)
+    if reason is None or reason.name != "address in use":
+        return links
+    ports = [one.name for one in list_objects(message) if one.kind == "port"]
+    holders = (Link("port", NamedObject("unit", unit), source=port) for port in ports for unit in list_port_units(port))
+    return [*links, *holders]
+
+
 def list_needs(store: Store, failed: Failed, cib: Cib | None) -> list[Link]:
     """Return the objects of what failed, and then those of the resources on which it depends."""
     if failed.kind != "operation":
         return [*_link_daemon(store, failed)]
     resources = list_failed_resources(failed, cib)
     links = [link for resource in resources for link in _link_resource(store, resource, failed.node)]
-    links.append(Link("software", NamedObject("resource", failed.resource), failed.resource))
+    names = [resource.id for resource in resources] or [failed.resource]
+    links += (Link("software", NamedObject("resource", name), name) for name in names)
     for resource in list_dependencies(failed, cib):
         own = (link for link in _link_resource(store, resource, failed.node) if link.kind != "agent")
         links += (link._replace(kind="dependency") for link in own)
+        links.append(Link("dependency", NamedObject("resource", resource.id), resource.id))
     return links
 
 

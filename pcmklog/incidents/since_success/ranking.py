@@ -9,10 +9,9 @@ from math import inf, log2
 from typing import NamedTuple
 
 from pcmklog.incidents.leads.objects import SAME_NAME, NamedObject, rate_match
-from pcmklog.incidents.since_success.candidates import HARMLESS, Candidate
+from pcmklog.incidents.since_success.candidates import HARMLESS, WORKLOAD, Candidate
 from pcmklog.incidents.since_success.value import (
     ClusterConfigured,
-    JobRan,
     Link,
     LinkKind,
     PackageChanged,
@@ -22,16 +21,18 @@ from pcmklog.state.history.change import is_within
 from pcmklog.state.history.changes import ChangeHistory
 
 POINTS: Mapping[LinkKind, float] = {
-    "error": 10.0, "earlier error": 10.0, "parameter": 8.0, "unit": 8.0, "difference": 8.0, "agent": 7.0,
-    "software": 7.0, "configured": 6.5, "dependency": 5.0, "subsystem": 4.0,
+    "error": 10.0, "earlier error": 10.0, "parameter": 8.0, "unit": 8.0, "port": 8.0, "agent": 7.0,
+    "software": 7.0, "configured": 6.5, "difference": 6.0, "dependency": 5.0, "subsystem": 4.0,
 }  # fmt: skip
 FOR_WORD = 0.6  # the share that is left if either object is a mere word
 FOR_FURTHER_LINK = 0.2  # the share with which the best link of each other kind counts
 PER_SHARER = 0.15  # by which an object counts less for each doubling of the changes that share it
 LEAST_LINK = 3.0
 BEFORE_SUCCESS, UNDONE, UNDATED, ON_PEER, ROUTINE = 0.75, 0.6, 0.9, 0.6, 0.6  # the shares that are left
+ON_SEVERAL = 0.7  # the share of an unlinked change that was also made on other nodes
 MAX_REPEATS = 4  # of a change on one node; more are routine
 RECENCY, HALF_RECENCY_S = 1.0, 600.0
+REACHING_LINKS = ("error", "earlier error", "difference")
 MAX_CHANGES, MAX_UNLINKED, MAX_CHECKED = 5, 3, 20
 MAX_CANDIDATES = 2000  # different changes that are compared; the latest are kept
 
@@ -47,7 +48,7 @@ class Match(NamedTuple):
 class Linker:
     """Matches objects against all that a failure depends on.  Each object is compared only once."""
 
-    def __init__(self, links: Iterable[Link], ignored: Iterable[str] = ()) -> None:
+    def __init__(self, links: Iterable[Link] = (), ignored: Iterable[str] = ()) -> None:
         names = {name.lower() for name in ignored}
         distinct = {(link.kind, link.needed): link for link in reversed([*links])}
         self._links = [
@@ -96,7 +97,8 @@ class Scope:
     cleared: frozenset[str] = frozenset()
     shared_directories: Sequence[str] = ()
     involves_peers: bool = False  # as a join or a fencing operation does
-    explained: frozenset[str] = frozenset()  # the names of what failed in other incidents
+    other_failures: Linker = field(default_factory=Linker)  # of other incidents
+    lists_unlinked: bool = True
     history: ChangeHistory = field(default_factory=ChangeHistory)
 
 
@@ -129,15 +131,17 @@ def _rate(repeats: Sequence[Candidate], linker: Linker, scope: Scope) -> _Rated 
     candidate = (own or repeats)[-1]
     change, matches = candidate.change, linker.match(candidate.objects)
     share = _weigh_place(candidate, matches, scope) * _weigh_time(change, matches, scope)
-    if not share or (not matches and (candidate.needs_link or _is_explained(candidate, scope))):
+    if not share or not (matches or _is_listed_unlinked(candidate, scope)):
         return None
     is_routine = max(Counter(one.change.node for one in repeats).values()) > MAX_REPEATS
-    share *= candidate.weight * (ROUTINE if is_routine or isinstance(change.act, JobRan) else 1.0)
+    share *= candidate.weight * (ROUTINE if is_routine else 1.0)
     others = sorted({one.change.node for one in repeats if one.change.node} - {change.node})
+    if others and candidate.needs_link and matches[0].shared == WORKLOAD:  # what runs everywhere is routine
+        return None
     change = replace(change, other_nodes=tuple(others), is_before_success=_is_before_success(change, scope))
     recency = 0.0 if change.at is None else RECENCY / (1 + max(scope.at - change.at, 0.0) / HALF_RECENCY_S)
     if not matches:
-        return _Rated(share * (1 + recency), change, candidate)
+        return _Rated(share * (ON_SEVERAL if others else 1.0) * (1 + recency), change, candidate)
     best, *further = matches
     link = best.link._replace(kind="definition") if isinstance(change.act, ClusterConfigured) else best.link
     points = best.points + FOR_FURTHER_LINK * sum(match.points for match in further) + recency
@@ -154,8 +158,9 @@ def _weigh_place(candidate: Candidate, matches: Sequence[Match], scope: Scope) -
         return 1.0
     if scope.involves_peers:
         return 1.0 if matches else HARMLESS
-    is_in_error = any(match.link.kind in ("error", "earlier error") for match in matches)
-    return ON_PEER if is_in_error else 0.0  # the failed node may lack what was set up there
+    # The failed node may lack what was set up there, or a client there may have used up the service's connections.
+    may_reach = any(match.link.kind in REACHING_LINKS or match.shared == WORKLOAD for match in matches)
+    return ON_PEER if may_reach else 0.0
 
 
 def _is_before_success(change: RankedChange, scope: Scope) -> bool:
@@ -174,10 +179,11 @@ def _weigh_time(change: RankedChange, matches: Sequence[Match], scope: Scope) ->
     return BEFORE_SUCCESS
 
 
-def _is_explained(candidate: Candidate, scope: Scope) -> bool:
-    """Return whether a change concerns what failed in another incident."""
-    names = [NamedObject("unit", name) for name in scope.explained]
-    return any(rate_match(one, name) for one in candidate.objects for name in names)
+def _is_listed_unlinked(candidate: Candidate, scope: Scope) -> bool:
+    """Return whether a change is listed for being recent; not if it concerns what failed in another incident."""
+    if candidate.needs_link or not scope.lists_unlinked:
+        return False
+    return not scope.other_failures.match(candidate.objects)
 
 
 def _weigh_rarity(rated: _Rated, sharers: int) -> _Rated:
@@ -196,9 +202,9 @@ def _weigh_undoing(rated: _Rated, scope: Scope) -> _Rated:
 
 
 def _choose(ranked: Sequence[_Rated]) -> list[RankedChange]:
-    """Keep the linked changes, and a few recent ones; one unlinked package stands for a whole update."""
-    linked = [one.change for one in ranked if one.change.link.kind != "none"]
-    recent = [one.change for one in ranked if one.change.link.kind == "none"]
-    surplus = [one for one in recent if isinstance(one.act, PackageChanged)][1:]
-    recent = [one for one in recent if one not in surplus]
-    return [*linked, *recent[: MAX_UNLINKED - bool(linked)]][:MAX_CHANGES]
+    """Keep the linked changes and a few others; one unlinked package stands for a whole update."""
+    packages = [one for one in ranked if one.change.link.kind == "none" and isinstance(one.change.act, PackageChanged)]
+    changes = [one.change for one in ranked if one not in packages[1:]]
+    unlinked = [change for change in changes if not change.is_linked]
+    surplus = unlinked[MAX_UNLINKED - (unlinked != changes) :]
+    return [change for change in changes if change not in surplus][:MAX_CHANGES]

@@ -7,7 +7,7 @@ from math import inf
 
 from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.failures.footprints import list_mounts
-from pcmklog.incidents.failures.subjects import describe_subject, is_operation
+from pcmklog.incidents.failures.subjects import is_operation
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.leads.collect import find_leads
@@ -15,23 +15,25 @@ from pcmklog.incidents.since_success import errors, needs
 from pcmklog.incidents.since_success.candidates import list_candidates
 from pcmklog.incidents.since_success.differences import link_differences, select_differences
 from pcmklog.incidents.since_success.ranking import Linker, Scope, rank_changes
-from pcmklog.incidents.since_success.success import FENCING, find_last_success, list_failures
+from pcmklog.incidents.since_success.success import FENCING, find_last_success, list_failures, states_mechanism
 from pcmklog.incidents.since_success.value import Failed, LastSuccess, Link, PackageChanged, RankedChange, SinceSuccess
 from pcmklog.model import Finding
 from pcmklog.parsers.cib.model import Cib
-from pcmklog.state.history.changes import read_change_history
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.history.changes import ChangeHistory, read_change_history
 from pcmklog.state.host.actions.packages import HISTORY
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.store import Store
 
+MAX_OTHER_FAILURES = 4
 SLACK_S = 1.0  # by which a change may be logged after the failure that it caused
 
 
 def find_since_success(
     store: Store, report: IncidentReport, findings: Sequence[Finding], incidents: Sequence[Incident]
 ) -> SinceSuccess | None:
-    """Return the changes since the failed operation, startup or join last succeeded; None if there is nothing to show."""
-    failures = list_failures(report)
+    """Return the changes since what failed last succeeded; None if there is nothing to show."""
+    failures = list_failures(store, report)
     if not failures:
         return None
     failed, nodes = failures[0], [one.node for one in failures]
@@ -47,22 +49,25 @@ def find_since_success(
     earlier = errors.list_earlier_errors(store, logged)
     collected = next(errors.list_collected_errors(store, nodes), None)
     messages += [collected.message] if collected else []
-    links = [link for message in messages for link in needs.link_text("error", message)]
+    links = [link for message in messages for link in needs.link_error(message)]
     links += (link for one in earlier for link in needs.link_text("earlier error", one.message, one.program))
-    links += _list_standing_links(store, report, failed, cib, messages)
+    links += _list_standing_links(store, failed, cib, [report.root.title, *messages])
     hosts = [row.name for row in store.table("node")]
     differences = select_differences(leads.differs, Linker(links, hosts), report.read_line)
 
     successes = {one: find_last_success(store, one, findings) for one in failures}
-    is_slow = any(map(errors.is_exhaustion, messages))
+    is_slow = any(map(errors.shows_late, messages))
+    history = read_change_history(store)
+    cleared = frozenset(one.node for one, success in successes.items() if _clears(success, one, history))
     scope = Scope(
         at=failed.at,
         bounds={one.node: success.at if success else -inf for one, success in successes.items()},
-        cleared=frozenset(one.node for one, success in successes.items() if not is_slow and _clears(success, one)),
+        cleared=frozenset() if is_slow else cleared,
         shared_directories=[mount.directory for mount in list_mounts(cib)] if cib else (),
         involves_peers=failed.kind == "join" or failed.operation == FENCING,
-        explained=frozenset(_list_other_failures(store, report, findings, incidents)),
-        history=read_change_history(store),
+        other_failures=Linker(_link_other_failures(store, report, findings, incidents, cib), hosts),
+        history=history,
+        lists_unlinked=_lists_unlinked(report, failed),
     )
     changes, left_out = rank_changes(candidates, Linker([*links, *link_differences(differences)], hosts), scope)
     if not (changes or earlier or collected):
@@ -79,12 +84,10 @@ def find_since_success(
     )
 
 
-def _list_standing_links(
-    store: Store, report: IncidentReport, failed: Failed, cib: Cib | None, messages: Sequence[str]
-) -> list[Link]:
+def _list_standing_links(store: Store, failed: Failed, cib: Cib | None, messages: Sequence[str]) -> list[Link]:
     """Return the links to what the failed resource or daemon needs, and to the subsystems that the failure involves."""
     provided = (resource.software.provides for resource in needs.list_failed_resources(failed, cib))
-    signs = [failed.kind, failed.operation, *provided, report.root.title, *messages]
+    signs = [failed.kind, failed.operation, *provided, *messages]
     return [*needs.list_needs(store, failed, cib), *needs.link_subsystems(signs)]
 
 
@@ -93,23 +96,36 @@ def _list_quotes(report: IncidentReport) -> Iterator[str]:
     yield from (finding.quote for finding in report.findings if finding.quote and finding.severity != "info")
 
 
-def _clears(success: LastSuccess | None, failed: Failed) -> bool:
-    """Return whether a success shows that all earlier changes on the failed node were harmless."""
+def _lists_unlinked(report: IncidentReport, failed: Failed) -> bool:
+    """Return whether a change that is merely recent can add anything to the stated cause."""
+    if not report.select_graded("cause"):
+        return True
+    is_shown = failed.kind == "startup" or any(map(is_operation, report.findings))
+    return is_shown and not states_mechanism(report)
+
+
+def _clears(success: LastSuccess | None, failed: Failed, history: ChangeHistory) -> bool:
+    """Return whether a success shows that all earlier changes on the failed node were harmless.
+
+    A boot since then may have loaded or undone one of them.
+    """
     if success is None or success.node != failed.node or failed.kind == "join":
         return False
-    return success.operation == failed.operation
+    has_booted = any(node == failed.node and success.at < at < failed.at for node, at in history.boots)
+    return success.operation == failed.operation and not has_booted
 
 
-def _list_other_failures(
-    store: Store, report: IncidentReport, findings: Sequence[Finding], incidents: Sequence[Incident]
-) -> Iterator[str]:
-    """Yield the names of the agents and units that failed in other incidents."""
+def _link_other_failures(
+    store: Store, report: IncidentReport, findings: Sequence[Finding], incidents: Sequence[Incident], cib: Cib | None
+) -> Iterator[Link]:
+    """Yield the objects of the operations that failed in other incidents."""
     roots = {incident.root for incident in incidents if incident.id != report.incident.id}
     own = {name for finding in report.findings for name in finding.resources}
     others = {one.resources: one for one in findings if one.id in roots and is_operation(one)}
-    for finding in others.values():
-        if own.isdisjoint(finding.resources) and (subject := describe_subject(store, finding)) and subject.agent_name:
-            yield subject.agent_name
+    for finding in [one for one in others.values() if own.isdisjoint(one.resources)][:MAX_OTHER_FAILURES]:
+        name = strip_instance(finding.resources[0])
+        failed = Failed("operation", name, finding.operation, finding.node or "", finding.at or 0.0)
+        yield from _list_standing_links(store, failed, cib, [finding.quote])
 
 
 def _list_nodes_without_package_log(

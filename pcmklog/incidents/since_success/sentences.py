@@ -113,7 +113,7 @@ def _choose_key(change: RankedChange) -> str:
     if isinstance(act, value.NodeRebooted):
         return "reboot" if "reboot" in act.command else "shutdown"
     if isinstance(act, value.FileModified):
-        return "replaced-file" if change.tool else "file"
+        return "written-file" if change.tool else "file"
     return {value.UnitChanged: "unit", value.JobRan: "job", value.ClusterConfigured: "cluster"}[type(act)]
 
 

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from math import inf
 
+from pcmklog.incidents.claims.concluded import Concluded
+from pcmklog.incidents.claims.observed import Found, ProgramLogged, RuleStates
 from pcmklog.incidents.failures.footprints import load_footprints
 from pcmklog.incidents.failures.subjects import ATTRIBUTE, is_operation
 from pcmklog.incidents.failures.successes import list_daemon_successes, list_joins, list_operation_successes
@@ -17,6 +19,7 @@ from pcmklog.parsers.daemons import get_family
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.placement.history import list_inputs
+from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.places import read_service_history
 from pcmklog.store import Store
 
@@ -26,27 +29,44 @@ RECORDED_OPERATION = compile_lazily(r"<lrm_rsc_op\s([^>]*)>")
 SAME_EVENT_S = 0.001
 
 
-def list_failures(report: IncidentReport) -> list[Failed]:
-    """Return the main failure, and then the first failure of the same resource on each other node."""
-    findings = (report.root, report.prolonging, report.headline.finding, *report.findings)
-    grave = [one for one in findings if one and one.at is not None and one.severity != "info"]
-    failures = [*filter(None, map(_identify_failure, grave))]
-    if report.grade != "cause" and grave and _identify_failure(grave[0]) is None:
-        failures[:0] = _identify_lost_node(grave[0])
+def list_failures(store: Store, report: IncidentReport) -> list[Failed]:
+    """Return the first failure on each node, in order of time, of the resource or daemon that matters most."""
+    results = {event: failure.ts for failure in find_failures(store) for event in failure.events if failure.ts}
+
+    def identify(findings: Iterable[Finding | None]) -> list[Failed]:
+        faults = (one for one in findings if one and one.at is not None and one.severity != "info")
+        return [failed for one in faults if (failed := _identify_failure(one, results))]
+
+    main = identify((report.prolonging, report.headline.finding, report.root))
+    others = sorted(identify(report.findings), key=lambda one: one.at)
+    main = main or [one for one in others if one.kind == "operation"]
+    if not main and not states_mechanism(report):
+        main = _identify_other_fault(report.root)
+    failures = [*main, *others]
     if not failures:
         return []
     by_node: dict[str, Failed] = {}
-    for failure in failures:
-        if failure.resource == failures[0].resource:
+    for failure in sorted(failures, key=lambda one: one.at):
+        if (failure.kind, failure.resource) == (failures[0].kind, failures[0].resource):
             by_node.setdefault(failure.node, failure)
     return [*by_node.values()]
 
 
-def _identify_failure(finding: Finding) -> Failed | None:
+def states_mechanism(report: IncidentReport) -> bool:
+    """Return whether the stated cause is more than a last link, as a wrong order or a constraint is."""
+    last_links = (ProgramLogged, Concluded, RuleStates, Found)
+    return not all(isinstance(claim, last_links) for claim in report.select_graded("cause"))
+
+
+def _identify_failure(finding: Finding, results: Mapping[int, float]) -> Failed | None:
+    """Return what a finding shows to have failed; `results` has the times of failed operations by their events."""
     node, at = finding.node or next(iter(finding.nodes), ""), finding.at or 0.0
     if not node:
         return None
-    if is_operation(finding):
+    if is_operation(finding):  # the finding may begin earlier, with what led to the failure
+        at = min(
+            (results[proof] for proof in finding.evidence if isinstance(proof, int) and proof in results), default=at
+        )
         return Failed("operation", strip_instance(finding.resources[0]), finding.operation or "", node, at)
     if finding.code in load_graph().failed_fencings:
         return Failed("operation", node, FENCING, node, at)
@@ -60,12 +80,14 @@ def _identify_failure(finding: Finding) -> Failed | None:
     return None
 
 
-def _identify_lost_node(finding: Finding) -> list[Failed]:
-    """Treat an unexplained fault of a node or its links as the end of its last join."""
+def _identify_other_fault(finding: Finding) -> list[Failed]:
+    """Measure another fault of a resource from its last start, and that of a node or link from the last join."""
     node = finding.node or next(iter(finding.nodes), "")
-    if not node or finding.resources or finding.operation:
+    if not node or finding.at is None or finding.severity == "info":
         return []
-    return [Failed("join", "corosync", "", node, finding.at or 0.0)]
+    if finding.resources:
+        return [Failed("operation", strip_instance(finding.resources[0]), "monitor", node, finding.at)]
+    return [Failed("join", "corosync", "", node, finding.at)]
 
 
 def find_last_success(store: Store, failed: Failed, findings: Sequence[Finding]) -> LastSuccess | None:

@@ -11,7 +11,7 @@ if TYPE_CHECKING:
 
 LinkKind = Literal[
     "error", "earlier error", "agent", "parameter", "unit", "software", "configured", "dependency", "difference",
-    "definition", "subsystem", "none",
+    "port", "definition", "subsystem", "none",
 ]  # fmt: skip
 
 
@@ -71,7 +71,7 @@ class UnitChanged(NamedTuple):
 
 
 class FileModified(NamedTuple):
-    """A file was modified, and only its modification time or a package log shows that."""
+    """A tool wrote a file, or only the modification time of the file shows a change."""
 
     path: str
 
@@ -106,6 +106,9 @@ class Link(NamedTuple):
     source: str = ""
 
 
+NO_LINK = Link("none")
+
+
 @dataclass(frozen=True, kw_only=True)
 class RankedChange:
     """One entry of the list.  `user` and `tool` are empty if the log does not identify them."""
@@ -117,7 +120,7 @@ class RankedChange:
     act: Act
     proof: Line
     shared: NamedObject | None = None
-    link: Link = Link("none")
+    link: Link = NO_LINK
     other_nodes: tuple[str, ...] = ()  # on which the same change was made
     is_before_success: bool = False  # it is listed because that success does not clear it
 

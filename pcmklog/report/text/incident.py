@@ -114,10 +114,8 @@ class IncidentWriter:
         for part, label, of_first, of_others in PARTS:
             if part == "trigger" and self.sequence:
                 yield LineBlock(ALWAYS, self.sequence, self.title, is_inserted=True)
-            if part == "nearby" and self.is_first and "changes_since" in self.incident:
-                yield LineBlock(ALWAYS, [*self._write_changes_since()], self.title, is_extra=True)
-            if part == "nearby" and self.key_lines:
-                yield LineBlock(ALWAYS, write_key_lines(self.out, self.key_lines), self.title, is_extra=True)
+            if part == "nearby":
+                yield from self._write_extras()
             rank = of_first if self.is_first else of_others
             if rank is None or not (entries := self._select(part)):
                 continue
@@ -134,6 +132,12 @@ class IncidentWriter:
         yield from self._write_steps()
         if self.details:
             yield from self._write_prevention()
+
+    def _write_extras(self) -> Iterator[LineBlock]:
+        if self.is_first and "changes_since" in self.incident:
+            yield LineBlock(ALWAYS, [*self._write_changes_since()], self.title, is_extra=True)
+        if self.key_lines:
+            yield LineBlock(ALWAYS, write_key_lines(self.out, self.key_lines), self.title, is_extra=True)
 
     def _write_changes_since(self) -> Iterator[Line]:
         section = self.incident["changes_since"]
