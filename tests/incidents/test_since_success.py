@@ -16,7 +16,7 @@ ARCHIVE = Link("error", NamedObject("path", "/srv/archive/wal/0001"))
 
 
 def sudo(second, command, node="n2"):
-    return line(second, f"sudo[90]:      ops : TTY=pts/0 ; PWD=/home/ops ; USER=root ; COMMAND={command}", node)
+    return line(second, f"sudo[90]:      ops : TTY=pts/0 ; PWD=/tmp ; USER=root ; COMMAND={command}", node)
 
 
 def noise(first):

@@ -106,6 +106,16 @@ def rate_match(changed: NamedObject, needed: NamedObject) -> float:
     return 0.0
 
 
+def list_match_keys(found: NamedObject) -> set[str]:
+    """Return keys for an index: two objects match only if they have a key in common."""
+    if found.kind in ("address", "subnet"):
+        return {"an address"}
+    if found.kind != "path":
+        return {found.name.lower(), *find_stem(found.name).split("-")}
+    parts = (part for stem in _list_path_stems(found.name) for part in stem.split("-"))
+    return {"/".join(found.name.split("/")[:2]), posixpath.basename(found.name).lower(), *parts}
+
+
 def _rate_paths(changed: str, needed: str) -> float:
     if changed == needed:
         return SAME
@@ -154,7 +164,7 @@ def find_stem(name: str) -> str:
     >>> [find_stem(name) for name in ("libssl3t64", "postgresql-15", "libapache2-mod-wsgi", "mod_wsgi", "redis@a")]
     ['ssl', 'postgresql', 'mod-wsgi', 'mod-wsgi', 'redis']
     """
-    return PACKAGING.sub("", name.lower().partition("@")[0].replace("_", "-"))
+    return PACKAGING.sub("", name.lower().partition("@")[0].replace("_", "-").replace(" ", "-"))
 
 
 @lru_cache(4096)

@@ -229,10 +229,10 @@ def _list_files(store: Store, until: float) -> Iterator[Candidate]:
 
 
 def _list_units(store: Store, node: str, until: float) -> Iterator[Candidate]:
-    """Yield the last start or stop of each unit, unless it was part of a boot, a shutdown or a cluster operation."""
+    """Yield the last start and stop of each unit, unless it was part of a boot, a shutdown or a cluster operation."""
     steps = [step for step in read_unit_changes(store, node, until - RECENT_S, until) if step.action in VERBS]
     runs = Counter((step.name, step.action) for step in steps)
-    for step in {step.name: step for step in steps}.values():
+    for step in {(step.name, VERBS[step.action]): step for step in steps}.values():
         name, verb = step.name.removesuffix(".service"), VERBS[step.action]
         if step.is_base_system or name in load_footprints()["daemon"] or _is_orderly(store, step):
             continue

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field, replace
 from math import inf, log2
 from typing import NamedTuple
 
-from pcmklog.incidents.leads.objects import SAME_NAME, NamedObject, rate_match
+from pcmklog.incidents.leads.objects import SAME_NAME, NamedObject, list_match_keys, rate_match
 from pcmklog.incidents.since_success.candidates import HARMLESS, WORKLOAD, Candidate
 from pcmklog.incidents.since_success.value import (
     ClusterConfigured,
@@ -34,7 +34,7 @@ MAX_REPEATS = 4  # of a change on one node; more are routine
 RECENCY, HALF_RECENCY_S = 1.0, 600.0
 REACHING_LINKS = ("error", "earlier error", "difference")
 MAX_CHANGES, MAX_UNLINKED, MAX_CHECKED = 5, 3, 20
-MAX_CANDIDATES = 2000  # different changes that are compared; the latest are kept
+MAX_CANDIDATES = 10_000  # different changes that are compared; the latest are kept
 
 
 class Match(NamedTuple):
@@ -50,10 +50,15 @@ class Linker:
 
     def __init__(self, links: Iterable[Link] = (), ignored: Iterable[str] = ()) -> None:
         names = {name.lower() for name in ignored}
-        distinct = {(link.kind, link.needed): link for link in reversed([*links])}
-        self._links = [
-            one for one in reversed(distinct.values()) if one.needed and one.needed.name.lower() not in names
-        ]
+        distinct: dict[tuple[LinkKind, NamedObject], Link] = {}
+        for link in links:
+            if link.needed and link.needed.name.lower() not in names:
+                distinct.setdefault((link.kind, link.needed), link)
+        self._links = [*distinct.values()]
+        self._places: dict[str, list[int]] = {}
+        for place, (_, needed) in enumerate(distinct):
+            for key in list_match_keys(needed):
+                self._places.setdefault(key, []).append(place)
         self._known: dict[NamedObject, list[Match]] = {}
 
     def match(self, objects: Iterable[NamedObject]) -> list[Match]:
@@ -66,7 +71,9 @@ class Linker:
 
     def _match_object(self, changed: NamedObject) -> list[Match]:
         if changed not in self._known:
-            matches = (Match(_rate_link(changed, link), changed, link) for link in self._links)
+            places = {place for key in list_match_keys(changed) for place in self._places.get(key, ())}
+            links = (self._links[place] for place in sorted(places))
+            matches = (Match(_rate_link(changed, link), changed, link) for link in links)
             self._known[changed] = [match for match in matches if match.points >= LEAST_LINK]
         return self._known[changed]
 

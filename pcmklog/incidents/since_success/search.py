@@ -20,8 +20,9 @@ from pcmklog.incidents.since_success.value import Failed, LastSuccess, Link, Pac
 from pcmklog.model import Finding
 from pcmklog.parsers.cib.model import Cib
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.state.history.changes import ChangeHistory, read_change_history
+from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.actions.packages import HISTORY
+from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.store import Store
 
@@ -57,8 +58,7 @@ def find_since_success(
 
     successes = {one: find_last_success(store, one, findings) for one in failures}
     is_slow = any(map(errors.shows_late, messages))
-    history = read_change_history(store)
-    cleared = frozenset(one.node for one, success in successes.items() if _clears(success, one, history))
+    cleared = frozenset(one.node for one, success in successes.items() if _clears(store, success, one))
     scope = Scope(
         at=failed.at,
         bounds={one.node: success.at if success else -inf for one, success in successes.items()},
@@ -66,7 +66,7 @@ def find_since_success(
         shared_directories=[mount.directory for mount in list_mounts(cib)] if cib else (),
         involves_peers=failed.kind == "join" or failed.operation == FENCING,
         other_failures=Linker(_link_other_failures(store, report, findings, incidents, cib), hosts),
-        history=history,
+        history=read_change_history(store),
         lists_unlinked=_lists_unlinked(report, failed),
     )
     changes, left_out = rank_changes(candidates, Linker([*links, *link_differences(differences)], hosts), scope)
@@ -104,14 +104,14 @@ def _lists_unlinked(report: IncidentReport, failed: Failed) -> bool:
     return is_shown and not states_mechanism(report)
 
 
-def _clears(success: LastSuccess | None, failed: Failed, history: ChangeHistory) -> bool:
+def _clears(store: Store, success: LastSuccess | None, failed: Failed) -> bool:
     """Return whether a success shows that all earlier changes on the failed node were harmless.
 
     A boot since then may have loaded or undone one of them.
     """
     if success is None or success.node != failed.node or failed.kind == "join":
         return False
-    has_booted = any(node == failed.node and success.at < at < failed.at for node, at in history.boots)
+    has_booted = bool(list_boot_spans(store, failed.node, success.at, failed.at))
     return success.operation == failed.operation and not has_booted
 
 
