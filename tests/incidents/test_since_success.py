@@ -69,6 +69,10 @@ def test_a_shared_object_ranks_above_closeness_in_time():
     assert rank([candidate("mv /srv/archive/wal /tmp/x", 200), candidate("useradd guest", 999)])[0].startswith("mv")
 
 
+def test_a_change_next_to_a_parent_directory_has_a_weak_link():
+    assert rank([candidate("rm -r /srv/archive/v1", 200), candidate("useradd guest", 999)])[0].startswith("rm")
+
+
 def test_only_a_success_that_clears_the_node_excludes_a_linked_change():
     early = [candidate("mv /srv/archive/wal /tmp/x", 50), candidate("useradd guest", 60)]
     assert rank(early, cleared=frozenset({"n1"})) == []
@@ -110,7 +114,7 @@ def test_a_repeated_error_leads_back_from_a_full_disk(tmp_path):
         *noise(300),
         *start(900, "error", "widgetd[700]: fatal: cannot write journal: No space left on device"),
     )
-    assert (since.earlier_error.program, since.earlier_error.count) == ("widgetd", 9)
+    assert (since.earlier_error.program, since.earlier_error.times) == ("widgetd", 9)
     assert (since.changes[0].shared.name, since.changes[0].link.kind) == ("/mnt/vault/outbox", "earlier error")
 
 

@@ -48,6 +48,7 @@ PACKAGING = compile_lazily(r"^(?:libapache2-|python3?-|php[\d.]*-|lib)|(?<=[a-z]
 
 # How closely two objects match.
 SAME, PARENT, CHILD, SAME_NAME, SIBLING, SIMILAR_NAME, WIDE_PARENT = 1.0, 0.9, 0.85, 0.8, 0.55, 0.65, 0.5
+NEIGHBOUR = 0.45  # next to a parent directory, as the target of a symbolic link often is
 
 
 class NamedObject(NamedTuple):
@@ -125,9 +126,9 @@ def _rate_paths(changed: str, needed: str) -> float:
     if is_within(changed, needed):
         return 0.0 if is_general(needed) else CHILD
     directory = posixpath.dirname(changed)
-    if directory == posixpath.dirname(needed) and not is_general(directory):
-        return SIBLING
-    return 0.0
+    if is_general(directory) or not is_within(needed, directory):
+        return 0.0
+    return SIBLING if directory == posixpath.dirname(needed) else NEIGHBOUR
 
 
 def _rate_names(changed: NamedObject, needed: NamedObject) -> float:

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from functools import cache
 from typing import NamedTuple
 
 from pcmklog import packaged
 from pcmklog.incidents.failures import footprints
 from pcmklog.incidents.failures.reasons import classify_reason
-from pcmklog.incidents.leads.objects import NamedObject, ObjectKind, is_general, list_objects
+from pcmklog.incidents.leads.objects import NamedObject, ObjectKind, find_stem, is_general, list_objects
 from pcmklog.incidents.leads.relations import list_needed
 from pcmklog.incidents.since_success.success import FENCING
 from pcmklog.incidents.since_success.value import Failed, Link, LinkKind
@@ -63,6 +63,16 @@ def link_error(message: str) -> list[Link]:
     ports = [one.name for one in list_objects(message) if one.kind == "port"]
     holders = (Link("port", NamedObject("unit", unit), source=port) for port in ports for unit in list_port_units(port))
     return [*links, *holders]
+
+
+def merge_links(of_errors: Iterable[Link], standing: Sequence[Link]) -> list[Link]:
+    """Return both lists, except that the software's own name in an error counts only as that software."""
+    names = (link.needed for link in standing if link.kind in ("unit", "software"))
+    own = {find_stem(one.name) for one in names if one and one.kind in ("unit", "package")}
+    telling = (
+        link for link in of_errors if link.needed and find_stem(link.needed.name.removesuffix(".service")) not in own
+    )
+    return [*telling, *standing]
 
 
 def list_needs(store: Store, failed: Failed, cib: Cib | None) -> list[Link]:

@@ -52,7 +52,7 @@ def find_since_success(
     messages += [collected.message] if collected else []
     links = [link for message in messages for link in needs.link_error(message)]
     links += (link for one in earlier for link in needs.link_text("earlier error", one.message, one.program))
-    links += _list_standing_links(store, failed, cib, [report.root.title, *messages])
+    links = needs.merge_links(links, _list_standing_links(store, failed, cib, [report.root.title, *messages]))
     hosts = [row.name for row in store.table("node")]
     differences = select_differences(leads.differs, Linker(links, hosts), report.read_line)
 

@@ -71,7 +71,7 @@ def describe_opening(since: SinceSuccess) -> Iterator[Statement]:
     for key, error in (("earlier-error", since.earlier_error), ("collected-error", since.collected_error)):
         if error:
             values = {"program": error.program, "message": error.message, "node": error.node or UNKNOWN_NODE}
-            sentence = _make_sentence("opening", key, count=f"{error.count:,}", time=clock(error.at), **values)
+            sentence = _make_sentence("opening", key, count=f"{error.times:,}", time=clock(error.at), **values)
             yield Statement((sentence,), error.proof, error.at)
     if since.changes:
         yield Statement((_make_sentence("opening", "unproven"),))

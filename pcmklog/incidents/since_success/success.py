@@ -133,7 +133,8 @@ def _find_event(store: Store, node: str, at: float) -> int | None:
 
 def _list_recorded(store: Store, failed: Failed) -> list[LastSuccess]:
     """Return the successes that the scheduler inputs record, which can be older than the logs."""
-    operation, found = _choose_operation(failed), {}
+    operation = _choose_operation(failed)
+    found: dict[tuple[str, float], LastSuccess] = {}
     offsets = {row.node: row.offset_s or 0.0 for row in store.table("clock")}
     key = f'"{failed.resource}_{operation}_0"'
     inputs = [one for one in list_inputs(store) if one.has_status and one.ts and one.ts <= failed.at]

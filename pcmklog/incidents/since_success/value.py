@@ -141,14 +141,14 @@ class Difference(NamedTuple):
 
 
 class LoggedError(NamedTuple):
-    """An error that a program logged `count` times from `at` on.  The output of a collected command has no time."""
+    """An error that a program logged several `times` from `at` on.  The output of a collected command has no time."""
 
     program: str
     message: str
     node: str | None
     proof: Line
     at: float | None = None
-    count: int = 1
+    times: int = 1
 
 
 @dataclass(frozen=True, kw_only=True)
