@@ -155,6 +155,10 @@ FORMS: dict[str, Form] = {
     ),
     "incidents/lessons.toml": Keys(reason=Names(Keys("cause prevent of_path"))),
     "incidents/sequences/faults.toml": Keys(fault=RECORD, missing=Keys("unlogged_starts unclean_stop daemon_killed")),
+    "incidents/since_success/sentences.toml": Keys(
+        opening=WORDS, actor=WORDS, change=WORDS, link=WORDS, closing=WORDS, step=WORDS
+    ),
+    "incidents/since_success/subsystems.toml": Keys(subsystem=RECORD),
     "incidents/story/story.toml": Keys(
         "consequences milestones responses", reactions=Names(Keys("links unless text needs_outage"))
     ),
