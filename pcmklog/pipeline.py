@@ -34,9 +34,9 @@ from pcmklog.query.key_options import list_message_folders
 from pcmklog.query.options import Options, warn_of_unknown_options
 from pcmklog.query.page.data import PageData
 from pcmklog.report.data import assemble
-from pcmklog.report.data.lines.applications import list_quoted_lines, mask_application_lines, mask_quoted_lines
+from pcmklog.report.data.lines.applications import mask_application_lines, mask_quoted_lines
 from pcmklog.report.data.types import Report
-from pcmklog.report.paths import list_short_paths
+from pcmklog.report.paths import list_cited_files, list_short_paths
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.privacy.secrets.bundle_secrets import clear_unneeded_secret_flags, get_secret_search
 from pcmklog.rule import Rule, chosen, rules
@@ -352,7 +352,7 @@ def assemble_in_steps(
     if not application_lines:
         result["context"] = mask_application_lines(done.store, result)
         result["postmortem"] = mask_quoted_lines(done.store, result)
-    cited = (line["file"] for line in list_quoted_lines(result["postmortem"]))
+    cited = list_cited_files(result["postmortem"])
     result["postmortem"]["short_paths"] = [*list_short_paths(done.store.sources, cited)]
     report = clean.report(result) if clean else result
     return cast("Report", report), lambda: cast("Report", report | page.collect(result, reports))

@@ -38,6 +38,15 @@ def match_paths(
     )
 
 
+def list_cited_files(part: object) -> Iterator[str]:
+    """Yield the file of each line that a part of a report quotes or cites."""
+    if isinstance(part, dict) and part.keys() >= {"file", "line"}:
+        yield part["file"]
+    elif isinstance(part, dict | list):
+        for value in part.values() if isinstance(part, dict) else part:
+            yield from list_cited_files(value)
+
+
 def list_short_paths(sources: Sequence[Row], paths: Iterable[str]) -> Iterator[ShortPath]:
     """Yield for each path the shortest name that means only that file."""
     for path in dict.fromkeys(filter(None, paths)):

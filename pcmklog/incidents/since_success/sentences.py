@@ -88,18 +88,21 @@ def describe_change(since: SinceSuccess, change: RankedChange) -> Statement:
     return Statement(tuple(sentences), change.proof, change.at, is_about_file)
 
 
-def describe_act(change: RankedChange) -> Sentence:
-    """Return who did what, where and when."""
+def describe_act(change: RankedChange, *, has_place: bool = True) -> Sentence:
+    """Return who did what.  Without `has_place`, the node and the time are left to the columns of a table."""
     table = load_sentences()
     actor = "tool" if change.tool else "user" if change.user else "unknown"
     opening = table["actor"][f"undated-{actor}" if change.at is None else actor]
+    key = _choose_key(change)
+    if not has_place:
+        opening, key = table["actor"][f"bare-{actor}"], "bare-file" if key == "file" else key
     fields = {name: field for name, field in change.act._asdict().items() if isinstance(field, str)}
     if isinstance(change.act, value.ModuleApplied):
         fields["targets"] = " ".join(change.act.targets)
     if isinstance(change.act, value.ClusterConfigured):
         fields["edits"] = join_first(change.act.edits, MAX_EDITS, "; ")
     fields |= {"time": clock(change.at), "node": change.node or UNKNOWN_NODE, "user": change.user, "tool": change.tool}
-    return Sentence(fill_placeholders(table["change"][_choose_key(change)], {"actor": opening}), fields)
+    return Sentence(fill_placeholders(table["change"][key], {"actor": opening}), fields)
 
 
 def _choose_key(change: RankedChange) -> str:

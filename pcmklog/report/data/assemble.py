@@ -41,7 +41,7 @@ from pcmklog.report.data.incidents import build_incident_row
 from pcmklog.report.data.left_down import describe_down_services
 from pcmklog.report.data.missing_files import list_missing_inputs, select_open_questions
 from pcmklog.report.data.missing_host_data import list_missing_host_data
-from pcmklog.report.data.planned import describe_others, describe_planned, describe_work, find_stops
+from pcmklog.report.data.planned import Stops, describe_others, describe_planned, describe_work, find_stops
 from pcmklog.report.data.processes import list_processes
 from pcmklog.report.data.reactions import describe_other_reactions
 from pcmklog.report.data.result import decide_result
@@ -202,11 +202,22 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         postmortem["other_stops"] = [entry for own in stops for entry in describe_others(own)]
         postmortem["reactions"] = _list_reactions(store, stores, incidents, window)
         postmortem["span"] = build_span(stops, incidents, window)
-        if incidents:
-            from pcmklog.report.narrative.build import add_narratives  # noqa: PLC0415 - only an incident needs it
+        return reword_unnamed_node(result | {"postmortem": _narrate(postmortem, store, parts, incidents, stops)})
 
-            add_narratives(postmortem, {part.name: part.store for part in parts} or {None: store}, incidents, stops)
-        return reword_unnamed_node(result | {"postmortem": postmortem})
+
+def _narrate(
+    postmortem: Postmortem,
+    store: Store,
+    parts: Sequence[Cluster],
+    incidents: Sequence[IncidentReport],
+    stops: Sequence[Stops],
+) -> Postmortem:
+    """Return the post-mortem with the narratives of its incidents."""
+    if incidents:
+        from pcmklog.report.narrative.build import add_narratives  # noqa: PLC0415 - only an incident needs it
+
+        add_narratives(postmortem, {part.name: part.store for part in parts} or {None: store}, incidents, stops)
+    return postmortem
 
 
 def _list_reactions(

@@ -147,6 +147,7 @@ def _read_entries(incident: Incident) -> Narrative:
         "is_established": is_established,
         "cause": _join_entries(causes) if is_established else title,
         "explanation": _join_entries(incident.get("grounds", ())),
+        "leading_change": [],
         "changes": None,
         "evidence": [_quote_line(line) for line in proofs],
         "possible_causes": [_join_entries([entry]) for entry in automatic.get("suspects", ())],

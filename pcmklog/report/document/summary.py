@@ -66,7 +66,9 @@ def _repeat_result(result: Text) -> list[Block]:
 
 def _write_answers(account: Account, impact: Text, final_state: Text) -> Iterator[Block]:
     """Yield the three short answers, and the rest of an author's cause."""
-    fields = {"Impact": impact, "Root cause": overview.describe_cause_briefly(account), "Final state": final_state}
+    change = account.list_unless_overruled([account.narrative["leading_change"]])
+    cause = join_texts(overview.describe_cause_briefly(account), *change)
+    fields = {"Impact": impact, "Root cause": cause, "Final state": final_state}
     yield Fields([(label, text) for label, text in fields.items() if text])
     yield from account.cause[1:]
     yield from make_paragraphs(plain(account.incident.get("attribution", "")), tone="quiet")

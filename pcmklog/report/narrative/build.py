@@ -10,6 +10,12 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.report.data.planned import Stops
 from pcmklog.report.narrative.cause import list_factors, list_possible_causes, write_cause, write_explanation
 from pcmklog.report.narrative.chain import write_chain
+from pcmklog.report.narrative.changes import (
+    describe_leading_change,
+    list_change_events,
+    list_change_lines,
+    write_changes,
+)
 from pcmklog.report.narrative.context import Case
 from pcmklog.report.narrative.evidence import list_evidence
 from pcmklog.report.narrative.final_state import is_restored, write_final_state
@@ -22,7 +28,6 @@ from pcmklog.report.narrative.types import ClusterNarrative, Fencing, Narrative
 from pcmklog.report.postmortem.types import Postmortem, Waterfall
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.store import Store
-from pcmklog.words import told_on
 
 MAX_WITH_TIMELINE = 30  # incidents; each timeline needs several queries
 
@@ -34,17 +39,14 @@ def add_narratives(
     stops: Sequence[Stops],
 ) -> None:
     """Add the narrative of each incident, and that of all together.  `stores` are those of the clusters by name."""
-    if not reports:
-        return
     by_id = {report.incident.id: report for report in reports}
     for place, incident in enumerate((*postmortem["incidents"], *postmortem["other_incidents"])):
         report = by_id[incident["id"]]
         case = Case(stores[report.cluster], report)
         with contain_errors(case.store, "the wording of an incident"), report.bind_day():
             incident["narrative"] = write_narrative(case, incident["waterfall"], has_timeline=place < MAX_WITH_TIMELINE)
-    with contain_errors(stores[reports[0].cluster], "the wording of the final state"):
-        with told_on(reports[0].headline.finding.at or reports[0].incident.began):
-            postmortem["narrative"] = _write_cluster_narrative(stores, reports, stops)
+    with contain_errors(stores[reports[0].cluster], "the wording of the final state"), reports[0].bind_day():
+        postmortem["narrative"] = _write_cluster_narrative(stores, reports, stops)
 
 
 def write_narrative(case: Case, waterfall: Waterfall | None = None, *, has_timeline: bool = True) -> Narrative:
@@ -55,18 +57,19 @@ def write_narrative(case: Case, waterfall: Waterfall | None = None, *, has_timel
         "event": event,
         "impact": write_impact(case),
         "consequences": list_consequences(case),
-        "chain": write_chain(case),
+        "chain": join_sentences([write_chain(case), describe_leading_change(case, has_link=True)]),
         "outages": list_outage_lines(case),
         "downtime": summarize_downtime(case),
         "fenced": [finding.node or "" for finding in case.fencings] or case.fenced,
         "is_established": case.cause is not None,
         "cause": write_cause(case),
+        "leading_change": describe_leading_change(case, has_link=False),
         "explanation": write_explanation(case),
-        "changes": None,
+        "changes": write_changes(case),
         "evidence": list_evidence(case, waterfall),
-        "possible_causes": list_possible_causes(case, frozenset()),
+        "possible_causes": list_possible_causes(case, list_change_lines(case)),
         "factors": list_factors(case),
-        "timeline": list_event_lines(case) if has_timeline else [],
+        "timeline": list_event_lines(case, list_change_events(case)) if has_timeline else [],
         "final_state": write_final_state(case.store, [case.report]),
     }
 

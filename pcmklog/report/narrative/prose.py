@@ -12,7 +12,7 @@ from typing import cast
 
 from pcmklog.incidents.sentences import capitalize_clause
 from pcmklog.model import Evidence
-from pcmklog.report.narrative.types import Prose, Span
+from pcmklog.report.narrative.types import Place, Prose, Span
 from pcmklog.words import NOBODY, PLACEHOLDER, full_stop, natural
 
 CODE = re.compile(r"(\b[Nn]ode )?`([^`]+)`")
@@ -87,7 +87,12 @@ def quote_line(line: Evidence) -> Prose:
 
 def cite(line: Evidence | None) -> Prose:
     """Return the citation of a line in parentheses, with a space before it; nothing without a line."""
-    return [" (", {"kind": "citation", "text": "", "line": line._asdict()}, ")"] if line else []
+    return [" (", {"kind": "citation", "text": "", "line": locate(line)}, ")"] if line else []
+
+
+def locate(line: Evidence) -> Place:
+    """Return where a line is.  A citation does not need its text, which may be private."""
+    return {"node": line.node, "file": line.file, "line": line.line}
 
 
 def date(text: str) -> Prose:

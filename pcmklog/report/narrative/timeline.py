@@ -22,7 +22,7 @@ from pcmklog.model import Finding
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.claims import name_claim, word_command, word_entry
 from pcmklog.report.narrative.context import Case
-from pcmklog.report.narrative.prose import be, make_sentence, say, unmarked
+from pcmklog.report.narrative.prose import be, locate, make_sentence, say, unmarked
 from pcmklog.report.narrative.types import EventLine, Prose
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.resources.tables import NO_WRITES
@@ -137,7 +137,7 @@ def _write_row(case: Case, entry: StoryEntry) -> EventLine | None:
         "at": stamp,
         "node": None if node == NOBODY else node,
         "text": text,
-        "line": line._asdict() if line else None,
+        "line": locate(line) if line else None,
         "is_milestone": is_fencing or isinstance(subject, WentDown | CameBack),
         "is_cause": entry.kind in ("cause", "repair") and not entry.findings,
         "is_estimate": isinstance(subject, WentDown) and subject.is_estimate,

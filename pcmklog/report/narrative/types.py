@@ -22,6 +22,8 @@ class Span(TypedDict):
 
 
 Prose = list[str | Span]
+Place = dict[str, Any]
+"""The `node`, `file` and `line` of a cited line, without its text."""
 
 
 class OutageLine(TypedDict):
@@ -39,7 +41,7 @@ class EventLine(TypedDict):
     at: str
     node: str | None
     text: Prose
-    line: dict[str, Any] | None
+    line: Place | None
     is_milestone: bool
     is_cause: bool
     is_estimate: bool
@@ -66,6 +68,7 @@ class Narrative(TypedDict):
     fenced: list[str]
     is_established: bool
     cause: Prose  # or else the first failure
+    leading_change: Prose  # the first of `changes`, if it shares an object with the failure
     explanation: Prose
     changes: ChangeList | None
     evidence: list[Prose]

@@ -8,9 +8,9 @@ With `is_check`, the step only tells suspects apart.  With `in_headline`, the ca
 With `is_link`, a deeper cause takes its place in the headline.  An entry has all keys of the one that it `extends`.
 With `is_circumstance`, the cause is told beside the findings and quotations of an incident, and replaces none.
 
-A post-mortem also has the `mechanism`, a sentence on how the cause leads to the failure, the `explanation`, which is the
-general rule, and the `event`, a row of the timeline.  The entry of a claim that has a class has its cause `sentence`
-in place of `text`.  In all of these texts, backticks mark names.
+A post-mortem also has the `mechanism`, a sentence on how the cause leads to the failure, the `explanation`, which is
+the general rule, and the `event`, a row of the timeline.  The entry of a claim that has a class has its cause
+`sentence` in place of `text`.  In all of these texts, backticks mark names.
 
 `<if peer>` stands for the entry's `if.peer` if that value is not empty, and `<case how>` for `case.how.VALUE`.
 Otherwise they stand for `else.peer` and `else.how`, or for nothing.

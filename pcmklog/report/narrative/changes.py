@@ -1,0 +1,105 @@
+"""Word the changes since a failed operation last worked, from the sentences of `incidents/since_success/`."""
+
+from __future__ import annotations
+
+from pcmklog.incidents.since_success import sentences
+from pcmklog.incidents.since_success.value import CommandRan, JobRan, NodeRebooted, RankedChange
+from pcmklog.model import Evidence
+from pcmklog.report.narrative.claims import word_command
+from pcmklog.report.narrative.context import Case
+from pcmklog.report.narrative.prose import (
+    Value,
+    add_citation,
+    command,
+    compose,
+    join_sentences,
+    locate,
+    make_sentence,
+    quote,
+    unmarked,
+)
+from pcmklog.report.narrative.types import ChangeList, EventLine, Prose
+from pcmklog.words import NOBODY, format_iso
+
+QUOTED = '"<message>"'
+COMMANDS = ("command", "job")  # the placeholders for whole command lines
+FOREIGN_TEXTS = ("edits", "needed")  # outside backticks, these still come from the input
+
+
+def write_changes(case: Case) -> ChangeList | None:
+    """Return the section; None if the incident has no list of changes."""
+    since = case.report.since_success
+    if since is None:
+        return None
+    return {
+        "opening": join_sentences(_word_statement(case, own) for own in sentences.describe_opening(since)),
+        "changes": [_word_statement(case, sentences.describe_change(since, change)) for change in since.changes],
+        "closing": join_sentences(_word_statement(case, own) for own in sentences.describe_closing(since)),
+    }
+
+
+def list_change_lines(case: Case) -> frozenset[tuple[str, int]]:
+    """Return the places of the lines that the listed changes cite."""
+    since = case.report.since_success
+    lines = (case.report.read_line(change.proof) for change in (since.changes if since else ()))
+    return frozenset((line.file, line.line) for line in lines if line)
+
+
+def find_leading_change(case: Case) -> RankedChange | None:
+    """Return the most relevant change, if it shares an object with the failure."""
+    since = case.report.since_success
+    return since.changes[0] if since and since.changes and since.changes[0].is_linked else None
+
+
+def describe_leading_change(case: Case, *, has_link: bool) -> Prose:
+    """Return that change as a fact that is not proven to be the cause; nothing if there is none."""
+    since, change = case.report.since_success, find_leading_change(case)
+    if since is None or change is None:
+        return []
+    link = _word_sentence(sentences.describe_link(since, change)) if has_link else []
+    return join_sentences([["An earlier change may be related."], _word_sentence(sentences.describe_act(change)), link])
+
+
+def list_change_events(case: Case) -> list[EventLine]:
+    """Return the row of that change for the timeline."""
+    change = find_leading_change(case)
+    if change is None or (at := format_iso(change.at)) is None:
+        return []
+    line = case.report.read_line(change.proof)
+    row: EventLine = {
+        "at": at,
+        "node": None if change.node == NOBODY else change.node,
+        "text": _word_row(change),
+        "line": locate(line) if line else None,
+        "is_milestone": False,
+        "is_cause": False,
+        "is_estimate": False,
+    }
+    return [row]
+
+
+def _word_row(change: RankedChange) -> Prose:
+    """Return a change without its time and node."""
+    if isinstance(change.act, NodeRebooted) or (isinstance(change.act, CommandRan) and not change.act.is_equivalent):
+        return make_sentence(word_command(change.tool or change.user, change.act.command))
+    if isinstance(change.act, JobRan):
+        return make_sentence(compose("the scheduled job <job> ran", job=command(change.act.job)))
+    return make_sentence(_word_sentence(sentences.describe_act(change, has_place=False)))
+
+
+def _word_statement(case: Case, statement: sentences.Statement) -> Prose:
+    line: Evidence | None = None if statement.proof is None else case.report.read_line(statement.proof)
+    first, *others = map(_word_sentence, statement.sentences)
+    return join_sentences([add_citation(first, line), *others])
+
+
+def _word_sentence(sentence: sentences.Sentence) -> Prose:
+    template = sentence.template.replace(QUOTED, "<message>")
+    values: dict[str, Value] = {**sentence.values}
+    if "message" in values:
+        values["message"] = quote(sentence.values["message"])
+    for key in (key for key in COMMANDS if key in values):
+        template, values[key] = template.replace(f"`<{key}>`", f"<{key}>"), command(sentence.values[key])
+    for key in (key for key in FOREIGN_TEXTS if key in values and f"`<{key}>`" not in template):
+        values[key] = unmarked(sentence.values[key])
+    return compose(template, values)
