@@ -35,7 +35,7 @@ def list_errors(store: Store, subjects: Iterable[Subject]) -> list[LogLine]:
 
 
 def _is_error(line: LogLine) -> bool:
-    return not is_hint(line) and (line.continues or reports_trouble(line))
+    return not is_hint(line.message) and (line.continues or reports_trouble(line))
 
 
 def is_exhaustion(message: str) -> bool:

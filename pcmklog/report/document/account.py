@@ -13,6 +13,8 @@ from pcmklog.report.narrative.types import EventLine, Narrative, Prose
 from pcmklog.report.postmortem.types import NOTES, Entry, Incident, TimelineEntry, is_concluded, select_entries
 
 NOTED_KINDS = ("noted", "cited")
+SMALL_OUTAGE_S = 60.0
+MAX_SMALL_OUTAGES = 3  # more incidents with an outage need a table
 
 
 class Account:
@@ -32,11 +34,21 @@ class Account:
         """Whether the root cause is known."""
         return self.incident["grade"] == "cause" if self.is_overruled else self.narrative["is_established"]
 
-    @property
-    def is_significant(self) -> bool:
-        """Whether it needs more than one line next to another incident."""
-        has_harm = self.narrative["downtime"] or self.narrative["fenced"] or self.row.get("services")
-        return bool(has_harm or self.row.get("open") or self.incident["severity"] == "critical" or self.has_notes)
+    def is_small(self, main: Account) -> bool:
+        """Return whether one line is enough next to the main incident: it is over, and was much shorter."""
+        if (
+            self.narrative["fenced"]
+            or self.row.get("open")
+            or self.incident["severity"] == "critical"
+            or self.has_notes
+        ):
+            return False
+        if not (self.narrative["downtime"] or self.row.get("services")):
+            return True
+        own, other = self.narrative["longest_outage_s"], main.narrative["longest_outage_s"]
+        if own is None or own > SMALL_OUTAGE_S or not self.narrative["downtime"]:
+            return False
+        return other is None or bool(main.narrative["fenced"]) or own * 2 <= other
 
     @property
     def has_notes(self) -> bool:
@@ -143,6 +155,7 @@ def _read_entries(incident: Incident) -> Narrative:
         "chain": _join_entries(failures),
         "outages": [],
         "downtime": [],
+        "longest_outage_s": None,
         "fenced": [],
         "is_established": is_established,
         "cause": _join_entries(causes) if is_established else title,
@@ -175,5 +188,7 @@ def list_accounts(writer: Writer) -> list[Account]:
 
 def split_accounts(accounts: Sequence[Account]) -> tuple[list[Account], list[Account]]:
     """Return the incidents that need a full account, and the small ones that get one line."""
-    main = [account for account in accounts if account.is_significant or account is accounts[0]]
-    return main, [account for account in accounts if account not in main]
+    small = [account for account in accounts[1:] if account.is_small(accounts[0])]
+    if sum(bool(account.narrative["downtime"]) for account in small) > MAX_SMALL_OUTAGES:
+        small = [account for account in small if not account.narrative["downtime"]]
+    return [account for account in accounts if account not in small], small

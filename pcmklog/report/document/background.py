@@ -58,14 +58,20 @@ def write_expected(writer: Writer) -> list[Block]:
     return make_section("Expected messages", make_list(map(writer.write_entry, writer.postmortem.get("expected", ()))))
 
 
-def write_responses(writer: Writer) -> list[Block]:
+def list_responses(writer: Writer, *, has_times: bool = True) -> list[Text]:
     """Return the settings behind what the cluster did outside the incidents."""
     texts = []
     for entry in writer.postmortem.get("reactions", ()):
         if entry.get("brief"):
-            time = f"{wording.format_short_time(writer.report, entry['at'])}:" if entry["at"] else ""
-            texts.append(join_texts(plain(time), writer.mark(entry["brief"])))
-    return make_section("Cluster response", list_texts(texts))
+            time = f"{wording.format_short_time(writer.report, entry['at'])}:" if entry["at"] and has_times else ""
+            names = [setting["name"] for setting in entry.get("settings", ())]
+            texts.append(writer.cite(join_texts(plain(time), writer.mark(entry["brief"], names)), entry["lines"]))
+    return texts
+
+
+def write_responses(writer: Writer) -> list[Block]:
+    """Return the same as a section."""
+    return make_section("Cluster response", list_texts(list_responses(writer)))
 
 
 def write_notes(writer: Writer, heading: str, notes: Sequence[Note]) -> list[Block]:

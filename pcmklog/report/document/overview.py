@@ -21,12 +21,10 @@ from pcmklog.report.document.model import (
     spell_plainly,
 )
 from pcmklog.report.document.writer import Writer
-from pcmklog.report.narrative.lengths import spell_range
-from pcmklog.report.postmortem.types import ServiceDowntime
 from pcmklog.words import join_in_order, natural, times
 
 MAX_SINGLE_ROWS = 40  # of more incidents, those with the same cause share a row
-MAX_SERVICES, MAX_LABELS = 4, 8
+MAX_LABELS = 8
 
 
 def sort_by_time(accounts: Sequence[Account]) -> list[Account]:
@@ -59,31 +57,10 @@ def summarize_incidents(writer: Writer, accounts: Sequence[Account]) -> Text:
             else (f"between {began[0]}", began[-1])
         )
         period = f" that began {first} and {last} {wording.get_zone_name()}"
+    narrative = writer.postmortem.get("narrative")
+    totals = writer.resolve(narrative["totals"]) if narrative else []
     opening = plain(f"The logs show {len(rows):,} incidents{period}.")
-    return join_texts(
-        opening, *_describe_downtime(writer), *_describe_fencings(accounts, is_all=len(rows) == len(accounts))
-    )
-
-
-def _describe_downtime(writer: Writer) -> Iterator[Text]:
-    span = writer.postmortem.get("span")
-    totals = [row for row in (span["downtime"] if span else ()) if row["unplanned"].get("outages")]
-    totals.sort(key=lambda row: (not row["unplanned"]["is_down"], -(row["unplanned"]["downtime_s"] or 0.0)))
-    yield from map(_describe_total, totals[:MAX_SERVICES])
-    if others := len(totals[MAX_SERVICES:]):
-        yield plain(f"The table has the outages of {wording.format_count(others, 'other service')}.")
-
-
-def _describe_total(row: ServiceDowntime) -> Text:
-    total = row["unplanned"]
-    count = total.get("outages", 0)
-    text = f" was down {times(count)}"
-    if total["is_down"]:
-        text += ", and the last outage lasted" if count > 1 else ","
-        text += " until the end of the logs"
-    elif length := spell_range(total.get("downtime_min_s") or 0.0, total.get("downtime_max_s")):
-        text += f", for {length}{' in total' if count > 1 else ''}"
-    return [Piece(row["service"], "name"), Piece(f"{text}.")]
+    return join_texts(opening, totals, *_describe_fencings(accounts, is_all=len(rows) == len(accounts)))
 
 
 def _describe_fencings(accounts: Sequence[Account], *, is_all: bool) -> Iterator[Text]:
@@ -106,7 +83,10 @@ def count_causes(accounts: Sequence[Account], labels: Mapping[str, str]) -> Text
         return plain("The root cause is not established for any of the incidents.")
     others = f"incident{'s' if unknown[1:] else ''} {join_in_order(unknown)}"
     others = others if len(unknown) <= MAX_LABELS else f"the other {len(unknown)}"
-    return plain(f"The root cause is established for {wording.format_count(known, 'incident')}, but not for {others}.")
+    which = f"{known} incidents"
+    if known == 1:
+        which = f"incident {next(labels[own.incident['id']] for own in accounts if own.is_established)}"
+    return plain(f"The root cause is established for {which}, but not for {others}.")
 
 
 def write_incident_table(writer: Writer, accounts: Sequence[Account], labels: Mapping[str, str]) -> list[Block]:

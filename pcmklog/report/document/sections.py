@@ -28,7 +28,11 @@ from pcmklog.report.quotations import format_message
 from pcmklog.words import NOBODY, join_first
 
 MAX_TIMES = 4  # in one cell
-UNLINKED = "The logs do not show whether these are related to the incident."
+MAX_NEARBY = 3
+UNLINKED = (
+    "The logs show no link between this and the incident.",
+    "The logs show no link between these and the incident.",
+)
 
 
 def write_outage_table(writer: Writer, lines: Sequence[OutageLine]) -> list[Block]:
@@ -78,11 +82,24 @@ def write_nearby(account: Account) -> list[Block]:
     writer, incident = account.writer, account.incident
     items = [writer.write_entry(entry) for entry in incident["nearby"] if entry["text"] or entry["quote"]]
     if not account.is_overruled:
-        shown = _list_quotations(account)
-        lines = (entry for entry in select_entries(incident, "key_lines") if not _is_shown(entry, shown))
-        items += (make_paragraphs(_write_key_line(writer, entry)) for entry in lines)
+        items += (make_paragraphs(_write_key_line(writer, entry)) for entry in _select_key_lines(account))
     listed = make_list(items)
-    return make_section("Nearby log messages", [*make_paragraphs(plain(UNLINKED)), *listed] if listed else ())
+    closing = make_paragraphs(plain(UNLINKED[len(items) > 1]))
+    return make_section("Nearby log messages", [*listed, *closing] if listed else ())
+
+
+def _select_key_lines(account: Account) -> list[Entry]:
+    """Return the lines that no other section has.  A customer gets neither the routine results nor a long list."""
+    shown = _list_quotations(account)
+    entries = [entry for entry in select_entries(account.incident, "key_lines") if not _is_shown(entry, shown)]
+    if account.narrative["changes"]:
+        entries = [entry for entry in entries if not entry["text"] or entry["at"] is None]
+    if account.writer.reader == "engineer":
+        return entries
+    findings = (account.writer.findings.get(key, {}) for key in account.row.get("findings", ()))
+    proofs = {format_message(line["text"]) for finding in findings for line in finding.get("evidence", ())}
+    unlinked = [one for one in entries if not any(format_message(line["text"]) in proofs for line in one["lines"])]
+    return [] if account.is_established else unlinked[-MAX_NEARBY:]
 
 
 def _list_quotations(account: Account) -> set[str]:
@@ -105,17 +122,17 @@ def _is_shown(entry: Entry, shown: set[str]) -> bool:
 
 def _write_key_line(writer: Writer, entry: Entry) -> Text:
     line = entry["lines"][0] if entry["lines"] else None
-    node = [Piece(line["node"], "name")] if line and line["node"] not in (None, NOBODY) else []
-    time = wording.format_short_time(writer.report, entry["at"]) if entry["at"] else ""
     if line and entry.get("needs_proof"):
         return writer.cite([*plain("Not all nodes have the line "), writer.quote_line(line)], entry["lines"])
+    node = [Piece(line["node"], "name")] if line and line["node"] not in (None, NOBODY) else []
+    time = plain(f"At {wording.format_short_time(writer.report, entry['at'])}") if entry["at"] else []
     if line and not entry["text"]:
-        event = join_texts(node or plain("the node"), plain("logged"), [writer.quote_line(line)])
+        verb = plain("logged" if entry["at"] else "has the line")
+        opening, event = time, join_texts(node or plain("the node"), verb, [writer.quote_line(line)])
     else:
-        event = join_texts([*plain("on "), *node, Piece(",")] if node and time else [], writer.mark(entry["text"]))
-    return writer.cite(
-        join_texts(plain(f"At {time}{'' if node and entry['text'] else ','}" if time else ""), event), entry["lines"]
-    )
+        opening = join_texts(time, node, separator=" on ") if time else []
+        event = writer.resolve(entry["clause"]) if "clause" in entry else writer.mark(entry["text"])
+    return writer.cite(join_texts(opening, event, separator=", "), entry["lines"])
 
 
 def write_timeline(account: Account, heading: str = "Timeline") -> list[Block]:
@@ -178,4 +195,5 @@ def _describe_small(accounts: Sequence[Account]) -> Text:
     remarks = [f"at {join_first(times, MAX_TIMES)}"] if times else []
     if writer.reader == "engineer":
         remarks.append(f"incident {join_first([own.incident['id'] for own in accounts], MAX_TIMES)}")
-    return end_sentence(join_texts(first.title, plain(f"({'; '.join(remarks)})" if remarks else "")))
+    sentence = end_sentence(join_texts(first.title, plain(f"({'; '.join(remarks)})" if remarks else "")))
+    return sentence if first.is_established else join_texts(sentence, plain("The cause is not established."))

@@ -32,6 +32,14 @@ Reader = Literal["customer", "engineer"]
 MAX_QUOTE = 300  # characters; the citation leads to the rest
 BOOKKEEPING = re.compile(r'(?: (?:transition-key|transition-magic|call-id|queue-time|op-digest)="[^"]*")+')  # of a CIB
 DETAIL = re.compile(r" \| (?:[\w-]+=|graph action ).*")  # what Pacemaker's detail log has for developers
+PROCESS_IDS = re.compile(r"^(?:\[(?:[\d-]+|pid [^]]+|core:\w+)\] )+")  # with which some programs begin a message
+ROUTINE_LEVEL = re.compile(r"^([\w-]+: )(?:notice|info): ")
+
+
+def _make_quote(message: str) -> Piece:
+    """Return a quotation without its own full stop, because it stands within a sentence."""
+    text = message if message.endswith("..") else message.removesuffix(".")
+    return Piece(wording.shorten(text, MAX_QUOTE), "quote")
 
 
 class Writer:
@@ -89,13 +97,13 @@ class Writer:
 
     def quote(self, message: str) -> Piece:
         """Return a message without its own timestamp."""
-        return Piece(wording.shorten(format_quote(message), MAX_QUOTE), "quote")
+        return _make_quote(PROCESS_IDS.sub("", format_quote(PROCESS_IDS.sub("", message))) or message)
 
     def quote_line(self, line: Row) -> Piece:
         """Return the program and the message of a line."""
         raw = line.get("text") or ""
         message = describe_recorded_operation(raw) or format_message(DETAIL.sub("", BOOKKEEPING.sub(" …", raw)))
-        return Piece(wording.shorten(message, MAX_QUOTE), "quote")
+        return _make_quote(ROUTINE_LEVEL.sub(r"\1", message))
 
     def refer(self, text: Text, finding: str | None) -> Text:
         """Return a sentence with the id and the code of its finding, which an engineer can look up."""

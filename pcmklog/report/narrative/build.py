@@ -19,7 +19,8 @@ from pcmklog.report.narrative.changes import (
 from pcmklog.report.narrative.context import Case
 from pcmklog.report.narrative.evidence import list_evidence
 from pcmklog.report.narrative.final_state import is_restored, write_final_state
-from pcmklog.report.narrative.impact import list_consequences, summarize_downtime, write_impact
+from pcmklog.report.narrative.impact import list_consequences, summarize_downtime, summarize_incidents, write_impact
+from pcmklog.report.narrative.lengths import measure_outage
 from pcmklog.report.narrative.outages import list_interruptions, list_outage_lines
 from pcmklog.report.narrative.prose import join_sentences, say
 from pcmklog.report.narrative.timeline import list_event_lines
@@ -60,6 +61,7 @@ def write_narrative(case: Case, waterfall: Waterfall | None = None, *, has_timel
         "chain": join_sentences([write_chain(case), describe_leading_change(case, has_link=True)]),
         "outages": list_outage_lines(case),
         "downtime": summarize_downtime(case),
+        "longest_outage_s": _measure_longest(case),
         "fenced": [finding.node or "" for finding in case.fencings] or case.fenced,
         "is_established": case.cause is not None,
         "cause": write_cause(case),
@@ -74,6 +76,11 @@ def write_narrative(case: Case, waterfall: Waterfall | None = None, *, has_timel
     }
 
 
+def _measure_longest(case: Case) -> float | None:
+    lengths = [measure_outage(claim.outage)[1] for claim in case.report.outages]
+    return None if None in lengths else max(filter(None, lengths), default=0.0)
+
+
 def _write_cluster_narrative(
     stores: Mapping[str | None, Store], reports: Sequence[IncidentReport], stops: Sequence[Stops]
 ) -> ClusterNarrative:
@@ -85,6 +92,7 @@ def _write_cluster_narrative(
     interruptions, summary = list_interruptions(stops)
     return {
         "fencing": _describe_fencing(stores[None]) if None in stores else None,
+        "totals": summarize_incidents([Case(stores[report.cluster], report) for report in reports]),
         "interruptions": interruptions,
         "interruptions_summary": summary,
         "final_state": join_sentences(states),

@@ -52,19 +52,30 @@ def write_cause(case: Case) -> Prose:
 
 
 def _word_cause(case: Case, claim: AnyClaim) -> Prose:
-    sentence = word_claim(claim, case.report.find_line(claim))
+    line = case.report.find_line(claim)
+    sentence = word_claim(claim, line)
     if isinstance(claim, observed.ProgramLogged):
-        return join_sentences([make_sentence(unmarked(name_cause(claim))), sentence])
+        return make_sentence(unmarked(name_cause(claim))) or sentence
+    if isinstance(claim, concluded.EffectStands):
+        return join_sentences([sentence, word_link(claim)])
     return sentence
+
+
+def find_error(case: Case) -> observed.ProgramLogged | None:
+    """Return the message that the statement of an open cause quotes."""
+    errors = (claim for claim in case.report.select_graded("failure") if isinstance(claim, observed.ProgramLogged))
+    return next(errors, None) if case.cause is None else None
 
 
 def _describe_failure(case: Case) -> Prose:
     """Return the first failure with the error that explains it best."""
     failure = case.first_failure
     event = make_sentence(findings.word_lesson(failure, "cause")) or findings.word_event(failure)
-    errors = (claim for claim in case.report.select_graded("failure") if isinstance(claim, observed.ProgramLogged))
-    message = next((claim.quote for claim in errors), failure.quote if failure.lead and not failure.is_of_line else "")
-    return join_sentences([event, say("The error was <message>", message=quote(message)) if message else []])
+    if error := find_error(case):
+        line = case.report.find_line(error)
+        return join_sentences([event, add_citation(word_claim(replace(error, at=None), line), line)])
+    has_quote = failure.quote and (findings.word_lesson(failure, "event") or (failure.lead and not failure.is_of_line))
+    return join_sentences([event, say("The error was <message>", message=quote(failure.quote)) if has_quote else []])
 
 
 def write_explanation(case: Case) -> Prose:
@@ -136,10 +147,8 @@ def _list_usual_causes(case: Case) -> Iterator[Prose]:
 
 def list_factors(case: Case) -> list[Prose]:
     """Return what exposed or prolonged the fault, with the settings that decided how the cluster reacted."""
-    report, sentences = case.report, []
-    for claim in report.worse:
-        if claim not in select_barriers(case):
-            sentences.append(_word_factor(claim, report.find_line(claim)))
+    report, in_chain = case.report, select_barriers(case)
+    sentences = [_word_factor(claim, report.find_line(claim)) for claim in report.worse if claim not in in_chain]
     for told in report.decisions:
         if told.is_shown:
             proofs = (setting.proof for setting in told.decision.settings if setting.proof)

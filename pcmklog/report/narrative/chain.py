@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
@@ -20,11 +20,12 @@ from pcmklog.report.narrative.context import Case
 from pcmklog.report.narrative.prose import be, compose, drop_full_stop, join_sentences, make_sentence, say, unmarked
 from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.engine.causes import load_graph
-from pcmklog.state.resources.tables import IN_PLACE, Outage
+from pcmklog.state.resources.tables import IN_PLACE, MOVES, Outage
 from pcmklog.words import clock
 
 MAX_ACTS, MAX_TRIGGERS, MAX_FAILURES = 2, 2, 5
 UNKNOWN = "The logs do not show what caused the first failure."
+SAME_MOMENT_S = 1.0
 MOVE_S = 120.0  # from a trigger to the stop that it asks for
 
 
@@ -34,14 +35,18 @@ class _Link(NamedTuple):
     at: float
     sentence: Prose
     finding: Finding | None = None
+    is_cause: bool = False
 
 
 def write_chain(case: Case) -> Prose:
     """Return the chain of an incident."""
-    failures = _link_failures(case)
-    links = sorted([*_link_acts(case), *_link_triggers(case), *failures], key=lambda link: link.at)
-    sentences = [link.sentence for link in _add_cause(case, links)]
-    return join_sentences([*sentences, *_describe_response(case), *_describe_doubt(case)])
+    links = sorted([*_link_changes(case), *_link_triggers(case), *_link_failures(case)], key=_get_time)
+    links = _insert_responses(_add_cause(case, links), _link_responses(case))
+    return join_sentences([*(link.sentence for link in links), *_describe_end(case), *_describe_doubt(case)])
+
+
+def _get_time(link: _Link) -> float:
+    return link.at
 
 
 def list_acts(case: Case) -> list[AnyClaim]:
@@ -58,9 +63,15 @@ def select_barriers(case: Case) -> list[AnyClaim]:
     return [claim for claim in case.report.worse if isinstance(claim, observed.NoPlace)][:1] if is_down else []
 
 
-def _link_acts(case: Case) -> Iterator[_Link]:
-    for claim in list_acts(case)[:MAX_ACTS]:
-        yield _Link(coalesce(claim.at, -inf), word_claim(claim))
+def _link_changes(case: Case) -> Iterator[_Link]:
+    """Yield what was changed, and why that matters.  A tool's record of a change is left to the evidence."""
+    cause, acts = case.cause, list_acts(case)[:MAX_ACTS]
+    if not isinstance(cause, concluded.EffectStands):
+        yield from (_Link(coalesce(claim.at, -inf), word_claim(claim)) for claim in acts)
+        return
+    commands = [word_claim(claim) for claim in acts if isinstance(claim, observed.CommandRun)]
+    sentences = [*(commands or [word_claim(cause)]), word_mechanism(cause)]
+    yield _Link(coalesce(cause.at, -inf) - 1, join_sentences(sentences), is_cause=True)
 
 
 def _link_triggers(case: Case) -> Iterator[_Link]:
@@ -76,17 +87,31 @@ def _link_triggers(case: Case) -> Iterator[_Link]:
 def _describe_move(case: Case, since: float) -> Prose:
     """Return the orderly move or stop with which Pacemaker answered a trigger."""
     rows = [claim.outage for claim in case.main_outages if -1 <= claim.outage.began - since <= MOVE_S]
-    stopped = [row for row in rows if row.sign == "operation" and row.stopped is not None]
-    failures = (finding for finding in case.report.findings if finding.operation)
-    if not stopped or any(coalesce(finding.at, inf) <= stopped[0].began for finding in failures):
+    if not (stopped := [row for row in rows if _began_orderly(case, row)]):
         return []
     row, names = stopped[0], [one.resource for one in stopped]
-    starts = (one for one in case.report.findings if one.operation in ("start", "promote") and one.node != row.source)
-    target = next((one.node for one in starts if coalesce(one.at, -inf) >= row.began), None) or row.destination
-    if target in (None, row.source):
-        verb = "demoted" if row.role == "promoted" else "stopped"
-        return say("Pacemaker then <verb> `<names>` on `<node>`", verb=verb, names=names, node=row.source)
-    return say("Pacemaker then moved `<names>` from `<node>` to `<to>`", names=names, node=row.source, to=target or "")
+    if target := find_move_target(case, row):
+        return say("Pacemaker then moved `<names>` from `<node>` to `<to>`", names=names, node=row.source, to=target)
+    verb = "demote" if row.role == "promoted" else "stop"
+    return say("Pacemaker then began to <verb> `<names>` on `<node>`", verb=verb, names=names, node=row.source)
+
+
+def _began_orderly(case: Case, row: Outage) -> bool:
+    """Return whether Pacemaker began an outage by a stop, before any operation had failed."""
+    failures = (coalesce(finding.at, inf) for finding in case.report.findings if finding.operation)
+    is_first = row.reason in MOVES or all(row.began < at for at in failures)
+    return row.sign == "operation" and row.stopped is not None and is_first
+
+
+def find_move_target(case: Case, row: Outage) -> str | None:
+    """Return the node to which Pacemaker was moving a service when it stopped that service cleanly."""
+    failed = [finding for finding in case.report.findings if finding.operation and finding.at]
+    during = [one for one in failed if row.began <= coalesce(one.at, inf) <= coalesce(row.ended, inf)]
+    if not _began_orderly(case, row) or any(finding.node == row.source for finding in during):
+        return None
+    starts = (finding.node for finding in during if finding.operation in ("start", "promote"))
+    target = next(starts, row.destination if row.reason in MOVES else None)
+    return None if target == row.source else target
 
 
 def _list_failures(case: Case) -> list[Finding]:
@@ -123,30 +148,42 @@ def _link_failures(case: Case) -> list[_Link]:
 
 
 def _add_cause(case: Case, links: Sequence[_Link]) -> list[_Link]:
-    """Return the links with the cause and its mechanism, directly before the failure that they explain."""
+    """Return the links with the cause, connected to the failure that it explains."""
     cause, chain = case.cause, [*links]
-    if cause is None:
+    if cause is None or isinstance(cause, ACTS):
         return chain
-    mechanism = word_mechanism(cause)
     own = next((place for place, link in enumerate(chain) if link.finding and link.finding is cause.finding), None)
-    if isinstance(cause, observed.Found) and own is not None:
-        chain.insert(own + 1, _Link(inf, mechanism))
+    mechanism = [] if isinstance(cause, concluded.EffectStands) else word_mechanism(cause)
+    if own is not None and isinstance(cause, observed.Found):
+        chain[own] = chain[own]._replace(sentence=join_sentences([chain[own].sentence, mechanism]))
         return chain
     place = _find_explained(case, chain)
-    if isinstance(cause, concluded.EffectStands):
-        state = [] if list_acts(case) else word_claim(cause)
-        before = [
-            at for at, link in enumerate(chain) if link.finding is None and link.at <= coalesce(cause.at, -inf) + 1
-        ]
-        chain.insert(before[-1] + 1 if before else 0, _Link(inf, join_sentences([state, mechanism])))
-    elif mechanism:
-        chain.insert(place, _Link(inf, mechanism))
-    elif (because := word_because(cause)) and place < len(chain) and _explains_failure(case):
-        failure = drop_full_stop(chain[place].sentence)
-        chain[place] = _Link(inf, say("<failure> because <cause>", failure=failure, cause=because))
-    elif not isinstance(cause, ACTS):
-        chain.insert(place if _explains_failure(case) else len(chain), _Link(inf, word_claim(cause)))
+    if place is None:
+        is_said = any(link.is_cause for link in chain)
+        reason = say("The underlying cause was that <cause>", cause=because) if (because := word_because(cause)) else []
+        sentences = [] if is_said else [reason or word_claim(cause), mechanism]
+        return [*chain, _Link(max(map(_get_time, chain), default=inf), join_sentences(sentences))]
+    follows_cause = place > 0 and chain[place - 1].is_cause
+    chain[place] = chain[place]._replace(
+        sentence=_explain_failure(cause, chain[place], mechanism, follows_cause=follows_cause)
+    )
     return chain
+
+
+def _explain_failure(cause: AnyClaim, failure: _Link, mechanism: Prose, *, follows_cause: bool) -> Prose:
+    """Return the sentence on a failure together with its cause."""
+    finding, because = failure.finding, word_because(cause)
+    event = drop_full_stop(findings.word_event(finding)) if finding and findings.word_lesson(finding, "event") else []
+    if follows_cause:
+        return (
+            say("As a result, <event>", event=findings.word_timed(finding)) if finding and event else failure.sentence
+        )
+    if event and because:
+        return join_sentences([mechanism, say("<event> because <cause>", event=event, cause=because)])
+    if because:
+        return join_sentences([mechanism, failure.sentence, say("This happened because <cause>", cause=because)])
+    is_said = isinstance(cause, concluded.EffectStands)
+    return join_sentences([[] if is_said else word_claim(cause), mechanism, failure.sentence])
 
 
 def _explains_failure(case: Case) -> bool:
@@ -155,26 +192,49 @@ def _explains_failure(case: Case) -> bool:
     return not is_of_harm and not isinstance(case.cause, observed.NoPlace | concluded.TookOverUnfenced)
 
 
-def _find_explained(case: Case, chain: Sequence[_Link]) -> int:
-    """Return the place of the failure that the cause explains; the end of the chain if it explains only the harm."""
-    explained = case.report.prolonging
-    places = [place for place, link in enumerate(chain) if link.finding and explained in (None, link.finding)]
-    is_of_failure = explained is not None or _explains_failure(case)
-    return places[0] if places and is_of_failure else len(chain)
+def _find_explained(case: Case, chain: Sequence[_Link]) -> int | None:
+    """Return the place of the failure that the cause explains; None if it explains only the harm."""
+    cause = case.cause
+    failures = {place: link.finding for place, link in enumerate(chain) if link.finding}
+    user = cause.user if isinstance(cause, concluded.EffectStands) else ""
+    of_user = (place for place, finding in failures.items() if user in finding.resources and finding.operation)
+    prolonging = (place for place, finding in failures.items() if finding is case.report.prolonging)
+    first = [*failures][:1] if _explains_failure(case) else []
+    return next(iter((*of_user, *prolonging, *first)), None)
 
 
-def _describe_response(case: Case) -> Iterator[Prose]:
-    """Yield why the cluster reacts to such a fault as it does, and what it did."""
+def _link_responses(case: Case) -> Iterator[_Link]:
+    """Yield why the cluster reacts to such a fault as it does, and whom it fenced, each at its time."""
     report = case.report
     decided = {told.decision.entry for told in report.decisions if told.is_shown}
     rules = describe_reactions(report.findings, decided, has_outage=bool(report.outages))
-    yield from (unmarked(text) for text in rules)
-    if case.fencings:
-        nodes = [finding.node for finding in case.fencings if finding.node]
-        time = f" at {clock(get_time_of_effect(case.fencings[0]))}" if len(nodes) == 1 and case.fencings[0].at else ""
-        yield say("Node `<nodes>` <was> fenced<time>", nodes=nodes, was=be([*{*nodes}]), time=time)
+    firsts = {(finding.code, finding.variant): finding for finding in reversed(report.findings)}.values()
+    for finding in sorted(firsts, key=lambda own: coalesce(get_time_of_effect(own), -inf)):
+        causes = [other for other in report.findings if other.id in finding.caused_by]
+        before = describe_reactions(causes, set(), has_outage=True)
+        for text in describe_reactions([*causes, finding], set(), has_outage=True):
+            if text in rules and text not in before:
+                yield _Link(coalesce(get_time_of_effect(finding), inf), unmarked(text))
+    for nodes in [[finding.node for finding in case.fencings if finding.node]] if case.fencings else ():
+        at = get_time_of_effect(case.fencings[0])
+        time = f" at {clock(at)}" if len(nodes) == 1 and at else ""
+        sentence = say("Node `<nodes>` <was> fenced<time>", nodes=nodes, was=be([*{*nodes}]), time=time)
+        yield _Link(coalesce(at, inf), sentence)
+
+
+def _insert_responses(chain: Sequence[_Link], responses: Iterable[_Link]) -> list[_Link]:
+    """Return the chain with each response after the last link that is not clearly later."""
+    merged = [*chain]
+    for response in sorted(responses, key=_get_time):
+        earlier = [place for place, link in enumerate(merged) if link.at <= response.at + SAME_MOMENT_S]
+        merged.insert(earlier[-1] + 1 if earlier else len(merged), response)
+    return merged
+
+
+def _describe_end(case: Case) -> Iterator[Prose]:
+    """Yield what kept a service down, or how it came back."""
     yield from (make_sentence(name_claim(claim)) for claim in select_barriers(case))
-    yield from (word_claim(claim) for claim in report.repairs[:1])
+    yield from (word_claim(claim) for claim in case.report.repairs[:1])
     last = {claim.outage.resource: claim.outage for claim in sorted(case.main_outages, key=_get_begin)}
     over = [row for row in last.values() if row.ended is not None and row.target and not row.is_removed]
     for rows in [*group_rows(over, "target", "role").values()][:2]:
@@ -196,6 +256,8 @@ def _describe_recovery(rows: Sequence[Outage]) -> Prose:
         template = "Pacemaker started `<names>` again on `<node>` at <time>"
     else:
         template = "Pacemaker recovered `<names>` on `<node>` at <time>"
+    if len({int(one.ended or 0.0) for one in rows}) > 1:
+        template = template.replace(" at <time>", " by <time>")
     return say(template, names=names, was=be(names), node=row.target or "", time=clock(ended))
 
 

@@ -25,10 +25,13 @@ from pcmklog.report.narrative.prose import (
     unmarked,
 )
 from pcmklog.report.narrative.types import Prose
+from pcmklog.state.config.changes import Change
+from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.changes.as_activities import TOOLS
 from pcmklog.state.host.changes.change import LOGS_REQUESTS
-from pcmklog.words import NOBODY, PLACEHOLDER, clock
+from pcmklog.words import NOBODY, PLACEHOLDER, clock, join_first
 
+MAX_EDITS = 2
 ANONYMOUS = ("", "somebody")
 NAME_FIELDS = ("target", "need", "unit", "resource", "path", "device", "victim", "program", "source")
 
@@ -43,11 +46,28 @@ def word_command(user: str, text: str, tool: str = "") -> Prose:
     return compose("<who> <verb> <command>", who=subject, verb=verb, command=command(text))
 
 
+def word_act(act: object) -> Prose:
+    """Return a command or a change of the CIB as a clause; nothing for anything else."""
+    if isinstance(act, observed.CommandRun):
+        return word_command(act.user, act.quote, act.tool)
+    if isinstance(act, Activity):
+        is_typed = act.kind == "command" and not act.is_equivalent
+        return word_command(act.user, act.subject, act.tool) if is_typed else unmarked(act.text)
+    if isinstance(act, Change | observed.ConfigurationChanged):
+        subject = (
+            "the configuration was changed" if act.user in ANONYMOUS else "user `<user>` changed the configuration"
+        )
+        subject = "<user> changed the configuration" if " " in act.user else subject
+        edits = join_first(act.edits, MAX_EDITS, "; ")
+        return compose(f"{subject} (`<edits>`)" if edits else subject, user=act.user, edits=edits)
+    return []
+
+
 def name_claim(claim: AnyClaim, line: Evidence | None = None) -> Prose:
     """Return an act, an event or a logged message as a clause, without its time and node."""
     match claim:
-        case observed.CommandRun():
-            return word_command(claim.user, claim.quote, claim.tool)
+        case observed.CommandRun() | observed.ConfigurationChanged():
+            return word_act(claim)
         case observed.ProgramLogged():
             return _word_message(claim, line, node=None)
         case observed.PacemakerStarted():
@@ -71,14 +91,21 @@ def word_claim(claim: AnyClaim, line: Evidence | None = None) -> Prose:
             return _word_effect(claim)
         case concluded.KnownProblem():
             return say("<title>", title=unmarked(f"This matches a known problem: {describe_claim(claim)}"))
-        case observed.PacemakerStarted() | observed.ShutdownRequested():
-            return _add_time(name_claim(claim), claim.at)
-        case observed.Observed():
-            return _add_time(_add_node(name_claim(claim), claim.node), claim.at)
-        case _ if isinstance(claim, ACTS):
-            return _add_time(_add_node(name_claim(claim), claim.node), claim.at)
+        case _ if isinstance(claim, (*ACTS, observed.Observed, observed.PacemakerStarted, observed.ShutdownRequested)):
+            return _word_act(claim)
         case _:
             return make_sentence(word_entry(claim, "sentence") or name_claim(claim))
+
+
+def _word_act(claim: AnyClaim) -> Prose:
+    """Return something that was done, with its time and node."""
+    clause = name_claim(claim)
+    if isinstance(claim, observed.CommandRun):
+        return _add_time(_add_node(clause, claim.node), claim.at)
+    if isinstance(claim, observed.PacemakerStarted | observed.ShutdownRequested) or claim.node in (None, NOBODY):
+        return _add_time(clause, claim.at)
+    opening = "On `<node>`" if claim.at is None else "At <time> on `<node>`"
+    return say(f"{opening}, <clause>", time=clock(claim.at), node=claim.node or "", clause=clause)
 
 
 def _add_time(clause: Prose, at: float | None) -> Prose:

@@ -12,7 +12,7 @@ from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.story.links import cite_finding
 from pcmklog.model import Evidence, Line
 from pcmklog.report import wording
-from pcmklog.report.narrative.cause import list_causes
+from pcmklog.report.narrative.cause import find_error, list_causes
 from pcmklog.report.narrative.chain import list_acts
 from pcmklog.report.narrative.claims import word_claim
 from pcmklog.report.narrative.context import Case
@@ -45,11 +45,17 @@ def _list_proven(case: Case) -> Iterator[AnyClaim]:
     errors = [claim for claim in report.cause if isinstance(claim, observed.ProgramLogged) and claim.role == "cause"]
     quoted = {claim.evidence for claim in errors}
     yield from (claim for claim in list_causes(case) if claim.evidence not in quoted)
-    yield from errors[:2]
+    yield from (claim for claim in errors[:1] if claim is not find_error(case))
+    yield from (claim for claim in errors[1:2] if not (claim.is_symptom or _is_repeat(claim, errors[0], case.cause)))
     if not errors or case.cause is None:
         yield cite_finding(case.first_failure)
     if not errors and report.headline.finding not in case.fencings:
         yield report.headline
+
+
+def _is_repeat(error: observed.ProgramLogged, first: observed.ProgramLogged, cause: AnyClaim | None) -> bool:
+    """Return whether a second message adds little: the first is the cause, or both give the same reason."""
+    return first is cause or error.quote.rpartition(": ")[2] == first.quote.rpartition(": ")[2]
 
 
 def _word_proofs(case: Case, claim: AnyClaim) -> Iterator[tuple[Evidence, Prose]]:

@@ -13,6 +13,7 @@ from pcmklog.report.narrative.prose import be, compose, join_sentences, list_pro
 from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.state.resources.left_down import list_down_services
+from pcmklog.state.resources.tables import Outage
 from pcmklog.store import Store
 from pcmklog.words import clock
 
@@ -36,14 +37,22 @@ def write_final_state(store: Store, reports: Sequence[IncidentReport]) -> Prose:
     services = [state for state in states if isinstance(state, ServiceEndState)]
     nodes = [state for state in states if isinstance(state, NodeEndState)]
     clauses = [
-        [*_group_clauses(_list_service_states(store, services))],
-        [*_group_clauses(_list_node_states(store, nodes)), *_describe_online(store, nodes)],
+        *_group_clauses(_list_service_states(store, services)),
+        *_group_clauses(_list_node_states(store, nodes)),
+        *_describe_online(store, nodes),
     ]
-    if sum(map(len, clauses)) <= 2:
-        clauses = [[clause for own in clauses for clause in own]]
-    first, *others = [list_prose(own, ", and " if own[1:] else "") for own in clauses if own] or [[]]
-    sentences = [say("At the end of the logs, <states>", states=first) if first else [], *map(make_sentence, others)]
-    return join_sentences([_judge_outcome(store, reports, services), *sentences, *_list_remarks(store, reports, nodes)])
+    return join_sentences(
+        [_judge_outcome(store, reports), *_join_clauses(clauses), *_list_remarks(store, reports, nodes)]
+    )
+
+
+def _join_clauses(clauses: Sequence[Prose]) -> Iterator[Prose]:
+    """Yield the states as sentences.  The first two share one, unless either lists several names."""
+    has_lists = any(" and " in part for clause in clauses[:2] for part in clause if isinstance(part, str))
+    count = 1 if has_lists else 2
+    if clauses:
+        yield say("At the end of the logs, <states>", states=list_prose(clauses[:count], ", and "))
+    yield from map(make_sentence, clauses[count:])
 
 
 def is_restored(store: Store, reports: Sequence[IncidentReport]) -> bool:
@@ -55,25 +64,34 @@ def is_restored(store: Store, reports: Sequence[IncidentReport]) -> bool:
     return has_recovered and is_complete and all_members and all(state.is_well for state in states)
 
 
-def _judge_outcome(store: Store, reports: Sequence[IncidentReport], services: Sequence[ServiceEndState]) -> Prose:
+def _judge_outcome(store: Store, reports: Sequence[IncidentReport]) -> Prose:
     rows = [claim.outage for report in reports for claim in report.outages]
-    down = {name for state in services if state.place.state in ("down", "unpromoted") for name in state.resources}
-    is_several = len(reports) > 1
-    if any(row.ended is None and not row.is_removed and down.intersection(row.resources) for row in rows):
-        return ["Not all outages are over." if is_several else "The outage is not over."]
-    running = {name for state in services if state.is_well for name in state.resources}
-    if any(row.ended is None and not row.is_removed and not running.issuperset(row.resources) for row in rows):
-        return [f"The logs do not show whether {'all outages are' if is_several else 'the outage is'} over."]
-    if rows and (down or list_down_services(store)):
-        return [f"The {'outages' if is_several else 'outage'} ended, but not all services were running afterwards."]
     if rows:
-        return ["All outages are over." if is_several else "The outage is over."]
+        return _judge_outages(store, reports, rows)
     if any(report.incident.is_open for report in reports):
         return ["The problem is not resolved."]
     recovered = [report.incident.recovered for report in reports if _is_seen_recovered(report)]
     if len(recovered) == len(reports):
         return [f"The cluster had recovered by {clock(max(filter(None, recovered)))}."]
     return [] if is_excerpt(store) else ["The logs do not show whether the problem is resolved."]
+
+
+def _judge_outages(store: Store, reports: Sequence[IncidentReport], rows: Sequence[Outage]) -> Prose:
+    services = [state for report in reports for state in report.state if isinstance(state, ServiceEndState)]
+    down = {name for state in services if state.place.state in ("down", "unpromoted") for name in state.resources}
+    running = {name for state in services if state.is_well for name in state.resources}
+    unfinished = [row for row in rows if row.ended is None and not row.is_removed]
+    is_several = sum(bool(report.outages) for report in reports) > 1
+    outage = "the outage of `<names>`" if is_several else "the outage"
+    if lasting := [row.resource for row in unfinished if down.intersection(row.resources)]:
+        return say(f"{outage} is not over", names=lasting)
+    if unknown := [row.resource for row in unfinished if not running.issuperset(row.resources)]:
+        return say(f"The logs do not show whether {outage} is over", names=unknown)
+    if down or list_down_services(store):
+        return [f"The {'outages' if is_several else 'outage'} ended, but not all services were running afterwards."]
+    verdict = "All outages are over" if is_several else "The outage is over"
+    is_whole = all(state.is_well for report in reports for state in report.state)
+    return [f"{verdict}." if is_whole else f"{verdict}, but the cluster has not fully recovered."]
 
 
 def _is_seen_recovered(report: IncidentReport) -> bool:

@@ -65,12 +65,15 @@ def name_event(finding: Finding) -> Prose:
     return drop_full_stop(word_title(finding, has_time=False, has_quote=False))
 
 
+def word_timed(finding: Finding) -> Prose:
+    """Return what happened as a clause with its time; nothing if the rule has no such clause."""
+    clause, at = word_lesson(finding, "event"), get_time_of_effect(finding)
+    return compose("<event> at <time>", event=clause, time=clock(at)) if clause and at is not None else clause
+
+
 def word_event(finding: Finding) -> Prose:
     """Return what happened as a sentence with its time."""
-    clause, at = word_lesson(finding, "event"), get_time_of_effect(finding)
-    if not clause:
-        return word_title(finding, has_quote=False)
-    return make_sentence(clause) if at is None else say("<event> at <time>", event=clause, time=clock(at))
+    return make_sentence(word_timed(finding)) or word_title(finding, has_quote=False)
 
 
 def word_row(finding: Finding, node: str | None) -> Prose:

@@ -14,13 +14,13 @@ from pcmklog.incidents.claims.observed import (
     SecondaryMissing,
     ServiceDown,
 )
-from pcmklog.incidents.downtime import measure_downtime, was_cut_off
+from pcmklog.incidents.downtime import was_cut_off
 from pcmklog.incidents.outage_sentences import group_alike
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.report.data.waits import describe_main_wait
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.context import Case
-from pcmklog.report.narrative.lengths import count_seconds, has_exact_begin, spell_duration, spell_outage, spell_range
+from pcmklog.report.narrative.lengths import count_seconds, has_exact_begin, spell_duration, spell_outage, spell_total
 from pcmklog.report.narrative.prose import be, compose, date, drop_repeats, join_sentences, list_prose, say, unmarked
 from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.engine.causes import load_graph
@@ -29,16 +29,29 @@ from pcmklog.state.resources.tables import NO_WRITES, Outage
 from pcmklog.state.resources.waits import select_main_waits
 from pcmklog.words import clock, day, display_zone, is_other_day, times
 
+MAX_SERVICES = 4
 MAX_SENTENCES = 3  # on outages; the table has all
 
 
 def write_impact(case: Case) -> Prose:
     """Return the first paragraph of a post-mortem."""
-    if case.main_outages:
-        opening = [*_describe_outages(case)]
-    else:
-        opening = [_date_event(case), *_describe_no_outage(case)]
-    return join_sentences([*opening, *_describe_fencing(case)])
+    if not case.main_outages:
+        return join_sentences([_date_event(case), *_describe_no_outage(case), *_describe_fencing(case)])
+    return join_sentences([*_describe_outages(case), *_describe_fencing(case), _describe_other_outages(case)])
+
+
+def _describe_other_outages(case: Case) -> Prose:
+    """Return the outages of the incident that its fault did not cause, such as a failback."""
+    others = [claim for claim in case.report.outages if claim not in case.report.main_outages or not claim.is_of_fault]
+    rows = [claim.outage for claim in others]
+    if not rows:
+        return []
+    values = {"names": [row.resource for row in rows], "length": spell_total(rows[:1]) if not rows[1:] else ""}
+    length = " for <length>" if values["length"] else ""
+    if all(claim.is_aftermath for claim in others) and (node := rows[0].destination):
+        return say(f"Later, the move back to `<node>` interrupted `<names>`{length}", values, node=node)
+    when = "Before this fault" if all(claim.is_earlier for claim in others) else "Apart from that"
+    return say(f"{when}, `<names>` <was> also down{length}", values, was=be([*{row.resource for row in rows}]))
 
 
 def name_services(rows: Sequence[Outage]) -> Prose:
@@ -156,9 +169,9 @@ def _qualify_outage(claim: ServiceDown) -> Iterator[Prose]:
 def _describe_repeats(case: Case, claims: Sequence[ServiceDown], dating: _Dating) -> Prose:
     """Return the sentences on a service that was down several times."""
     rows = sorted((claim.outage for claim in claims), key=lambda row: row.began)
-    last, length = rows[-1], measure_downtime(rows)
+    last = rows[-1]
     template = f"<subject> {name_condition(claims[0])} {times(len(rows))}<day>"
-    total = spell_range(length.least, length.most) if length and last.ended is not None else ""
+    total = spell_total(rows)
     if last.ended is not None:
         template += " between <began> and <ended><zone>" + (", for <total> in total" if total else "")
     elif case.is_still_down(last):
@@ -256,13 +269,32 @@ def summarize_downtime(case: Case) -> Prose:
     """Return the services that were down with their durations, for a table of incidents."""
     phrases = []
     for name, rows in group_rows((claim.outage for claim in case.report.outages), "resource").items():
-        total = measure_downtime(rows)
         if any(row.ended is None for row in rows):
             is_down = any(map(case.is_still_down, rows))
             length = "until the end of the logs" if is_down else "no recovery logged"
-        elif rows[1:] and total:
-            length = f"{times(len(rows))}, {spell_range(total.least, total.most)}".rstrip(", ")
+        elif rows[1:]:
+            length = f"{times(len(rows))}, {spell_total(rows)}".rstrip(", ")
         else:
             length = spell_outage(rows[0])
         phrases.append(compose("`<name>` (<length>)" if length else "`<name>`", name=name, length=length))
     return list_prose(phrases)
+
+
+def summarize_incidents(cases: Sequence[Case]) -> Prose:
+    """Return how often and for how long each service was down in several incidents, those that are still down first."""
+    rows = [claim.outage for case in cases for claim in case.report.outages if not claim.outage.is_partial]
+    down = {
+        claim.outage.resource for case in cases for claim in case.report.outages if case.is_still_down(claim.outage)
+    }
+    services = sorted(group_rows(rows, "resource").items(), key=lambda pair: (pair[0] not in down, -len(pair[1])))
+    sentences = []
+    for name, own in services[:MAX_SERVICES]:
+        template = f"<service> was down {times(len(own))}"
+        if name in down:
+            template += ", the last time until the end of the logs" if own[1:] else ", until the end of the logs"
+        elif total := spell_total(own):
+            template += f", for {total}{' in total' if own[1:] else ''}"
+        sentences.append(say(template, service=name_services(own)))
+    if others := [name for name, _ in services[MAX_SERVICES:]]:
+        sentences.append(say("`<names>` <was> affected too", names=others, was=be(others)))
+    return join_sentences(sentences)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from pcmklog.incidents.downtime import MOMENT_S
 from pcmklog.state.resources.tables import Outage
 from pcmklog.words import DAYS_FROM_S, MINUTES_FROM_S
@@ -70,3 +72,15 @@ def spell_outage(outage: Outage) -> str:
     least, most = measure_outage(outage)
     is_estimate = least == most and least >= 1 and outage.basis != "seen"
     return f"about {spell_duration(least)}" if is_estimate else spell_range(least, most)
+
+
+def measure_total(outages: Sequence[Outage]) -> tuple[float, float | None]:
+    """Return the bounds of the sum of some outages, as a reader adds up their printed lengths."""
+    bounds = [*map(measure_outage, outages)]
+    longest = [most for _, most in bounds if most is not None]
+    return sum(least for least, _ in bounds), sum(longest) if len(longest) == len(bounds) else None
+
+
+def spell_total(outages: Sequence[Outage]) -> str:
+    """Return that sum; empty if an outage is not over, or the logs give no bound."""
+    return "" if any(row.ended is None for row in outages) else spell_range(*measure_total(outages))

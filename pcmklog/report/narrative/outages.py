@@ -30,6 +30,11 @@ from pcmklog.store import Store
 from pcmklog.words import clock
 
 MAX_ROWS = 40
+NODE_EVENTS = {"paused": "was paused", "node lost": "dropped out of the cluster"}
+LAST_RESORTS = {
+    "failed": "The service failed on `<node>`",
+    "recovery": "Pacemaker stopped the service on `<node>` as part of a recovery",
+}
 FAILURE_S = 130.0  # by which the begin of a failed operation may precede the outage; above the usual timeouts
 
 
@@ -85,26 +90,23 @@ def _find_reason(case: Case, claims: Sequence[ServiceDown]) -> Prose:
     row = claims[0].outage
     if row.reason == "failback":
         return _describe_orderly(case.store, row, None)
-    if row.cause == "paused":
-        return say("`<node>` was paused while the service was running there", node=row.source)
+    failures = [make_sentence(findings.name_event(finding)) for finding in list_failures(case, claims)[:2]]
+    if occasion := _explain_loss(row) or (_explain_stop(case, row) if row.cause == "stopped" else []):
+        return join_sentences([occasion, *failures[:1]])
+    if failures:
+        return join_sentences(failures)
+    if row.cause in LAST_RESORTS:
+        return say(LAST_RESORTS[row.cause], node=row.source)
+    return _describe_orderly(case.store, row, None)
+
+
+def _explain_loss(row: Outage) -> Prose:
+    """Return what happened to the node of a service, if that is why the service was down."""
     if row.cause == NO_WRITES:
         why = "waited for its secondary" if row.sign == "secondary lost" else "could not store its data"
         return say("The primary on `<node>` <why>", node=row.source, why=why)
-    failures = [make_sentence(findings.name_event(finding)) for finding in list_failures(case, claims)[:2]]
-    if row.reason == "fencing" and not failures:
-        return say("`<node>` was fenced while the service was running there", node=row.source)
-    if row.cause == "node lost":
-        lost = say("`<node>` dropped out of the cluster while the service was running there", node=row.source)
-        return join_sentences([lost, *failures[:1]])
-    if row.cause == "stopped" and (stop := _explain_stop(case, row)):
-        return join_sentences([stop, *failures[:1]])
-    if failures:
-        return join_sentences(failures)
-    if row.cause == "failed":
-        return say("The service failed on `<node>`", node=row.source)
-    if row.cause == "recovery":
-        return say("Pacemaker stopped the service on `<node>` as part of a recovery", node=row.source)
-    return _describe_orderly(case.store, row, None)
+    what = "was fenced" if row.sign == "fencing" else NODE_EVENTS.get(row.cause)
+    return say("`<node>` <what> while the service was running there", node=row.source, what=what) if what else []
 
 
 def list_failures(case: Case, claims: Sequence[ServiceDown]) -> list[Finding]:

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 
 from pcmklog.incidents.claims import concluded, observed
-from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.first_failure import is_restated
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.story.entry import (
@@ -20,9 +19,10 @@ from pcmklog.incidents.story.entry import (
 from pcmklog.incidents.story.links import cite_finding, list_links
 from pcmklog.model import Finding
 from pcmklog.report.narrative import findings
-from pcmklog.report.narrative.claims import name_claim, word_command, word_entry
+from pcmklog.report.narrative.chain import find_move_target
+from pcmklog.report.narrative.claims import name_claim, word_act, word_entry
 from pcmklog.report.narrative.context import Case
-from pcmklog.report.narrative.prose import be, locate, make_sentence, say, unmarked
+from pcmklog.report.narrative.prose import be, locate, make_sentence, say
 from pcmklog.report.narrative.types import EventLine, Prose
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.resources.tables import NO_WRITES
@@ -30,6 +30,11 @@ from pcmklog.words import NOBODY, format_iso
 
 MAX_ROWS = 12  # further rows are added only for outages, fencing operations and recoveries
 MAX_MILESTONES = 40
+SAME_ACT_S = 2.0
+REJOINING = """
+select id from event where kind = 'node.state' and (fields->>'state') = 'member' and (fields->>'node') = ?
+  and ts between ? and ? order by ts, id limit 1
+"""
 IMPORTANCE = ("cause", "trigger", "exposure", "repair", "fault", "left", "work", "up", "booted", "start", "consequence")
 """The kinds of entries that can be rows; if there are too many, the last kinds are dropped first."""
 ORDER = (
@@ -86,7 +91,7 @@ def _list_entries(case: Case) -> Iterator[StoryEntry]:
         elif isinstance(entry.subject, observed.Found):
             if _is_event(case, entry.subject.finding, is_detail=entry.is_detail):
                 yield entry._replace(kind="fault") if entry.kind == "worse" else entry
-        elif not _repeats_act(case, entry):
+        elif not _is_repeat(case, entry):
             yield entry
 
 
@@ -98,16 +103,25 @@ def _make_entry(group: StoryEntry, claim: observed.Found) -> StoryEntry:
 def _is_event(case: Case, finding: Finding | None, *, is_detail: bool) -> bool:
     if finding is None:
         return False
+    if any(fencing.id in finding.caused_by for fencing in case.fencings) and finding not in case.path:
+        return False  # every fencing operation takes its node out of the cluster
     is_milestone = finding.code in load_story_table()["milestones"]
     return not is_detail or is_milestone or finding in case.path or finding in case.fencings
 
 
-def _repeats_act(case: Case, entry: StoryEntry) -> bool:
-    """Return whether a conclusion only describes the effect of a command that has a row of its own."""
-    if not isinstance(entry.subject, concluded.EffectStands | concluded.ParameterChanged):
-        return False
-    acts = (claim for claim in case.report.list_reasons() if isinstance(claim, ACTS) and claim.at)
-    return any(abs((claim.at or 0.0) - (entry.at or 0.0)) <= 2 for claim in acts)
+def _is_repeat(case: Case, entry: StoryEntry) -> bool:
+    """Return whether another row says the same: a command stands for its effect, and an effect for a tool's record."""
+    claim, reasons = entry.subject, case.report.list_reasons()
+    if isinstance(claim, concluded.EffectStands | concluded.ParameterChanged):
+        others = [one for one in reasons if isinstance(one, observed.CommandRun | observed.ConfigurationChanged)]
+        times = [one.at for one in others if one.at]
+    elif isinstance(claim, observed.HostRecorded) and entry.kind == "cause":
+        times = [
+            one.at for one in reasons if isinstance(one, concluded.EffectStands) and one.role == "cause" and one.at
+        ]
+    else:
+        times = []
+    return any(abs(at - (entry.at or 0.0)) <= SAME_ACT_S for at in times)
 
 
 def _drop_restated(entries: Iterable[StoryEntry]) -> Iterator[StoryEntry]:
@@ -128,8 +142,9 @@ def _write_row(case: Case, entry: StoryEntry) -> EventLine | None:
     text = _word_entry(case, entry, node)
     at = entry.at
     if isinstance(subject, observed.NodeReturned) and subject.absence.rejoined and not subject.lacks_pacemaker:
-        is_own_line = subject.absence.booted is None
-        at, line = subject.absence.rejoined, line if is_own_line else None
+        at = subject.absence.rejoined
+        joining = case.store.one(REJOINING, subject.absence.node, at - SAME_ACT_S, at + SAME_ACT_S)
+        line = case.report.read_line(joining.id) if joining else None
     if not text or (stamp := format_iso(at)) is None:
         return None
     is_fencing = isinstance(subject, observed.Found) and subject.finding in case.fencings
@@ -148,7 +163,7 @@ def _word_entry(case: Case, entry: StoryEntry, node: str | None) -> Prose:
     """Return an event without its time; nothing for a state or a conclusion, which is no event."""
     match subject := entry.subject:
         case WentDown():
-            return _word_begin(subject)
+            return _word_begin(case, subject)
         case CameBack():
             state = {"promoted": "promoted", NO_WRITES: "completing writes"}.get(subject.role, "running")
             state = state if subject.is_seen else f"found {state}"
@@ -158,44 +173,41 @@ def _word_entry(case: Case, entry: StoryEntry, node: str | None) -> Prose:
         case NodeLeft(order=None):
             return ["The cluster software was stopped." if subject.is_complete else "The node began to shut down."]
         case NodeLeft(order=Activity() as order) | (Activity() as order):
-            is_typed = order.kind == "command" and not order.is_equivalent
-            return make_sentence(
-                word_command(order.user, order.subject, order.tool) if is_typed else unmarked(order.text)
-            )
-        case Claim():
-            return _word_claim(case, entry, node)
+            return make_sentence(word_act(order))
         case _:
-            return []
+            return _word_claim(case, entry, node)
 
 
-def _word_begin(down: WentDown) -> Prose:
+def _word_begin(case: Case, down: WentDown) -> Prose:
     what = "may have gone down" if down.is_doubted else "went down"
     what = {"promoted": "lost the promoted instance", NO_WRITES: "stopped completing writes"}.get(down.role, what)
+    rows = (claim.outage for claim in case.report.outages if claim.outage.latest == down.latest)
+    row = next((own for own in rows if own.resource in down.services), None)
+    if row and (target := find_move_target(case, row)):
+        return say("`<names>` <what> for the move to `<node>`", names=down.services, what=what, node=target)
     return say("`<names>` <what>", names=down.services, what=what)
 
 
 def _word_claim(case: Case, entry: StoryEntry, node: str | None) -> Prose:
-    match claim := entry.subject:
-        case observed.Found():
-            return findings.word_row(claim.finding, node)
-        case observed.NodeReturned():
-            if claim.lacks_pacemaker:
-                return ["Corosync started again, but Pacemaker did not."]
-            return ["The node booted." if claim.absence.rejoined is None else "The node rejoined the cluster."]
-        case observed.PacemakerStarted() if claim.nodes == (node,):
-            return ["Pacemaker started."]
-        case observed.ShutdownRequested():
-            return ["Pacemaker was asked to shut down."]
-        case concluded.EffectStands():
-            return make_sentence(word_entry(claim, "text"))
-        case observed.ProgramLogged():
-            is_first_error = claim is next((one for one in case.report.cause if type(one) is type(claim)), None)
-            return make_sentence(name_claim(claim, case.report.find_line(claim))) if is_first_error else []
-        case observed.Observed() | observed.PacemakerStarted() | observed.CommandRun():
-            return make_sentence(name_claim(claim))
-        case observed.HostRecorded() | observed.ConfigurationChanged():
-            return make_sentence(name_claim(claim))
-        case _ if isinstance(claim, concluded.Conclusion):
-            return make_sentence(word_entry(claim, "event"))
-        case _:
-            return []
+    claim = entry.subject
+    if isinstance(claim, observed.Found):
+        return findings.word_row(claim.finding, node)
+    if isinstance(claim, observed.ProgramLogged):
+        return make_sentence(name_claim(claim, case.report.find_line(claim))) if claim is case.cause else []
+    if own := _word_node_event(claim, node):
+        return [own]
+    if isinstance(claim, (*ACTS, observed.Observed, observed.PacemakerStarted)):
+        return make_sentence(name_claim(claim))
+    if isinstance(claim, concluded.Conclusion):
+        return make_sentence(word_entry(claim, "text" if isinstance(claim, concluded.EffectStands) else "event"))
+    return []
+
+
+def _word_node_event(claim: object, node: str | None) -> str:
+    if isinstance(claim, observed.NodeReturned):
+        if claim.lacks_pacemaker:
+            return "Corosync started again, but Pacemaker did not."
+        return "The node booted." if claim.absence.rejoined is None else "The node rejoined the cluster."
+    if isinstance(claim, observed.PacemakerStarted) and claim.nodes == (node,):
+        return "Pacemaker started."
+    return "Pacemaker was asked to shut down." if isinstance(claim, observed.ShutdownRequested) else ""

@@ -34,6 +34,8 @@ def write_title(case: Case) -> tuple[Prose, Prose]:
         word = "because" if _is_linked(case, failure) else "after"
     if not reason or reason == effect:
         return capitalize(effect), capitalize(effect)
+    if reason[0] == effect[0] and len(case.main_outages) == 1 and not case.fenced and isinstance(reason[0], dict):
+        reason = ["it", *reason[1:]] if reason[0]["kind"] == "name" and " and " not in reason[1:2] else reason
     return capitalize(compose("<effect> <word> <reason>", effect=effect, word=word, reason=reason)), capitalize(effect)
 
 

@@ -65,6 +65,7 @@ class Narrative(TypedDict):
     chain: Prose  # how each event led to the next
     outages: list[OutageLine]
     downtime: Prose  # for a table of incidents
+    longest_outage_s: float | None  # null if an outage has no known end
     fenced: list[str]
     is_established: bool
     cause: Prose  # or else the first failure
@@ -89,6 +90,7 @@ class ClusterNarrative(TypedDict):
     """What is said once about all incidents of a report."""
 
     fencing: Fencing | None
+    totals: Prose  # of the outages of each service
     interruptions: list[OutageLine]  # that belong to no incident
     interruptions_summary: Prose
     final_state: Prose

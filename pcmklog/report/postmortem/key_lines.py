@@ -8,6 +8,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.leads.lead import ContentDiffers, FileWritten, Lead, LinesDiffer, NewLine
 from pcmklog.incidents.leads.wording import describe_subject
 from pcmklog.model import Evidence, Finding
+from pcmklog.report.narrative.claims import word_act
 from pcmklog.report.postmortem.types import Entry, make_entry
 from pcmklog.report.quotations import format_message
 from pcmklog.words import format_iso
@@ -27,7 +28,8 @@ def write_key_lines(report: IncidentReport) -> Iterator[Entry]:
             continue
         if not isinstance(lead.subject, NewLine | Finding):
             own = [lines.pop(0)._asdict()] if lines and lead.proof is not None else []
-            yield make_entry(describe_subject(lead.subject), own, at=at)
+            entry = make_entry(describe_subject(lead.subject), own, at=at)
+            yield entry | {"clause": clause} if (clause := word_act(lead.subject)) else entry
         for line in sorted(lines, key=lambda line: (line.file, line.line)):
             message = format_message(line.text).split(": ", 1)[-1]  # several logs have it, with other prefixes
             if not any(message.endswith(other) or other.endswith(message) for other in known):

@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Mapping
 from typing import Any, Literal, NotRequired, TypedDict
 
-from pcmklog.report.narrative.types import ClusterNarrative, Narrative
+from pcmklog.report.narrative.types import ClusterNarrative, Narrative, Prose
 from pcmklog.report.postmortem.plan_parts import PlanStep
 
 Part = Literal[
@@ -67,6 +67,7 @@ class Entry(TypedDict):
     basis: str | None  # of the claim: logged, inferred, same time, not in the logs, or notes
     mark: int | None  # the number of its entry in the timeline, and of its mark in the picture
     grade: NotRequired[str | None]  # under `cause`: cause, failure or suspect
+    clause: NotRequired[Prose]  # under `key_lines`: the text with typed names
     test: NotRequired[str]  # of a suspect: the step that would decide
     for_customer: NotRequired[str]  # its words in `--format postmortem`, where they differ
     brief: NotRequired[str]  # its words on the first screen, where they differ; empty if it `is_omitted`
