@@ -84,7 +84,8 @@ class Account:
     def cause(self) -> list[Block]:
         """The cause sentence, or else the first failure."""
         if not self.is_overruled:
-            return make_paragraphs(self.writer.resolve(self.narrative["cause"]))
+            parts = map(self.writer.resolve, (self.narrative["cause"], self.narrative["error"]))
+            return make_paragraphs(join_texts(*parts))
         if not self.is_concluded:
             return make_paragraphs(plain(self.incident["not_established"]))
         texts = (entry for entry in self.incident["cause"] if not _is_citation(entry))
@@ -160,6 +161,7 @@ def _read_entries(incident: Incident) -> Narrative:
         "is_established": is_established,
         "cause": _join_entries(causes) if is_established else title,
         "explanation": _join_entries(incident.get("grounds", ())),
+        "error": [],
         "leading_change": [],
         "changes": None,
         "evidence": [_quote_line(line) for line in proofs],

@@ -52,7 +52,7 @@ def describe_software(report: Report) -> str:
 
 def _drop_estimates(versions: Iterable[str]) -> list[str]:
     known = [*versions]
-    return [version for version in known if not version.endswith("(estimated)")] or known
+    return [version for version in known if not version.endswith("(estimated)")] or known[:1]
 
 
 def describe_period(report: Report) -> str:

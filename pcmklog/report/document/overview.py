@@ -133,8 +133,10 @@ def _write_row(writer: Writer, group: Sequence[Account], labels: Mapping[str, st
     return TableRow([plain(labels[first.incident["id"]]), plain(when), downtime or plain("none"), fenced, cause])
 
 
-def describe_cause_briefly(account: Account) -> Text:
+def describe_cause_briefly(account: Account, *, has_error: bool = True) -> Text:
     """Return the first paragraph of the root cause; if that is not established, with words that say so."""
     text = next((block.text for block in account.cause if isinstance(block, Paragraph)), [])
+    if not (has_error or account.is_overruled):
+        text = account.writer.resolve(account.narrative["cause"])
     is_said = spell_plainly(text).startswith("Not established")
     return text if account.is_established or is_said else join_texts(plain("Not established."), text)

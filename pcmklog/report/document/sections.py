@@ -106,7 +106,14 @@ def _list_quotations(account: Account) -> set[str]:
     """Return the messages and the places of the lines that other sections have."""
     narrative = account.narrative
     changes = narrative["changes"]["changes"] if narrative["changes"] else []
-    texts = (narrative["cause"], narrative["chain"], *narrative["evidence"], *narrative["possible_causes"], *changes)
+    texts = (
+        narrative["cause"],
+        narrative["error"],
+        narrative["chain"],
+        *narrative["evidence"],
+        *narrative["possible_causes"],
+        *changes,
+    )
     pieces = [piece for text in texts for piece in account.writer.resolve(text)]
     quoted = {piece.text.rstrip("…") for piece in pieces if piece.kind in ("quote", "command")}
     return quoted | {facts.format_location(piece.line) for piece in pieces if piece.line}

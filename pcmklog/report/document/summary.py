@@ -66,12 +66,18 @@ def _repeat_result(result: Text) -> list[Block]:
 
 def _write_answers(account: Account, impact: Text, final_state: Text) -> Iterator[Block]:
     """Yield the three short answers, and the rest of an author's cause."""
-    change = account.list_unless_overruled([account.narrative["leading_change"]])
-    cause = join_texts(overview.describe_cause_briefly(account), *change)
+    narrative = account.narrative
+    change = account.list_unless_overruled([narrative["leading_change"]])
+    cause = join_texts(overview.describe_cause_briefly(account, has_error=not _postpones_error(account)), *change)
     fields = {"Impact": impact, "Root cause": cause, "Final state": final_state}
     yield Fields([(label, text) for label, text in fields.items() if text])
     yield from account.cause[1:]
     yield from make_paragraphs(plain(account.incident.get("attribution", "")), tone="quiet")
+
+
+def _postpones_error(account: Account) -> bool:
+    """Return whether the error follows under "Explanation", because a change is the better short answer."""
+    return bool(account.narrative["leading_change"]) and not account.is_overruled
 
 
 def _write_single(account: Account, small: Sequence[Account], *, details: bool) -> Iterator[Block]:
@@ -98,9 +104,9 @@ def _explain(account: Account, *, details: bool) -> Iterator[Block]:
     """Yield the chain, the general rule, and the sections that support the cause."""
     writer = account.writer
     consequences = [] if account.has_noted_impact else map(writer.resolve, account.narrative["consequences"])
-    yield from make_section(
-        "Explanation", make_paragraphs(account.chain, account.explanation, join_texts(*consequences))
-    )
+    error = writer.resolve(account.narrative["error"]) if _postpones_error(account) else []
+    texts = account.chain, join_texts(error, account.explanation), join_texts(*consequences)
+    yield from make_section("Explanation", make_paragraphs(*texts))
     waterfall = account.incident.get("waterfall")
     if waterfall and waterfall.get("is_first_fault") and not facts.is_excerpt(writer.report):
         from pcmklog.report.document.comparison import write_comparison  # noqa: PLC0415 - few incidents have one

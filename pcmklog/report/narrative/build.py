@@ -8,7 +8,13 @@ from pcmklog.database.internal_errors import contain_errors
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.report.data.planned import Stops
-from pcmklog.report.narrative.cause import list_factors, list_possible_causes, write_cause, write_explanation
+from pcmklog.report.narrative.cause import (
+    list_factors,
+    list_possible_causes,
+    write_cause,
+    write_error,
+    write_explanation,
+)
 from pcmklog.report.narrative.chain import write_chain
 from pcmklog.report.narrative.changes import (
     describe_leading_change,
@@ -65,6 +71,7 @@ def write_narrative(case: Case, waterfall: Waterfall | None = None, *, has_timel
         "fenced": [finding.node or "" for finding in case.fencings] or case.fenced,
         "is_established": case.cause is not None,
         "cause": write_cause(case),
+        "error": write_error(case),
         "leading_change": describe_leading_change(case, has_link=False),
         "explanation": write_explanation(case),
         "changes": write_changes(case),

@@ -47,7 +47,8 @@ def list_causes(case: Case) -> list[AnyClaim]:
 def write_cause(case: Case) -> Prose:
     """Return the cause sentence, or the first failure if the cause is not established."""
     if case.cause is None:
-        return _describe_failure(case)
+        failure = case.first_failure
+        return make_sentence(findings.word_lesson(failure, "cause")) or findings.word_event(failure)
     return join_sentences(_word_cause(case, claim) for claim in list_causes(case))
 
 
@@ -67,15 +68,16 @@ def find_error(case: Case) -> observed.ProgramLogged | None:
     return next(errors, None) if case.cause is None else None
 
 
-def _describe_failure(case: Case) -> Prose:
-    """Return the first failure with the error that explains it best."""
+def write_error(case: Case) -> Prose:
+    """Return the error that explains the first failure best, if the cause is not established."""
     failure = case.first_failure
-    event = make_sentence(findings.word_lesson(failure, "cause")) or findings.word_event(failure)
     if error := find_error(case):
         line = case.report.find_line(error)
-        return join_sentences([event, add_citation(word_claim(replace(error, at=None), line), line)])
-    has_quote = failure.quote and (findings.word_lesson(failure, "event") or (failure.lead and not failure.is_of_line))
-    return join_sentences([event, say("The error was <message>", message=quote(failure.quote)) if has_quote else []])
+        return add_citation(word_claim(replace(error, at=None), line), line)
+    is_left_out = findings.word_lesson(failure, "event") or (failure.lead and not failure.is_of_line)
+    if case.cause is None and failure.quote and is_left_out and not findings.word_lesson(failure, "cause"):
+        return say("The error was <message>", message=quote(failure.quote))
+    return []
 
 
 def write_explanation(case: Case) -> Prose:

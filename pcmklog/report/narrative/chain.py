@@ -10,7 +10,7 @@ from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.conclusions import describe_reactions
 from pcmklog.incidents.first_failure import is_restated
-from pcmklog.incidents.grades import ACTS
+from pcmklog.incidents.grades import ACTS, is_symptom
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.story.entry import load_story_table
 from pcmklog.model import Finding
@@ -159,7 +159,7 @@ def _add_cause(case: Case, links: Sequence[_Link]) -> list[_Link]:
         return chain
     place = _find_explained(case, chain)
     if place is None:
-        is_said = any(link.is_cause for link in chain)
+        is_said = any(link.is_cause for link in chain) or _is_restated_error(case)
         reason = say("The underlying cause was that <cause>", cause=because) if (because := word_because(cause)) else []
         sentences = [] if is_said else [reason or word_claim(cause), mechanism]
         return [*chain, _Link(max(map(_get_time, chain), default=inf), join_sentences(sentences))]
@@ -168,6 +168,11 @@ def _add_cause(case: Case, links: Sequence[_Link]) -> list[_Link]:
         sentence=_explain_failure(cause, chain[place], mechanism, follows_cause=follows_cause)
     )
     return chain
+
+
+def _is_restated_error(case: Case) -> bool:
+    """Return whether the cause only quotes an error for the first failure, which is a fault of the machine."""
+    return isinstance(case.cause, observed.ProgramLogged) and not is_symptom(case.path[0])
 
 
 def _explain_failure(cause: AnyClaim, failure: _Link, mechanism: Prose, *, follows_cause: bool) -> Prose:

@@ -69,6 +69,7 @@ class Narrative(TypedDict):
     fenced: list[str]
     is_established: bool
     cause: Prose  # or else the first failure
+    error: Prose  # of that failure
     leading_change: Prose  # the first of `changes`, if it shares an object with the failure
     explanation: Prose
     changes: ChangeList | None
