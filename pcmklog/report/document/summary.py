@@ -53,7 +53,7 @@ def build_summary(report: Report, *, details: bool = False) -> Document:
     title = end_sentence(main[0].title)
     if main[1:]:
         body = [*_write_several(writer, accounts, details=details)]
-        result = [*overview.name_incidents(writer), *plain(". The most urgent: "), *title]
+        result = join_texts(overview.name_incidents(writer), title, separator=". The most urgent: ")
     else:
         body, result = [*_write_single(main[0], small, details=details)], title
     closing = [*_write_background(writer, accounts, details=details), *_write_hints(writer, accounts, details=details)]

@@ -60,7 +60,8 @@ def list_acts(case: Case) -> list[AnyClaim]:
 def select_barriers(case: Case) -> list[AnyClaim]:
     """Return the contributing factors that belong in the chain, because they kept a service down."""
     is_down = any(claim.outage.ended is None for claim in case.main_outages)
-    return [claim for claim in case.report.worse if isinstance(claim, observed.NoPlace)][:1] if is_down else []
+    barriers: list[AnyClaim] = [claim for claim in case.report.worse if isinstance(claim, observed.NoPlace)]
+    return barriers[:1] if is_down else []
 
 
 def _link_changes(case: Case) -> Iterator[_Link]:

@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 from pcmklog.incidents.since_success import sentences
-from pcmklog.incidents.since_success.value import CommandRan, JobRan, NodeRebooted, RankedChange
-from pcmklog.model import Evidence
+from pcmklog.incidents.since_success.value import CommandRan, FileModified, JobRan, NodeRebooted, RankedChange
 from pcmklog.report.narrative.claims import word_command
 from pcmklog.report.narrative.context import Case
 from pcmklog.report.narrative.prose import (
@@ -65,7 +64,8 @@ def list_change_events(case: Case) -> list[EventLine]:
     change = find_leading_change(case)
     if change is None or (at := format_iso(change.at)) is None:
         return []
-    line = case.report.read_line(change.proof)
+    is_about_file = isinstance(change.act, FileModified) and not change.tool
+    line = None if is_about_file else case.report.read_line(change.proof)
     row: EventLine = {
         "at": at,
         "node": None if change.node == NOBODY else change.node,
@@ -88,7 +88,8 @@ def _word_row(change: RankedChange) -> Prose:
 
 
 def _word_statement(case: Case, statement: sentences.Statement) -> Prose:
-    line: Evidence | None = None if statement.proof is None else case.report.read_line(statement.proof)
+    is_cited = not statement.is_about_file  # the first line of a file proves nothing, and may be a key
+    line = case.report.read_line(statement.proof) if is_cited and statement.proof is not None else None
     first, *others = map(_word_sentence, statement.sentences)
     return join_sentences([add_citation(first, line), *others])
 

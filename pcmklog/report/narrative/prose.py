@@ -113,7 +113,8 @@ def list_names(names: Iterable[str], most: int = MAX_NAMES) -> Prose:
     ordered = sorted(set(names), key=natural)
     if len(ordered) <= most + 1:
         return list_prose([name(own)] for own in ordered)
-    return list_prose([*([name(own)] for own in ordered[:most]), [f"{len(ordered) - most} others"]])
+    shown: list[Prose] = [[name(own)] for own in ordered[:most]]
+    return list_prose([*shown, [f"{len(ordered) - most} others"]])
 
 
 def list_prose(items: Iterable[Prose], last: str = " and ") -> Prose:

@@ -1,0 +1,165 @@
+"""The document behind the summary and the post-mortem, and its renderers."""
+
+import copy
+import re
+
+import pytest
+from markdown_it import MarkdownIt
+
+from pcmklog.report import render, use_report_zone
+from pcmklog.report.document.model import Code, Document, Items, Paragraph, Piece, Section, Table, TableRow, plain
+from pcmklog.report.document.names import mark_names
+from pcmklog.report.document.postmortem import build_postmortem
+from pcmklog.report.markdown import document as markdown
+from pcmklog.report.narrative.prose import compose, quote, say
+from pcmklog.report.text import document as terminal
+from pcmklog.report.text import summary
+from pcmklog.words import COMMAND
+from tests.support.paths import SAMPLES
+from tests.support.reports import sample_report
+
+LATE_DATABASE = SAMPLES / "ordering/late-database.tar.xz"
+FENCED = SAMPLES / "bundles/corosync3-killed-and-fenced.tar.gz"
+PLUGIN = SAMPLES / "bundles/plugin-v0-with-v1.tar.bz2"
+TRIO = SAMPLES / "trials/trio/trio-logs.tar.xz"
+HOSTILE = "a`b|c *d* <b>e</b> [f](g) \x1b[31m @h"
+
+
+def list_sections(blocks):
+    return {"".join(piece.text for piece in one.heading): one.blocks for one in blocks if isinstance(one, Section)}
+
+
+def build(bundle):
+    report = sample_report(bundle)
+    with use_report_zone(report):
+        return list_sections(build_postmortem(report).blocks)
+
+
+def spell(cell):
+    return "".join(piece.text for piece in cell)
+
+
+def fold(text):
+    return " ".join(text.replace("\\\n", " ").replace("`", "").split())
+
+
+def test_a_value_is_never_read_as_a_template():
+    assert compose("`<node>` logged <text>", node="<text>", text=quote("`<node>`")) == [
+        {"kind": "name", "text": "<text>"},
+        " logged ",
+        {"kind": "quote", "text": "`<node>`"},
+    ]
+
+
+def test_a_node_without_a_name_is_not_called_localhost():
+    assert say("Node `<node>` was fenced", node="localhost") == ["This node was fenced."]
+
+
+def test_several_nodes_are_listed_in_natural_order():
+    names = [part["text"] for part in say("Node `<nodes>`", nodes=["n10", "n2"]) if isinstance(part, dict)]
+    assert names == ["n2", "n10"]
+
+
+@pytest.mark.parametrize(
+    ("text", "marked"),
+    [
+        ("Take a backup of backup on n1.", ["backup", "n1"]),
+        ("See /etc/hosts, two_node and token=3000.", ["/etc/hosts", "two_node", "token=3000"]),
+        ('It logged "n1 is down".', []),
+    ],
+)
+def test_names_are_highlighted_without_changing_the_text(text, marked):
+    pieces = [*mark_names(text, {"backup", "n1"})]
+    assert [piece.text for piece in pieces if piece.kind == "name"] == marked
+    assert spell(pieces) == text
+
+
+@pytest.mark.parametrize("kind", ["text", "name", "command", "quote", "citation"])
+def test_no_piece_is_markup_in_markdown(kind):
+    text = [Piece("x "), Piece(HOSTILE, kind)]
+    table = Table(["A", "B"], [TableRow([text, plain("last")], 0)], main_column=0)
+    page = MarkdownIt().enable("table").render(markdown.render_document(Document(text, [Paragraph(text), table])))
+    assert {*re.findall(r"<(\w+)", page)} <= {"h1", "p", "code", "table", "thead", "tbody", "tr", "th", "td", "strong"}
+    assert "<td>last</td>" in page
+    assert "\x1b" not in page
+
+
+@pytest.mark.parametrize("width", [20, 41, 80])
+def test_no_line_is_wider_than_the_terminal_or_controls_it(width):
+    text = [Piece(HOSTILE * 3), Piece("節" * 70, "name")]
+    table = Table(["A", "B"], [TableRow([text, text])], main_column=1)
+    nested = Section(text, [Items([[Paragraph(text), Code(["ls"])]], 1), table])
+    printed = terminal.render_document(Document(text, [nested]), width)
+    assert max(len(line) + line.count("節") for line in printed.splitlines()) <= width
+    assert "\x1b" not in printed
+
+
+def test_colour_replaces_the_backticks():
+    document = Document([Piece("web", "name"), Piece(" is down.")], [], "")
+    assert terminal.render_document(document, 80) == "`web` is down.\n"
+    assert terminal.render_document(document, 80, colour=True) == "\x1b[36mweb\x1b[0m is down.\n"
+
+
+@pytest.mark.parametrize("bundle", [LATE_DATABASE, FENCED, PLUGIN], ids=lambda path: path.name)
+def test_a_post_mortem_has_the_sections_in_order(bundle):
+    headings = [heading.partition(":")[0] for heading in build(bundle)]
+    expected = ["Summary", "Environment", "Impact", "Root cause", "Timeline", "Final state", "Recommended actions"]
+    assert headings[: len(expected)] == expected
+
+
+def test_each_outage_has_its_own_reason_and_orderly_moves_share_rows():
+    rows = [[*map(spell, row.cells)] for row in build(LATE_DATABASE)["Impact"][0].rows]
+    assert rows[0][:3] == ["orders", "10:52:27", "14 seconds"]
+    assert sum(len(row[1].split(", ")) for row in rows) == 7
+    assert len({row[3] for row in rows}) == len(rows) < 7
+
+
+@pytest.mark.parametrize("bundle", [LATE_DATABASE, FENCED, PLUGIN], ids=lambda path: path.name)
+def test_a_timeline_row_has_a_citation_and_does_not_repeat_its_time(bundle):
+    rows = [[*map(spell, row.cells)] for row in build(bundle)["Timeline"][0].rows]
+    assert len({(time, node, event) for time, node, event, _ in rows}) == len(rows) >= 4
+    assert all(source and time.split()[-1] not in event for time, _, event, source in rows)
+
+
+def test_the_fencing_the_outage_and_the_recovery_are_emphasised():
+    rows = build(FENCED)["Timeline"][0].rows
+    assert [spell(row.cells[1]) for row in rows if row.emphasis] == ["pcmk-3", "pcmk-3", "pcmk-1"]
+
+
+def test_several_incidents_open_with_a_table_in_order_of_time():
+    table = next(block for block in build(TRIO)["Summary"] if isinstance(block, Table))
+    numbers, times = zip(*((spell(row.cells[0]), spell(row.cells[1])) for row in table.rows), strict=True)
+    assert [*numbers] == [str(number) for number in range(1, len(sample_report(TRIO)["incidents"]) + 1)]
+    assert [*times] == sorted(times)
+    assert sorted(spell(row.cells[3]) for row in table.rows if row.cells[3]) == ["oslo"] * 4 + ["riga"] * 2
+
+
+@pytest.mark.parametrize("bundle", [LATE_DATABASE, FENCED, PLUGIN, TRIO], ids=lambda path: path.name)
+def test_the_summary_omits_no_step(bundle):
+    report = sample_report(bundle)
+    incidents = (*report["postmortem"]["incidents"], *report["postmortem"]["other_incidents"])
+    commands = {fold(one) for incident in incidents for step in incident["actions"] for one in COMMAND.findall(step)}
+    printed = fold(render(report, "text"))
+    assert commands
+    assert [command for command in commands if command not in printed and "<bundle>" not in command] == []
+
+
+@pytest.mark.parametrize("bundle", [LATE_DATABASE, FENCED, PLUGIN], ids=lambda path: path.name)
+def test_the_first_ten_lines_have_the_three_answers_and_the_last_repeats_the_title(bundle):
+    report = sample_report(bundle)
+    with use_report_zone(report):
+        lines = summary.render(report, width=120).splitlines()
+    assert [line[:11].strip() for line in lines[3:10] if line[:1].strip()][:3] == [
+        "Impact",
+        "Root cause",
+        "Final state",
+    ]
+    assert lines[-1] == f"Result: {lines[0]}"
+
+
+@pytest.mark.parametrize("form", ["text", "postmortem", "md"])
+def test_a_report_without_narratives_still_shows_its_cause_and_steps(form):
+    report = copy.deepcopy(sample_report(LATE_DATABASE))
+    del report["postmortem"]["narrative"], report["postmortem"]["incidents"][0]["narrative"]
+    printed = fold(render(report, form))
+    assert all(words in printed for words in ("mariadb.service", "10:52:27", "systemctl daemon-reload"))
