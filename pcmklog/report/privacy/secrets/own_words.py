@@ -13,7 +13,7 @@ from functools import cache
 
 from pcmklog import packaged
 
-WORDED_KEYS = ("text", "because", "brief", "fact", "so", "step", "test", "prevent")
+WORDED_KEYS = ("text", "because", "brief", "fact", "so", "sentence", "mechanism", "explanation", "event", "step", "test", "prevent")
 MIN_FIXED_WORDS = 5  # with four, "the password of root was WORD" could pass for a clause
 REACH = 400  # characters on each side of a word
 MARKS = ".,:;()"
@@ -74,7 +74,7 @@ def _parse_clause(text: str) -> Clause:
 
 
 def _split_words(text: str) -> list[str]:
-    return [word.strip(MARKS) for word in text.lower().split()]
+    return [word.strip(MARKS) for word in text.lower().replace("`", "").split()]
 
 
 def _has_clause(words: list[str], start: int, clause: Clause) -> bool:
