@@ -13,17 +13,22 @@ RELATIONS = {
     "with": "keeps {resource} with {other}",
     "apart": "keeps {resource} away from {other}",
     "bans": "bans {resource} from {other}",
-    "avoids": "lets {resource} avoid {other}",
-    "prefers": "lets {resource} prefer {other}",
-    "places": "places {resource}",
+    "avoids": "makes {resource} avoid {other}",
+    "prefers": "makes {resource} prefer {other}",
+    "places": "decides where {resource} runs",
     "only": "limits {resource} to other nodes",
-    "ticket": "ties {resource} to the ticket {other}",
-    "set": "does not tie the members of a set",
+    "ticket": "makes {resource} depend on ticket {other}",
+    "set": "leaves the members of a resource set independent of each other",
 }
-SECTIONS = {"rsc_defaults": "the resource defaults have", "op_defaults": "the operation defaults have"}
-FILES = {"totem": "corosync.conf", "quorum": "corosync.conf", "sbd": "the configuration of sbd"}
+CONSTRAINT_KINDS = {
+    "after": "ordering constraint",
+    **dict.fromkeys(("with", "apart"), "colocation constraint"),
+    **dict.fromkeys(("bans", "avoids", "prefers", "places", "only"), "location constraint"),
+}
+SECTIONS = {"rsc_defaults": "the resource defaults set", "op_defaults": "the operation defaults set"}
+FILES = {"totem": "corosync.conf", "quorum": "corosync.conf", "sbd": "the sbd configuration"}
 STICKINESS = "resource-stickiness"
-WITHOUT_DEFAULT = frozenset({"interval", "standby", "maintenance", "terminate"})
+WITHOUT_DEFAULT = frozenset({"interval", "standby", "maintenance", "terminate", STICKINESS})
 """Options whose default would tell a reader nothing."""
 MAX_SETTINGS = 3
 
@@ -32,18 +37,33 @@ def describe_decision(decision: Decision, resources: Sequence[str] = ()) -> str:
     """Return the sentence on a decision, which holds for all these `resources`."""
     reaction = decision.reaction
     values = {name: str(value) for name, value in reaction._asdict().items()}
-    values |= {"resource": listing(resources or [reaction.resource]), "seconds": duration(reaction.seconds)}
-    values["settings"] = describe_settings(decision)
-    return fill_placeholders(load_entries()[decision.entry].text, values, needs_all=True)
+    names = filter(None, resources or [reaction.resource])
+    values |= {"resource": listing(names), "seconds": duration(reaction.seconds)}
+    values["settings"] = _join_settings(decision, has_defaults=True, has_origins=False)
+    sentence = fill_placeholders(load_entries()[decision.entry].text, values, needs_all=True)
+    origins = (_describe_origin(setting, origin) for setting, origin in _list_shown(decision) if origin)
+    return " ".join((sentence, *dict.fromkeys(origins))) if sentence else ""
 
 
 def describe_settings(decision: Decision, *, is_bare: bool = False) -> str:
     """Return the settings of a decision as clauses; if `is_bare`, without their defaults and origins."""
+    return _join_settings(decision, has_defaults=not is_bare, has_origins=not is_bare)
+
+
+def _list_shown(decision: Decision) -> list[tuple[Setting, Origin | None]]:
     origins = decision.origins or (None,) * len(decision.settings)
+    return [*zip(decision.settings, origins, strict=True)][:MAX_SETTINGS]
+
+
+def _join_settings(decision: Decision, *, has_defaults: bool, has_origins: bool) -> str:
     by_subject: dict[str, list[str]] = {}
-    for setting, origin in [*zip(decision.settings, origins, strict=True)][:MAX_SETTINGS]:
+    for setting, origin in _list_shown(decision):
         subject, rest = _name_constraint(setting) if isinstance(setting, Constraint) else _name_option(setting)
-        by_subject.setdefault(subject, []).append(rest + ("" if is_bare else _write_remarks(setting, origin)))
+        if has_defaults:
+            rest += _compare_with_default(setting)
+        if has_origins and origin:
+            rest += f" ({_word_origin(origin)})"
+        by_subject.setdefault(subject, []).append(rest)
     clauses = [f"{subject} {' and '.join(own)}" for subject, own in by_subject.items()]
     if more := len(decision.settings[MAX_SETTINGS:]):
         clauses.append(f"{more} more {'setting applies' if more == 1 else 'settings apply'}")
@@ -52,8 +72,9 @@ def describe_settings(decision: Decision, *, is_bare: bool = False) -> str:
 
 def _name_constraint(constraint: Constraint) -> tuple[str, str]:
     clause = RELATIONS[constraint.relation].format(resource=constraint.resource, other=constraint.other)
-    options = listing(f"{name}={value}" for name, value in constraint.options)
-    return f"the constraint {constraint.element}", clause + (options and f", with {options}")
+    options = listing(f"score {value}" if name == "score" else f"{name}={value}" for name, value in constraint.options)
+    kind = CONSTRAINT_KINDS.get(constraint.relation, "constraint")
+    return f"{kind} {constraint.element}", clause + (options and f" ({options})")
 
 
 def _name_option(setting: OptionValue) -> tuple[str, str]:
@@ -61,19 +82,29 @@ def _name_option(setting: OptionValue) -> tuple[str, str]:
     value = f'"{setting.value}"' if " " in setting.value else setting.value
     if setting.scope in FILES:
         unit = " ms" * (setting.option.type == "milliseconds" and value.isdecimal())
-        return f"{FILES[setting.scope]} has", f"{setting.name}={value}{unit}"
+        return f"{FILES[setting.scope]} sets", f"{setting.name}={value}{unit}"
     only = "only " * (setting.name == STICKINESS)  # it speaks against a move
     if not setting.owner or not (setting.is_set or setting.scope in ("group", "clone", "operation")):
         return f"{setting.name} is", f"{only}{value or 'not set'}"
-    owner = f"the {setting.operation} of {setting.owner}" if setting.operation else setting.owner
-    subject = f"{'the group ' * (setting.scope == 'group')}{owner} has"
-    return SECTIONS.get(setting.owner, subject), f"{only}{setting.name}={value}"
+    if setting.name == STICKINESS:
+        return f"{STICKINESS}{'' if setting.owner in SECTIONS else f' of {setting.owner}'} is", f"only {value}"
+    owner = f"the {setting.operation} operation of {setting.owner}" if setting.operation else setting.owner
+    subject = f"{'group ' * (setting.scope == 'group')}{owner} has"
+    return SECTIONS.get(setting.owner, subject), f"{setting.name}={value}"
 
 
-def _write_remarks(setting: Setting, origin: Origin | None) -> str:
-    remarks = []
-    if isinstance(setting, OptionValue) and setting.default and setting.name not in WITHOUT_DEFAULT:
-        remarks.append("the default" if setting.is_default else f"default: {setting.default}")
-    if origin:
-        remarks.append(f"set{f' by {origin.user}' if origin.user else ''} at {clock(origin.ts)}")
-    return f" ({'; '.join(remarks)})" if remarks else ""
+def _compare_with_default(setting: Setting) -> str:
+    if not isinstance(setting, OptionValue) or not setting.default or setting.name in WITHOUT_DEFAULT:
+        return ""
+    return " (the default)" if setting.is_default else f" instead of the default {setting.default}"
+
+
+def _describe_origin(setting: Setting, origin: Origin) -> str:
+    """Return the sentence that says who changed a setting last, and when."""
+    subject = f"Constraint {setting.element}" if isinstance(setting, Constraint) else f"Option {setting.name}"
+    return f"{subject} was {_word_origin(origin)}."
+
+
+def _word_origin(origin: Origin) -> str:
+    user = f" by user {origin.user}" if origin.user else ""
+    return f"set{user} at {clock(origin.ts)}"

@@ -41,8 +41,8 @@ from pcmklog.state.resources.untried import is_deleted
 from pcmklog.store import Store
 from pcmklog.words import clock, listing
 
-REPAIRED = "Nothing is left to undo: the repair was made at {time}."
-DELETED = "Nothing is left to repair: the configuration no longer has {names}."
+REPAIRED = "No further repair is needed, because the fault was corrected at {time}."
+DELETED = "No repair is needed, because the configuration no longer contains {names}."
 
 
 def add_actions(

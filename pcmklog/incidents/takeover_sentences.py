@@ -6,17 +6,20 @@ from pcmklog.incidents.claims.observed import PrimaryLost, SecondaryMissing
 from pcmklog.words import clock, duration
 
 ANSWERS = {
-    "sync": "{new} was last reported in sync by {reporter} {when} ({quote}); no later line contradicts that.{caveat}",
-    "outdated": "Data may have been lost: the agent had found the copy on {new} outdated.",
-    "behind": "Data may have been lost: {new} lacks what was written on {old} from about {time} on.",
-    "async": "Whether data was lost is not known: {new} followed {old} asynchronously, so it may lack the last writes.",
-    "doubted": "Whether data was lost is not known: {new} was last reported in sync by {reporter} {when} ({quote}), "
-    "but these logs do not show that this held to the end.",
-    "unseen": "Whether data was lost is not known: these logs do not show whether {new} was in sync.",
-    "not promoted": "{stale} has been behind since about {time}: a promotion there would lose the later writes.",
+    "sync": "{new} was last reported in sync by {reporter} {when} ({quote}). "
+    "No later log message contradicts that.{caveat}",
+    "outdated": "Data may have been lost, because the resource agent had reported the copy on {new} as outdated.",
+    "behind": "Data may have been lost, because {new} lacks the data that was written on {old} after about {time}.",
+    "async": "The logs do not show whether data was lost. "
+    "{new} replicated from {old} asynchronously, so it may lack the last writes.",
+    "doubted": "The logs do not show whether data was lost. "
+    "{new} was last reported in sync by {reporter} {when} ({quote}), "
+    "but it may have fallen behind before the takeover.",
+    "unseen": "The logs do not show whether {new} was in sync, so data loss cannot be ruled out.",
+    "not promoted": "{stale} has been behind since about {time}, so promoting that node would lose the later writes.",
 }
-BY_HAND = "{node} was promoted by hand at {time}."
-BY_COMMAND = "A command to promote {node} by hand was run at {time}; the logs do not show its result."
+BY_HAND = "{node} was promoted manually at {time}."
+BY_COMMAND = "A command to promote {node} manually was run at {time}. The logs do not show its result."
 
 
 def describe_data(claim: PrimaryLost) -> str:
@@ -27,7 +30,7 @@ def describe_data(claim: PrimaryLost) -> str:
     answer = ANSWERS["outdated" if sign and sign.shows == "outdated" else ground].format(
         old=outage.source,
         new=by_hand.node if by_hand else outage.target,
-        caveat=f" It can still lack writes if {claim.caveat}." if claim.caveat else "",
+        caveat=f" That node may still lack some writes if {claim.caveat}." if claim.caveat else "",
         reporter=claim.reporter,
         when=sign and f"at {clock(sign.ts)}{' or earlier' if sign.is_late else ''}",
         stale=sign and sign.node,
@@ -43,5 +46,5 @@ def describe_lone_primary(claim: SecondaryMissing) -> str:
     """Return for how long a database had no redundancy."""
     name, node, since, until, _ = claim.alone
     if until is None:
-        return f"{name} has had no secondary since {clock(since)}; its primary is on {node}."
+        return f"{name} has had no secondary since {clock(since)}. Its primary is on {node}."
     return f"{name} had no secondary for {duration(until - since)}, from {clock(since)} to {clock(until)}."

@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 WAY_BACK = "[reads] The quickest way to recover is to let <service> return to <node>, where it last ran."
 SECOND_COPY = (
     "[reads] Check on <node> itself whether a second copy of <services> is still running. "
-    "The cluster's status cannot show that copy, because Pacemaker has ended on <node>."
+    "The cluster's status cannot show that copy, because Pacemaker has exited on <node>."
 )
 CLEAR_MOVES = "@clear-moves"
 FAILED = ("fail-count", "hard-error", "fatal-error")

@@ -152,10 +152,10 @@ def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[MissingInput]:
     span = (min(times) - LEAD_S, max(times) + TRAIL_S) if times else ()
     if missing := [name for name in mute if name not in quiet and name not in find_node_aliases(store)]:
         names = listing(f"node {name}" if name.isdigit() else name for name in missing)
-        why = "what happened on these nodes is known only from the logs of others"
+        why = "what happened on these nodes is known only from the other nodes' logs"
         yield MissingInput("logs", f"the logs of {names}", why, LogRequest(tuple(missing), *span))
     if quiet and told:
-        why = "the logs of these nodes in the bundle have no known line of the cluster software"
+        why = "the bundle has no recognised messages from the cluster software on these nodes"
         yield MissingInput(
             "cluster logs", f"the cluster logs of {listing(quiet)}", why, LogRequest(tuple(quiet), *span)
         )
@@ -197,7 +197,7 @@ def _list_silences(store: Store, findings: Sequence[Finding]) -> Iterator[Missin
             yield MissingInput(
                 "cluster logs",
                 f"the logs of {one.node} from {first} {clock(one.at)} to {until}",
-                "what happened on it in that time is known only from the logs of others",
+                "what happened on that node in that period is known only from the other nodes' logs",
                 LogRequest((one.node,), one.at - LEAD_S, one.until + TRAIL_S),
             )
 
@@ -207,8 +207,8 @@ def _spans(findings: Sequence[Finding]) -> Iterator[MissingInput]:
         if finding.code == "LOG005" and len(finding.nodes) > 1 and finding.until is not None:
             yield MissingInput(
                 "common time",
-                f"logs of {listing(finding.nodes)} that cover the same time",
-                "no event can be compared on both nodes",
+                f"logs of {listing(finding.nodes)} that cover the same period",
+                "without a common period, the nodes' logs cannot be compared",
                 LogRequest(finding.nodes, (finding.at or finding.until) - LEAD_S, finding.until + TRAIL_S),
             )
 
@@ -226,11 +226,10 @@ def _clocks(store: Store, findings: Sequence[Finding]) -> Iterator[MissingInput]
     unproved = (row for row in store.table("clock") if row.anchors == 0 and not row.given)
     adrift = sorted(row.node for row in unproved if row.node in logged and row.reference not in (None, row.node))
     if adrift and not is_excerpt(store) and _depends_on_clocks(findings):
-        whose = "its clock was" if len(adrift) == 1 else "their clocks were"
         yield MissingInput(
             "clock",
             f"the clock offset of {listing(adrift)}",
-            f"how far {whose} off is unknown, and so is the order of lines from different nodes (set it with --offset)",
+            "without the offset, messages from different nodes may be in the wrong order (set it with --offset)",
             CommandRequest("show-time-sync", on=listing(adrift)),
         )
 
@@ -251,7 +250,7 @@ def _answers(store: Store, questions: Sequence[Section]) -> Iterator[MissingInpu
                 asked.setdefault(_source(store, same), []).append(same)
         for source, answers in asked.items():
             request, open_ = answers[0]["collect"], " ".join(str(answer["question"]) for answer in answers)
-            why = f"{case['title']}, and this is open: {open_}"
+            why = f"{case['title']}, and the logs do not answer the following: {open_}"
             if isinstance(request, LogRequest):
                 yield MissingInput("logs", source, why, request)
             else:

@@ -64,12 +64,12 @@ def _ask_for_whole_logs(store: Store, node: str, at: float) -> Iterator[MissingI
         request = CommandRequest("collect-slow-sosreport", on=node)
         yield MissingInput("host", f"a complete sosreport of {node}", "a plugin that collects logs timed out", request)
     elif any(row.first_ts is not None and row.first_ts > at for row in files):
-        why = "the collector kept only their end, which is later than the fault"
-        yield MissingInput("host", f"the uncut logs of {node}", why, _request_collector(store, [node]))
+        why = "the collector kept only the end of the logs, which starts after the fault"
+        yield MissingInput("host", f"the complete logs of {node}", why, _request_collector(store, [node]))
     elif any(boot.node == node and boot.first <= at <= boot.last for boot in read_journal_boots(store)):
         logs = (row for row in store.sources if row.node == node and (row.format or "").startswith(SYSTEM_LOGS))
         if not any(row.first_ts is not None and row.first_ts <= at for row in logs):
-            why = "by its list of boots, it goes back to the fault"
+            why = "the list of boots shows that the journal covers the time of the fault"
             yield MissingInput("host", f"the journal of {node}", why, CommandRequest("export-journal", on=node))
 
 
@@ -85,16 +85,16 @@ def _ask_for_service(store: Store, fault: Finding) -> Iterator[MissingInput]:
     nodes = [*dict.fromkeys([fault.node or "", *_list_hosts(store, fault)])][:2]
     if lacking := [node for node in nodes if node not in map_collectors(store)]:
         collector = _choose_collector(store, lacking[0]) or "sosreport (on SUSE: supportconfig -l)"
-        what = f"a {collector} of {listing(lacking)}, for the services' files, ports and firewall"
-        why = f"the cause of the failure of {resource.id} is open, and crm_report does not collect these"
+        what = f"a {collector} of {listing(lacking)}, which shows the services' files, open ports and firewall rules"
+        why = f"the logs do not show why {resource.id} failed, and crm_report does not collect this data"
         yield MissingInput("host", what, why, _request_collector(store, lacking))
     values = (resource.parameters.text(name) for name in resource.parameters if CONFIGURATION_FILE.fullmatch(name))
     for path in (value for value in values if is_valid("files", value) and value.strip("/")):
         owners = {row.node for row in store.sources if path.strip("/") in row.path}
         if names := listing(node for node in nodes if node not in owners):
-            why = f"it configures {resource.id}, and no collector follows the parameters of a resource"
+            why = f"this file configures {resource.id}, and the collection tools do not include it automatically"
             request = CommandRequest("collect-files", {"files": path}, names)
-            yield MissingInput("host", f"{path} from {names}, without its passwords", why, request)
+            yield MissingInput("host", f"a copy of {path} from {names}, with any passwords removed", why, request)
 
 
 def _ask_for_user_ids(store: Store, fault: Finding) -> Iterator[MissingInput]:
@@ -102,8 +102,8 @@ def _ask_for_user_ids(store: Store, fault: Finding) -> Iterator[MissingInput]:
     hosts = _list_hosts(store, fault)
     nodes = [fault.node or "", hosts[0]] if hosts and fault.node not in hosts else []
     if names := listing(node for node in nodes if not read_account_ids(store, node, "user")):
-        why = "a user with another id than on the peer cannot use its files on shared storage"
-        yield MissingInput("host", f"the user ids of {names}", why, CommandRequest("collect-user-ids", on=names))
+        why = "a user whose ID differs between the nodes cannot access its files on shared storage"
+        yield MissingInput("host", f"the user IDs on {names}", why, CommandRequest("collect-user-ids", on=names))
 
 
 def _list_hosts(store: Store, fault: Finding) -> list[str]:

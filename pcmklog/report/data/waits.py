@@ -83,7 +83,7 @@ def _name_awaited(wait: Wait) -> str:
         return f"the fencing of {wait.subject}"
     if wait.kind == "delay":
         return "the fencing delay" if wait.subject else "the transition-delay"
-    return "the election of a DC"
+    return "the election of a Designated Controller (DC)"
 
 
 def describe_main_wait(waits: Sequence[Wait]) -> str:
@@ -91,4 +91,4 @@ def describe_main_wait(waits: Sequence[Wait]) -> str:
     first, length = waits[0], duration(sum(wait.seconds for wait in waits))
     is_on_one_node = first.kind == "operation" and all(wait.node == first.node for wait in waits)
     place = f" on {first.node}" if is_on_one_node else ""
-    return f"The recovery waited {length} for {_name_awaited(first)}{place}."
+    return f"The recovery was delayed by {length} while the cluster waited for {_name_awaited(first)}{place}."

@@ -250,7 +250,7 @@ def write_steps_remark(report: IncidentReport) -> str:
     steps = filter(None, (*report.actions, report.verification))
     entries = filter(None, (load_commands().get(name) for step in steps for name in step.commands))
     if any(one.state.state != "member" for one in nodes) and any(one.default.on == "any" for one in entries):
-        return 'Where a step says "any node", use one on which the cluster is running.'
+        return 'If a step says "one node" or "any node", choose a node on which the cluster is running.'
     return ""
 
 

@@ -43,7 +43,7 @@ CAUTION = "Caution:"
 DATA_GUARD = "error:data guard"
 THEN = "[then] "  # users' steps may have this mark, which has no effect
 STATED_GOAL = re.compile(r"\[goal(?:: ([\w-]+))?\]\s+(.+?\.)(?!\S)", re.DOTALL)
-WITHHELD = "A step that can lose data is left out, because these logs do not show that it is needed."
+WITHHELD = "The repair can lose data, and the logs do not show that it is needed. Do not attempt it without that proof."
 PATH_MISSED, PROBLEM_CONFIRMED, IN_CIB = "path missed", "problem confirmed", "listed:cib"
 
 

@@ -71,6 +71,7 @@ CODE = re.compile(r"(`[^`\n]*`)")
 ABOUT_PACEMAKER = re.compile(r"[Pp]acemaker|\b(?:crm_\w+|pcs|stonith_admin|cibadmin|PCMK_\w+)\b")
 STACK_LABELS = {"With CMAN:": CMAN, "With Corosync 1.x:": PLUGIN, "On SysV:": SYSV}
 PLACES = {"any": "any node", "each": "each node"}
+ONE_NODE = "one node"
 INDENT = "   "
 NOT_YET = "This can stop services or fence a node, so follow the steps for the incident, or first read"
 RUNS_NOTHING = "runs nothing"  # a value that is set if the node of a command has no service or quorum to lose
@@ -214,27 +215,23 @@ def describe_place(on: str, node: str | None, all_nodes: frozenset[str] = frozen
     if on == "node":
         return node or "the affected node"
     if on == "other" and len(all_nodes) > 1 and all_nodes <= {*_split_nodes(node)}:
-        return "a host that is set up alike, if there is one"
+        return "another host with the same setup, if there is one"
     if on == "other":
         return f"a node other than {node}" if node else "another node"
     return PLACES.get(on, on)
 
 
-def _introduce(step: StepDraft, warning: str, place: str, releases: str) -> None:
+def _introduce(step: StepDraft, warning: str, place: str, releases: str, *, is_single: bool) -> None:
     """Write what comes between a sentence and its command: the warning, the place, and the releases that have it."""
-    where = f"On {place}{f' ({releases})' if releases else ''}:"
+    what = "this command" if is_single else "the following"
+    where = f"Run {what} on {ONE_NODE if place == PLACES['any'] else place}{f' ({releases})' if releases else ''}:"
     follows_sentence = step.place is None and bool(step.lines)
-    if (
-        follows_sentence
-        and not (warning or releases)
-        and re.search(rf"\b[Oo]n {re.escape(place)}(?![\w-])", step.lines[-1])
-    ):
+    last_sentence = step.lines[-1].rpartition(". ")[2] if follows_sentence else ""
+    if not (warning or releases) and re.search(rf"\b[Oo]n {re.escape(place)}(?![\w-])", last_sentence):
         return
     if follows_sentence and step.lines[-1].endswith(":"):
         step.lines[-1] = f"{step.lines[-1][:-1]}."
-    if warning and follows_sentence and not releases and step.lines[-1].startswith(f"On {place},"):
-        step.lines.append(f"{INDENT}{warning.removesuffix('.')}:")
-    elif warning:
+    if warning:
         step.lines.append(f"{INDENT}{warning} {where}")
     elif follows_sentence:
         step.lines[-1] += f" {where}"
@@ -282,8 +279,8 @@ def _write_refusal(spelling: Spelling, edit: Edit, failure: str) -> str:
         *owner, name, value = edit.arguments
         action = (f"set {name}={value}" if value else f"remove {name}") + (f" for {owner[0]}" if owner else "")
     return _flatten(
-        f"The usual fix is to {action}. Do not do that on this cluster until you have dealt with what would follow: "
-        f"{failure}"
+        f"The usual fix is to {action}. On this cluster, that change would cause another problem, "
+        f"which you must resolve first. {failure}"
     )
 
 
@@ -346,6 +343,7 @@ class _Renderer:
                 continue
             before = deepcopy(step) if step.lines else StepDraft()
             self._add_cautions(step, part)
+            step.references = sum(COMMAND.fullmatch(line.strip()) is not None for line in part)
             for line in part:
                 self._add_line(step, line)
             if step.refusal:
@@ -472,7 +470,8 @@ class _Renderer:
         spelling = _add_forecast(spelling, self._try_edits(step, spelling, lookup))
         warning = self._choose_warning(spelling, choice, on, lookup)
         shown = step.shorten_warning(warning, place, is_drastic=spelling.is_drastic)
-        _introduce(step, shown, place, self.environment.describe_undecided(spelling.when))
+        is_single = len(commands) == 1 and step.references == 1
+        _introduce(step, shown, place, self.environment.describe_undecided(spelling.when), is_single=is_single)
         step.warning = warning
         step.lines += commands
         _record_command(step, reference.name, (spelling, *choice.alternatives), on, lookup)
@@ -501,13 +500,13 @@ class _Renderer:
     def _render_warning(self, spelling: Spelling, lookup: Lookup) -> str:
         if not spelling.precondition or lookup(RUNS_NOTHING):
             return ""
-        working_fencing = "[if-fencing], and fencing works[end]"
+        working_fencing = "[if-fencing] and fencing works[end]"
         spelling = replace(spelling, precondition=spelling.precondition.replace(WORKING_FENCING, working_fencing))
         word = DANGER if spelling.is_drastic else CAUTION
-        reason = "no fence device exists" if self.environment.may_fence else "fencing is off"
-        outcome = f"[if-fencing]the node can be fenced[else]that resource is blocked ({reason})[end]"
-        consequence = spelling.consequence.replace(FAILED_STOP, f"if a stop fails, {outcome}")
-        warning = f"{word} this {consequence}. Do it only if {spelling.precondition}."
+        reason = "no fence device exists" if self.environment.may_fence else "fencing is disabled"
+        outcome = f"[if-fencing]the node can be fenced[else]that resource is blocked because {reason}[end]"
+        consequence = spelling.consequence.replace(FAILED_STOP, f"If a resource fails to stop, {outcome}")
+        warning = f"{word} this {consequence}. Continue only if {spelling.precondition}."
         return self._fill_text(choose_passages(warning, self._is_possible), lookup)
 
     def _add_literal(self, step: StepDraft, code: str, indent: str) -> None:

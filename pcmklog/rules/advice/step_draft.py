@@ -8,7 +8,7 @@ from pcmklog.model import AdviceStep
 from pcmklog.rules.advice.edits import Edit
 from pcmklog.rules.advice.guard import choose_gravest
 
-SAME_CAUTION = "Caution: the same applies here."
+SAME_CAUTION = "Caution: the previous warning also applies here."
 
 
 @dataclass
@@ -20,6 +20,7 @@ class StepDraft:
     cautions: list[str] = field(default_factory=list)  # for its risks; they are among its lines
     additions: list[str] = field(default_factory=list)  # what else this cluster needs; they end the step
     place: str | None = None  # of the command in the last line; None below a sentence
+    references: int = 0  # the number of commands below the current sentence
     warning: str = ""  # of the last command
     commands: list[str] = field(default_factory=list)
     command_lines: list[str] = field(default_factory=list)

@@ -9,7 +9,7 @@ An entry of `commands/*.toml` has these keys:
                    standby.  Of our own advice, only runbooks and guides may name it
     log            the log that it reads for the time of a finding: system, kernel, cluster, or Pacemaker's detail log
     drastic        true if it forces an operation, resets a node or cannot be undone; implied by loses-data
-    precondition   completes "Do it only if ..."; required unless the effect is reads or changes.  It may end with
+    precondition   completes "Continue only if ..."; required unless the effect is reads or changes.  It may end with
                    `<and fencing works>`, which is left out if fencing is disabled
     consequence    completes "This ..."; required with a precondition.  `<failed stop>` is what follows from one
     if_stopped     the sentences that replace those two keys if the cluster is known to be stopped on the node

@@ -29,7 +29,7 @@ def _write_goal(ruling: Ruling, state: FinalState) -> str:
     conditions = [*(write_condition(hazard, goal, state) for hazard in ruling.hazards), *ruling.until]
     instruction = write_instruction(goal)
     if conditions:
-        instruction = continue_sentence("Then," if goal.get("when") else "Then", instruction)
+        instruction = continue_sentence("After that,", instruction)
         sentences = [ruling.reason, *describe_runbook(goal, state), *_write_conditions(conditions), instruction]
     else:
         sentences = [*describe_runbook(goal, state), instruction, ruling.reason]

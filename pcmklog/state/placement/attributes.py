@@ -45,7 +45,7 @@ def _blame_rule(before: Cib, after: Cib, node: str, name: str, resource: Resourc
             continue
         if new <= -INFINITY:
             return blame_location(after, resource, location._replace(scores={node: new}), node)
-        text = f"the constraint {location.id} tests {name}, so the score of {node} for {location.resource} fell"
+        text = f"location constraint {location.id} tests {name}, so the score of {node} for {location.resource} fell"
         text += f" from {old} to {new}"
         return Reason("rule", resource_id, node, (location.id,), text, subject=location.id, attributes=(name,))
     return None
@@ -63,7 +63,7 @@ def blame_score(before: Cib, after: Cib, changed: str, primary: str, resource_id
         return None
     old, new = (cib.nodes[changed].attributes[name] for cib in (before, after))
     text = f"the agent of {resource_id} changed the promotion score of {changed} from {old.value} to {new.value}"
-    text += f", so {primary} no longer had the highest"
+    text += f", so {primary} no longer had the highest score"
     return Reason("no-promotion-score", resource_id, primary, tuple(filter(None, [new.id])), text, attributes=(name,))
 
 

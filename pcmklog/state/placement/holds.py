@@ -15,9 +15,9 @@ POLICY, FAILED_STOP, THRESHOLD = "failure policy", "failed stop", "fail-count"
 """Kinds of reasons: the on-fail of an operation, what blocks a resource after a failed stop, and its fail count."""
 SETTINGS = frozenset({"unmanaged", "maintenance", "target-role", "stop-all", "ticket", "shutdown-lock"})
 EFFECTS = {
-    "block": "so after its failure the cluster neither restarts nor moves {resource}",
-    "stop": "so after its failure the cluster stops {resource} and starts it nowhere",
-    "standby": "so its failure put {node} into standby, and no other node can run {resource}",
+    "block": "so the cluster neither restarts nor moves {resource} after a failure",
+    "stop": "so the cluster stops {resource} after a failure and does not start it on any node",
+    "standby": "so the failure put {node} in standby mode, and no other node can run {resource}",
 }
 
 
@@ -65,5 +65,5 @@ def _blame_policy(placement: Placement, failure: Failure) -> Reason | None:
         return None
     origin = " from op_defaults" * (setting.owner == "op_defaults")
     unfenced = " and fencing is disabled" * (setting.value.lower() == "fence")
-    text = f"the {failure.entry.name} of {name} has on-fail={setting.value}{origin}{unfenced}, {effect}"
+    text = f"the {failure.entry.name} operation of {name} has on-fail={setting.value}{origin}{unfenced}, {effect}"
     return Reason(FAILED_STOP if is_stop else POLICY, name, None, (setting.id,), text, subject=setting.owner)

@@ -54,11 +54,11 @@ def read_node_state(cib: Cib, node: Node) -> NodeState:
         has_no_connection = node.kind == "remote" and node.name not in cib.resources
         fences_unseen = cib.is_fencing_enabled and cib.properties.flag("startup-fencing", default=True)
         if fences_unseen and node.kind in ("cluster", "remote") and not has_no_connection:
-            state.mark_unclean("the cluster has not seen it since it started")
+            state.mark_unclean("the cluster has not seen that node since startup")
     elif cib.is_fencing_enabled:
         _judge_with_fencing(cib, node, node.status, state)
         if state.is_online and not cib.has_quorum and cib.no_quorum_policy == "fence" and _has_lost_quorum(cib):
-            state.mark_unclean("quorum is lost and no-quorum-policy says to fence")
+            state.mark_unclean("quorum is lost and no-quorum-policy requires fencing")
     else:
         is_member, is_up = _read_since(node.status, "in_ccm") > 0, _read_since(node.status, "crmd") > 0
         state.is_online = is_member and is_up and node.status.get("join") == "member"
@@ -83,16 +83,16 @@ def _judge_with_fencing(cib: Cib, node: Node, status: Element, state: NodeState)
     if state.is_shutting_down:
         state.is_online = is_up
     elif "in_ccm" not in status.attributes:
-        state.mark_unclean("the cluster has not seen it since it started")
+        state.mark_unclean("the cluster has not seen that node since startup")
     elif join == "banned":
         state.mark_unclean("the DC refused to let it join")
     elif node.attributes.flag("terminate") or node.attributes.number("terminate") > 0:
         if is_member or is_up or join != "down":
-            state.mark_unclean("its attribute terminate asks for fencing")
+            state.mark_unclean("its terminate attribute requests fencing")
     elif status.get("expected", "down") == "down":
         timeout = cib.properties.seconds("node-pending-timeout")
         if timeout and member_since > 1 and not is_up and (cib.now or 0) >= member_since + timeout:
-            state.mark_unclean("Pacemaker did not join on it within node-pending-timeout")
+            state.mark_unclean("Pacemaker on that node did not join within node-pending-timeout")
         else:
             state.is_pending = is_member or is_up
     elif not is_member:

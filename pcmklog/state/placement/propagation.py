@@ -66,7 +66,7 @@ def _depend_on_members(cib: Cib, group: Resource) -> Iterator[Dependency]:
     attribute = "#uname" if group.meta.flag("collocated", default=True) else ""
     members = cib.units(group.id)
     for previous, member in pairwise(members):
-        text = f"in the group {group.id}, {member} comes after {previous}"
+        text = f"group {group.id} starts {member} only after {previous}"
         for role in (STARTED, PROMOTED) if group.is_promotable else (STARTED,):
             influence = cib.resources[member].meta.flag("critical", default=True)
             yield Dependency(
@@ -103,7 +103,7 @@ def _pair_units(cib: Cib, colocation: Colocation, primary_end: slice) -> Iterato
 
 def _depend_by_colocation(cib: Cib, each: Colocation) -> Iterator[Dependency]:
     for unit, primary, role, primary_role in _pair_units(cib, each, LAST) if each.score >= INFINITY else ():
-        text = f"the constraint {each.id} colocates {_name_role(each.resource, role)} with "
+        text = f"constraint {each.id} colocates {_name_role(each.resource, role)} with "
         text += _name_role(each.primary, primary_role)
         is_critical = _get_resource(cib, each.resource).meta.flag("critical", default=True)
         influence = parse_bool(cib.elements[each.id].get("influence") if each.id else "", default=is_critical)
@@ -120,7 +120,7 @@ def _depend_by_order(cib: Cib, order: Order) -> Iterator[Dependency]:
     first, then = _get_resource(cib, order.first[0]), _get_resource(cib, order.then)
     if (first_role == PROMOTED and not first.is_promotable) or (role == PROMOTED and not then.is_promotable):
         return
-    text = f"the constraint {order.id} {order.then_action}s {order.then} only after "
+    text = f"ordering constraint {order.id} {order.then_action}s {order.then} only after "
     text += _name_role(" or ".join(order.first), first_role)
     lasts = [_select_units(cib, name, LAST) for name in order.first]
     choices = [tuple(unit for units in lasts for unit in units)] if len(lasts) > 1 else [(unit,) for unit in lasts[0]]
@@ -231,8 +231,8 @@ class _Propagation:
         if self.strikes.open_nodes(node):
             return
         self.settled.add(node)
-        kind, how = ("shutdown", "has to leave") if self.status.nodes[node].is_online else ("offline", "is offline")
-        text = f"{node} {how} because its connection cannot run"
+        kind, how = ("shutdown", "must shut down") if self.status.nodes[node].is_online else ("offline", "is offline")
+        text = f"{node} {how} because its connection resource cannot run"
         for name in self.status.resources:
             if node in self.strikes.open_nodes(name):
                 self._add(Reason(kind, name, node, (), text, after=(node,)))
@@ -262,7 +262,7 @@ class _Propagation:
                     capacity = self.cib.nodes[node].utilization
                     left = capacity.number(name) - sum(n for priority, n in used[node, name].items() if priority >= own)
                     if parse_int(need.value) > left:
-                        text = f"{resource.id} needs {name}={need.value}, and what runs on {node} leaves {left}"
+                        text = f"{resource.id} needs {name}={need.value}, and the resources on {node} leave only {left}"
                         self._add(Reason("utilization", resource.id, node, (need.id, *capacity.ids(name)), text))
 
     def _apply_anti_colocation(self, each: Colocation) -> None:
@@ -276,8 +276,8 @@ class _Propagation:
             values = {self._get_value(node, each.node_attribute) for node in taken}
             for node in sorted(self.strikes.open_nodes(unit, role)):
                 if self._get_value(node, each.node_attribute) in values:
-                    text = f"the constraint {each.id} keeps {_name_role(each.resource, role)} away from "
-                    text += f"{_name_role(each.primary, primary_role)}, which takes {node}"
+                    text = f"constraint {each.id} keeps {_name_role(each.resource, role)} away from "
+                    text += f"{_name_role(each.primary, primary_role)}, which is placed on {node}"
                     self._add(Reason("anti-colocation", unit, node, (each.id,), text, role, subject=each.id))
 
     def _find_taken_nodes(self, name: str, role: str) -> set[str]:

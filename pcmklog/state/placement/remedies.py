@@ -18,25 +18,29 @@ SAFE_NAME = re.compile(r"#?\w[\w.:-]*", re.ASCII)
 MAX_PEERS = 2
 CLEARED, ENABLED, MANAGED = "@goal failure-cleared", "@goal resource-enabled", "@goal maintenance-ended"
 AGENT_ATTRIBUTE = (
-    "[reads] Do not change the rule or its attribute, which seems to be an agent's. Find out why it has this value"
+    "[reads] Do not change the rule or its attribute, because a resource agent appears to manage the attribute. "
+    "Find out why the attribute has this value"
 )
-OUTDATED = "DRBD set this constraint when a copy was outdated; removing it after the resync takes an unfence handler."
+OUTDATED = (
+    "DRBD created this constraint when a copy was outdated. "
+    "DRBD removes it after the resync only if an unfence handler is configured."
+)
 # By kind: the sentence, and the command with the arguments that it takes.
 STEPS: dict[str, tuple[str, ...]] = {
     "fail-count": ("", f"{CLEARED} form=node", "resource", "node"),
-    "hard-error": ("[changes] Repair what the agent reports", f"{CLEARED} form=node", "resource", "node"),
+    "hard-error": ("[changes] Fix the error that the resource agent reports", f"{CLEARED} form=node", "resource", "node"),
     "fatal-error": ("[changes] Correct the parameters of the resource", CLEARED, "resource"),
-    "on-fail": ("[changes] Check the service and remove the cause", CLEARED, "resource"),
+    "on-fail": ("[changes] Check the service and fix the cause of its failure", CLEARED, "resource"),
     "unclean": ("[reads] Check whether the node has been fenced", "@show-fencing-history"),
-    "quorum": ("[reads] See which nodes or votes are missing", "@show-quorum"),
+    "quorum": ("[reads] Check which nodes or votes are missing", "@show-quorum"),
     "ticket": (
-        "[reads] See where the ticket is. If no other site has it, see `pcmklog explain grant-ticket`",
+        "[reads] Check which site holds the ticket. If no other site has it, see `pcmklog explain grant-ticket`",
         "@show-tickets",
     ),
     "no-promotion-score": (
         (
-            "[reads] Only the agent sets the score: find out why it does not trust any copy, "
-            "and compare its node attributes"
+            "[reads] Only the resource agent sets the promotion score. Find out why the agent does not trust any copy, "
+            "and compare the node attributes"
         ),
         "@show-attributes",
     ),
@@ -70,7 +74,7 @@ def write_last_resort(reason: Reason, cib: Cib) -> str | None:
             "which does that after each resync"
         )
         return _write_step(sentence, "@remove-stale-drbd-fence", constraint=reason.subject)
-    sentence = "[loses-data: drbd-fence] If the current copy cannot be brought back, go on with the outdated one"
+    sentence = "[loses-data: drbd-fence] If the current copy cannot be recovered, continue with the outdated copy"
     return _write_step(sentence, "@remove-drbd-fence", constraint=reason.subject)
 
 
@@ -121,7 +125,7 @@ def _lift_location(reason: Reason, cib: Cib) -> str:
     node = reason.node or ""
     resource = cib.elements[reason.subject].get("rsc") if reason.subject in cib.elements else ""
     if _is_awaited_by_guest(reason.resource, node, cib):
-        return _write_step("[reads] Keep this constraint: the guest node starts only after this resource", "")
+        return _write_step("[reads] Keep this constraint, because the guest node starts only after this resource", "")
     if reason.subject == f"cli-ban-{resource}-on-{node}":
         return _write_step(
             "Clear the ban left behind by a move or ban command", "@clear-ban", resource=resource, node=node
@@ -192,10 +196,10 @@ def _find_absent_current(fence: Location, cib: Cib) -> str | None:
 
 def _restore_current_copy(fence: Location, outdated: str, cib: Cib) -> str:
     if current := _find_absent_current(fence, cib):
-        return _write_step(f"[reads] {OUTDATED} The node with the current data is out", "@goal node-runs", node=current)
+        return _write_step(f"[reads] {OUTDATED} The node with the current data is not in the cluster", "@goal node-runs", node=current)
     sentence = (
-        f"[reads] {OUTDATED} Remove it by hand only if both copies are connected and UpToDate (`pcmklog why` has the "
-        "command). Check that"
+        f"[reads] {OUTDATED} Remove the constraint manually only if both copies are connected and UpToDate. "
+        "The command is in `pcmklog why`. Check the state of the copies"
     )
     return _write_step(sentence, "@show-drbd", node=outdated)
 
@@ -205,11 +209,12 @@ def _lift_node_state(reason: Reason, cib: Cib) -> str | None:
         return lift_step(reason._replace(kind="fail-count"), cib)
     node = cib.nodes[reason.subject or reason.node or ""]
     if reason.kind == "offline":
-        goal = "@goal node-runs when='Once you know why it is down'"
+        goal = "@goal node-runs when='After you have found out why the node is down'"
         return _write_step("", goal, node=node.name) if node.kind == "cluster" else None
     if reason.kind == "standby" and is_agent_standby(node):
         sentence = (
-            "[reads] Wait: an agent set the standby for an event of the platform, and ends it afterwards. See its state"
+            "[reads] Wait for the platform's scheduled event to finish. A resource agent put the node in standby mode "
+            "for that event, and ends standby mode afterwards. Check the state of the event"
         )
         return _write_step(sentence, "@show-attributes")
     if not node.attributes.flag(reason.kind):  # a remote node whose connection is unmanaged
@@ -217,7 +222,7 @@ def _lift_node_state(reason: Reason, cib: Cib) -> str | None:
     is_transient = node.attributes[reason.kind].owner == "status"
     if reason.kind == "standby":
         return _write_step("", f"@goal standby-ended {'form=transient' if is_transient else 'note=no'}", node=node.name)
-    transient = "[goal] the transient attribute maintenance of the node is gone, once the work is done."
+    transient = "[goal] the node's transient maintenance attribute is removed when the work is done."
     return transient if is_transient else _write_step("", f"{MANAGED} form=node", node=node.name)
 
 
@@ -240,9 +245,9 @@ def _lift_anti_colocation(reason: Reason, cib: Cib) -> str:
     element = cib.elements.get(reason.subject)
     if element is None or element.children:  # its sets may have scores of their own
         return _write_step(
-            "If the resources may share a node, remove it", "@remove-colocation", constraint=reason.subject
+            "If the resources may share a node, remove the constraint", "@remove-colocation", constraint=reason.subject
         )
-    sentence = "Give the constraint a finite score, or remove it: the resources then share a node if no other is left"
+    sentence = "Give the constraint a finite score, or remove it. The resources then share a node if no other is left"
     return _write_step(sentence, "@soften-anti-colocation", constraint=reason.subject)
 
 
@@ -279,11 +284,11 @@ def _lift_health(reason: Reason, cib: Cib) -> str:
     attribute = next(one for one in node.attributes.values() if one.id in reason.ids)
     if any(one.meta.flag("allow-unhealthy-nodes") for one in cib.resources.values()):  # as a health agent should be
         return _write_step(
-            "[changes] Remove what the health agent complains about; it then resets the attribute", "@show-attributes"
+            "[changes] Fix the problem that the health agent reports. The agent then resets the attribute", "@show-attributes"
         )
     sentence = (
-        "Repair what the health attribute reports, if that problem still exists. Then delete the attribute; "
-        "no health agent can run on an unhealthy node to reset it"
+        "Repair what the health attribute reports, if that problem still exists. Then delete the attribute, "
+        "because no health agent can run on an unhealthy node to reset it"
     )
     command = "@delete-transient-attribute" if attribute.owner == "status" else "@delete-node-attribute"
     return _write_step(sentence, command, node=node.name, name=attribute.name)
@@ -297,7 +302,7 @@ def _is_granted(ticket: str, cib: Cib) -> bool:
 def _lift_ticket_standby(reason: Reason, cib: Cib) -> str | None:
     if not _is_granted(reason.subject, cib):
         return None
-    return _write_step("[goal: grant-ticket] the ticket is out of standby", "")
+    return _write_step("[goal: grant-ticket] the ticket is no longer in standby mode", "")
 
 
 LIFTERS: dict[str, Callable[[Reason, Cib], str | None]] = {

@@ -52,7 +52,7 @@ def _check_node(cib: Cib, status: Status, state: NodeState) -> Iterator[Reason]:
     name, attributes = state.name, cib.nodes[state.name].attributes
     is_connectable = state.kind != "cluster" and name in status.resources  # see propagation.py
     if name in status.lost:
-        yield Reason("offline", "", name, (), f"{name} is lost")
+        yield Reason("offline", "", name, (), f"{name} has been lost from the cluster")
     elif state.unclean_because and (state.is_seen or not is_connectable):
         yield Reason("unclean", "", name, (), f"{name} is unclean because {state.unclean_because}")
     elif state.is_pending:
@@ -62,21 +62,21 @@ def _check_node(cib: Cib, status: Status, state: NodeState) -> Iterator[Reason]:
     elif state.is_shutting_down and state.is_online:
         yield Reason("shutdown", "", name, attributes.ids("shutdown"), f"{name} is shutting down")
     if state.standby_after:
-        text = f"{name} is in standby because {state.standby_after} failed there with on-fail=standby"
+        text = f"{name} is in standby mode because {state.standby_after} failed there with on-fail=standby"
         yield Reason("standby", "", name, (), text, subject=state.standby_after)
     elif state.is_standby:
         yield Reason(
-            "standby", "", name, attributes.ids("standby"), f"{name} is in standby", of_nodes=("", " are in standby")
+            "standby", "", name, attributes.ids("standby"), f"{name} is in standby mode", of_nodes=("", " are in standby mode")
         )
     if state.is_in_maintenance:
-        yield Reason("maintenance", "", name, attributes.ids("maintenance"), f"{name} is in maintenance")
+        yield Reason("maintenance", "", name, attributes.ids("maintenance"), f"{name} is in maintenance mode")
 
 
 def describe_failure(failure: Failure) -> str:
     """Return a failure in words, such as `the start of db failed on node1 (error: port in use)`."""
     entry = failure.entry
     result = ": ".join(filter(None, (entry.result, entry.element.get("exit-reason"))))
-    return f"the {entry.name} of {failure.resource} failed on {failure.node} ({result})"
+    return f"the {entry.name} operation of {failure.resource} failed on {failure.node} ({result})"
 
 
 def identify_failure(failure: Failure) -> tuple[str, ...]:
@@ -123,27 +123,27 @@ def blame_location(cib: Cib, resource: Resource, location: Location, node: str) 
     what = location.resource if location.role == STARTED else f"the promoted role of {location.resource}"
     ids: tuple[str, ...] = (location.id,)
     tested: tuple[str, ...] = ()
-    bans, how, values = f"constraint {location.id} bans {what} from ", "", ""
+    bans, how, values = f"location constraint {location.id} bans {what} from ", "", ""
     if location.scores[node] > -INFINITY:
-        how += f" with the score {location.scores[node]}, which nothing outweighs"
+        how += f" with a score of {location.scores[node]}, which no other score outweighs"
     if rule := location.rule:
         attributes = cib.nodes[node].attributes
         names = [each.get("attribute") for each in (*rule.children, *rule.find_all("rule", "expression"))]
         tested = tuple(name for name in dict.fromkeys([*names, rule.get("score-attribute")]) if name)
         names = [name for name in tested if not name.startswith("#")]
         actual = [f"{name}={attributes[name].value}" if name in attributes else f"no {name}" for name in names]
-        how, values = f"{how} by the rule `{describe_rule(rule)}`", listing(actual)
+        how, values = f"{how} through the rule `{describe_rule(rule)}`", listing(actual)
         ids = (location.id, rule.id, *attributes.ids(*names))
     return Reason(
         "rule" if location.rule else "ban",
         resource.id,
         node,
         ids,
-        f"the {bans}{node}{how}" + (values and f"; {node} has {values}"),
+        f"{bans}{node}{how}" + (values and f", and {node} has {values}"),
         location.role,
         subject=location.id,
         attributes=tested,
-        of_nodes=(f"The {bans}", how + (values and f"; they have {values}")),
+        of_nodes=(f"The {bans}", how + (values and f", and these nodes have {values}")),
     )
 
 
@@ -226,14 +226,14 @@ class _Finder:
         if resource.is_cloned or not state.is_managed or not state.held_on:
             return
         if blocking := [each for each in state.failures if each.on_fail == "block" or each.entry.action == "stop"]:
-            text = f"{describe_failure(blocking[-1])}, and the cluster may not recover it"
+            text = f"{describe_failure(blocking[-1])}, and the cluster is not allowed to recover the resource"
             entry_id, failure = blocking[-1].entry.element.id, identify_failure(blocking[-1])
             yield Reason("on-fail", resource.id, None, (entry_id,), text, subject=resource.id, failure=failure)
         elif len(state.running_on) > 1 and resource.meta.text("multiple-active") == "block":
             yield self._blame_multiple_active(resource, state)
         else:
             node = state.held_on[0]
-            text = f"{resource.id} is active on {node}, which is in maintenance"
+            text = f"{resource.id} is active on {node}, which is in maintenance mode"
             ids = self.cib.nodes[node].attributes.ids("maintenance")
             yield Reason("maintenance", resource.id, None, ids, text, subject=node)
 
@@ -282,9 +282,9 @@ class _Finder:
         if resource.is_promotable and resource.meta.number("promoted-max", 1) <= 0:
             yield _blame_setting("clone-max", resource, resource.meta["promoted-max"], PROMOTED)
         if resource.is_fence_device or resource.is_connection or resource.id in self.guest_hosts:
-            what = "a fence device" if resource.is_fence_device else "what provides a remote or guest node"
+            what = "a fence device" if resource.is_fence_device else "a resource that provides a remote or guest node"
             for node in self.remote_nodes:
-                yield Reason("node-kind", resource.id, node, (), f"{what} cannot run on {node}, which is no full node")
+                yield Reason("node-kind", resource.id, node, (), f"{what} cannot run on {node}, which is not a full cluster node")
         if not resource.is_cloned:
             yield from self._check_lock(resource, state)
 
@@ -294,7 +294,7 @@ class _Finder:
         hosts = [self.status.nodes[node] for node in state.running_on]
         leaving = [host.name for host in hosts if host.is_shutting_down and not host.unclean_because]
         if node := next(iter(leaving), "") if hosts else self.status.locks.get(resource.id):
-            text = f"shutdown-lock=true keeps what ran on {node} locked to that node while it is shut down"
+            text = f"shutdown-lock=true keeps the resources of {node} locked to that node while it is shut down"
             for other in sorted(self.strikes.nodes - {node}):
                 ids = self.cib.properties.ids("shutdown-lock")
                 yield Reason("shutdown-lock", resource.id, other, ids, text, subject=node)
@@ -354,7 +354,7 @@ class _Finder:
                 text = (
                     f"{describe_failure(last[0])}, and {text}"
                     if last
-                    else f"{resource.id} is barred from {node}: {text}"
+                    else f"{resource.id} is banned from {node} because {text}"
                 )
                 yield Reason(
                     "fail-count", resource.id, node, count.ids, text, subject=resource.id, at=count.last or None,
@@ -390,15 +390,15 @@ class _Finder:
             )
 
         if failure.bars == "all":
-            yield blame("fatal-error", None, "which bars it from every node")
+            yield blame("fatal-error", None, "which prevents the resource from running on any node")
         elif failure.bars:
-            yield blame("hard-error", failure.node, "which bars it from that node")
+            yield blame("hard-error", failure.node, "which prevents the resource from running on that node")
         if failure.on_fail == "stop":
-            yield blame("on-fail", None, "and its on-fail keeps it stopped")
+            yield blame("on-fail", None, "and its on-fail setting keeps the resource stopped")
         elif failure.on_fail == "reset-remote" and resource.parameters.seconds("reconnect_interval"):
             yield blame("on-fail", None, "and reconnect_interval has not passed")
         elif failure.entry.action == "stop" and failure.on_fail not in ("ignore", "restart-container"):
-            yield blame("on-fail", failure.node, "which bars it from that node")
+            yield blame("on-fail", failure.node, "which prevents the resource from running on that node")
 
     def _check_waiting(self, resource: Resource) -> Iterator[Reason]:
         """Yield what the start of a stopped resource waits for: a probe, or the stop of a later member of its group."""
@@ -410,10 +410,10 @@ class _Finder:
         )
         for node, probed in self.status.probed.items():
             if resource.id not in probed and is_probed_everywhere:
-                text = f"nothing is started before it is probed on {node}, which has not finished joining the cluster"
+                text = f"resources must first be probed on {node}, which has not finished joining the cluster"
                 yield Reason("pending", resource.id, None, (), text)
         if held := self.held_behind.get(resource.id):
-            text = f"in the group {resource.parent}, {held} would have to stop first, and the cluster may not stop it"
+            text = f"{held} in group {resource.parent} would have to stop first, and the cluster is not allowed to stop it"
             yield Reason("group", resource.id, None, (resource.parent,), text)
 
     def _find_held_members(self) -> dict[str, str]:
