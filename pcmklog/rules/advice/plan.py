@@ -39,7 +39,9 @@ from pcmklog.words import listing
 
 LAGS = ("RSC817", "RSC818")  # their findings end when the copy follows again, or its primary is gone
 SUDDEN_ENDS = ("ORD109", "FRK203")  # a node can start again before anyone knows why it or its Corosync ended
-NOTHING_LEFT = AdviceStep("No action is needed, because the problem was over before the end of the logs.", effect="reads")
+NOTHING_LEFT = AdviceStep(
+    "No action is needed, because the problem was over before the end of the logs.", effect="reads"
+)
 
 
 class Stage(Enum):

@@ -55,7 +55,7 @@ def write_remedy(problem: Problem) -> str:
     fixed = f"{releases.product_name} {releases.fixed}"
     mark = "[interrupts: cluster-packages]" if releases.product in CLUSTER_PACKAGES else "[interrupts]"
     update = f"{mark} Update to {fixed} or later, or to a package that has the fix."
-    return f"{update} Until then: {problem.remedy}" if problem.remedy else update
+    return f"{update} Until you can update, use this workaround. {problem.remedy}" if problem.remedy else update
 
 
 def write_check(problem: Problem, values: Mapping[str, str]) -> str:
@@ -63,19 +63,19 @@ def write_check(problem: Problem, values: Mapping[str, str]) -> str:
     known = {name: value for name, value in values.items() if _is_plain(value)}
     check = fill_placeholders(problem.check, {"node": "the node", **known})
     if not check and problem.kind == "bug" and problem.releases:
-        check = f"Check whether the installed release is affected ({describe_releases(problem.releases)})"
+        check = f"Check whether the installed version is affected ({describe_releases(problem.releases)})"
     if not problem.command:
         return check and full_stop(check)
-    place = problem.on or known.get("node")
-    sentence = f"{full_stop(check or 'Check it')} On {place}:" if place else f"{check or 'Check it'}:"
+    check, place = check or "Check for this problem", problem.on or known.get("node")
+    sentence = f"{full_stop(check)} Run this command on {place}:" if place else f"{check}:"
     return f"{sentence}\n`{fill_command(problem.command, known.get)}`"
 
 
 def write_step(problem: Problem, values: Mapping[str, str], *, has_rivals: bool) -> str:
     """Return the step for a problem that is not confirmed: its check, and the remedy for the case that it holds."""
     check, remedy = write_check(problem, values), write_remedy(problem)
-    condition = "If this is the problem" if check and not has_rivals else f"If {problem.title}, then"
-    return "\n".join(filter(None, (check and f"[reads] {check}", remedy and f"{condition}: {remedy}")))
+    case = "the check confirms the problem" if check and not has_rivals else problem.title
+    return "\n".join(filter(None, (check and f"[reads] {check}", remedy and f"If {case}, do the following. {remedy}")))
 
 
 def _is_plain(value: str) -> bool:

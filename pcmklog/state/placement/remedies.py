@@ -28,7 +28,12 @@ OUTDATED = (
 # By kind: the sentence, and the command with the arguments that it takes.
 STEPS: dict[str, tuple[str, ...]] = {
     "fail-count": ("", f"{CLEARED} form=node", "resource", "node"),
-    "hard-error": ("[changes] Fix the error that the resource agent reports", f"{CLEARED} form=node", "resource", "node"),
+    "hard-error": (
+        "[changes] Fix the error that the resource agent reports",
+        f"{CLEARED} form=node",
+        "resource",
+        "node",
+    ),
     "fatal-error": ("[changes] Correct the parameters of the resource", CLEARED, "resource"),
     "on-fail": ("[changes] Check the service and fix the cause of its failure", CLEARED, "resource"),
     "unclean": ("[reads] Check whether the node has been fenced", "@show-fencing-history"),
@@ -196,7 +201,9 @@ def _find_absent_current(fence: Location, cib: Cib) -> str | None:
 
 def _restore_current_copy(fence: Location, outdated: str, cib: Cib) -> str:
     if current := _find_absent_current(fence, cib):
-        return _write_step(f"[reads] {OUTDATED} The node with the current data is not in the cluster", "@goal node-runs", node=current)
+        return _write_step(
+            f"[reads] {OUTDATED} The node with the current data is not in the cluster", "@goal node-runs", node=current
+        )
     sentence = (
         f"[reads] {OUTDATED} Remove the constraint manually only if both copies are connected and UpToDate. "
         "The command is in `pcmklog why`. Check the state of the copies"
@@ -284,7 +291,8 @@ def _lift_health(reason: Reason, cib: Cib) -> str:
     attribute = next(one for one in node.attributes.values() if one.id in reason.ids)
     if any(one.meta.flag("allow-unhealthy-nodes") for one in cib.resources.values()):  # as a health agent should be
         return _write_step(
-            "[changes] Fix the problem that the health agent reports. The agent then resets the attribute", "@show-attributes"
+            "[changes] Fix the problem that the health agent reports. The agent then resets the attribute",
+            "@show-attributes",
         )
     sentence = (
         "Repair what the health attribute reports, if that problem still exists. Then delete the attribute, "

@@ -66,7 +66,12 @@ def _check_node(cib: Cib, status: Status, state: NodeState) -> Iterator[Reason]:
         yield Reason("standby", "", name, (), text, subject=state.standby_after)
     elif state.is_standby:
         yield Reason(
-            "standby", "", name, attributes.ids("standby"), f"{name} is in standby mode", of_nodes=("", " are in standby mode")
+            "standby",
+            "",
+            name,
+            attributes.ids("standby"),
+            f"{name} is in standby mode",
+            of_nodes=("", " are in standby mode"),
         )
     if state.is_in_maintenance:
         yield Reason("maintenance", "", name, attributes.ids("maintenance"), f"{name} is in maintenance mode")
@@ -284,7 +289,9 @@ class _Finder:
         if resource.is_fence_device or resource.is_connection or resource.id in self.guest_hosts:
             what = "a fence device" if resource.is_fence_device else "a resource that provides a remote or guest node"
             for node in self.remote_nodes:
-                yield Reason("node-kind", resource.id, node, (), f"{what} cannot run on {node}, which is not a full cluster node")
+                yield Reason(
+                    "node-kind", resource.id, node, (), f"{what} cannot run on {node}, which is not a full cluster node"
+                )
         if not resource.is_cloned:
             yield from self._check_lock(resource, state)
 
@@ -413,7 +420,9 @@ class _Finder:
                 text = f"resources must first be probed on {node}, which has not finished joining the cluster"
                 yield Reason("pending", resource.id, None, (), text)
         if held := self.held_behind.get(resource.id):
-            text = f"{held} in group {resource.parent} would have to stop first, and the cluster is not allowed to stop it"
+            text = (
+                f"{held} in group {resource.parent} would have to stop first, and the cluster is not allowed to stop it"
+            )
             yield Reason("group", resource.id, None, (resource.parent,), text)
 
     def _find_held_members(self) -> dict[str, str]:
