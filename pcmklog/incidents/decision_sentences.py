@@ -85,7 +85,7 @@ def _name_option(setting: OptionValue) -> tuple[str, str]:
         return f"{FILES[setting.scope]} sets", f"{setting.name}={value}{unit}"
     only = "only " * (setting.name == STICKINESS)  # it speaks against a move
     if not setting.owner or not (setting.is_set or setting.scope in ("group", "clone", "operation")):
-        return f"{setting.name} is", f"{only}{value or 'not set'}"
+        return f"{setting.name} is", f"{only}{_quote_word(value) or 'not set'}"
     if setting.name == STICKINESS:
         return f"{STICKINESS}{'' if setting.owner in SECTIONS else f' of {setting.owner}'} is", f"only {value}"
     owner = f"the {setting.operation} operation of {setting.owner}" if setting.operation else setting.owner
@@ -93,10 +93,16 @@ def _name_option(setting: OptionValue) -> tuple[str, str]:
     return SECTIONS.get(setting.owner, subject), f"{setting.name}={value}"
 
 
+def _quote_word(value: str) -> str:
+    """Quote a value such as "stop", which would otherwise read as part of the sentence."""
+    is_word = value[:1].isalpha() and value.lower() not in ("true", "false", "infinity")
+    return f'"{value}"' if is_word else value
+
+
 def _compare_with_default(setting: Setting) -> str:
     if not isinstance(setting, OptionValue) or not setting.default or setting.name in WITHOUT_DEFAULT:
         return ""
-    return " (the default)" if setting.is_default else f" instead of the default {setting.default}"
+    return " (the default)" if setting.is_default else f" instead of the default {_quote_word(setting.default)}"
 
 
 def _describe_origin(setting: Setting, origin: Origin) -> str:

@@ -109,7 +109,7 @@ def build_postmortem(  # noqa: PLR0913 - all but three have a default
         ),
         "needed": [str(row.get("what")) for row in facts.get_rows(report, "lacks")],
         "requests": [
-            {"text": f"Run this on {step['on']} and send the result:", "commands": [*step["commands"]]}
+            {"text": f"Run the following on {step['on']} and send us the result:", "commands": [*step["commands"]]}
             for step in facts.get_rows(report, "collect_steps")
         ],
     }

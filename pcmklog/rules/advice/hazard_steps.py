@@ -135,7 +135,7 @@ def _list_values(hazard: Hazard) -> dict[str, str]:
     nodes, resources = listing(hazard.nodes), listing(hazard.resources)
     subject = resources or (f"the resources on {nodes}" if nodes else "any resource")
     resource = hazard.copies.resource if hazard.copies else ""
-    facts = "; ".join(map(_describe_copy, hazard.copies.copies)) if hazard.copies else ""
+    facts = ", and ".join(map(_describe_copy, hazard.copies.copies)) if hazard.copies else ""
     node = next(iter(hazard.nodes), "")
     return {"nodes": nodes, "node": node, "resource": resource, "subject": subject, "facts": facts}
 

@@ -361,7 +361,7 @@ class _Finder:
                 text = (
                     f"{describe_failure(last[0])}, and {text}"
                     if last
-                    else f"{resource.id} is banned from {node} because {text}"
+                    else f"{resource.id} can no longer run on {node} because {text}"
                 )
                 yield Reason(
                     "fail-count", resource.id, node, count.ids, text, subject=resource.id, at=count.last or None,

@@ -38,7 +38,7 @@ from pcmklog.store import Row, Store
 NO_ROUTE = re.compile(r"(?i)network is unreachable")
 ABSENT = ("missing file", "missing or unreadable", "timeout", None)
 """The classes of errors that a file system which is not mounted leads to."""
-UNLESS_REPAIRED = "A later {phase} had the correct order, so this may already be fixed. If it is not fixed,"
+UNLESS_REPAIRED = "The fault may already be fixed, because a later {phase} had the correct order. If it is not,"
 ANNOUNCED_S = 30.0  # before a unit is ready, in which its program logs where it listens
 SAME_FAILURE_S = 5.0
 LINK_UP_S = 15.0  # from a working network to the new membership
