@@ -77,6 +77,7 @@ def node_fenced(store: Store) -> Iterator[Finding]:
         note = _special(store, episode)
         late = first.ts is not None and "from fenced node" in first.text  # what Proxmox HA does afterwards
         when = "before" if late else "at"
+        outcome = "was manually confirmed as fenced" if episode.is_confirmed else "was fenced"
         yield Finding(
             episode.target,
             f"{episode.target} was {_how(episode)}{_by(episode)} {when} {clock(fenced)}{note.title}.",
@@ -86,7 +87,7 @@ def node_fenced(store: Store) -> Iterator[Finding]:
             explanation=note.explanation or _why(episode, began),
             advice=note.advice,
             variant=note.variant,
-            extra={"reason": note.reason} if note.reason else {},
+            extra=({"reason": note.reason} if note.reason else {}) | ({} if late else {"outcome": outcome}),
         )
 
 

@@ -71,6 +71,7 @@ def partition(store: Store) -> Iterator[Finding]:
             evidence=tuple(dict.fromkeys(event for loss in group for event in loss.events)),
             nodes=nodes,
             variant="after-pause" if paused else "",
+            extra={"parts": "two" if len(sides) == 2 else "separate"},
         )
 
 
@@ -115,6 +116,7 @@ def _unnoticed(store: Store) -> Iterator[Finding]:
             evidence=(*(event.id for event in told[:20]), *(() if before is None else before.events)),
             nodes=tuple(dict.fromkeys((node, *names))),
             severity=None if rejoined else "error",
+            extra={} if before is None else {"parts": "separate"},
         )
 
 

@@ -56,7 +56,7 @@ def not_scheduled(store: Store) -> Iterator[Finding]:
             evidence=tuple(event.id for event in events),
             severity="info" if is_minor else None,
             variant=pause.extent,
-            extra={"length": length, "token": token} if pause.extent else {},
+            extra={"length": length, "token": token} if pause.extent else {"length": length},
         )
         yield _date_from_timeout(found, pause)
 

@@ -190,7 +190,16 @@ def _finding(store: Store, group: list[MemberLoss]) -> Finding:
         nodes=(*peers, *witnesses),
         severity=None if known else "info" if usual else "warning",
         confidence=SURE if known else UNSURE,
+        extra=_describe_loss(store, group, at),
     )
+
+
+def _describe_loss(store: Store, group: list[MemberLoss], at: float | None) -> dict[str, str]:
+    """Return the value for the post-mortem, if the logs show that a member was lost unexpectedly at that time."""
+    is_late = all(event in _afterwards(store) for loss in group for event in loss.events)
+    if at is None or is_late or not any(loss.unexpected for loss in group):
+        return {}
+    return {} if was_never_seen(store, group[0].observer, group[0].peer, at) else {"outcome": "dropped out"}
 
 
 def _as_in_shutdown(store: Store, peer: str, proofs: list[int], ts: float) -> bool:

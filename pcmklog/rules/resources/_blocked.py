@@ -84,17 +84,17 @@ def report_blockage(store: Store, blockage: Blockage) -> Finding | None:
     when = f" at {clock(blockage.at)}" if blockage.at is not None else ""
     reasons = [*rank_roots(blockage), *(reason for reason in blockage.chain if reason.after)]
     proofs = dict.fromkeys(locate_reason(store, blockage, reason) for reason in reasons[:MAX_PROOFS])
-    change = find_attribute_change(store, blockage)
+    change, obstacle = find_attribute_change(store, blockage), _name_roots(store, blockage)
     return Finding(
         None,
-        f"{what}{when} because of {_name_roots(store, blockage)}.",
+        f"{what}{when} because of {obstacle}.",
         at=blockage.at,
         until=blockage.until,
         evidence=(*proofs, *([change.proof] if change else [])),
         advice=get_advice("RSC810", "blockage-ended") if has_ended else _write_advice(store, blockage),
         # Whoever took the nodes away, or has enabled the other resource again, may have known what that would stop.
         severity="warning" if intent in ("absence", "dragged") and has_ended else None,
-        extra={"resource": names[0], **_name_time(blockage)},
+        extra={"resource": names[0], "obstacle": obstacle, **_name_time(blockage)},
         resources=names,
         variant="dragged-down" if intent == "dragged" else "blocked",
     )

@@ -16,6 +16,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.engine.periods import LEAD_S
 from pcmklog.rules.known.lines import read_short_input
+from pcmklog.rules.resources._outcomes import Outcome, describe_outcomes
 from pcmklog.state.disruptions import find_disruptions
 from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.resources.blocked import FAILED as FAILED_KINDS
@@ -129,13 +130,21 @@ class Episode(NamedTuple):
             advice=self._advice,
             severity="info" if self.is_background else None,
             confidence=0.9 if any(f.sure for f in self.failures) else UNPROVED,
-            extra={"resource": self.failures[0].rsc},
+            extra={"resource": self.failures[0].rsc, **self._describe_outcomes()},
             resources=tuple(dict.fromkeys(failure.rsc for failure in self.failures)),
             operation=self.failures[0].task,
             variant=SLOW_STOP if any(f.task == "stop" and f.timed_out for f in self.failures) else "",
             quote=self._quote,
             lead=f"{self._lead}." if self._quote else "",
         )
+
+    def _describe_outcomes(self) -> dict[str, str]:
+        """Return the values for the post-mortem; none where only the title can express a doubt or a detail."""
+        first = self.failures[0]
+        is_certain = first.sure and first.is_task_read and first.is_time_read and not first.is_before_logs
+        if not is_certain or describe_other_role(first.task, self._quote):
+            return {}
+        return describe_outcomes([Outcome(f.rsc, f.task, f.result, f.timed_out, f.timeout_s) for f in self.failures])
 
     @property
     def _explanation(self) -> str:
@@ -277,6 +286,7 @@ def advise_on_denial(store: Store, finding: Finding) -> Finding:
     for record in read_short_input(store):
         if (denial := DENIAL.search(record.text)) and record.node in (None, NOBODY, finding.node):
             extra = {**finding.extra, "denied program": denial["program"]}
+            extra.pop("outcome", None)  # the title says more than the result does
             title = f"{finding.lead.removesuffix('.')}, perhaps because SELinux denied {denial['program']} an access."
             return replace(finding, title=title, lead=title, advice=get_shared_advice("denied"), extra=extra)
     return finding

@@ -29,6 +29,7 @@ from pcmklog.rules.resources._operations import (
     get_shared_advice,
     mark_declared,
 )
+from pcmklog.rules.resources._outcomes import Outcome, describe_outcomes
 from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.placement.history import list_inputs
 from pcmklog.state.resources.cib_records import date_starts
@@ -136,7 +137,7 @@ def _build_finding(store: Store, node: str, episode: Sequence[Stated]) -> Findin
         explanation=PROBED if first.action == "probe" else "",
         advice=advice if first.action else get_advice("RSC803", "unnamed-operation"),
         confidence=CONFIDENCE,
-        extra={"resource": first.name},
+        extra={"resource": first.name, **_describe_outcomes(episode)},
         resources=resources,
         operation=first.action,
         variant=SLOW_STOP if (first.action, first.state) == ("stop", "timed out") else "fatal" * is_fatal,
@@ -149,6 +150,14 @@ def _build_finding(store: Store, node: str, episode: Sequence[Stated]) -> Findin
         title = f"{finding.title} It runs again there{_date_restart(store, episode)}, according to {first.tool}."
         return replace(finding, title=title, lead="", advice=get_shared_advice("runs-again"))
     return mark_declared(finding, f"{when}{count}") if is_declared(first) else advise_on_denial(store, finding)
+
+
+def _describe_outcomes(episode: Sequence[Stated]) -> dict[str, str]:
+    """Return the values for the post-mortem; none for a monitor that only found an unexpected role."""
+    if describe_other_role(episode[0].action, episode[0].said):
+        return {}
+    distinct = {(fact.name, fact.ts): fact for fact in episode}.values()
+    return describe_outcomes([Outcome(f.name, f.action, f.said.lower(), f.state == "timed out") for f in distinct])
 
 
 def is_rejected_everywhere(store: Store, failure: Stated) -> bool:

@@ -86,6 +86,7 @@ class Failure(NamedTuple):
     is_task_read: bool = True
     is_before_logs: bool = False
     timeout_s: float | None = None
+    result: str = ""  # as it was logged, such as "not installed"
 
     @property
     def when(self) -> str:
@@ -306,7 +307,13 @@ def _explain_failures(store: Store, told: Sequence[tuple[str, _Group]]) -> Itera
             group.ts, node, first.name, first.task, reason, late, proofs,
             quoted=quoted, is_time_read=not is_repeated, is_before_logs=_is_before_logs(store, node, group),
             timeout_s=next(filter(None, (read_timeout(row.timeout_text) for row in rows if row.timed_out)), None),
+            result=result or _find_generic_result(rows),
         )  # fmt: skip
+
+
+def _find_generic_result(rows: Sequence[ResourceOperation]) -> str:
+    """Return the result of an operation that ended with exit status 1, if a line shows that status."""
+    return "error" if any(row.rc == 1 or row.status in ("unknown error", "error occurred") for row in rows) else ""
 
 
 def _spell_status(store: Store, row: ResourceOperation) -> str:
