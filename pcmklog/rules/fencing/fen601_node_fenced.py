@@ -11,10 +11,10 @@ Everything that ran on the node was down until another node took it over. The fe
 data, and the node's last log lines may be missing.
 
 ## What to do
-1. [reads] Find out why <node> had to be fenced; the scheduler logs its reason:
+1. [reads] Find out why <node> had to be fenced. The scheduler logs the reason:
    @search-detail-log pattern='will be fenced|Scheduling [Nn]ode .* for (STONITH|fencing)' on='the node that was the DC'
-2. [reads] Look at the minute before for a lost token (MEM401), a stopped Corosync (ORD101) or a failed stop (RSC801).
-3. [reads] Check that the node is back and runs its resources:
+2. [reads] Check the preceding minute for a lost token (MEM401), a stopped Corosync (ORD101) or a failed stop (RSC801).
+3. [reads] Check that the node has rejoined and is running its resources:
    @show-status
 """
 
@@ -97,7 +97,7 @@ def _special(store: Store, episode: FencingEpisode) -> FencingRemark:
     power = find_power_failure(store, episode)
     if power and not (power.worked or power.has_booted):
         return FencingRemark(
-            "; it could not be switched on again",
+            ", but could not be switched on again",
             get_advice("FEN601", "was-off" if power.has_returned else "left-off"),
             power.events,
         )
@@ -123,10 +123,10 @@ def _explain_occasion(store: Store, episode: FencingEpisode) -> FencingRemark:
     nodes = dict.fromkeys(row.node or "" for row in episode.rows)
     for event in _dumps(store).between(nodes, (episode.fenced or 0.0) - ANSWER, episode.successes[0].ts or 0.0):
         return FencingRemark(
-            ": its kernel had crashed, according to fence_kdump", get_advice("FEN601", "kernel-dump"), (event.id,)
+            " after its kernel had crashed, according to fence_kdump", get_advice("FEN601", "kernel-dump"), (event.id,)
         )
     if episode.is_by_attribute:
-        return FencingRemark(", on request: its node attribute terminate was set", variant="requested")
+        return FencingRemark(" on request, because its node attribute terminate was set", variant="requested")
     startup = _explain_startup(store, episode)
     return startup if startup.variant or not is_excerpt(store) else _quote_reason(episode)
 
@@ -154,7 +154,7 @@ def _explain_startup(store: Store, episode: FencingEpisode) -> FencingRemark:
     runs = index_messaging_runs(store).list_running(target, at) if at is not None else ()
     is_cut_off = any(run.began is not None and (at or 0.0) - run.began >= FORMING_S for run in runs)
     return FencingRemark(
-        ": it had not joined since the cluster started",
+        " because it had not joined since the cluster started",
         get_advice("FEN601", "found-no-peers") if is_cut_off and _was_alone(store, target, at or 0.0) else "",
         tuple(waited[:1]),
         f"This is startup fencing: its peers could not know whether {target} still ran resources.",
@@ -190,7 +190,7 @@ def _under_way(store: Store, episode: FencingEpisode) -> Iterator[Finding]:
         return
     yield Finding(
         episode.target,
-        f"{episode.target} was being fenced{when}{note.title}; the result is not in this log.",
+        f"{episode.target} was being fenced{when}{note.title}, but the logs do not show the result.",
         at=begun[0].ts,
         evidence=(*episode.events[:MAX_COURSE_LINES], *note.events),
         explanation=note.explanation,
@@ -226,7 +226,7 @@ def _by(episode: FencingEpisode) -> str:
     if used:  # nobody but the device says so
         return f" with {used}"
     by = join_in_order(row.device for row in episode.successes if row.device)
-    hand = ", requested by hand," if episode.manual_command else ""
+    hand = ", on manual request," if episode.manual_command else ""
     return f" by {by}{hand}" if by else hand
 
 
@@ -257,7 +257,9 @@ def detect_status(store: Store) -> Iterator[Candidate]:
             by_hand = "stonith_admin" in fact.said
             what = f"{name_target(fact)} was fenced ({fact.action}){name_executioner(fact)}"
             if by_hand:
-                finding = status_finding(fact, fact.name, f"{what} by hand", variant="by-hand", severity="info")
+                finding = status_finding(
+                    fact, fact.name, f"{what} on manual request", variant="by-hand", severity="info"
+                )
             else:
                 finding = status_finding(fact, fact.name, what)
             yield make_history_candidate(store, fact, finding)

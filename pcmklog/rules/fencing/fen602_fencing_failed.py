@@ -10,9 +10,9 @@ Nothing that ran on the node may be started elsewhere until the node is known to
 although healthy nodes are there. With CMAN, DLM and GFS wait too.
 
 ## What to do
-1. [changes] Fix the fencing of <node>: correct the login, address, plug or permission problem that the fence agent
+1. [changes] Fix fencing for <node>. Correct the login, address, plug or permission problem that the fence agent
    reported, or increase a timeout that is too short (`fencing-timeout`, or `stonith-timeout` before Pacemaker 3.0.2).
-2. [reads] Check that the device answers, with the parameters of its configuration:
+2. [reads] Check that the fence device responds, using its configured parameters:
    @query-fence-agent on='the node that tried it'
 3. [reads] If no device can fence <node>, see `pcmklog explain confirm-fencing`.
 """
@@ -120,7 +120,7 @@ def _count(episode: FencingEpisode) -> str:
 
 def _then(episode: FencingEpisode) -> str:
     how = "an administrator confirmed it" if episode.is_confirmed else "it succeeded"
-    return f"; {how} at {clock(episode.fenced)}" if episode.fenced is not None else ""
+    return f", but {how} at {clock(episode.fenced)}" if episode.fenced is not None else ""
 
 
 def detect_status(store: Store) -> Iterator[Candidate]:
@@ -129,7 +129,7 @@ def detect_status(store: Store) -> Iterator[Candidate]:
     for fact in facts_about(store, "fencing"):
         what = f"Fencing of {name_target(fact)}{name_executioner(fact)}"
         if fact.state.startswith("failed"):
-            later = "; a later attempt succeeded" if "successful" in fact.state else ""
+            later = ", but a later attempt succeeded" if "successful" in fact.state else ""
             what = f"{what} failed{f' ({fact.reason})' if fact.reason else ''}"
             finding = status_finding(fact, fact.name, what, severity="warning" if later else None)
             finding = replace(finding, title=f"{finding.title.removesuffix('.')}{later}.")

@@ -15,7 +15,7 @@ run there, which can destroy data. After a failed stop the resource stays blocke
    @list-fence-agents on=any
 2. Configure a fencing device for every node:
    @create-fence-device
-3. [changes: watchdog-fencing] Without power switches or management boards use sbd with a watchdog.
+3. [changes: watchdog-fencing] If the nodes have no power switches or management boards, use sbd with a watchdog.
 4. [goal: test-fencing] a test has shown that each node can be fenced.
 5. Enable fencing:
    @enable-fencing

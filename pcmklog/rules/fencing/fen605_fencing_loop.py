@@ -10,16 +10,18 @@ If both nodes are fenced, all services are down, and it can happen again after e
 cluster whose link failed: with `two_node` each side keeps quorum.
 
 ## What to do
-1. Give the fence device a random delay, so that one node is first; with several devices, each of them:
+1. Give the fence device a random delay, so that one node acts first. If there are several devices, set the delay on
+   each:
    @randomize-fence-delay
-2. [changes] Or, if each node has a device of its own, give one of the two a fixed delay (most agents take `delay`): the
-   node that it fences then survives. On a device that fences both nodes, a fixed delay leaves the race as it is.
-3. Or let the node with the more important resources (meta attribute `priority`) survive:
+2. [changes] Or, if each node has a device of its own, give one of the two a fixed delay (most agents accept `delay`).
+   The node that this device fences then survives. On a device that fences both nodes, a fixed delay leaves the race as
+   it is.
+3. Alternatively, let the node with the more important resources (meta attribute `priority`) survive:
    @prefer-busy-node
-4. [changes] To prevent loops, keep `wait_for_all: 1` in corosync.conf (the default with `two_node: 1`): a node that
+4. [changes] To prevent loops, keep `wait_for_all: 1` in corosync.conf (the default with `two_node: 1`). A node that
    boots alone then does not fence its peer. With CMAN use a quorum disk, or do not start the cluster at boot.
-5. [changes: quorum-device] Repair the link between the nodes, and add a second one, or a quorum device in the place of
-   `two_node`.
+5. [changes: quorum-device] Repair the link between the nodes. Then add a second link, or replace `two_node` with a
+   quorum device.
 """
 
 from __future__ import annotations

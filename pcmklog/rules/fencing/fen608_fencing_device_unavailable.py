@@ -22,7 +22,8 @@ If a node fails while the device cannot be used, it cannot be fenced, and its se
 1. [reads] Look up the parameters of the device, and use them to run its agent manually:
    @show-fence-devices on=node
    @query-fence-agent
-2. [changes] Correct what it complains about: address, user, password or role, plug, firewall, expired certificate.
+2. [changes] Correct the error that the agent reports. Common causes are a wrong address, user, password, role or plug,
+   a firewall, and an expired certificate.
    @goal fencing-retried
 """
 

@@ -43,7 +43,7 @@ def find_dead_links(store: Store) -> Iterator[Finding]:
             peer = links[0].fields.get("node", "")
             is_unlogged = find_coverage(store).is_logged(peer, at, at).is_no if at else peer not in logged
             dead = is_unlogged and peer not in find_ping_nodes(store) and was_declared_dead(store, peer, at)
-            why = f", unless {peer} itself was down (no logs of it)" if dead else ""
+            why = f", unless {peer} itself was down (its logs are missing)" if dead else ""
             why = f": the interface was down since {clock(card[0].ts)}" if card else why
             yield Finding(
                 node,

@@ -10,14 +10,14 @@ No resource is started or moved until the new membership has formed. A member th
 fenced, and its resources are recovered on another node.
 
 ## What to do
-1. [reads] Find out why the token timed out on the node that dropped out: a crash, a pause of the host, or the
-   network:
+1. [reads] Find out why the token timed out on the node that dropped out. Look for a crash, a pause of the host or a
+   network failure:
    @show-links on='the node that dropped out'
    @show-interface-counters on='the node that dropped out'
 2. [changes] If all members came back and the hosts were only busy, raise `totem.token` in corosync.conf on all nodes
-   above the length of the pause. Where `consensus` or `SBD_DELAY_START` is set, raise it too.
+   above the length of the pause. If `consensus` or `SBD_DELAY_START` is set, increase that value too.
    @goal corosync-reloaded edits=totem.token when='If you have raised the timeout'
-3. [changes] Add a second knet link over other hardware if there is only one.
+3. [changes] If there is only one knet link, add a second link on separate hardware.
 """
 
 from __future__ import annotations
@@ -76,8 +76,8 @@ def _finding(store: Store, group: list[Event], first: float, last: float) -> Fin
     late = [row.id for row in _late(store).between(nodes, first - BEFORE, last)]
     return Finding(
         None,
-        f"Token timeout{after}{where}{at} {clock(get_real_time(first))}{again}"
-        f"{'; no node dropped out of the cluster' if complete else ''}.",
+        f"The Corosync token timed out{after}{where}{at} {clock(get_real_time(first))}{again}"
+        f"{', but no node dropped out of the cluster' if complete else ''}.",
         at=get_real_time(first),
         until=get_real_time(last) if last - first > 1 else None,
         evidence=(*(event.id for event in group), *late),

@@ -12,16 +12,16 @@ Both sides may run the same resources and damage their data unless fencing works
 In a two-node cluster both keep quorum, so only fencing decides.
 
 ## What to do
-1. [reads] Find out what separated the nodes at that time: switch, VLAN, bond, a firewall rule for UDP 5405 and the
-   ports of the links:
+1. [reads] Find out what separated the nodes at that time. Check the switches, VLANs and bonds, and the firewall rules
+   for UDP 5405 and the other link ports:
    @show-links on=each
    @show-interface-counters on=each
 2. [reads] Check that no resource runs on both sides:
    @show-status
-3. [reads] If a node came back with its old state, see `pcmklog explain work-on-node`; CMAN stops such a node itself.
-4. [interrupts: quorum-device] Add a second knet link over other hardware, and a quorum device or a third node in the
-   place of `two_node`. In a two-node cluster give the fence devices a random delay (`pcmk_delay_max`), so that the
-   nodes do not fence each other.[if-unfencing] With unfencing, a change of a fence device restarts the services.[end]
+3. [reads] If a node came back with its old state, see `pcmklog explain work-on-node`. CMAN stops such a node itself.
+4. [interrupts: quorum-device] Add a second knet link on separate hardware. Replace `two_node` with a quorum device or a
+   third node. In a two-node cluster, give the fence devices a random delay (`pcmk_delay_max`), so that the nodes do not
+   fence each other.[if-unfencing] With unfencing, a change of a fence device restarts the services.[end]
 """
 
 from __future__ import annotations
@@ -62,10 +62,12 @@ def partition(store: Store) -> Iterator[Finding]:
         sides = _sides(group, nodes)
         alone = [side[0] for side in sides if len(side) == 1]
         paused = _find_paused(store, alone, first, last)
-        what = f"After a pause of Corosync on {paused}, the membership split" if paused else "Network partition"
+        what = (
+            f"After a pause of Corosync on {paused}, the membership split" if paused else "The network was partitioned"
+        )
         yield Finding(
             None,
-            f"{what} at {clock(first)}: {' and '.join(_set(side) for side in sides)} kept running separately.",
+            f"{what} at {clock(first)}, and {' and '.join(_set(side) for side in sides)} kept running separately.",
             at=first,
             until=last if last - first > 1 else None,
             evidence=tuple(dict.fromkeys(event for loss in group for event in loss.events)),
@@ -173,7 +175,7 @@ def _expelled(store: Store) -> Iterator[Finding]:
 
 
 def _set(side: list[str]) -> str:
-    return side[0] if len(side) == 1 else f"{{{', '.join(side)}}}"
+    return side[0] if len(side) == 1 else f"the partition of {listing(side)}"
 
 
 def _sides(group: list[MemberLoss], nodes: tuple[str, ...]) -> list[list[str]]:

@@ -13,8 +13,8 @@ With a single link the node drops out of the cluster as soon as the token times 
 continues, but the next failure may separate the nodes.
 
 ## What to do
-1. [reads] Find what took the link down: its interface, cable, switch port, a route or a firewall rule for its UDP
-   port. Check which links are down:
+1. [reads] Find out what took the link down, such as its interface, cable, switch port, a route or a firewall rule for
+   its UDP port. Check which links are down:
    @show-links on=each
 2. [reads] Check the network between the nodes that lost each other: interfaces, cables, switch ports, bonds,
    routes and packet filters:
@@ -187,7 +187,7 @@ def _mark_left_down(store: Store, finding: Finding, falls: list[Event]) -> Findi
     state = f"link {listing(sorted({link.link for link in dead}))} is still down when the logs end"
     if any(count_links_left(store, link.nodes) == 1 for link in dead):
         state += ", so the redundancy is lost"
-    return replace(finding, title=f"{finding.title.removesuffix('.')}; {state}.", variant="left-down")
+    return replace(finding, title=f"{finding.title.removesuffix('.')}, and {state}.", variant="left-down")
 
 
 def _find_exposures(store: Store, groups: list[list[Event]]) -> dict[int, float]:
@@ -273,7 +273,7 @@ def _unusable(store: Store, known: dict[str, str]) -> Iterator[Finding]:
             peers = [known.get(host, f"node {host}") for host in row.hosts or ()]
             to = f" to {listing(peers)}" if peers else ""
             usual = query is UNLINKED and _may_start(store, row)
-            note = "; this is normal if Corosync was starting" if usual else ""
+            note = ", which is normal if Corosync was starting" if usual else ""
             yield Finding(
                 None,
                 f"{title.format(node=row.node or 'a node', to=to)} at {clock(row.began)}{note}.",
@@ -407,7 +407,7 @@ def _finding(store: Store, moments: list[list[Event]], known: dict[str, str], lo
     _, down_s = find_disruptions(store).find_mending(group) or (None, inf)
     logged = {node for node in logged if not find_coverage(store).list_gaps(node, first, first)}
     silent = len(peers) == 1 and not peers.keys() & logged and down_s > JOINS
-    or_peer = f", unless {next(iter(peers))} itself was down (no logs of it)" if silent else ""
+    or_peer = f", unless {next(iter(peers))} itself was down (its logs are missing)" if silent else ""
     fallen = _cards(store).between(observers, first - 10, first + 5)
     cards = [row.id for row in fallen]
     card = next((row for row in fallen if row.ts <= first and row.name and not row.name.startswith(OF_GUESTS)), None)

@@ -14,11 +14,11 @@ the other nodes wait, or risk running them twice.
 ## What to do
 1. [reads] Check whether <node> was fenced:
    @show-fencing-history
-2. [reads] Find out why <node> was lost: read its log for the minute before the loss (reset, power failure, Corosync
-   crash, memory, network card):
+2. [reads] Read the log of <node> for the minute before it was lost. Look for a reset, a power failure, a Corosync
+   crash, a memory shortage or a network card failure:
    @read-log
    @list-boots
-3. [reads] If it was running all the time, check the network between the nodes (MEM404) and look for pauses of a virtual
+3. [reads] If the node kept running, check the network between the nodes (MEM404) and look for pauses of a virtual
    machine (MEM405).
 4. @goal node-runs when='When the cause is known'
 """
@@ -143,7 +143,7 @@ def _missed(store: Store) -> Iterator[Finding]:
         when = f" at {clock(row.ts)}" if row.ts is not None else ""
         yield Finding(
             row.target,
-            f"{row.target} was missing from the cluster{when} and was to be fenced; the result is not in this log.",
+            f"{row.target} was missing from the cluster{when} and was due to be fenced. No result was logged.",
             at=row.ts,
             evidence=(row.id,),
             nodes=tuple(name for name in (row.target, row.node) if name),
@@ -181,7 +181,7 @@ def _finding(store: Store, group: list[MemberLoss]) -> Finding:
         lists = [row.id for row in _lists(store).between(witnesses, at - 1, at + 1.5)]
     return Finding(
         peers[0] if len(peers) == 1 else None,
-        f"{peers[0]} left the cluster at {clock(at)}; a clean shutdown logs the same lines."
+        f"{peers[0]} left the cluster at {clock(at)}, possibly in a clean shutdown."
         if usual
         else _title(store, group, peers, witnesses, at),
         at=at,
@@ -229,21 +229,21 @@ def _of_a_daemon(event: Event) -> bool:
 def _title(store: Store, group: list[MemberLoss], peers: list[str], witnesses: list[str], at: float | None) -> str:
     if len(peers) > 1:
         return (
-            f"{listing(witnesses) or 'A node'} lost {listing(peers)} at {clock(at)}: either it was isolated, "
+            f"{listing(witnesses) or 'A node'} lost {listing(peers)} at {clock(at)}. Either it was isolated, "
             "or they failed."
         )
     late = at is not None and all(event in _afterwards(store) for loss in group for event in loss.events)
     if not any(loss.unexpected for loss in group):
         if late:
-            return f"{peers[0]} was unclean at {clock(at)}; whether it had left is not in this log."
-        return f"{peers[0]} left the cluster at {clock(at)}; whether it was shut down is not in this log."
+            return f"{peers[0]} was unclean at {clock(at)}, but the log does not show whether it had left."
+        return f"{peers[0]} left the cluster at {clock(at)}. The log does not show whether it was shut down."
     if at is not None and was_never_seen(store, group[0].observer, peers[0], at):
-        return f"{peers[0]} was declared dead at {clock(at)}; this log has no sign of it since Heartbeat started."
+        return f"{peers[0]} was declared dead at {clock(at)} and had not been seen since Heartbeat started."
     back = max(loss.back for loss in group)
-    returned = f"; it was back at {clock(get_real_time(back))}" if back < FOREVER and get_real_time(back) else ""
-    returned = "; it was back within a second" if returned and back - group[0].ts < 1 else returned
+    returned = f" and was back at {clock(get_real_time(back))}" if back < FOREVER and get_real_time(back) else ""
+    returned = " and was back within a second" if returned and back - group[0].ts < 1 else returned
     went_on = "took over its resources" if was_taken_over(store, peers[0], at) else "continued without it"
-    rest = f"; {listing(witnesses)} {went_on}" if witnesses and not returned else ""
+    rest = f", and {listing(witnesses)} {went_on}" if witnesses and not returned else ""
     when = f"{'before' if late else 'at'} {clock(at)}"
     return f"{peers[0]} dropped out of the cluster without a clean shutdown {when}{returned or rest}."
 

@@ -10,7 +10,7 @@ Also a Corosync with udpu that took a loopback address, although its peers have 
 Without quorum no resource starts; nodes that have quorum alone start the same resources twice.
 
 ## What to do
-1. [changes] Let UDP 5405 pass between the nodes, and give them the same configuration.
+1. [changes] Allow UDP port 5405 between the nodes, and give them the same configuration.
    Compare addresses, transport, port, `cluster_name`, encryption, and the authkey:
    @hash-files files='/etc/corosync/corosync.conf /etc/corosync/authkey' on=each
 2. [reads] Check that the address of `ring0_addr` or `bindnetaddr` belongs to the host and is not a loopback address:
@@ -83,7 +83,7 @@ def cannot_form(store: Store) -> Iterator[Finding]:
         proof = store.rows(PROOF, nodes, begin - 5, end)
         yield Finding(
             None,
-            f"{listing(nodes)} ran without a common membership for {duration(end - begin)} since {clock(begin)}.",
+            f"{listing(nodes)} ran without a common membership for {duration(end - begin)} from {clock(begin)}.",
             at=begin,
             until=end,
             evidence=tuple(row.id for row in proof),
@@ -114,7 +114,8 @@ def _find_loopback_runs(store: Store) -> Iterator[Finding]:
         reachable = {one.run_began for one in bound if not one.is_loopback}
         for one in (one for one in bound if one.run_began not in reachable):
             if peer := next((line for address, line in one.peers if not is_loopback(address)), None):
-                title = f"Corosync on {node} could not reach its peers: it took {one.address} at {clock(one.ts)}."
+                bound_to = f"it bound to {one.address} at {clock(one.ts)}"
+                title = f"Corosync on {node} could not reach its peers because {bound_to}."
                 yield Finding(node, title, at=one.ts, evidence=(one.proof, peer), variant="loopback")
 
 

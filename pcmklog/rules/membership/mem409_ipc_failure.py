@@ -10,15 +10,15 @@ Operations and fencing that need this node time out: it is a member, but misses 
 configuration.
 
 ## What to do
-1. [reads] Look for a Corosync that is slow: pauses (MEM405), retransmissions (MEM406), a membership that changes all
-   the time (MEM403):
+1. [reads] Check whether Corosync is slow. Look for pauses (MEM405), retransmissions (MEM406) and frequent membership
+   changes (MEM403):
    @show-links
    @show-load
 2. [reads] Check the free space for the daemons' message buffers:
    @show-free-space-of files=/dev/shm
 3. @goal pacemaker-restarted when='If a daemon still logs "Bad handle" or "Bad file descriptor"'
 4. [changes] If a client is disconnected repeatedly, find out what blocks that daemon. Pacemaker 1.1.17 to 3.0.1 can
-   buffer more with the property `cluster-ipc-limit`; later releases ignore it.
+   buffer more with the property `cluster-ipc-limit`. Later versions ignore that property.
 """
 
 from __future__ import annotations

@@ -10,11 +10,11 @@ The cluster does not learn what happens on that node: changes of the configurati
 fencing requests are lost.
 
 ## What to do
-1. [reads] Compare releases and stacks of the two nodes (VER302, VER304, VER305), and look for a node that was renamed
-   (CFG711):
+1. [reads] Compare the versions and stacks of the two nodes (VER302, VER304, VER305), and look for a node that was
+   renamed (CFG711):
    @show-pacemaker-release
    @show-corosync-release
-2. [goal: work-on-node] both nodes have joined again, with one release and one way of starting Pacemaker.
+2. [goal: work-on-node] both nodes have joined again, with the same version and the same way of starting Pacemaker.
 """
 
 from __future__ import annotations
@@ -47,7 +47,7 @@ def peer_messages_discarded(store: Store) -> Iterator[Finding]:
         reason = events[0].fields.get("reason", "")
         yield Finding(
             None,
-            f"{receiver} discarded {len(events)} messages of {sender} from {clock(first)} to {clock(last)}"
+            f"{receiver} discarded {len(events)} messages sent by {sender} from {clock(first)} to {clock(last)}"
             f"{f' ({reason})' if reason else ''}.",
             at=first,
             until=last,

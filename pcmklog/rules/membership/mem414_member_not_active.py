@@ -51,19 +51,19 @@ from pcmklog.words import clock, listing
 WORDS = {
     "offline": "offline",
     "pending": "still joining the cluster",
-    "standby": "in standby",
+    "standby": "in standby mode",
     "maintenance": "in maintenance mode",
     "disallowed": "not allowed to take part (disallowed by CMAN)",
 }
 ADVICE_BY_STATE = {"standby": "in-standby", "maintenance": "node-in-maintenance"}
 GONE = ("offline", "pending")
 NAMED = 4  # resources in a title
-JOINED = "it joined in standby at {at}, because PCMK_node_start_state is set there"
+JOINED = "PCMK_node_start_state made it join in standby mode at {at}"
 LEFT_OUT = {
     "not started": ("it booted at {at}, and the cluster was not started there", "left-out-by-boot"),
     "disabled": ("it booted at {at} without the cluster, because a command had disabled its units", "left-out-by-boot"),
     "stopped": ("its Pacemaker was shut down at {at}, and not started again", "left-stopped"),
-    "standby": ("it has been in standby since {at}", "left-in-standby"),
+    "standby": ("it has been in standby mode since {at}", "left-in-standby"),
     "start state": (JOINED, "joined-in-standby"),
     "unconfirmed start state": (f"{JOINED}, and these logs do not show that this ended", "joined-in-standby"),
 }
@@ -159,7 +159,7 @@ def _report_maintenance(store: Store) -> Finding | None:
     change = find_change(store, "maintenance-mode", inf)
     if change is None or not is_on(change) or change.ts == -inf or is_excerpt(store):
         return None
-    title = f"The cluster has been in maintenance mode since {clock(change.ts)}: it monitors and recovers nothing."
+    title = f"The cluster has been in maintenance mode since {clock(change.ts)}, so it recovers no resources."
     return Finding(
         None,
         title,
@@ -180,7 +180,7 @@ def _report_left_out(one: LeftOut) -> Finding:
     what, entry = LEFT_OUT[one.reason]
     advice = get_advice("MEM414", entry)
     verb = "may be unable to" if one.reason == "unconfirmed start state" else "cannot"
-    title = f"{one.node} {verb} take over: {what.format(at=clock(one.since))}."
+    title = f"{one.node} {verb} take over because {what.format(at=clock(one.since))}."
     return Finding(
         one.node,
         title,

@@ -10,7 +10,7 @@ Clients do not reach the service, although the cluster shows it as started. The 
 it is configured. Without a connectivity check nothing moves the service.
 
 ## What to do
-1. [changes] Repair the link of <interface> on <node>: its cable, switch port or virtual network.
+1. [changes] Repair the link of <interface> on <node>. Check its cable, switch port or virtual network.
    [goal: work-on-node] until then, <service> runs on another node.
 """
 
@@ -51,7 +51,7 @@ def service_cut_off(store: Store) -> Iterator[Finding]:
             extra={
                 "service": one.service,
                 "address": one.address,
-                "state": (f"; {also}" if link else "") + ("" if one.is_watched else UNWATCHED),
+                "state": (f". {also}" if link else "") + ("" if one.is_watched else UNWATCHED),
                 **({"interface": one.interface} if one.interface else {}),
             },
             resources=(one.run.resource,),

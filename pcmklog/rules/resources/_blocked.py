@@ -31,14 +31,14 @@ EXIT_S = 120.0  # from the end of a unit's main process to its failure, in which
 PHRASES = {
     **dict.fromkeys(("ban", "rule", "anti-colocation"), "the constraint {subject}"),
     "shutdown-lock": "the cluster property shutdown-lock", "ticket": "the missing ticket {subject}",
-    "target-role": "the disabled {subject}", "clone-max": "the instance limit of {subject}",
-    "opt-in": "missing location constraints", "node-kind": "the kind of the nodes left",
-    "utilization": "too little capacity", "health": "the health of {nodes}",
+    "target-role": "the disabled resource {subject}", "clone-max": "the instance limit of {subject}",
+    "opt-in": "missing location constraints", "node-kind": "the type of the remaining nodes",
+    "utilization": "insufficient capacity", "health": "the health of {nodes}",
     "unmanaged": "maintenance or is-managed=false", "quorum": "missing quorum", "fencing": "missing fencing",
-    "no-promotion-score": "the promotion score on {nodes}", "not-running": "no instance on {nodes}",
+    "no-promotion-score": "the promotion score on {nodes}", "not-running": "the lack of an instance on {nodes}",
     "fail-count": "failures of {subject}", "hard-error": "failures of {subject}",
     "fatal-error": "failures of {subject}", "on-fail": "failures of {subject}",
-    "standby": "the standby of {nodes}", "maintenance": "the maintenance of {subject}",
+    "standby": "standby mode on {nodes}", "maintenance": "maintenance mode on {subject}",
     "shutdown": "the shutdown of {nodes}", "pending": "Pacemaker not being active on {nodes}",
     "offline": "the absence of {nodes}", "unclean": "the loss of {nodes}",
 }  # fmt: skip
@@ -107,7 +107,7 @@ def report_left_stopped(store: Store, told: Collection[str]) -> Iterator[Finding
     if names and newest and (placement := load_placement(store, newest.source)):
         yield Finding(
             None,
-            f"{_list_names(names)} ran on no node at {clock(newest.ts)}, and the cluster planned no start.",
+            f"{_list_names(names)} did not run on any node at {clock(newest.ts)}, and no start was planned.",
             at=newest.ts,
             evidence=tuple(Line(newest.source, placement.cib.resources[name].line) for name in names[:MAX_PROOFS]),
             extra={"resource": names[0]},
@@ -134,10 +134,10 @@ def _name_roots(store: Store, blockage: Blockage) -> str:
         is_lost = reason.kind == "offline" and was_lost(store, reason.node or "", blockage.at)
         subject = "resources" if reason.subject == "rsc_defaults" else reason.subject or reason.node or reason.resource
         phrase = PHRASES.get("unclean" if is_lost else reason.kind, OTHER).replace("{subject}", subject)
-        phrase = "bans ({nodes})" if has_bans and reason.kind == "ban" else phrase
+        phrase = "bans on {nodes}" if has_bans and reason.kind == "ban" else phrase
         groups.setdefault(phrase, []).append(reason.node or "")
     phrases = [phrase.replace("{nodes}", listing(sorted({*nodes}))) for phrase, nodes in groups.items()]
-    return listing([*phrases[:MAX_ROOTS], *(["more"] if len(phrases) > MAX_ROOTS else [])]) or OTHER
+    return listing([*phrases[:MAX_ROOTS], *(["other factors"] if len(phrases) > MAX_ROOTS else [])]) or OTHER
 
 
 def _write_advice(store: Store, blockage: Blockage) -> str:
@@ -196,8 +196,8 @@ def report_unnoticed_deaths(store: Store) -> Iterator[Finding]:
     for started, ended in list_abandoned_units(store):
         yield Finding(
             ended.node,
-            f"{ended.fields['unit']}, the unit of a cluster resource, failed on {ended.node} at {clock(ended.ts)}; "
-            "these logs have no reaction of the cluster.",
+            f"{ended.fields['unit']}, the unit of a cluster resource, failed on {ended.node} at {clock(ended.ts)}, and "
+            "the logs show no reaction from the cluster.",
             at=ended.ts,
             evidence=(ended.id, started),
             advice=get_advice("RSC810", "no-reaction"),

@@ -11,10 +11,10 @@ With fencing the node is fenced; without it the resource stays blocked, and a sh
 ## What to do
 1. [reads] Read what the agent and the service logged during the stop:
    @read-log
-2. [changes] If the service only needs longer, raise the timeout of its stop operation.
+2. [changes] If the service only needs more time, increase the timeout of its stop operation.
 3. [goal: debug-agent] nothing of <resource> is left running on <node>.
    @goal failure-cleared form=node when='If <resource> is really stopped'
-4. [reads] Make sure that fencing works: only fencing recovers from a failed stop automatically.
+4. [reads] Make sure that fencing works, because only fencing recovers from a failed stop automatically.
 """
 
 from __future__ import annotations
@@ -48,8 +48,8 @@ def stop_failed(store: Store) -> Iterator[Finding]:
     for episode in group_episodes(store, lambda failure: failure.task == "stop"):
         found, at = advise_on_denial(store, episode.finding()), episode.at or 0.0
         if planned.has(episode.node, at, at + SOON):
-            then = "the node was to be fenced, and the result is not in this log"
-            found = replace(found, title=f"{found.title.rstrip('.')}; {then}.")
+            then = "The node was due to be fenced, but the logs do not show the result"
+            found = replace(found, title=f"{found.title.rstrip('.')}. {then}.")
         yield found
     yield from quote_bare_output(store, ["stop"])
 

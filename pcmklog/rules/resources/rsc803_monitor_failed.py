@@ -15,7 +15,7 @@ monitors fail at once, suspect the node rather than the services.
 ## What to do
 1. [reads] Read what the service logged at that time, in its own log and in the system log:
    @read-log
-2. If it is not clear why the check fails, run it by hand:
+2. If it is not clear why the check fails, run the check manually:
    @force-check
 3. [reads] The failure counts towards `migration-threshold`.
    @goal failure-cleared form=node
@@ -61,7 +61,7 @@ def monitor_failed(store: Store) -> Iterator[Finding]:
         if stop:
             finding = replace(
                 finding,
-                title=f"{finding.title.rstrip('.')}; {stop.unit} had been stopped outside the cluster.",
+                title=f"{finding.title.rstrip('.')}. Unit {stop.unit} had been stopped outside the cluster.",
                 evidence=(*finding.evidence, stop.event),
                 advice="",
                 extra={"resource": stop.resource, "unit": stop.unit.removesuffix(".service")},

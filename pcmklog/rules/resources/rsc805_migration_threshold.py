@@ -10,9 +10,9 @@ The node is up but must not run these resources until somebody cleans up the fai
 nodes too, the service is down.
 
 ## What to do
-1. [changes] Fix the failure itself; see the findings on this resource.
+1. [changes] Fix the cause of the resource's failure, which is reported separately.
    @goal failure-cleared form=node
-2. [changes] Set the resource's `failure-timeout` if failures are to expire by themselves.
+2. [changes] Set the resource's `failure-timeout` if failures should expire automatically.
 """
 
 from __future__ import annotations
@@ -46,7 +46,8 @@ def migration_threshold(store: Store) -> Iterator[Finding]:
         own = [one for one in find_failures(store) if one.node == row.node and one.is_time_read and one.ts is not None]
         finding = Finding(
             row.node,
-            f"{names} can no longer run on {row.node}: migration-threshold reached {_describe_time(row, own)}.",
+            f"{names} can no longer run on {row.node} because migration-threshold was reached "
+            f"{_describe_time(row, own)}.",
             at=row.first,
             until=row.last if row.last is not None and row.last > row.first else None,
             evidence=tuple(row.events[:MAX_REPEATS]),
@@ -56,9 +57,9 @@ def migration_threshold(store: Store) -> Iterator[Finding]:
         if fencing := _find_clearing(store, row):
             title = f"{names} reached migration-threshold on {row.node} {_describe_time(row, own)}"
             cleared = f"the fencing at {clock(fencing.ended)} cleared the fail count"
-            yield replace(finding, title=f"{title}; {cleared}.", severity="info", variant="cleared")
+            yield replace(finding, title=f"{title}, but {cleared}.", severity="info", variant="cleared")
         elif old := _find_old_failure(row, own):
-            title = f"{names} cannot run on {row.node}: migration-threshold was reached {old.when}."
+            title = f"{names} cannot run on {row.node} because migration-threshold was reached {old.when}."
             yield replace(finding, title=title, at=None, until=None, variant="standing")
         elif _is_fatal(store, row):
             yield replace(finding, variant="everywhere")

@@ -15,11 +15,11 @@ For a file system or a database this can destroy data; an address answers from t
 copies and starts one (`multiple-active=stop_start`), so the service is interrupted as well.
 
 ## What to do
-1. [reads] Check the data first: file system, replication state, duplicate addresses.
-2. [reads] See where the resource is active now:
+1. [reads] First check for file system damage, replication problems and duplicate IP addresses.
+2. [reads] Check where the resource is active now:
    @locate-resource
-3. [reads] Find out why it was started while the other node still ran it: usually a node that was assumed dead and not
-   fenced.
+3. [reads] Find out why it was started while it was still running on the other node. Usually, that node was assumed to
+   be down and was not fenced.
 4. [changes: enable-fencing] Configure fencing. For a test, see `pcmklog explain test-fencing`.
 """
 

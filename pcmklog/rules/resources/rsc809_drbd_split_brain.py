@@ -12,10 +12,10 @@ lost when it is started again.
 ## What to do
 1. [changes] Do not start or promote anything. Back up both copies, and decide which node has the data to keep.
    [goal: drbd-split-brain] the nodes are connected again, and both have the copy that you keep.
-2. [changes: enable-fencing] Configure fencing in Pacemaker, and in DRBD `fencing resource-and-stonith` together with
-   its handlers: `fence-peer` (crm-fence-peer.9.sh) and `unfence-peer` (crm-unfence-peer.9.sh); DRBD 8 has the scripts
-   without `.9`; before 8.4.7 the handler for the second is `after-resync-target`. Without the handlers, I/O stays
-   frozen after the loss of a link.
+2. [changes: enable-fencing] Configure fencing in Pacemaker. In DRBD, set `fencing resource-and-stonith` together with
+   the handlers `fence-peer` (crm-fence-peer.9.sh) and `unfence-peer` (crm-unfence-peer.9.sh). In DRBD 8, the script
+   names have no `.9`. Before version 8.4.7, the handler for the second script is `after-resync-target`. Without the
+   handlers, I/O stays frozen after the loss of a link.
 """
 
 from __future__ import annotations

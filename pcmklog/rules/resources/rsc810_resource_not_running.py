@@ -27,10 +27,10 @@ A resource that has just lost its last node by a failed operation is RSC801 to R
 The service is down, and the cluster does not start it by itself.
 
 ## What to do
-1. [reads] Ask the cluster why the resource is not running:
+1. [reads] Find out why the resource is not running:
    @explain-resource
-2. [reads] Usual reasons are lost quorum, no usable fencing device, a constraint that allows no node, or a fail count
-   that reached migration-threshold. Look for them:
+2. [reads] Look for the usual reasons, which are lost quorum, no usable fencing device, a constraint that allows no
+   node, or a fail count that reached migration-threshold:
    @show-status
 3. @goal failure-cleared when='If it has failed'
 """
@@ -123,12 +123,12 @@ def _report_unrestarted(store: Store, told: set[str]) -> Iterator[Finding]:
         is_standby = any(
             (value.owner, value.name) == (rows[0].source, "standby") for one in changes for value in one.values
         )
-        why = f" for the standby of {rows[0].source}" if is_standby else ""
+        why = f" when {rows[0].source} entered standby mode" if is_standby else ""
         events = (row.began_event for row in rows if row.began_event is not None)
         yield Finding(
             None,
             f"The cluster stopped {listing(names[:NAMED])} at {clock(rows[0].began)}{why}, "
-            "and asked no node for a start.",
+            "and did not request a start on any node.",
             at=rows[0].began,
             evidence=(*events, *(one.proof for one in changes)),
             severity="warning",
@@ -145,7 +145,7 @@ def _report_unrequested(store: Store) -> Iterator[Finding]:
         finding = Finding(
             None,
             f"The cluster stopped {first.parent or first.resource} on {first.source} at {clock(first.began)}, "
-            f"although these logs have no failure, command or change in the {AFTER_FAULT_S / 60:g} minutes before.",
+            f"although the logs show no failure, command or change in the {AFTER_FAULT_S / 60:g} minutes before.",
             at=first.began,
             until=max(ends) if len(ends) == len(rows) else None,
             evidence=tuple(row.began_event for row in rows if row.began_event is not None),

@@ -10,7 +10,8 @@ The move took ten seconds or more.
 Each reboot or failure of the preferred node causes two outages, and the second comes at an unplanned time.
 
 ## What to do
-1. Keep services where they are running: set a stickiness higher than the scores of their location preferences:
+1. To keep services where they are running, set a stickiness that is higher than the scores of their location
+   preferences:
    @set-resource-default name=resource-stickiness value=1000
 """
 

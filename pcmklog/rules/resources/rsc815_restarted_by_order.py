@@ -11,8 +11,8 @@ Work on one node, such as a reboot, interrupts a service on another node.
 
 ## What to do
 1. [changes] If the resource is a clone whose instances need only the other clone's instance on their own node, set the
-   meta attribute `interleave=true` on the clone. Otherwise give the order the kind Optional, if the resource can do
-   without the other one for a while.
+   meta attribute `interleave=true` on the clone. Otherwise, if the resource can run without the other resource for a
+   while, make the ordering constraint optional.
 """
 
 from __future__ import annotations

@@ -11,8 +11,8 @@ The service was interrupted, although no operation failed. While the attribute k
 to take the service back.
 
 ## What to do
-1. [changes] Mend what the attribute measures: the path to the ping targets, the link, the disk, memory or load, or
-   what its agent judges. Do not set the attribute by hand. See the state of the cluster:
+1. [changes] Fix the condition that the attribute measures, such as the path to the ping targets, a link, disk space,
+   memory or load. Do not set the attribute manually. Check the cluster status:
    @show-status
 """
 

@@ -18,7 +18,7 @@ output shows it at the end.
 If the primary fails, the database is down until it can be started again on the same site.
 
 ## What to do
-1. [reads] See the state of the replication on the primary, and what the cluster knows of it:
+1. [reads] Check the replication state on the primary and the cluster's attributes:
    @show-hana-replication
    @show-hana-attributes
 """
@@ -51,7 +51,7 @@ STATES = {
     "two-primaries": "both sites ran as primary",
     "hook-differs": "the agent's poll contradicted srHook",
 }
-NO_HOOK = "; no hook has set srHook, so the agent goes by its last poll"
+NO_HOOK = ". No hook has set srHook, so the agent relies on its last poll"
 
 
 @rule("RSC817", "hana-cannot-take-over", "error")
@@ -146,7 +146,7 @@ def _report_lapse(lapse: Lapse, obstacle: Obstacle, failures: Sequence[Failure])
         "secondary": who,
         "values": values,
         "hook note": NO_HOOK * obstacle.has_no_hook,
-        "lpt note": f"; the timestamps are {duration(abs(obstacle.lead_s))} apart" if obstacle.lead_s else "",
+        "lpt note": f". The timestamps are {duration(abs(obstacle.lead_s))} apart" if obstacle.lead_s else "",
         "sidadm": f"{lapse.sid}adm" * bool(lapse.sid),
         "primary": obstacle.primary,
         "site": obstacle.site,

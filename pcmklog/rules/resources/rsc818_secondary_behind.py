@@ -12,8 +12,8 @@ a start or a promotion a secondary needs time: that is reported if it took 15 mi
 The cluster reports no failure. If the primary fails now, either no node takes over, or one that lacks the last writes.
 
 ## What to do
-1. [changes] Mend the replication, and do not move the primary until the secondary has caught up. Do not set the agent's
-   attributes by hand. See them:
+1. [changes] Repair the replication, and do not move the primary until the secondary has caught up. Do not set the
+   agent's attributes manually. Check their values:
    @show-attributes
 """
 

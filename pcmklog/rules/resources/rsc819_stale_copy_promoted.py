@@ -34,7 +34,7 @@ def stale_copy_promoted(store: Store) -> Iterator[Finding]:
             lack = f"that copy had not followed {outage.source} since {clock(sign.ts)}"
             yield Finding(
                 node,
-                f"{outage.resource} was promoted {'by hand ' if seen else ''}on {node} at {clock(at)}, although "
+                f"{outage.resource} was promoted {'manually ' if seen else ''}on {node} at {clock(at)}, although "
                 f"{'its agent had found that copy outdated' if sign.shows == 'outdated' else lack}.",
                 at=at,
                 evidence=(sign.proof, *filter(None, [proof])),

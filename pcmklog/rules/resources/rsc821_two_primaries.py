@@ -28,7 +28,8 @@ def two_primaries(store: Store) -> Iterator[Finding]:
     for one in list_second_primaries(store):
         yield Finding(
             one.node,
-            f"{one.resource} had two primaries at {clock(one.at)}: {one.node} became one beside {one.primary}.",
+            f"{one.resource} had two primaries at {clock(one.at)}, when {one.node} became primary "
+            f"in addition to {one.primary}.",
             at=one.at,
             evidence=(one.proof,),
             variant=VARIANT,

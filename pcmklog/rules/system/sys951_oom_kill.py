@@ -18,8 +18,8 @@ process was killed, monitors and the token may have timed out in the minutes bef
    line:
    @read-oom-report
    Limit that service (`MemoryMax=`), or give the host more memory.
-2. Protect Corosync with `OOMScoreAdjust=-1000` in a drop-in. Do not set it for any service that starts the resources:
-   they would inherit it, the one that used the memory included. Edit the unit:
+2. Protect Corosync with `OOMScoreAdjust=-1000` in a drop-in. Do not set it for any service that starts the resources,
+   because they would inherit it, including the resource that used the memory. Edit the unit:
    @edit-unit unit=corosync
 """
 

@@ -13,7 +13,8 @@ If a cluster daemon crashes, services or the whole node go down, and the same bu
 ## What to do
 1. [reads] On <node>, get a backtrace of the core file (install the debug symbols first):
    @show-core-dump
-2. [changes] Compare the release with the change log of newer ones, update, and report the bug if it is still there.
+2. [changes] Check the change logs of newer versions for a fix, and update the program. If the crash recurs, report the
+   bug.
 3. [interrupts] If programs crash at random, test the memory of the machine.
 """
 

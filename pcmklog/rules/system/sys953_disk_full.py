@@ -13,8 +13,8 @@ daemons cannot communicate with each other.
 1. [changes] Free space on <node>, but do not delete the data files or transaction logs of any database. Check which
    file system has run out of space or inodes:
    @show-free-space
-2. [changes] Find the largest files. Typical are core files, debug logs, pe-input files without limit, and old `qb-*` in
-   /dev/shm (delete those only while the cluster is stopped on <node>):
+2. [changes] Find the largest files. Typical examples are core files, debug logs, pe-input files without limit, and old
+   `qb-*` in /dev/shm (delete those only while the cluster is stopped on <node>):
    @list-large-folders
 """
 

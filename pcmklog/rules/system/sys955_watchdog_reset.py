@@ -13,14 +13,15 @@
 The machine is reset without stopping its resources as soon as the watchdog timeout expires.
 
 ## What to do
-1. [reads] Find out which program used the watchdog of <node>; only one of sbd, Corosync and systemd
-   (`RuntimeWatchdogSec`) may:
+1. [reads] Find out which program used the watchdog of <node>. Only one of sbd, Corosync and systemd
+   (`RuntimeWatchdogSec`) may use it:
    @list-watchdogs
    @search-log pattern=watchdog
-2. [reads] Find out why it no longer did: killed, hung, no CPU time (SYS954, MEM405), or storage not available (latency
-   warnings of sbd).
+2. [reads] Find out why that program stopped renewing the watchdog. It may have been killed, hung or received no CPU
+   time (SYS954, MEM405). Latency warnings from sbd indicate unavailable storage.
 3. [changes] Make the timeout longer than the longest pause of the machine, backups and live migration included.
-   With sbd, first raise what must stay longer: the timeout of fencing, and msgwait or `stonith-watchdog-timeout`.
+   With sbd, first increase the timeouts that must remain longer, which are the fencing timeout and msgwait or
+   `stonith-watchdog-timeout`.
 """
 
 from __future__ import annotations
@@ -113,7 +114,7 @@ def watchdog_reset(store: Store) -> Iterator[Finding]:
         for group in known:
             if all(_at_shutdown(store, row) for row in group):
                 continue
-            what = f"no longer served at {clock(group[0].ts)}: {group[0].text.rstrip('.!')}"
+            what = f"no longer renewed at {clock(group[0].ts)}: {group[0].text.rstrip('.!')}"
             if expired := next((row for row in group if row.kind == "pve.watchdog_expired"), None):
                 why = "ended without closing it" if "did not stop" in expired.text else "no longer renewed it"
                 what = f"left to reset the machine at {clock(expired.ts)}: Proxmox HA {why}"

@@ -54,7 +54,7 @@ def load_high(store: Store) -> Iterator[Finding]:
             continue
         if before := starving.between([pause.node], pause.ended - pause.seconds - BEFORE_S, pause.ended - SLACK_S):
             told.update(row.id for row in before)
-            found, first = _report_loads(before, "; Corosync was paused"), pause.events[0]
+            found, first = _report_loads(before, ", and Corosync was paused"), pause.events[0]
             yield replace(found, severity="warning", until=pause.ended, evidence=(*found.evidence, first.id))
     yield from map(_report_loads, group_rows((row for row in rows if row.id not in told), "node").values())
 
@@ -65,7 +65,7 @@ def _report_loads(rows: Sequence[Row], effect: str = "") -> Finding:
     highest = f" (up to {load:.1f})" if load else ""
     return Finding(
         first.node,
-        f"High load{highest} on {first.node} at {clock(first.ts)}{count}{effect}.",
+        f"The load was high{highest} on {first.node} at {clock(first.ts)}{count}{effect}.",
         at=first.ts,
         until=last.ts if last.ts > first.ts else None,
         evidence=tuple(row.id for row in rows[:MAX_REPEATS]),

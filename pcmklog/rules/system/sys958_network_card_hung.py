@@ -14,7 +14,7 @@ cut off from the others, loses quorum and is fenced.
 2. For e1000e and igb cards, switch off segmentation offload, and make it permanent in the network configuration:
    @disable-offload
 3. [interrupts: network] Update the card's firmware and the kernel; replace the card if it happens again.
-4. [changes] Give Corosync a second link over another card.
+4. [changes] Add a second Corosync link on a different network card.
 """
 
 from __future__ import annotations

@@ -18,7 +18,8 @@ the node is then fenced.
    @show-paths
    @list-disks
    @show-iscsi-sessions
-2. [reads] Find the first error, and ask whoever runs the SAN, the switches or the file server what happened then:
+2. [reads] Find the first error, and ask the administrators of the SAN, the switches or the file server what happened at
+   that time:
    @search-kernel-log pattern='i/o error|offline|path|conn error|not responding'
 3. [changes] If only one disk has errors, replace it.
 """
@@ -91,7 +92,7 @@ def _finding(node: str, lost: list[Event], group: list[Event], extent: Extent) -
     back = next((event for event in group if event.kind == BACK and event.id > lost[-1].id), None)
     left = next((event for event in reversed(group) if event.kind == LEFT), None)
     severity = "warning" if back or gravest.kind == PATH else None
-    again = f"; it was back at {clock(get_real_time(back.ts))}" if back else ""
+    again = f". It was back at {clock(get_real_time(back.ts))}" if back else ""
     alike = [event for event in lost if event.kind == gravest.kind]
     return Finding(
         node if node != UNNAMED else None,

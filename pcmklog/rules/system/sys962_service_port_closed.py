@@ -16,7 +16,7 @@ Clients on other hosts do not reach the service, although the cluster shows it a
 itself, and passes the firewall.
 
 ## What to do
-1. Accept TCP port <port> in <path> on <node>: at the same place as on <peer>, add <new line>. Then load it:
+1. Allow TCP port <port> in <path> on <node>. At the same position as on <peer>, add <new line>. Then load the rules:
    @load-nftables
 """
 
@@ -105,7 +105,7 @@ def _report_dropped(run: Run, peer: str, dropped: DroppedPort) -> Finding:
     return Finding(
         run.node,
         f"Clients {'cannot' if dropped.peer_rule else 'may not'} reach {run.resource}, which moved to {run.node} at "
-        f"{clock(run.first_seen)}: the firewall in force there blocks port {dropped.port}.",
+        f"{clock(run.first_seen)}: the active firewall there blocks port {dropped.port}.",
         at=run.first_seen,
         evidence=(dropped.drop, *filter(None, [dropped.peer_rule]), *filter(None, [run.since_event])),
         severity=None if dropped.peer_rule else "warning",

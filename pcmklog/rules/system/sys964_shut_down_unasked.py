@@ -11,8 +11,8 @@ A hypervisor, a guest agent, a BMC, a UPS or a root shell can shut a machine dow
 Its services are interrupted, and the cluster lacks that node until it is back.
 
 ## What to do
-1. [reads] Look in the log of the hypervisor, cloud or BMC for who shut <node> down at <time>, and whether it is to stay
-   off.
+1. [reads] Check the log of the hypervisor, cloud provider or BMC to find out who shut <node> down at <time>, and
+   whether it should stay off.
    @goal node-runs when='If the node is meant to run'
 """
 
@@ -43,7 +43,7 @@ def shut_down_unasked(store: Store) -> Iterator[Finding]:
             outcome = f", and {away}" if is_off else ""
             yield Finding(
                 node,
-                f"{node} was shut down in order at {clock(one.ts)}{outcome}; no logged command asked for it.",
+                f"{node} was shut down cleanly at {clock(one.ts)}{outcome}. No logged command requested this.",
                 at=one.ts,
                 until=absence.left,
                 evidence=(one.event,),
@@ -57,7 +57,7 @@ def shut_down_unasked(store: Store) -> Iterator[Finding]:
         node = stop.outages[0].source
         yield Finding(
             node,
-            f"Pacemaker was stopped on {node} at {clock(stop.ts)} with its services; no logged command asked for it.",
+            f"Pacemaker was stopped on {node} at {clock(stop.ts)} with its services. No logged command requested this.",
             at=stop.ts,
             until=max(row.began for row in stop.outages),
             evidence=tuple(filter(None, (row.began_event for row in stop.outages))),

@@ -13,8 +13,8 @@ Such a stop is not supervised, and it recurs. A restart of Corosync restarts Pac
 the node. If all nodes do so at once, none can take over.
 
 ## What to do
-1. [changes] Change <place> on <hosts> so that it neither stops nor restarts corosync and pacemaker, nor reboots. Where
-   that is needed, schedule it for the nodes at different times; see `pcmklog explain work-on-node`.
+1. [changes] Change <place> on <hosts> so that it neither stops nor restarts corosync and pacemaker, nor reboots. If a
+   restart is required, schedule it at a different time on each node. See `pcmklog explain work-on-node`.
 """
 
 from __future__ import annotations
