@@ -23,7 +23,7 @@ MEANINGS = {
     "not configured": "the resource agent rejected the resource's configuration",
     "invalid parameter": "the resource agent found a parameter that is not valid on that node",
     "insufficient privileges": "the resource agent lacked a permission that it needs",
-    "not running": "the service was not found running when the cluster expected it to run",
+    "not running": "the service was reported as stopped when it should have been running",
     **dict.fromkeys(("unimplemented", "unimplemented feature"), "the resource agent does not support the operation"),
     **dict.fromkeys(("promoted (failed)", "master (failed)"), "the instance was promoted but was not working properly"),
 }
