@@ -25,11 +25,11 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
         case concluded.NodeUnavailable():
             return _describe_absence(claim)
         case concluded.WaitsForAll():
-            why = f"it has not seen {listing(claim.missing)} since its startup at {at}, and wait_for_all is in effect"
-            return f"{claim.node} gets no quorum, so it fences no node and starts nothing: {why} (two_node implies it)"
+            why = f"wait_for_all is in effect and it has not seen {listing(claim.missing)} since its startup at {at}"
+            return f"{claim.node} has no quorum because {why}. The two_node setting implies wait_for_all"
         case concluded.StartHeldUp():
-            wait = f"its Corosync starts only after {claim.unit}, which takes {duration(claim.seconds)}"
-            return f"{claim.node} was late because at boot {wait} and had been running since {at}"
+            wait = f"Corosync starts only after {claim.unit}, which began at {at} and takes {duration(claim.seconds)}"
+            return f"{claim.node} was late at boot because {wait}"
         case concluded.CutOff():
             peers = f"cut off from {listing(claim.peers)}, whose logs show it running"
             return f"Corosync{on} remained isolated after its startup at {at}, {peers}"
@@ -39,13 +39,10 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
             order = f"during the shutdown systemd stopped {claim.unit} at {at}, before {claim.resource} had stopped"
             return order + _describe_good_orders(claim.good_orders, "shutdown")
         case concluded.UnitStartedLate():
-            order = f"in the same boot {claim.unit} was ready only at {at}, too late for {claim.resource}"
+            order = f"{claim.unit} was not ready until {at}, which was too late for {claim.resource}"
             return order + _describe_good_orders(claim.good_orders, "boot")
         case concluded.FileDiffers():
-            changed = f", changed at {at}," if at else ""
-            peer = f", unlike that of {claim.peer}," if claim.peer else ""
-            quotes = f"{claim.quote}; {claim.peer} has: {claim.peer_quote}" if claim.peer_quote else claim.quote
-            return f"the file {claim.path}{on}{changed}{peer} {'lacks' if claim.is_missing else 'has'}: {quotes}"
+            return _describe_file(claim, at, on)
         case concluded.ParameterChanged():
             return _describe_parameter(claim.value, at)
         case concluded.RuledOut():
@@ -94,39 +91,49 @@ def _format_time(at: float | None) -> str:
 
 def _describe_good_orders(count: int, phase: str) -> str:
     good = f"{count} {phase}s" if count > 1 else f"a {phase}"
-    return f"; in {good} that went well, the order was the other way round" if count else ""
+    return f". In {good} that went well, the order was reversed" if count else ""
+
+
+def _describe_file(claim: concluded.FileDiffers, at: str, on: str) -> str:
+    sentences = [f'the file {claim.path}{on} {"lacks" if claim.is_missing else "contains"} the line "{claim.quote}"']
+    if claim.peer_quote:
+        sentences.append(f'The copy on {claim.peer} contains "{claim.peer_quote}" instead')
+    elif claim.peer:
+        sentences.append(f"The copy on {claim.peer} {'contains' if claim.is_missing else 'does not contain'} that line")
+    if at:
+        sentences.append(f"The file{on} was changed at {at}")
+    return ". ".join(sentences)
 
 
 def _describe_absence(claim: concluded.NodeUnavailable) -> str:
     away = claim.away
     since, again = (_format_time(at) for at in (away.since, away.restarted))
-    only = f"; only Corosync was started, at {again}" if again else "; Corosync went on running"
+    only = f"Only Corosync was started, at {again}" if again else "Corosync kept running"
     why = {
-        "failed to start": f"it had left at {since}, and {_describe_failed_start(claim)}",
-        "stopped": f"it had been shut down at {since}",
-        "not started": f"it had left at {since} and booted at {again}, but the cluster was not started on {away.node}",
-        "lost": f"it had been lost at {since}, and had not rejoined",
-        "separated": f"it had left at {since}, and its Corosync had not rejoined since its start at {again}",
-        "not joined": f"its Pacemaker had not joined the cluster since its start at {since}",
-        "no pacemaker": f"Pacemaker was not restarted on {away.node} after it terminated at {since}{only}",
+        "failed to start": f"had left the cluster at {since}. {_describe_failed_start(claim)}",
+        "stopped": f"had been shut down at {since}",
+        "not started": f"had left the cluster at {since}. The node booted at {again}, but the cluster was not started",
+        "lost": f"had been lost at {since} and had not rejoined",
+        "separated": f"had left the cluster at {since}. Its Corosync started at {again} but had not rejoined",
+        "not joined": f"had not joined the cluster since Pacemaker started there at {since}",
+        "no pacemaker": f"had not been running Pacemaker since {since}. {only}",
     }[away.how]
-    return (
-        f"the vote of {away.node} was missing: {why}" if claim.is_voter else f"{away.node} could not take over: {why}"
-    )
+    effect = f"the vote of {away.node} was missing" if claim.is_voter else f"{away.node} could not take over"
+    return f"{effect} because that node {why}"
 
 
 def _describe_failed_start(claim: concluded.NodeUnavailable) -> str:
     if (failure := claim.away.failure) is None:
         return ""
     reason = f" ({failure.reason})" if failure.reason else ""
-    return f"{failure.name} failed to start there at {_format_time(failure.at)}{reason}"
+    return f"At {_format_time(failure.at)}, {failure.name} failed to start there{reason}"
 
 
 def _describe_wrong_node(claim: concluded.WrongNodeFenced, at: str) -> str:
-    fell = f"{claim.victim} went down at {at}, just as {claim.device or 'the device'} acted"
-    outlived = f", and {claim.target} went on logging" * claim.has_outlived
-    setting = f"; {claim.device} has {claim.setting}, which is the outlet of {claim.victim}" * bool(claim.setting)
-    return f"the fencing of {claim.target} hit the wrong node: {fell}{outlived}{setting}"
+    fell = f"At {at}, {claim.victim} went down just as {claim.device or 'the fence device'} acted"
+    outlived = f", while {claim.target} kept logging" * claim.has_outlived
+    setting = f". Device {claim.device} has {claim.setting}, which selects {claim.victim}" * bool(claim.setting)
+    return f"the attempt to fence {claim.target} took down the wrong node. {fell}{outlived}{setting}"
 
 
 def describe_mechanism(claim: Claim) -> str:
@@ -151,17 +158,16 @@ def describe_reactions(findings: Sequence[Finding], decisions: set[str], *, has_
 
 def describe_grounds(claim: Claim) -> str:
     """Return the sentences on the tests that gave a claim its role."""
-    sentences, last = [], ""
+    sentences = []
     for one in claim.grounds:
-        values = {"user": "It" if one.user == last else one.user, "node": one.node or "", "time": _format_time(one.at)}
+        values = {"user": one.user, "node": one.node or "", "time": _format_time(one.at)}
         sentences.append(fill_phrase("grounds", one.kind, values))
-        last = one.user
     return " ".join(filter(None, sentences))
 
 
 def _describe_effect(claim: concluded.EffectStands, at: str, on: str) -> str:
     names = {name: getattr(claim, name) for name in ("target", "detail", "user", "need", "source")}
-    names["it"] = "it" if claim.need == claim.target or not claim.need.startswith("/") else claim.need
+    names["it"] = claim.need if claim.need.startswith("/") else claim.target
     state, part = fill_entry(claim.effect, "text", names), fill_phrase("parts", claim.part, names)
     part = (claim.role == "candidate" and fill_phrase("suspicions", claim.effect, names)) or part
     part = "" if claim.target.lower() == claim.user.lower() else part
@@ -186,16 +192,17 @@ def _describe_releases(claim: concluded.ReleasesDiffer) -> str:
     mismatch = claim.mismatch
     releases = f"{mismatch.product.capitalize()} {mismatch.format_releases()}"
     if mismatch.fit == "incompatible":
-        return f"the nodes have different releases that cannot run together: {releases}"
+        return f"the nodes have different versions that cannot run together ({releases})"
     if claim.is_refused:
-        return f"the upgrade is half done ({releases}), and an older node cannot join once a newer one has been the DC"
-    return f"the different releases ({releases}) are at fault, although a rolling upgrade allows them"
+        rule = "A node with the older version cannot join once a newer node has been the Designated Controller (DC)"
+        return f"only some of the nodes have been upgraded ({releases}). {rule}"
+    return f"the different versions ({releases}) caused the failure, although a rolling upgrade supports them"
 
 
 def _describe_wait(claim: concluded.RecoveryWaited) -> str:
     length = "" if claim.seconds is None else f" for {duration(claim.seconds)}"
     device = f" with {claim.device}" if claim.device else ""
     since = _format_time(claim.failing_since)
-    earlier = f", a device that had failed at {since} already" if since else ""
-    error = f": {claim.quote}" if claim.quote else ""
-    return f"no service was recovered{length}, because the fencing of {claim.target} failed{device}{earlier}{error}"
+    earlier = f". That device had already failed at {since}" if since else ""
+    error = f'. The error was "{claim.quote}"' if claim.quote else ""
+    return f"no service was recovered{length} because the fencing of {claim.target} failed{device}{error}{earlier}"
