@@ -35,7 +35,10 @@ RULE_TABLE = Keys(
     variant=Names(Keys("why advice")),
     stack=Keys(**dict.fromkeys(("heartbeat", "proxmox", "rgmanager"), Keys("why advice"))),
     statement=Keys("variant role kinds text because"),
-    lesson=Keys("variant prevent repair impact risk phrase silent in_cause blind"),
+    lesson=Keys(
+        "variant prevent repair impact risk phrase silent in_cause blind "
+        "event cause because mechanism explanation possible also daemon operation"
+    ),
 )
 
 _CONDITION = Keys("text program agent setting value")

@@ -45,9 +45,9 @@ REFUSALS = (
 )
 ATTEMPT = 3.0  # seconds in which one attempt to start says all that it has to say
 STATUS = {
-    "8": "its main configuration",
+    "8": "an error in its main configuration",
     "7": "it could not read its key or set up its log",
-    "9": "its configuration of the log",
+    "9": "an error in its logging configuration",
 }
 # What other rules report: names, node ids, permissions, the user, `config_version`.
 OTHERS = compile_lazily(
@@ -176,7 +176,7 @@ def _broken_files(store: Store, told: set[str | None]) -> Iterator[Finding]:
             continue
         yield Finding(
             row.node,
-            f"Corosync would refuse {key[1]} of {row.node or 'the cluster'} at its next startup: line {row.shown}, "
+            f"Corosync would reject {key[1]} on {row.node or 'the cluster'} at its next startup: line {row.shown}, "
             f"{row.text}.",
             evidence=(Line(row.source, row.line),),
             explanation=NOT_YET,

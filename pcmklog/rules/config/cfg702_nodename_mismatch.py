@@ -115,7 +115,7 @@ def _called(store: Store, told: set[str | None]) -> Iterator[Finding]:
             told.add(row.node)
             yield Finding(
                 row.node,
-                f"CMAN on {row.node} runs with the node name {row.name} since {clock(row.began)}: check nodename.",
+                f"CMAN on {row.node} has been using the node name {row.name} since {clock(row.began)}.",
                 at=row.began,
                 evidence=tuple(row.ids[:6]),
             )
@@ -124,8 +124,8 @@ def _called(store: Store, told: set[str | None]) -> Iterator[Finding]:
             told.add(later.node)
             yield Finding(
                 later.node,
-                f"{later.node} probably has the nodename of {earlier.node}: CMAN gave both node id {later.nodeid} "
-                f"({clock(later.ts)}).",
+                f"{later.node} probably has the nodename of {earlier.node}, because CMAN gave both the node id "
+                f"{later.nodeid} ({clock(later.ts)}).",
                 at=later.ts,
                 evidence=(later.id, earlier.id),
                 nodes=(later.node, earlier.node),
@@ -146,7 +146,7 @@ def _loopback(store: Store) -> Iterator[Finding]:
             event.node,
             f"The name of {event.node} has capital letters, which Pacemaker discourages."
             if capitals
-            else f"{event.node} took its node id from 127.0.0.1 at {clock(event.ts)}: its name resolves to the "
+            else f"{event.node} took its node id from 127.0.0.1 at {clock(event.ts)} because its name resolves to the "
             "loopback address.",
             at=event.ts,
             evidence=(event.id,),
@@ -177,7 +177,7 @@ def _unnamed(store: Store, hosts: list[str]) -> Iterator[Finding]:
         if shorten(file.node or "") not in {shorten(entry.name) for entry in named}:
             yield Finding(
                 file.node,
-                f"cluster.conf of {file.node} has no entry for this host, only for "
+                f"cluster.conf on {file.node} has no entry for this host, only for "
                 f"{listing(entry.name for entry in named)}.",
                 evidence=(
                     *(line for entry in sorted(named, key=lambda entry: entry.name in hosts) for line in entry.lines),

@@ -67,7 +67,8 @@ def duplicate_nodeid(store: Store) -> Iterator[Finding]:
         echoes = store.rows(EXITED, row.node, row.ts, row.ts)
         yield Finding(
             row.node,
-            f"Corosync did not start on {row.node} at {clock(row.ts)}: node id {row.nodeid} is twice in corosync.conf.",
+            f"Corosync did not start on {row.node} at {clock(row.ts)} "
+            f"because corosync.conf lists node id {row.nodeid} twice.",
             at=row.ts,
             evidence=(row.id, *(echo.id for echo in echoes), *_listed(store, row.nodeid, row.node)),
         )
@@ -122,7 +123,7 @@ def _ran(store: Store, pair: SharedId) -> Finding:
     conflicts = store.rows(CONFLICTS, later.node, later.ts)
     moments = [event.ts for event in (*rejected, *conflicts)]
     began = rejected[0].ts if rejected else later.ts
-    effect = f"; peers rejected its packets {times(len(rejected))}" if rejected else ""
+    effect = f". The other nodes rejected its packets {times(len(rejected))}" if rejected else ""
     copied = store.one(CMAN, later.node) is not None
     return Finding(
         later.node,

@@ -138,8 +138,8 @@ def _said(store: Store) -> Iterator[Finding]:
     for row in () if kept else store.rows(PLAIN):
         yield Finding(
             row.node,
-            f"{row.node or 'A node'} has received packets without its encryption since {clock(row.ts)}: the settings "
-            "of another node probably differ.",
+            f"{row.node or 'A node'} has received packets without its encryption since {clock(row.ts)}, so another "
+            "node probably has different settings.",
             at=row.ts,
             until=row.until if row.until != row.ts else None,
             evidence=tuple(row.ids[:12]),
@@ -162,7 +162,7 @@ def _heard(node: str, row: Row) -> str:
 
 def _finding(store: Store, kind: str, own: dict[str, SharedSettings], different: list[str]) -> Finding:
     odd = _odd_one(own, different)
-    shown = "; ".join(_difference(own, key) for key in different[:4])
+    shown = ", and ".join(_difference(own, key) for key in different[:4])
     more = f" and {len(different) - 4} more" if len(different) > 4 else ""
     files = [own[node] for node in sorted(own, key=lambda node: node != odd)]
     lines = [line for key in different for facts in files if key in facts for line in facts[key][1]]
@@ -223,7 +223,7 @@ def _tie_to_isolation(store: Store, finding: Finding, own: dict[str, SharedSetti
             finding,
             node=run.node,
             title=f"corosync.conf differs on {run.node}, which {course}{again}: "
-            f"{'; '.join(_difference(pair, key) for key in keys[:2])}{more}.",
+            f"{', and '.join(_difference(pair, key) for key in keys[:2])}{more}.",
             at=run.began,
             until=last.began if last.id != run.id else None,
             variant=variant,
@@ -348,4 +348,4 @@ def _difference(own: dict[str, SharedSettings], key: str) -> str:
     if key.endswith(" addresses"):
         values = (f"{value} in the file of {listing(nodes)}" for value, nodes in held.items())
         return f"the address of {key.removesuffix(' addresses')} is {', '.join(values)}"
-    return f"{key} {', '.join(f'{value} on {listing(nodes)}' for value, nodes in held.items())}"
+    return f"{key} is {' but '.join(f'{value} on {listing(nodes)}' for value, nodes in held.items())}"

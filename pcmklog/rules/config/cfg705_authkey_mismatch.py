@@ -144,7 +144,7 @@ def _title(odd: str | None, nodes: tuple[str, ...], secauth: dict[str, bool]) ->
 def _since(unread: list[Row]) -> str:
     if not unread:
         return ""
-    return f"; packets were discarded {times(sum(row.n for row in unread))} since {clock(unread[0].began)}"
+    return f". Packets have been discarded {times(sum(row.n for row in unread))} since {clock(unread[0].began)}"
 
 
 def _odd_key(keys: dict[str, Row]) -> str | None:

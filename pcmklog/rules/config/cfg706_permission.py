@@ -78,8 +78,8 @@ def permission(store: Store) -> Iterator[Finding]:
     for node, events in group_rows(bystanders, "node").items():
         yield Finding(
             node,
-            f"Corosync on {node} denied a client with the uid {events[0].fields['uid']} at {clock(events[0].ts)}; "
-            "no daemon of the cluster reports that it was refused.",
+            f"Corosync on {node} denied a client with the uid {events[0].fields['uid']} at {clock(events[0].ts)}. "
+            "No cluster daemon reported a refused connection.",
             at=events[0].ts,
             evidence=tuple(event.id for event in events[:12]),
             severity="info",

@@ -60,8 +60,8 @@ def unknown_option(store: Store) -> Iterator[Finding]:
             if near:
                 yield Finding(
                     file.node,
-                    f"corosync.conf of {file.node or 'the cluster'} has an unknown option, {path} (probably "
-                    f"{match[1]}.{near[0]}): Corosync ignores it.",
+                    f"corosync.conf on {file.node or 'the cluster'} has an unknown option, {path} (probably "
+                    f"{match[1]}.{near[0]}), which Corosync ignores.",
                     evidence=tuple(file.locate(path)),
                     confidence=0.8,
                 )

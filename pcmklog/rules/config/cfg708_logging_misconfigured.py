@@ -65,7 +65,7 @@ def logging_misconfigured(store: Store) -> Iterator[Finding]:
             words, paths = fault
             yield Finding(
                 file.node,
-                f"corosync.conf of {file.node or 'the cluster'} {words}.",
+                f"corosync.conf on {file.node or 'the cluster'} {words}.",
                 evidence=tuple(file.locate(*paths)),
             )
 

@@ -137,10 +137,10 @@ def _title(row: Row, at: float | None) -> str:
     where, when = f"on {row.node or 'a node'}", f"at {clock(at)}"
     reason = f": {row.reason.rstrip('. ')}" if row.reason else ""
     return {
-        "cib.modified_by_hand": f"cib.xml failed its check {where} {when}; Pacemaker suspects a manual edit.",
-        "cib.digest_wrong": f"cib.xml did not match its checksum {where} {when}: it was edited or damaged.",
+        "cib.modified_by_hand": f"cib.xml failed its check {where} {when}, and Pacemaker suspected a manual edit.",
+        "cib.digest_wrong": f"cib.xml did not match its checksum {where} {when}, so it had been edited or damaged.",
         "cib.corrupt": f"cib.xml was empty or not valid XML {where} {when}.",
-        "cib.emptied": f"cib.xml was missing {where} {when} although it had existed before; Pacemaker started with an "
+        "cib.emptied": f"cib.xml was missing {where} {when} although it had existed before. Pacemaker started with an "
         "empty configuration.",
         "cib.backup_used": f"Pacemaker started from a backup of the CIB {where} {when}.",
     }.get(row.kind, f"Pacemaker could not use cib.xml {where} {when}{reason}.")

@@ -70,7 +70,7 @@ def realtime_refused(store: Store) -> Iterator[Finding]:
             yield finding
             continue
         grave = row.kind == "corosync.not_realtime" and bool(paused)
-        effect = f"; it was paused {times(len(paused))}" if paused else ""
+        effect = f", and it was paused {times(len(paused))}" if paused else ""
         yield Finding(
             row.node,
             f"Corosync could not {WHAT[row.kind]} on {row.node} at {clock(row.began)}{effect}.",
@@ -88,8 +88,8 @@ def _unprivileged(store: Store, node: str) -> Finding | None:
     reason = next((f": {event.fields['reason']}" for event in refused if event.fields.get("reason")), "")
     return Finding(
         node,
-        f"Corosync on {node} was refused real-time priority and locked memory at {clock(refused[0].ts)}{reason}; "
-        "no line shows that it got further.",
+        f"Corosync on {node} was refused real-time priority and locked memory at {clock(refused[0].ts)}{reason}. "
+        "The logs do not show that its startup continued.",
         at=refused[0].ts,
         evidence=tuple(event.id for event in refused[:6]),
         daemon="corosync",

@@ -107,7 +107,7 @@ def _called(store: Store) -> Iterator[tuple[Finding, str]]:
         flips = store.rows(FLIPPED, row.node, row.name)
         finding = Finding(
             row.node,
-            f"CMAN on {row.node} runs with the name of {row.name} since {clock(row.began)}{_counted(flips)}.",
+            f"CMAN on {row.node} has been using the name of {row.name} since {clock(row.began)}{_counted(flips)}.",
             at=row.began,
             until=max((event.ts for event in flips if event.ts is not None), default=None),
             evidence=(*row.ids[:6], *(event.id for event in flips[:10])),
@@ -117,7 +117,7 @@ def _called(store: Store) -> Iterator[tuple[Finding, str]]:
 
 
 def _counted(flips: list[Row]) -> str:
-    return f"; its node id changed {times(len(flips))}" if len(flips) > 2 else ""
+    return f", and its node id changed {times(len(flips))}" if len(flips) > 2 else ""
 
 
 def _flipped(store: Store) -> Iterator[tuple[Finding, str]]:
@@ -130,7 +130,7 @@ def _flipped(store: Store) -> Iterator[tuple[Finding, str]]:
         ids = sorted({event.nodeid for event in events})
         finding = Finding(
             row.name,
-            f"Two hosts use the name {row.name}: its node id changed {times(turns)} between {listing(ids)} since "
+            f"Two hosts use the name {row.name}. Its node id changed {times(turns)} between {listing(ids)} since "
             f"{clock(row.began)}.",
             at=row.began,
             until=events[-1].ts,

@@ -54,7 +54,7 @@ FACES = {
     "parent": "could not create a process and aborted",
     "agent": "could not create a process for a resource agent",
     "cib": "could not create a process and stopped writing the CIB to disk",
-    "kernel": "could not create a process (limit of its control group)",
+    "kernel": "could not create a process within the limit of its control group",
 }
 
 

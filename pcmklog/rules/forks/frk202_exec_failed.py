@@ -140,7 +140,7 @@ def _silent(store: Store) -> Iterator[tuple[str, ExecFailure]]:
             and _by_corosync(store, end)
             and not store.one(SAID, end.node, end.pid, end.ts, end.ts)
         ):
-            why = "exit status 100, nothing logged"
+            why = "it exited with status 100 and logged no reason"
         if why and not end.ordered:
             forks = _forked(store).between([end.node], end.ts - 60, end.ts + 2)
             ours = (row.id for row in forks if row.pid == str(end.pid) or row.child == end.daemon)

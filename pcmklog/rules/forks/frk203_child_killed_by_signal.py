@@ -80,15 +80,18 @@ def _name_core(store: Store, finding: Finding, end: Ending) -> Finding:
         return finding
     cores = (row for row in store.sources if (row.node, row.format) == (end.node, "core dump") and row.mtime)
     path = next((row.path for row in cores if abs(row.mtime - end.ts) <= DUMP_S), None)
-    return replace(finding, advice=get_advice("FRK203", "core-in-bundle"), extra={"core": path}) if path else finding
+    if not path:
+        return finding
+    return replace(finding, advice=get_advice("FRK203", "core-in-bundle"), extra={**finding.extra, "core": path})
 
 
 def _finding(group: Sequence[Ending]) -> Finding:
     end = group[0]
     again = f" ({times(len(group))}, pids {listing(str(e.pid) for e in group)})" if len(group) > 1 else ""
+    ending = f"{_cause(end)} at {clock(end.ts)}{again}{_teller(end)}"
     return Finding(
         end.node,
-        f"{end.daemon if again else end.name} on {end.node} {_cause(end)} at {clock(end.ts)}{again}{_teller(end)}.",
+        f"{end.daemon if again else end.name} on {end.node} {ending}.",
         at=end.ts,
         until=group[-1].ts if again else None,
         evidence=tuple(dict.fromkeys(event for each in group for event in each.events)),
@@ -98,13 +101,16 @@ def _finding(group: Sequence[Ending]) -> Finding:
         pid=end.pid,
         other_pids=tuple(each.pid for each in group[1:] if each.pid is not None),
         variant=_choose_variant(end),
+        extra={"ending": ending},
     )
 
 
 def _choose_variant(end: Ending) -> str:
     if end.teller == "kernel.oom_killed":
         return "oom-killed"
-    return "crashed" if end.signal in CRASHES else "killed" if end.signal in KILLS else ""
+    if end.signal is None:
+        return ""
+    return "crashed" if end.signal in CRASHES else "killed" if end.signal in KILLS else "other-signal"
 
 
 def _advice(end: Ending) -> str:
@@ -118,11 +124,7 @@ def _advice(end: Ending) -> str:
 
 def _cause(end: Ending) -> str:
     if end.signal is None:
-        return (
-            "terminated unexpectedly"
-            if end.teller != "life"
-            else "terminated unexpectedly (killed or crashed, nothing logged)"
-        )
+        return "terminated unexpectedly"
     code = find_code("signal", end.signal or 0)
     named = f" ({code.name})" if code else ""
     return f"was killed by signal {end.signal}{named}"
@@ -130,8 +132,9 @@ def _cause(end: Ending) -> str:
 
 def _teller(end: Ending) -> str:
     if end.why:
-        return f": assertion `{end.why}` failed"
+        return f" after the assertion `{end.why}` failed"
     return {
+        "life": " without logging an error or a shutdown" if end.signal is None else "",
         "kernel.oom_killed": " by the OOM killer",
         "child.terminated": ", according to pacemakerd",
         "unit.main_exited": ", according to systemd",

@@ -87,4 +87,4 @@ def _how(ends: list[Ending]) -> str:
 def _limit(loop: RespawnLoop) -> str:
     if not loop.limit:
         return ""
-    return " and gave up" if loop.restarts else "; it is no longer restarted"
+    return " and gave up" if loop.restarts else ", and it is no longer being restarted"

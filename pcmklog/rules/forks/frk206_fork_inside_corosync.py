@@ -79,7 +79,7 @@ def fork_inside_corosync(store: Store) -> Iterator[Finding]:
         yield Finding(
             node,
             f"Corosync on {node} started {names} itself at {clock(first.ts)}"
-            + ("; no later line of them in this log." if hung else " (plugin with ver: 0)."),
+            + (", but this log contains no messages from the new processes." if hung else " (plugin with ver: 0)."),
             at=first.ts,
             until=last.ts if last.ts != first.ts else None,
             evidence=tuple(dict.fromkeys(fork.id for fork in (*hung[:MAX_REPEATS], *forks[:MAX_REPEATS]))),

@@ -111,7 +111,7 @@ def orphaned_daemons(store: Store) -> Iterator[Finding]:
             others = dict.fromkeys(orphan.pid for orphan in group if orphan.pid != first.pid)
             yield Finding(
                 node,
-                f"{listing(_names(group))} on {node} kept running at {clock(first.ts)} without a parent.",
+                f"{listing(_names(group))} on {node} kept running without a parent process at {clock(first.ts)}.",
                 at=first.ts,
                 until=last.ts if last.ts != first.ts else None,
                 evidence=tuple(dict.fromkeys(proof for orphan in group for proof in orphan.proofs))[:MAX_COURSE_LINES],

@@ -70,7 +70,7 @@ def _finding(node: str, group: list[Event]) -> Iterator[Finding]:
     after = "Pacemaker shut down" if down else "it was not restarted"
     why = next((event.text for event in told if event.kind == "sbd.watchdog_refused"), "")
     quote = why.removeprefix("Shutting down: ")
-    lead = f"{listing(names)} on {node} exited at {clock(first)} with a fatal status; {after}"
+    lead = f"{listing(names)} on {node} exited at {clock(first)} with a fatal status, and {after}"
     yield Finding(
         node,
         f"{lead}: {quote}." if quote else f"{lead}.",

@@ -50,6 +50,6 @@ def node_missing(store: Store) -> Iterator[Finding]:
         seen = [found.id for found in store.rows(SEEN, name, name)]
         if not named and not seen:
             continue
-        by = "the configuration names it as a node" if named else "other nodes logged it as a member"
-        lead = f"The bundle has no logs of {name}"
-        yield Finding(name, f"{lead}; {by}.", evidence=(*named, *seen), lead=f"{lead}.")
+        by = "the configuration lists it as a node" if named else "other nodes logged it as a member"
+        lead = f"The bundle has no logs from {name}"
+        yield Finding(name, f"{lead}, although {by}.", evidence=(*named, *seen), lead=f"{lead}.")

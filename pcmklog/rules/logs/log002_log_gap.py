@@ -113,7 +113,7 @@ BOOT_S = 10.0  # from the start of the syslog daemon, or else the first sign of 
 LOST = ("syslog.rate_limited", "journal.suppressed", "log.dropped", "corosync.log_lost")
 WORKS = {
     "operation": "an operation on {}",
-    "fencing": "a fencing by {}",
+    "fencing": "a fencing operation by {}",
     "join": "that {} joined",
     "shutdown": "a shutdown request from {}",
     "attribute": "an attribute update from {}",
@@ -143,10 +143,10 @@ def log_gap(store: Store) -> Iterator[Finding]:
         if any(node == row.node and row.began < last + 60 and row.until > first - 60 for node, first, last in dropped):
             continue
         beside = range(row.before_line, min(row.after_line, row.before_line + MAX_LINES_AFTER) + 1)
-        lead = f"Lines of {row.node} are missing in {row.path} from {clock(row.began)} to {clock(row.until)}"
+        lead = f"Messages from {row.node} are missing from {row.path} from {clock(row.began)} to {clock(row.until)}"
         yield Finding(
             row.node,
-            f"{lead}: another log of that node has {row.n} of them.",
+            f"{lead}. Another log from that node contains {row.n} of them.",
             lead=f"{lead}.",
             severity="info" if _is_reboot(store, row.node, row.began, row.until) else None,
             at=row.began,

@@ -47,9 +47,9 @@ where stage = 'result' and task = 'stop' and kind in ('resource.failed', 'resour
 """,
 )
 _index_failed_stops = index_by_time(FAILED_STOPS)
-EITHER = "either it went down uncleanly, or the node or only its Corosync hung"
-UNSEEN_KILL = " or crashed, as its daemons lost their connection while Corosync ran on"
-OR_CUT_OFF = "it was cut off, hung or down"  # a remote node has no Corosync that would log a lost link
+EITHER = "The node may have crashed or hung, or only Corosync may have hung"
+UNSEEN_KILL = " or crashed, because its daemons lost their connection while Corosync kept running"
+OR_CUT_OFF = "It was unreachable, hung or down"  # a remote node has no Corosync that would log a lost link
 Ending = Literal["unasked", "unasked-or-hung", "silent", "silent-remote", "in-shutdown", "reset-in-shutdown"]
 
 
@@ -91,7 +91,7 @@ def find_node_breaks(store: Store) -> list[UncleanStop]:
         one = UncleanStop(node, "node", last, back, "", proofs)
         found.append(_date_break(store, _mark_shutdown(store, one) if stop else one))
     for (last, node), rows in sorted(group_rows(_vanished(store), "last", "node").items()):
-        how = f"the other nodes noticed its loss at {clock(rows[0].ts)}"
+        how = f"The other nodes noticed its loss at {clock(rows[0].ts)}"
         proofs = tuple(row.id for row in rows[:10])
         found.append(_date_break(store, UncleanStop(node, "node", last, max(rows[0].ts, last), how, proofs)))
     return [_add_reset_mark(store, stop) for stop in found]
@@ -102,7 +102,7 @@ def _add_reset_mark(store: Store, stop: UncleanStop) -> UncleanStop:
     mark = find_reset_mark(store, stop.node, stop.since, coalesce(stop.back, inf))
     if mark is None:
         return stop
-    how = stop.how or f"{PurePosixPath(mark.path).name} has the NUL bytes that a hard reset leaves"
+    how = stop.how or f"The file {PurePosixPath(mark.path).name} contains NUL bytes, as after a hard reset"
     return stop._replace(how=how, proofs=(*stop.proofs, mark.proof))
 
 
@@ -201,18 +201,18 @@ def _mark_silence(store: Store, found: UncleanStop, last_line: float, missed: fl
     if _was_fenced_in_silence(store, found, missed):
         when = f"{when} and was then fenced"
         return found._replace(ending="silent", when=when, how=EITHER)
-    return found._replace(when="", how=f"it stopped responding {when}")
+    return found._replace(when="", how=f"It stopped responding {when}")
 
 
 def _mark_shutdown(store: Store, found: UncleanStop) -> UncleanStop:
     """Return a break that came during a shutdown: a fencing cut that short, or else it ended by itself."""
     until = min(coalesce(found.back, inf), found.at + LONGEST_STOP)
     if fencing := _index_fencings(store).first(found.node, found.at - NEAR, until):
-        how, when = "it was fenced during its shutdown", f"at {clock(fencing.ts)}"
+        how, when = "It was fenced during its shutdown", f"at {clock(fencing.ts)}"
         return found._replace(what="node", how=how, when=when)
     failed = _index_failed_stops(store).first(found.node, found.at - FENCING_S, found.at + NEAR)
     if failed and found.what == "node" and not find_coverage(store).covers(found.at, FENCING_S, but=found.node):
-        how = f"a stop had failed at {clock(failed.ts)}, so it was probably fenced"
+        how = f"A resource had failed to stop at {clock(failed.ts)}, so the node was probably fenced"
         return found._replace(ending="reset-in-shutdown", how=how, proofs=(*found.proofs, failed.id))
     return found._replace(ending="in-shutdown")
 
@@ -242,9 +242,11 @@ def find_pacemakerd_breaks(store: Store, gone: list[UncleanStop]) -> Iterator[Un
         # What a machine does after it has stopped syslog is in no log.
         if not covered and not (boot and closed.has(row.node, row.moment - 1, boot.ts)):
             back = (
-                f"it was started again at {clock(row.back)}" if row.back is not None else "no later startup in this log"
+                f"It was started again at {clock(row.back)}"
+                if row.back is not None
+                else "The logs do not show a restart"
             )
-            how = f"it was killed{UNSEEN_KILL * _is_inferred(store, row)}; {back}" if row.how == "killed" else back
+            how = f"It was killed{UNSEEN_KILL * _is_inferred(store, row)}. {back}" if row.how == "killed" else back
             proofs = tuple(event for event in row.events if event is not None)
             when = f"{'at' if row.how == 'killed' else 'after'} {clock(row.moment)}"
             one = UncleanStop(row.node, "pacemakerd", row.moment, row.back, how, proofs, when)
@@ -258,9 +260,9 @@ def find_pacemakerd_breaks(store: Store, gone: list[UncleanStop]) -> Iterator[Un
     for row in sort_rows(_speechless(store), "moment"):
         if not any(n.node == row.node and n.since <= row.moment + 5 for n in gone):
             begun = row.moment if row.stopping is None else row.stopping
-            how = "its daemons lost Corosync, and it logged nothing more"
+            how = "Its daemons lost Corosync, and it logged nothing more"
             if held := row.stopping is not None and find_running_stop(store, row.node, begun, row.moment):
-                how = f"its shutdown was waiting for the stop of {held.resource}, and it logged nothing more"
+                how = f"Its shutdown was waiting for the stop of {held.resource}, and it logged nothing more"
             own = held.proof if held else None, row.last_event, row.stopping_event
             lines = (*(event for event in own if event is not None), *row.events[:5])
             yield UncleanStop(

@@ -101,11 +101,11 @@ def messaging_stopped_under_pacemaker(store: Store) -> Iterator[Finding]:
         quote = words.text.rstrip("!. ") if words else ""
         request = next((echo for echo in echoes if echo.kind == "corosync.stopped_by_admin"), None)
         own[:0] = [line.id for line in (words, request) if line]
-        ending = "was shut down on request (as by corosync-cfgtool -H)" if request else _ending(run)
+        ending = "was shut down on request (for example, with corosync-cfgtool -H)" if request else _ending(run)
         is_unordered = run.how == "stopped" and not words and _is_by_systemd(store, run.node, moment)
         yield Finding(
             run.node,
-            f"Corosync on {run.node} ended itself at {clock(moment)}: {quote}."
+            f"Corosync on {run.node} shut itself down at {clock(moment)}: {quote}."
             if words
             else f"Corosync on {run.node} {ending} at {clock(moment)} while Pacemaker was still running.",
             at=moment,
@@ -130,7 +130,7 @@ def _only_clients(store: Store) -> Iterator[Finding]:
         last[row.node] = row.ts or 0.0
         yield Finding(
             row.node,
-            f"Pacemaker on {row.node} lost its connection to Corosync at {clock(row.ts)}; "
+            f"Pacemaker on {row.node} lost its connection to Corosync at {clock(row.ts)}. "
             "Corosync's own log is not in the bundle.",
             at=row.ts,
             evidence=tuple(row.events[:MAX_COURSE_LINES]),

@@ -210,7 +210,7 @@ def _waited(store: Store, group: list[Event]) -> Finding | None:
         return None
     variant = _choose_variant(store, node, begun) if ends else "waited"
     tries = [event for event in group if not ends or (event.ts or 0.0) <= (ends[0].ts or 0.0)]  # of the first start
-    again = f" ({len(ends)} failed starts in all)" if len(ends) > 1 else ""
+    again = f" ({len(ends)} failed starts in total)" if len(ends) > 1 else ""
     if ends and ((up is not None and up <= begun) or not _shows_absence(store, group)):
         variant = "" if up is None else "turned-away"
         outcome = f"could not connect to Corosync and gave up{_describe_tries(tries)}{again}"

@@ -141,11 +141,11 @@ def _report_missed_start(start: MissedStart) -> Finding:
     if start.awaited:
         return _add_wait(finding, lead, start.awaited)
     if start.occasion == "command":
-        title = f"{lead}, although a command asked for that at {clock(start.at)}."
+        title = f"{lead}, although a start command was run at {clock(start.at)}."
         return replace(finding, title=title, variant="command-in-vain", extra={"unit": "corosync"})
-    model = "the boot before" if start.model == start.node else f"the boot of {start.model}"
+    model = "in the previous boot" if start.model == start.node else f"in the boot of {start.model}"
     rest = f"unlike {model}" if start.model else "and the node has stayed out of the cluster"
-    return replace(finding, title=f"{lead} by the boot at {clock(start.at)}, {rest}.", variant="both-skipped")
+    return replace(finding, title=f"{lead} during the boot at {clock(start.at)}, {rest}.", variant="both-skipped")
 
 
 def _add_omission(store: Store, finding: Finding) -> Finding:
@@ -160,7 +160,7 @@ def _add_omission(store: Store, finding: Finding) -> Finding:
     if enabled := listing(effect.target for effect in effects if since < effect.ts < at):
         return replace(finding, title=f"{finding.title} Between these boots, a command enabled {enabled}.")
     if 0 < len(units := list_new_units(store, node, boot)) <= MANY:
-        return replace(finding, title=f"{finding.title} New in this boot: {listing(units)}.")
+        return replace(finding, title=f"{finding.title} Unlike the previous boot, this boot included {listing(units)}.")
     return finding
 
 
@@ -168,7 +168,7 @@ def _add_wait(finding: Finding, lead: str, awaited: Sequence[UnitChange]) -> Fin
     units = listing(change.name for change in awaited)
     return replace(
         finding,
-        title=f"{lead}: systemd still waits for {units}, whose start began at {clock(awaited[0].ts)}.",
+        title=f"{lead} because systemd was still waiting for {units}, which began to start at {clock(awaited[0].ts)}.",
         evidence=tuple(dict.fromkeys((*(change.proof for change in awaited), *finding.evidence))),
         variant="boot-waits",
         extra={"awaited": units},
@@ -219,8 +219,9 @@ def _find_better_boot(store: Store, run: Row) -> BootSpan | None:
 
 
 def _describe_boot(run: Row) -> str:
-    later = f"; it was started {duration(run.pacemaker - run.up)} later" if run.pacemaker else ""
-    return f"Pacemaker was not started on {run.node} by the boot at {clock(run.up)}, unlike the boot before{later}."
+    later = f". It was started {duration(run.pacemaker - run.up)} later" if run.pacemaker else ""
+    lead = f"Pacemaker was not started on {run.node} during the boot at {clock(run.up)}"
+    return f"{lead}, unlike in the previous boot{later}."
 
 
 def _ran(store: Store, node: str, begun: float, until: float) -> Iterator[str]:
@@ -244,14 +245,14 @@ def _finding(store: Store, run: Row, until: float, meanwhile: str) -> Finding:
     name = "CMAN" if run.stack == "cman" else "Corosync"
     open_end = run.pacemaker is None and run.ended is None
 
-    after = f"; {name} has been running since {clock(run.up)}" if open_end else f"; {name} started at {clock(run.up)}"
+    after = f". {name} has been running since {clock(run.up)}" if open_end else f". {name} started at {clock(run.up)}"
     own = [event for event in (run.ready_event, run.began_event) if event is not None]
     said = _signs(store).between([run.node], run.began - 1, until + 1)
     signs = [row.id for row in sorted(said, key=lambda row: row.rank)[:15]]
     lines = [Line(row.source, row.line) for row in store.settings("corosync.conf", "service[%].ver", run.node)]
     title = f"Pacemaker {how} on {run.node}, {meanwhile}{after}."
     if _is_left_alone(store, run) and not _was_switched_off(store, run):
-        title = f"Pacemaker was not started on {run.node}: only Corosync was started, by hand, at {clock(run.began)}."
+        title = f"Pacemaker was not started on {run.node}. Only Corosync was started manually at {clock(run.began)}."
     mask = find_standing_mask(store, run.node)
     is_masked = mask is not None and mask.target == "pacemaker" and mask.ts < run.up
     variant = "unit-masked" if is_masked else "" if _may_be_disabled(store, run) else "by-hand"
@@ -279,11 +280,11 @@ def _add_obstacle(store: Store, run: Row, finding: Finding) -> Finding:
         return _add_wait(finding, lead, awaited)
     act = find_start_command(store, run.node, run.began - MENDED, run.until)
     if act and "pacemaker" in act.subject:
-        title = f"{lead}, although a command asked for that at {clock(act.ts)}."
+        title = f"{lead}, although a start command was run at {clock(act.ts)}."
         proofs = act.proof, *finding.evidence
         return replace(finding, title=title, evidence=proofs, variant="command-in-vain", extra={"unit": "pacemaker"})
     if last := find_end_of_system_log(store, run.node, run.began):
-        title = f"{lead} by its boot, and its system log ends before that boot: syslog may not have started either."
+        title = f"{lead} at boot. The system log ends before that boot, so syslog may not have started either."
         return replace(finding, title=title, evidence=(last.proof, *finding.evidence), variant="syslog-awaited")
     return finding
 

@@ -56,7 +56,7 @@ REASONS = {
     FailureKind.NO_DC_FOUND: ("<subject> found no DC for <wait>", "no-dc"),
     FailureKind.NO_DC_ELECTED: ("no DC was elected within <wait>", "no-dc"),
     FailureKind.OWN_WELCOME_DISCARDED: (
-        "<subject> kept discarding its own welcome, and did not join in <wait>",
+        "<subject> kept discarding its own join offer and did not join within <wait>",
         "no-dc",
     ),
     FailureKind.STAYED_PENDING: ("<subject> stayed in S_PENDING for <wait>", "no-dc"),
@@ -96,7 +96,9 @@ def startup_incomplete(store: Store) -> Iterator[Finding]:
         if failure.starting:
             yield Finding(
                 failure.node, failure.describe(), at=failure.at, evidence=tuple(event.id for event in failure.events),
-                advice=get_advice("ORD107", "unit-failed"), extra={"unit": failure.name.lower()}, confidence=0.8,
+                advice=get_advice("ORD107", "unit-failed"),
+                extra={"unit": failure.name.lower(), "failed service": failure.name},
+                confidence=0.8,
             )  # fmt: skip
 
 
@@ -105,15 +107,17 @@ def _report_episode(starts: list[FailedStart]) -> Finding:
     template, variant = REASONS[first.kind]
     values = {"subject": first.subject, "reason": first.reason, "wait": duration(first.seconds)}
     why = fill_placeholders(template, values)
+    link = ":" if template == "<reason>" else " because"  # a reason is a quoted message
     at = None if first.at == UNDATED else first.at
     again = f" ({times(len(starts))})" if len(starts) > 1 else ""
     return Finding(
         first.node,
-        f"Startup of {first.name} on {first.node} at {clock(at)} did not complete: {why}{again}.",
+        f"The startup of {first.name} on {first.node} at {clock(at)} did not complete{link} {why}{again}.",
         at=at,
         until=until if until > first.at else None,
         evidence=tuple(dict.fromkeys(proof for start in starts for proof in start.evidence)),
         variant=variant,
+        extra={"failed service": first.name},
     )
 
 

@@ -160,7 +160,9 @@ def _name_obstacle(store: Store, found: Finding, stop: Row, signs: list[Row]) ->
     if failed and not is_fenced(store, node, stop.stopping, until):
         found = _report_failed_stop(found, failed, f" at {clock(stop.stopping)}", is_over=is_over)
         ends = (sign.ts for sign in signs if sign.kind == "controller.stop_escalated")
-        escalation = f" At {clock(at)} shutdown-escalation ended the wait." if (at := next(ends, None)) else ""
+        escalation = (
+            f" The wait ended at {clock(at)}, when shutdown-escalation expired." if (at := next(ends, None)) else ""
+        )
         return replace(found, title=found.title + escalation)
     if any(sign.kind == "resource.timed_out" for sign in signs):
         return found
@@ -171,8 +173,8 @@ def _name_obstacle(store: Store, found: Finding, stop: Row, signs: list[Row]) ->
         end = "when systemd's stop timeout expired" if is_killed else f"after {duration(until - running.ts)}"
         return replace(
             found,
-            title=f"Shutdown of Pacemaker on {node} at {clock(stop.stopping)} {verb}: "
-            f"the stop of {running.resource} had not finished {end}.",
+            title=f"The shutdown of Pacemaker on {node} at {clock(stop.stopping)} {verb}. "
+            f"The stop of {running.resource} had not finished {end}.",
             evidence=tuple(dict.fromkeys((*found.evidence[:1], running.proof, *found.evidence))),
             extra={"resource": running.resource},
             variant="killed-in-stop" if is_killed else "running-stop",
@@ -208,10 +210,11 @@ def _name_drop_in(store: Store, found: Finding) -> Finding:
 def _report_failed_stop(found: Finding, held: HeldStop, when: str, *, is_over: bool) -> Finding:
     """Return a finding as that of a shutdown that waits for a failed stop; while it does, that is the harm."""
     where = f" on {found.node}" if found.node else ""
-    waits = "waited" if is_over else "waits"
+    waits = "waited" if is_over else "is waiting"
     return replace(
         found,
-        title=f"Pacemaker{where} hung{when}: its shutdown {waits} for {held.resource}, which could not be stopped.",
+        title=f"Pacemaker{where} hung{when} because its shutdown {waits} for {held.resource}, "
+        "which could not be stopped.",
         evidence=tuple(dict.fromkeys((*found.evidence[:1], held.proof, *found.evidence))),
         severity=None if is_over else "critical",
         resources=(held.resource,),
@@ -235,13 +238,15 @@ def _finding(store: Store, stop: Row, until: float, signs: list[Row], *, endless
     is_silent = endless and until - stop.stopping < UNFINISHED  # only the lines of other programs go on
     last = find_coverage(store).find_end(stop.node) if is_silent else None
     took = duration((last or until) - stop.stopping)
-    end = f"not complete after {took}" if endless else f"complete after {took} only"
+    end = f"had not finished after {took}" if endless else f"took {took} to finish"
+    course = f"hung because {reason}" if reason else f"hung and {end}"
     return Finding(
         stop.node,
-        f"Shutdown of {_name(stop)} on {stop.node} at {clock(stop.stopping)} hung: {reason or end}.",
+        f"The shutdown of {_name(stop)} on {stop.node} at {clock(stop.stopping)} {course}.",
         at=stop.stopping,
         until=until if until > stop.stopping else None,
         evidence=_proofs(store, stop, [sign.id for sign in signs]),
+        extra={"stalled service": _name(stop)},
     )
 
 
@@ -250,10 +255,10 @@ def _reason(signs: list[Row]) -> str:
     words = {
         "node.shutdown_blocked": "{rsc} could not be stopped",
         "resource.timed_out": "the stop of {rsc} timed out",
-        "child.forced": "{child} did not react, and was sent a signal to end it",
-        "child.killed_unresponsive": "{child} did not answer and was killed",
+        "child.forced": "{child} did not respond and had to be terminated",
+        "child.killed_unresponsive": "{child} did not respond and was killed",
         "child.waiting": "it had to wait for {child}",
-        "controller.stop_escalated": "the controller forced it, on a second stop signal or by its timer",
+        "controller.stop_escalated": "the controller did not stop until a second signal or its timer forced it to",
     }
     for kind, text in words.items():
         for sign in signs:
@@ -265,7 +270,7 @@ def _reason(signs: list[Row]) -> str:
 def _slow(store: Store, stop: Row) -> Finding:
     return Finding(
         stop.node,
-        f"Shutdown of {_name(stop)} on {stop.node} at {clock(stop.stopping)} "
+        f"The shutdown of {_name(stop)} on {stop.node} at {clock(stop.stopping)} "
         f"took {duration(stop.ended - stop.stopping)}.",
         at=stop.stopping,
         until=stop.ended,
@@ -313,7 +318,7 @@ def _report_unmanaged_member(stopping: Stated, member: Stated) -> Finding:
     found = status_finding(stopping, member.node, "")
     return replace(
         found,
-        title=f"The shutdown of Pacemaker on {member.node} hung because {member.name} is unmanaged: "
+        title=f"The shutdown of Pacemaker on {member.node} hung because {member.name} is unmanaged. "
         f"{member.action} is in the same group, and can stop only after {member.name}.",
         evidence=(member.proof, *found.evidence),
         extra={"resource": member.name, "earlier member": member.action},

@@ -99,7 +99,7 @@ def unclean_stop(store: Store) -> Iterator[Finding]:
         subject = f"Node {found.node}" if is_of_node else f"pacemakerd on {found.node}"
         yield Finding(
             found.node,
-            f"{subject} {ENDINGS[found.ending]}{found.when and ' '}{found.when}{found.how and ': '}{found.how}.",
+            f"{subject} {ENDINGS[found.ending]}{found.when and ' '}{found.when}.{found.how and f' {found.how}.'}",
             at=found.at,
             until=found.back if found.back is not None and found.back > found.at else None,
             evidence=tuple(dict.fromkeys((*found.proofs, *around.get(place, ())))),
@@ -119,7 +119,7 @@ def _report_silent(store: Store, told: Container[str]) -> Iterator[Finding]:
         if lines and 0 < away.lost - lines[-1].ts <= LAST_LINE_S:
             yield Finding(
                 away.node,
-                f"Node {away.node} crashed, hung or lost power after {clock(lines[-1].ts)}: its log has nothing, not "
+                f"Node {away.node} crashed, hung or lost power after {clock(lines[-1].ts)}. It logged nothing, not "
                 f"even the loss of its peer, until its boot at {clock(away.booted)}.",
                 at=lines[-1].ts,
                 until=away.booted,

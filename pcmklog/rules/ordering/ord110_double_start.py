@@ -145,13 +145,13 @@ def _finding(store: Store, group: list[Event], said: dict[int, list[int]]) -> Fi
         proofs.append(running.began_event)
     if first.kind == "pacemakerd.needs_plugin_v1":
         proofs += [Line(row.source, row.line) for row in store.settings("corosync.conf", "service[%].ver", node)]
-        title = f"pacemakerd was refused on {node} at {clock(at)}: the plugin (ver: 0) already runs Pacemaker{again}."
+        title = (
+            f"pacemakerd refused to start on {node} at {clock(at)} because the plugin (ver: 0) runs Pacemaker{again}."
+        )
     else:
         name = "Corosync" if corosync else "pacemakerd"
         name = first.fields.get("program", name)
-        title = (
-            f"A second {name} was started on {node}, and refused at {clock(at)}{again}: one was already running{since}."
-        )
+        title = f"A second {name} was refused on {node} at {clock(at)}{again} because one had been running{since}."
     variant = "plugin-v0" if first.kind == "pacemakerd.needs_plugin_v1" else ""
     if running is not None and running.stopping is not None and running.stopping <= at:
         variant = "during-stop"
@@ -160,7 +160,7 @@ def _finding(store: Store, group: list[Event], said: dict[int, list[int]]) -> Fi
     elif first.daemon == "corosync" and (outside := _find_start_by_hand(store, node, at)):
         title = (
             f"Corosync had been started outside systemd on {node} at {clock(outside.ts)}, "
-            f"so the one of corosync.service was refused at {clock(at)}{again}."
+            f"so corosync.service failed to start at {clock(at)}{again}."
         )
         proofs.append(outside.id)
         is_over = running is not None and running.ended is not None and has_pacemaker_started(store, node, until)

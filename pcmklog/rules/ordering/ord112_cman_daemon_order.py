@@ -108,8 +108,8 @@ def _refused(store: Store) -> Iterator[Finding]:
         first, last = rows[0], rows[-1]
         yield Finding(
             node,
-            f"{listing(row.daemon for row in rows)} on {node} could not use CMAN at {clock(first.ts)}: "
-            "it or its fence domain was not ready.",
+            f"{listing(row.daemon for row in rows)} on {node} could not use CMAN at {clock(first.ts)} "
+            "because CMAN or its fence domain was not ready.",
             at=first.ts,
             until=last.ts if last.ts != first.ts else None,
             evidence=tuple(row.id for row in rows[:20]),

@@ -134,7 +134,7 @@ def _finding(store: Store, node: str, name: str, group: list[Event]) -> Finding:
         until=last.ts if last.ts != first.ts else None,
         evidence=tuple(dict.fromkeys((*(event.id for event in group), *(row.id for row in failures)))),
         advice=advice,
-        extra={"unit": failed[0]} if is_foreign else {},
+        extra={"blocked service": name, **({"unit": failed[0]} if is_foreign else {})},
     )
 
 

@@ -36,7 +36,7 @@ def unmount_held(store: Store) -> Iterator[Finding]:
         yield Finding(
             held.node,
             f"The stop of {held.resource} on {held.node} waited {duration(held.ended - held.began)}, until "
-            f"{clock(held.ended)}: {held.folder} was busy.",
+            f"{clock(held.ended)}, because {held.folder} was busy.",
             at=held.ended,
             evidence=held.events,
             resources=(held.resource,),

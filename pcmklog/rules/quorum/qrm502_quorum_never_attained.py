@@ -131,7 +131,8 @@ def _unheard(store: Store) -> Iterator[Finding]:
         if find_coverage(store).covers(row.ts, LEAST, row.node):
             yield Finding(
                 row.node,
-                f"{row.node} had no quorum when Pacemaker was started at {clock(row.ts)}, and got none in this log.",
+                f"{row.node} had no quorum when Pacemaker was started at {clock(row.ts)}, "
+                "and this log does not show it gaining quorum.",
                 at=row.ts,
                 evidence=tuple(row.events[:10]),
                 confidence=0.7,
@@ -145,7 +146,7 @@ def _console(store: Store) -> Iterator[Finding]:
         where = f" on {told[0].node}" if told[0].node else ""
         yield Finding(
             told[0].node,
-            f"CMAN did not gain quorum{where} during its startup: timed out.",
+            f"CMAN timed out while waiting for quorum{where} during its startup.",
             at=told[0].ts,
             evidence=tuple(event.id for event in told[:10]),
         )
@@ -156,8 +157,8 @@ def _given(store: Store) -> Iterator[Finding]:
     for row in store.rows(GIVEN, LEAST):
         yield Finding(
             row.node,
-            f"{row.node} got quorum at {clock(row.at)} with {row.votes} of {row.expected} votes: "
-            f"wait_for_all was cancelled by hand after {duration(row.at - row.waiting)}.",
+            f"{row.node} gained quorum at {clock(row.at)} with {row.votes} of {row.expected} votes because "
+            f"wait_for_all was cancelled manually after {duration(row.at - row.waiting)}.",
             at=row.waiting,
             until=row.at,
             names_end=True,
@@ -178,7 +179,7 @@ def _excerpt(store: Store) -> Iterator[Finding]:
     if refused := list(store.events("pve.no_quorum")):
         yield Finding(
             refused[0].node,
-            f"{refused[0].node or 'A node'} had no quorum at {clock(refused[0].ts)}: /etc/pve was read-only.",
+            f"{refused[0].node or 'A node'} had no quorum at {clock(refused[0].ts)}, so /etc/pve was read-only.",
             at=refused[0].ts,
             evidence=tuple(event.id for event in refused[:10]),
         )
@@ -186,7 +187,7 @@ def _excerpt(store: Store) -> Iterator[Finding]:
     if told:
         yield Finding(
             told[0].node,
-            f"{told[0].node or 'A node'} had no quorum: Pacemaker started nothing and fenced no node.",
+            f"{told[0].node or 'A node'} had no quorum, so Pacemaker could not start resources or fence nodes.",
             evidence=tuple(event.id for event in told[:10]),
         )
 
@@ -199,7 +200,7 @@ def _finding(node: str, runs: list[tuple[Row, list[Row]]], longest: float) -> Fi
     return Finding(
         node,
         f"{node} had no quorum after its startup at {clock(runs[0][0].began)} "
-        f"(still none after {duration(longest)}{again}{counted}).",
+        f"(for at least {duration(longest)}{again}{counted}).",
         at=runs[0][0].began,
         until=runs[-1][0].ended,
         evidence=(

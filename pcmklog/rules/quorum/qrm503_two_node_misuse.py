@@ -47,7 +47,7 @@ def two_node_misuse(store: Store) -> Iterator[Finding]:
         if "two_node" in event.text or "two-node option" in event.text
     ]
     if warned and not reasons:
-        reasons["votequorum reported that it does not fit"] = configs
+        reasons["votequorum reported that it conflicts with the configuration"] = configs
     for reason, unfit in reasons.items():
         votes = filter(None, (config.locate_option("expected_votes") for config in unfit))
         yield _finding(reason, unfit, [*votes, *(event.id for event in warned)])

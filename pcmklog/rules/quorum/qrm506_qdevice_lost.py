@@ -155,7 +155,7 @@ def _silent(store: Store) -> Iterator[Finding]:
         clients = listing(dict.fromkeys(CLIENT.sub("", event.fields.get("client", "")) for event in group))
         yield Finding(
             None,
-            f"The quorum device server {server} lost its connection to {clients} at {clock(group[0].ts)}: no message.",
+            f"The quorum device server {server} timed out waiting for {clients} at {clock(group[0].ts)}.",
             at=group[0].ts,
             evidence=tuple(event.id for event in group[:20]),
         )
@@ -172,7 +172,7 @@ def _evicted(store: Store, known: Mapping[str, str]) -> Iterator[Finding]:
         by = group[0].fields["by"]
         yield Finding(
             node,
-            f"{node} no longer wrote to the quorum disk at {clock(group[0].ts)}: {by} evicted it.",
+            f"{node} stopped updating the quorum disk, so {by} evicted it at {clock(group[0].ts)}.",
             at=group[0].ts,
             until=group[-1].ts if group[-1].ts != group[0].ts else None,
             evidence=tuple(event.id for event in group[:20]),

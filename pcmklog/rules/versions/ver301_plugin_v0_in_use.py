@@ -73,7 +73,7 @@ def plugin_v0_in_use(store: Store) -> Iterator[Finding]:
             continue  # the lines that tell `ver: 1` may be missing
         yield Finding(
             row.node,
-            f"{row.node} ran Pacemaker's plugin with ver: 0: Corosync {row.corosync or '1.x'} forked the "
+            f"{row.node} ran Pacemaker's plugin with ver: 0, so Corosync {row.corosync or '1.x'} forked the "
             f"daemons itself{release}.",
             at=row.began,
             evidence=(*(event.id for event in proofs), *_block(own)),

@@ -100,7 +100,19 @@ def plugin_ver_differs(store: Store) -> Iterator[Finding]:
         evidence=(*ids, *_blocks(store, nodes), *symptoms),
         nodes=nodes,
         severity="error" if shows else "warning",
+        extra={
+            "ver 0 nodes": listing(old),
+            "ver 1 nodes": listing(new),
+            "plugin effect": _name_effect(new, skipped, shows=shows),
+        },
     )
+
+
+def _name_effect(new: list[str], skipped: list[Row], *, shows: bool) -> str:
+    """Return what the difference led to, as a clause for the post-mortem."""
+    if not shows:
+        return "the nodes were running different plugin versions"
+    return f"the DC did not let {listing(new)} join" if skipped else f"{listing(new)} could not find a DC"
 
 
 def _again(events: list[Row]) -> bool:
@@ -112,8 +124,8 @@ def _effect(new: list[str], skipped: list[Row], looped: list[Row], ended: float 
     if not shows:
         return ""
     if skipped:
-        return f"; the DC did not let {listing(new)} join {describe_period(skipped[0].ts, ended and skipped[-1].ts)}"
-    return f"; {listing(new)} found no DC {describe_period(looped[0].ts, ended and looped[-1].ts)}"
+        return f", so the DC did not let {listing(new)} join {describe_period(skipped[0].ts, ended and skipped[-1].ts)}"
+    return f", so {listing(new)} found no DC {describe_period(looped[0].ts, ended and looped[-1].ts)}"
 
 
 def _blocks(store: Store, nodes: tuple[str, ...]) -> Iterator[Line]:

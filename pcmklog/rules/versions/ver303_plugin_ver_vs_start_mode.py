@@ -97,8 +97,8 @@ def _started_under_v0(store: Store) -> Iterator[Finding]:
         again = f" ({times(len(group))})" if len(group) > 1 else ""
         yield Finding(
             node,
-            f"pacemakerd on {node} refused to start at {clock(first)}: "
-            f"the plugin (ver: 0) already runs Pacemaker{again}.",
+            f"pacemakerd on {node} refused to start at {clock(first)} "
+            f"because the plugin (ver: 0) already runs Pacemaker{again}.",
             at=first,
             until=until if until > first else None,
             evidence=(*(i for _, i in group), *_before(store, node, first), *_block(store, node)),

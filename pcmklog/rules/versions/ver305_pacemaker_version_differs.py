@@ -68,7 +68,7 @@ def pacemaker_version_differs(store: Store) -> Iterator[Finding]:
         is_incompatible = listed.fit == "incompatible"
         yield Finding(
             None,
-            f"The nodes have {'incompatible' if is_incompatible else 'different'} releases of Pacemaker installed: "
+            f"The nodes have {'incompatible' if is_incompatible else 'different'} versions of Pacemaker installed: "
             f"{listed.format_releases()}.",
             evidence=listed.evidence,
             nodes=listed.nodes,
@@ -87,7 +87,7 @@ def _report_mixture(mixture: Mixture) -> Finding:
     behind = [node for node in mixture.nodes if node not in mixture.values[newest]] if until is None else []
     return Finding(
         None,
-        f"Nodes ran {'incompatible' if is_incompatible else 'different'} releases of Pacemaker {ended}: "
+        f"Nodes ran {'incompatible' if is_incompatible else 'different'} versions of Pacemaker {ended}: "
         f"{mixture.words()}.",
         at=mixture.at,
         until=mixture.until,

@@ -99,7 +99,7 @@ def _executor(node: str, group: list[Event]) -> Finding:
     first = group[0]
     return Finding(
         node,
-        f"The executor on {node} refused the cluster's connection at {clock(first.ts)}: it requires API version "
+        f"The executor on {node} refused the cluster's connection at {clock(first.ts)} because it requires API version "
         f"{first.fields.get('least', '')}, not {first.fields.get('version', '')}.",
         at=first.ts,
         until=group[-1].ts if len(group) > 1 else None,

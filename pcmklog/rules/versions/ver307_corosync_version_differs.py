@@ -75,7 +75,7 @@ def corosync_version_differs(store: Store) -> Iterator[Finding]:
     ]
     listed = None if found else compare_listed_releases(store, "corosync")
     if listed and listed.fit == "incompatible":
-        title = f"The nodes have incompatible releases of Corosync installed: {listed.format_releases()}."
+        title = f"The nodes have incompatible versions of Corosync installed: {listed.format_releases()}."
         found.append(
             Finding(None, title, evidence=listed.evidence, nodes=listed.nodes, severity="error", variant="incompatible")
         )
@@ -88,7 +88,7 @@ def _report_rejections(store: Store, rejected: list[Row]) -> Finding:
     is_certain = any(not row.may_be_knet for row in rejected)
     nodes = tuple(dict.fromkeys(row.node for row in rejected if row.node))
     period = describe_lines_period(store, nodes, rejected[0].ts, rejected[-1].ts)
-    what = "of another release of Corosync" if is_certain else "of another format"
+    what = "from a different version of Corosync" if is_certain else "in a different format"
     return Finding(
         None,
         f"{listing(nodes)} rejected packets {what} {period} ({times(len(rejected))}).",
@@ -116,7 +116,7 @@ def _report_mixture(mixture: Mixture, rejected: list[Row]) -> Finding:
     kind = "incompatible" if apart else "different"
     return Finding(
         None,
-        f"Nodes ran {kind} releases of Corosync {describe_period(mixture.at, mixture.until)}: {mixture.words()}.",
+        f"Nodes ran {kind} versions of Corosync {describe_period(mixture.at, mixture.until)}: {mixture.words()}.",
         at=mixture.at,
         until=mixture.until,
         evidence=(*mixture.events, *(row.id for row in rejected[:8] if apart)),

@@ -55,7 +55,7 @@ def plugin_unsupported(store: Store) -> Iterator[Finding]:
             whose = file.node or listing(node.name for node in without)
             yield Finding(
                 file.node,
-                f"corosync.conf of {whose} has a service block for the Pacemaker plugin, which Corosync "
+                f"corosync.conf on {whose} has a service block for the Pacemaker plugin, which Corosync "
                 f"{release} ignores.",
                 evidence=tuple(file.locate(f"{section}.name", f"{section}.ver")),
                 nodes=tuple(node.name for node in without),
@@ -64,7 +64,7 @@ def plugin_unsupported(store: Store) -> Iterator[Finding]:
     for row in store.rows(BESIDE_CMAN):
         yield Finding(
             row.node,
-            f"Corosync on {row.node} loaded the Pacemaker plugin beside CMAN at {clock(row.at)}.",
+            f"Corosync on {row.node} loaded the Pacemaker plugin in addition to CMAN at {clock(row.at)}.",
             at=row.at,
             evidence=tuple(sorted(row.ids)[:8]),
             variant="beside-cman",

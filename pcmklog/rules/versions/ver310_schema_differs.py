@@ -100,10 +100,10 @@ def _report_latest(store: Store, refusal: Row) -> Finding:
     """Return that the DC knew no newer schema; that matters only while other nodes have a newer release."""
     mismatch = compare_releases("pacemaker", list_releases(store, "pacemaker", refusal.ts))
     is_behind = mismatch is not None and any(one.node == refusal.node for one in mismatch.behind)
-    why = "has an older release of Pacemaker, which knows" if is_behind else "knows"
+    why = "has an older version of Pacemaker, which supports" if is_behind else "supports"
     return Finding(
         refusal.node,
-        f"The schema of the CIB was not upgraded at {clock(refusal.ts)}: the DC {refusal.node} {why} no newer one.",
+        f"The CIB schema was not upgraded at {clock(refusal.ts)} because the DC {refusal.node} {why} no newer schema.",
         at=refusal.ts,
         evidence=(refusal.id,),
         severity=None if is_behind else "info",

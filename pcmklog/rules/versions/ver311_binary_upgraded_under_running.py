@@ -73,7 +73,7 @@ def binary_upgraded_under_running(store: Store) -> Iterator[Finding]:
 def _describe_restart(restart: UpgradeRestart) -> Finding:
     change, sign, start, adopted = restart
     what = "restarted" if start or adopted else "stopped"
-    kept = "; its daemons of the old release kept running" if adopted else ""
+    kept = ", but daemons from the old version kept running" if adopted else ""
     return Finding(
         change.node,
         f"The cluster on {change.node} was {what} at {clock(sign.ts)} during an upgrade ({change.text}){kept}.",
@@ -146,7 +146,7 @@ def _installed(store: Store) -> Iterator[Finding]:
     for one in (one for product in PRODUCTS for one in list_pending_restarts(store, product)):
         yield Finding(
             one.node,
-            f"{one.node} has {one.product} {one.installed} installed but runs {one.running} "
+            f"{one.node} has {one.product} {one.installed} installed but has been running {one.running} "
             f"since {clock(one.startup.ts)}.",
             at=one.startup.ts,
             evidence=(one.package, one.startup.id),

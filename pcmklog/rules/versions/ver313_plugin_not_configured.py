@@ -73,7 +73,7 @@ def plugin_not_configured(store: Store) -> Iterator[Finding]:
             continue
         yield Finding(
             row.node,
-            f"Corosync {row.version} on {row.node} ran without the Pacemaker plugin or CMAN since {clock(row.began)}"
+            f"Corosync {row.version} on {row.node} ran without the Pacemaker plugin or CMAN from {clock(row.began)}"
             f"{_need(pacemaker, peers)}.",
             at=row.began,
             evidence=(*(event.id for event in pacemaker), row.began_event, *_peer_blocks(store, peers)),
@@ -85,7 +85,7 @@ def _need(pacemaker: list[Row], peers: list[str]) -> str:
     if pacemaker:
         wanted.append(f"Pacemaker was started at {clock(min(event.ts for event in pacemaker))}")
     if peers:
-        wanted.append(f"{listing(peers)} ran with it")
+        wanted.append(f"{listing(peers)} used the plugin or CMAN")
     return f", although {' and '.join(wanted)}"
 
 

@@ -40,7 +40,7 @@ def release_newer_than_known(store: Store) -> Iterator[Finding]:
             yield Finding(
                 row.nodes[0] if len(row.nodes) == 1 else None,
                 f"{NAMES[row.product]} {row.exact} on {listing(row.nodes)} is newer than {known[0]}.{known[1]}, "
-                "the latest release that pcmklog knows.",
+                "the latest version that pcmklog supports.",
                 evidence=tuple(row.events),
                 nodes=tuple(row.nodes),
             )
