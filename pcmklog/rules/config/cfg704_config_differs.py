@@ -348,4 +348,5 @@ def _difference(own: dict[str, SharedSettings], key: str) -> str:
     if key.endswith(" addresses"):
         values = (f"{value} in the file of {listing(nodes)}" for value, nodes in held.items())
         return f"the address of {key.removesuffix(' addresses')} is {', '.join(values)}"
-    return f"{key} is {' but '.join(f'{value} on {listing(nodes)}' for value, nodes in held.items())}"
+    setting = key.replace("service pacemaker.", "the Pacemaker plugin's ")
+    return f"{setting} is {' but '.join(f'{value} on {listing(nodes)}' for value, nodes in held.items())}"

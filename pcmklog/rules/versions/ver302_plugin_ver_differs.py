@@ -100,19 +100,14 @@ def plugin_ver_differs(store: Store) -> Iterator[Finding]:
         evidence=(*ids, *_blocks(store, nodes), *symptoms),
         nodes=nodes,
         severity="error" if shows else "warning",
-        extra={
-            "ver 0 nodes": listing(old),
-            "ver 1 nodes": listing(new),
-            "plugin effect": _name_effect(new, skipped, shows=shows),
-        },
+        extra=_name_nodes(old, new, is_refused=shows and bool(skipped)),
     )
 
 
-def _name_effect(new: list[str], skipped: list[Row], *, shows: bool) -> str:
-    """Return what the difference led to, as a clause for the post-mortem."""
-    if not shows:
-        return "the nodes were running different plugin versions"
-    return f"the DC did not let {listing(new)} join" if skipped else f"{listing(new)} could not find a DC"
+def _name_nodes(old: list[str], new: list[str], *, is_refused: bool) -> dict[str, str]:
+    """Return the names for the post-mortem.  A placeholder holds one name, so several nodes are left to the title."""
+    groups = {"ver 0 node": old, "ver 1 node": new, "refused node": new if is_refused else []}
+    return {key: nodes[0] for key, nodes in groups.items() if len(nodes) == 1}
 
 
 def _again(events: list[Row]) -> bool:
