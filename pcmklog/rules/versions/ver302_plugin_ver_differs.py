@@ -100,7 +100,14 @@ def plugin_ver_differs(store: Store) -> Iterator[Finding]:
         evidence=(*ids, *_blocks(store, nodes), *symptoms),
         nodes=nodes,
         severity="error" if shows else "warning",
+        extra=_name_nodes(old, new, is_refused=shows and bool(skipped)),
     )
+
+
+def _name_nodes(old: list[str], new: list[str], *, is_refused: bool) -> dict[str, str]:
+    """Return the names for the post-mortem.  A placeholder holds one name, so several nodes are left to the title."""
+    groups = {"ver 0 node": old, "ver 1 node": new, "refused node": new if is_refused else []}
+    return {key: nodes[0] for key, nodes in groups.items() if len(nodes) == 1}
 
 
 def _again(events: list[Row]) -> bool:
@@ -112,8 +119,8 @@ def _effect(new: list[str], skipped: list[Row], looped: list[Row], ended: float 
     if not shows:
         return ""
     if skipped:
-        return f"; the DC did not let {listing(new)} join {describe_period(skipped[0].ts, ended and skipped[-1].ts)}"
-    return f"; {listing(new)} found no DC {describe_period(looped[0].ts, ended and looped[-1].ts)}"
+        return f", so the DC did not let {listing(new)} join {describe_period(skipped[0].ts, ended and skipped[-1].ts)}"
+    return f", so {listing(new)} found no DC {describe_period(looped[0].ts, ended and looped[-1].ts)}"
 
 
 def _blocks(store: Store, nodes: tuple[str, ...]) -> Iterator[Line]:
