@@ -15,11 +15,12 @@ from pcmklog.incidents.main_cause import name_cause
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.model import Evidence
 from pcmklog.report.narrative import findings
-from pcmklog.report.narrative.chain import select_barriers
-from pcmklog.report.narrative.claims import list_names, word_claim, word_explanation, word_link
+from pcmklog.report.narrative.chain import list_acts, select_barriers
+from pcmklog.report.narrative.claims import ANONYMOUS, list_names, word_claim, word_explanation, word_link
 from pcmklog.report.narrative.context import Case
 from pcmklog.report.narrative.prose import (
     add_citation,
+    command,
     drop_repeats,
     join_sentences,
     make_sentence,
@@ -28,6 +29,7 @@ from pcmklog.report.narrative.prose import (
     unmarked,
 )
 from pcmklog.report.narrative.types import Prose
+from pcmklog.state.host.changes.as_activities import TOOLS
 
 MAX_CAUSES, MAX_SUSPECTS = 3, 3
 DOUBTS = ("typed then", "undated", "only")  # the grounds that say how well a cause is known
@@ -58,8 +60,18 @@ def _word_cause(case: Case, claim: AnyClaim) -> Prose:
     if isinstance(claim, observed.ProgramLogged):
         return make_sentence(unmarked(name_cause(claim))) or sentence
     if isinstance(claim, concluded.EffectStands):
-        return join_sentences([sentence, word_link(claim)])
+        return join_sentences([sentence, _credit_change(case, claim), word_link(claim)])
     return sentence
+
+
+def _credit_change(case: Case, change: concluded.EffectStands) -> Prose:
+    """Return who made a change, if a log identifies the user or the tool."""
+    for act in (claim for claim in list_acts(case) if claim.evidence == change.evidence):
+        if tool := TOOLS.get(getattr(act, "tool", "")):
+            return [f"{tool} made this change."]
+        if isinstance(act, observed.CommandRun) and act.user not in ANONYMOUS:
+            return say("User `<user>` did this with the command <text>", user=act.user, text=command(act.quote))
+    return []
 
 
 def find_error(case: Case) -> observed.ProgramLogged | None:
@@ -75,7 +87,7 @@ def write_error(case: Case) -> Prose:
         line = case.report.find_line(error)
         return add_citation(word_claim(replace(error, at=None), line), line)
     is_left_out = findings.word_lesson(failure, "event") or (failure.lead and not failure.is_of_line)
-    if case.cause is None and failure.quote and is_left_out and not findings.word_lesson(failure, "cause"):
+    if case.cause is None and failure.quote and is_left_out and failure.quote not in failure.extra.get("outcome", ""):
         return say("The error was <message>", message=quote(failure.quote))
     return []
 

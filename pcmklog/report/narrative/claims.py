@@ -29,7 +29,7 @@ from pcmklog.state.config.changes import Change
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.changes.as_activities import TOOLS
 from pcmklog.state.host.changes.change import LOGS_REQUESTS
-from pcmklog.words import NOBODY, PLACEHOLDER, clock, join_first
+from pcmklog.words import NOBODY, PLACEHOLDER, clock, fill_placeholders, join_first
 
 MAX_EDITS = 2
 ANONYMOUS = ("", "somebody")
@@ -198,8 +198,8 @@ def word_entry(claim: AnyClaim, key: Wording) -> Prose:
     if key != "text" and not all(values.get(needed) for needed in PLACEHOLDER.findall(template)):
         return []
     in_code = {needed for _, code in CODE.findall(template) for needed in PLACEHOLDER.findall(code)}
-    if not in_code:  # such as the cause of a user
-        return unmarked("".join(map(str, compose(template.replace("`", ""), values))), list_names(claim))
+    if "`" not in template:  # such as the cause of a user
+        return unmarked(fill_placeholders(template, values), list_names(claim))
     typed: dict[str, Value] = {own: unmarked(value) for own, value in values.items()}
     typed |= {own: _split_names(values[own]) for own in in_code if own in values}
     return compose(template, typed)
