@@ -167,6 +167,7 @@ def _read_entries(incident: Incident) -> Narrative:
         "evidence": [_quote_line(line) for line in proofs],
         "possible_causes": [_join_entries([entry]) for entry in automatic.get("suspects", ())],
         "factors": [_join_entries([entry]) for entry in (*incident["worse"], *incident.get("reactions", ()))],
+        "began_with_failback": False,
         "timeline": [*map(_read_row, rows)],
         "final_state": _join_entries(incident["state"]),
     }

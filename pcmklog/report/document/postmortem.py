@@ -100,8 +100,7 @@ def _write_details(account: Account, interruptions: Sequence[OutageLine] = ()) -
     outages = [] if account.has_noted_impact else [*narrative["outages"], *interruptions]
     consequences = [] if account.has_noted_impact else map(writer.resolve, narrative["consequences"])
     table = sections.write_outage_table(writer, outages)
-    moves = background.list_responses(writer, has_times=False) if interruptions and writer.reader == "customer" else []
-    yield from make_section("Impact", [*table, *make_paragraphs(join_texts(*consequences), join_texts(*moves[:1]))])
+    yield from make_section("Impact", [*table, *make_paragraphs(join_texts(*consequences))])
     blocks = [*account.cause, *make_paragraphs(account.explanation), *sections.write_findings(account)]
     if writer.reader == "engineer":
         blocks += sections.write_checked_causes(account)

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from pcmklog.report import facts, wording
 from pcmklog.report.document.account import Account
+from pcmklog.report.document.background import list_responses
 from pcmklog.report.document.model import (
     Block,
     Piece,
@@ -65,7 +66,9 @@ def write_findings(account: Account, *, has_nearby: bool = True) -> list[Block]:
     """Return the sections that follow the root cause."""
     narrative = account.narrative
     is_rejected = account.is_overruled and not account.incident.get("automatic", {}).get("not_established")
-    factors = [] if is_rejected else map(account.writer.resolve, narrative["factors"])
+    factors = [] if is_rejected else [*map(account.writer.resolve, narrative["factors"])]
+    if narrative["began_with_failback"] and not factors and not is_rejected:
+        factors += list_responses(account.writer, has_times=False)[:1]
     rejected = [entry for entry in account.incident["ruled_out"] if entry.get("basis") == NOTES]
     return [
         *write_changes(account),

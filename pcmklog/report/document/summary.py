@@ -152,7 +152,7 @@ def _write_background(writer: Writer, accounts: Sequence[Account], *, details: b
     postmortem, report = writer.postmortem, writer.report
     work = [entry for entry in postmortem.get("planned_work", ()) if details or not entry["is_minor"]]
     yield from background.write_work(writer, work)
-    yield from background.write_responses(writer)
+    yield from () if accounts[0].narrative["began_with_failback"] else background.write_responses(writer)
     yield from background.write_line_meanings(writer)
     lacks_logs = any(row["kind"] == "logs" for row in facts.get_rows(report, "lacks"))
     if details or lacks_logs or "paste" in postmortem or not all(account.is_established for account in accounts):

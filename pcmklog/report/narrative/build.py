@@ -15,7 +15,7 @@ from pcmklog.report.narrative.cause import (
     write_error,
     write_explanation,
 )
-from pcmklog.report.narrative.chain import write_chain
+from pcmklog.report.narrative.chain import began_with_failback, write_chain
 from pcmklog.report.narrative.changes import (
     describe_leading_change,
     list_change_events,
@@ -29,7 +29,7 @@ from pcmklog.report.narrative.impact import list_consequences, summarize_downtim
 from pcmklog.report.narrative.lengths import measure_outage
 from pcmklog.report.narrative.outages import list_interruptions, list_outage_lines
 from pcmklog.report.narrative.prose import join_sentences, say
-from pcmklog.report.narrative.timeline import list_event_lines
+from pcmklog.report.narrative.timeline import list_event_lines, list_sequence_begin
 from pcmklog.report.narrative.title import write_title
 from pcmklog.report.narrative.types import ClusterNarrative, Fencing, Narrative
 from pcmklog.report.postmortem.types import Postmortem, Waterfall
@@ -59,6 +59,7 @@ def add_narratives(
 def write_narrative(case: Case, waterfall: Waterfall | None = None, *, has_timeline: bool = True) -> Narrative:
     """Return the account of one incident.  The caller binds its day."""
     title, event = write_title(case)
+    further = [*list_change_events(case), *list_sequence_begin(waterfall)]
     return {
         "title": title,
         "event": event,
@@ -78,7 +79,8 @@ def write_narrative(case: Case, waterfall: Waterfall | None = None, *, has_timel
         "evidence": list_evidence(case, waterfall),
         "possible_causes": list_possible_causes(case, list_change_lines(case)),
         "factors": list_factors(case),
-        "timeline": list_event_lines(case, list_change_events(case)) if has_timeline else [],
+        "began_with_failback": began_with_failback(case),
+        "timeline": list_event_lines(case, further) if has_timeline else [],
         "final_state": write_final_state(case.store, [case.report]),
     }
 

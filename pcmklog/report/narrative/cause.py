@@ -9,7 +9,7 @@ from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.conclusions import describe_grounds
 from pcmklog.incidents.decision_sentences import describe_decision
 from pcmklog.incidents.diagnosis.ruled_out import list_kernel_sources
-from pcmklog.incidents.grades import ACTS
+from pcmklog.incidents.grades import ACTS, is_symptom
 from pcmklog.incidents.lessons import find_lesson
 from pcmklog.incidents.main_cause import name_cause
 from pcmklog.incidents.sentences import describe_claim
@@ -43,6 +43,8 @@ def list_causes(case: Case) -> list[AnyClaim]:
         return []
     graded = [claim for claim in case.report.select_graded("cause") if claim.role == "cause"]
     further = [claim for claim in graded if not isinstance(claim, (*ACTS, observed.ProgramLogged))]
+    restated = case.cause.finding.caused_by if isinstance(case.cause, observed.Found) else ()
+    further = [claim for claim in further if not (claim.finding and claim.finding.id in restated)]
     return [case.cause, *(claim for claim in further if claim is not case.cause)][:MAX_CAUSES]
 
 
@@ -50,7 +52,7 @@ def write_cause(case: Case) -> Prose:
     """Return the cause sentence, or the first failure if the cause is not established."""
     if case.cause is None:
         failure = case.first_failure
-        return make_sentence(findings.word_lesson(failure, "cause")) or findings.word_event(failure)
+        return make_sentence(findings.word_lesson(failure, "cause")) or findings.word_title(failure, has_quote=False)
     return join_sentences(_word_cause(case, claim) for claim in list_causes(case))
 
 
@@ -86,7 +88,7 @@ def write_error(case: Case) -> Prose:
     if error := find_error(case):
         line = case.report.find_line(error)
         return add_citation(word_claim(replace(error, at=None), line), line)
-    is_left_out = findings.word_lesson(failure, "event") or (failure.lead and not failure.is_of_line)
+    is_left_out = findings.word_lesson(failure, "cause") or (failure.lead and not failure.is_of_line)
     if case.cause is None and failure.quote and is_left_out and failure.quote not in failure.extra.get("outcome", ""):
         return say("The error was <message>", message=quote(failure.quote))
     return []
@@ -98,7 +100,7 @@ def write_explanation(case: Case) -> Prose:
     if case.cause is None:
         return join_sentences([findings.word_lesson(case.first_failure, "explanation"), *_describe_search(case)])
     general = next(filter(None, map(word_explanation, list_causes(case))), [])
-    if not general and not isinstance(case.cause, concluded.Conclusion):
+    if not general and not (isinstance(case.cause, concluded.Conclusion) and is_symptom(report.root)):
         general = findings.word_lesson(report.root, "explanation")
     doubts = replace(case.cause, grounds=tuple(ground for ground in case.cause.grounds if ground.kind in DOUBTS))
     return join_sentences([general, unmarked(describe_grounds(doubts))])

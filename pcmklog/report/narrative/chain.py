@@ -20,6 +20,7 @@ from pcmklog.report.narrative.context import Case
 from pcmklog.report.narrative.prose import be, compose, drop_full_stop, join_sentences, make_sentence, say, unmarked
 from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.engine.causes import load_graph
+from pcmklog.state.resources.outage_reasons import find_return_before
 from pcmklog.state.resources.tables import IN_PLACE, MOVES, Outage
 from pcmklog.words import clock
 
@@ -41,7 +42,10 @@ class _Link(NamedTuple):
 def write_chain(case: Case) -> Prose:
     """Return the chain of an incident."""
     links = sorted([*_link_changes(case), *_link_triggers(case), *_link_failures(case)], key=_get_time)
+    opening = [] if case.main_outages else findings.word_event(case.report.headline.finding)
     links = _insert_responses(_add_cause(case, links), _link_responses(case))
+    if links and links[0].sentence == opening and not any(link.finding for link in links[1:]):
+        del links[0]  # the paragraph before has just said it
     return join_sentences([*(link.sentence for link in links), *_describe_end(case), *_describe_doubt(case)])
 
 
@@ -115,12 +119,19 @@ def find_move_target(case: Case, row: Outage) -> str | None:
     return None if target == row.source else target
 
 
+def began_with_failback(case: Case) -> bool:
+    """Return whether the outage began with a move to a node that had just rejoined the cluster."""
+    moves = ((claim.outage, find_move_target(case, claim.outage)) for claim in case.main_outages[:1])
+    return any(target and find_return_before(case.store, target, row.began) for row, target in moves)
+
+
 def _list_failures(case: Case) -> list[Finding]:
     """Return the failures that a reader needs, without those that the response of the cluster covers."""
     report, graph = case.report, load_graph()
     more = [report.second_fault.finding] if report.second_fault else []
     more += [*report.main_facts, *filter(None, [report.prolonging]), *case.select_findings(graph.failed_fencings)[:1]]
     more += [finding for finding in report.findings if finding.operation and finding.severity != "info"]
+    more += [] if case.main_outages or case.fenced else case.consequences
     chosen: list[Finding] = []
     for finding in (*case.path, *more):
         is_response = finding.code in (*graph.fencings, *load_story_table()["responses"])
@@ -140,7 +151,7 @@ def _link_failures(case: Case) -> list[_Link]:
         if follows and previous:
             at = max(at, previous.at)
         if follows and clause:
-            opening = "As a result," if len(links) % 2 else "Then"
+            opening = "As a result," if len(links) % 2 else "In turn,"
             sentence = say("<opening> <event>", opening=opening, event=clause)
         else:
             sentence = findings.word_event(finding)
@@ -184,8 +195,10 @@ def _explain_failure(cause: AnyClaim, failure: _Link, mechanism: Prose, *, follo
         return (
             say("As a result, <event>", event=findings.word_timed(finding)) if finding and event else failure.sentence
         )
+    if finding and event and mechanism:
+        return join_sentences([mechanism, say("As a result, <event>", event=findings.word_timed(finding))])
     if event and because:
-        return join_sentences([mechanism, say("<event> because <cause>", event=event, cause=because)])
+        return say("<event> because <cause>", event=event, cause=because)
     if because:
         return join_sentences([mechanism, failure.sentence, say("This happened because <cause>", cause=because)])
     is_said = isinstance(cause, concluded.EffectStands)

@@ -198,7 +198,7 @@ def word_entry(claim: AnyClaim, key: Wording) -> Prose:
     if key != "text" and not all(values.get(needed) for needed in PLACEHOLDER.findall(template)):
         return []
     in_code = {needed for _, code in CODE.findall(template) for needed in PLACEHOLDER.findall(code)}
-    if "`" not in template:  # such as the cause of a user
+    if "`" not in template and key != "explanation":  # such as the cause of a user
         return unmarked(fill_placeholders(template, values), list_names(claim))
     typed: dict[str, Value] = {own: unmarked(value) for own, value in values.items()}
     typed |= {own: _split_names(values[own]) for own in in_code if own in values}

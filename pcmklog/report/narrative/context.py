@@ -4,20 +4,26 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from functools import cached_property
+from math import inf
 
+from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import ServiceDown, ServiceEndState
 from pcmklog.incidents.grades import is_symptom
+from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import carries
 from pcmklog.incidents.story.links import cite_finding
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.model import Finding
+from pcmklog.model import GRAVE, Evidence, Finding
 from pcmklog.rules.engine.causes import list_ancestors, load_graph
+from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.state.resources.tables import Outage
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 from pcmklog.words import natural
+
+SAME_TIME_S = 1.0
 
 
 @dataclass(frozen=True)
@@ -70,6 +76,22 @@ class Case:
         headline = self.report.headline.finding
         by_id = {finding.id: finding for finding in self.report.findings}
         return [*reversed([*list_ancestors(headline, by_id)]), headline]
+
+    @cached_property
+    def consequences(self) -> list[Finding]:
+        """The errors that followed directly from the findings on that path."""
+        ids = {finding.id for finding in self.path}
+        following = (finding for finding in self.report.findings if not ids.isdisjoint(finding.caused_by))
+        return [finding for finding in following if finding.severity in GRAVE and finding.id not in ids]
+
+    def find_line_of_event(self, finding: Finding) -> Evidence | None:
+        """Return the line that was logged when a finding took effect, or else its strongest proof."""
+        at = get_time_of_effect(finding)
+        ids = [proof for proof in finding.evidence[:MAX_EVIDENCE] if isinstance(proof, int)]
+        events = self.store.known(set(ids)) if at is not None and finding.evidence[1:] else {}
+        near = (key for key in ids if key in events and abs(coalesce(events[key].ts, inf) - (at or 0.0)) <= SAME_TIME_S)
+        proof = next(near, next(iter(finding.evidence), None))
+        return None if proof is None else self.report.read_line(proof)
 
     @cached_property
     def first_failure(self) -> Finding:

@@ -49,8 +49,8 @@ def _list_proven(case: Case) -> Iterator[AnyClaim]:
     yield from (claim for claim in errors[1:2] if not (claim.is_symptom or _is_repeat(claim, errors[0], case.cause)))
     if not errors or case.cause is None:
         yield cite_finding(case.first_failure)
-    if not errors and report.headline.finding not in case.fencings:
-        yield report.headline
+    if not errors:
+        yield from map(cite_finding, case.path[1:][-2:])
 
 
 def _is_repeat(error: observed.ProgramLogged, first: observed.ProgramLogged, cause: AnyClaim | None) -> bool:
@@ -59,7 +59,8 @@ def _is_repeat(error: observed.ProgramLogged, first: observed.ProgramLogged, cau
 
 
 def _word_proofs(case: Case, claim: AnyClaim) -> Iterator[tuple[Evidence, Prose]]:
-    line = case.report.find_line(claim)
+    is_event = isinstance(claim, observed.Found) and claim.role != "cause" and claim.finding is not case.path[0]
+    line = case.find_line_of_event(claim.finding) if is_event and claim.finding else case.report.find_line(claim)
     if line is None:
         return
     if isinstance(claim, (*ACTS, observed.ProgramLogged)):

@@ -12,6 +12,7 @@ from pcmklog.model import GRAVE
 from pcmklog.report.narrative.prose import be, compose, join_sentences, list_prose, make_sentence, say
 from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.advice.final_state import read_final_state
+from pcmklog.rules.engine.causes import is_setting
 from pcmklog.state.resources.left_down import list_down_services
 from pcmklog.state.resources.tables import Outage
 from pcmklog.store import Store
@@ -25,7 +26,7 @@ FATES = {
     "removed": "had been removed from the configuration",
 }
 UNCONCERNED = {
-    "stopped": "had the cluster software stopped",
+    "stopped": "<was> no longer running the cluster software",
     "down": "<was> shut down",
     "offline": "<was> offline",
 }
@@ -70,6 +71,8 @@ def _judge_outcome(store: Store, reports: Sequence[IncidentReport]) -> Prose:
         return _judge_outages(store, reports, rows)
     if any(report.incident.is_open for report in reports):
         return ["The problem is not resolved."]
+    if any(is_setting(report.root) and report.root.at is None for report in reports):
+        return ["The problem is not resolved, because the collected configuration still has this fault."]
     recovered = [report.incident.recovered for report in reports if _is_seen_recovered(report)]
     if len(recovered) == len(reports):
         return [f"The cluster had recovered by {clock(max(filter(None, recovered)))}."]

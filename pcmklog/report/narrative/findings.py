@@ -10,7 +10,16 @@ from typing import Literal
 
 from pcmklog.incidents.impact import describe_effect, get_impact, get_time_of_effect
 from pcmklog.model import Finding
-from pcmklog.report.narrative.prose import Value, compose, drop_full_stop, make_sentence, quote, say, unmarked
+from pcmklog.report.narrative.prose import (
+    Value,
+    compose,
+    drop_full_stop,
+    make_clause,
+    make_sentence,
+    quote,
+    say,
+    unmarked,
+)
 from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.engine.tables import Lesson, find_table
 from pcmklog.words import NOBODY, PLACEHOLDER, clock
@@ -56,13 +65,14 @@ def word_lesson(finding: Finding, key: LessonText) -> Prose:
     return fill_template(find_template(finding, key), finding)
 
 
-def name_event(finding: Finding) -> Prose:
-    """Return what happened as a short clause without its time."""
-    if clause := word_lesson(finding, "event"):
+def name_event(finding: Finding, *, has_node: bool = True) -> Prose:
+    """Return what happened as a short clause without its time.  Without `has_node`, the sentence already names it."""
+    template = find_template(finding, "event")
+    if clause := fill_template(template if has_node else template.removesuffix(ON_NODE), finding):
         return clause
     if get_impact(finding.code).text and not (finding.resources or finding.is_of_line):
         return unmarked(describe_effect([replace(finding, at=None, until=None)]), _list_names(finding))
-    return drop_full_stop(word_title(finding, has_time=False, has_quote=False))
+    return make_clause(word_title(finding, has_time=False, has_quote=False))
 
 
 def word_timed(finding: Finding) -> Prose:

@@ -189,7 +189,7 @@ def _date_event(case: Case) -> Prose:
     if at is None or not clause:
         return findings.word_event(finding)
     dating = _Dating(at, is_first=True)
-    return say("<event><day> at <time><zone>", event=clause, day=dating.day, time=clock(at), zone=dating.zone)
+    return say("At <time><zone><day>, <event>", event=clause, day=dating.day, time=clock(at), zone=dating.zone)
 
 
 def _describe_no_outage(case: Case) -> Iterator[Prose]:
@@ -197,7 +197,7 @@ def _describe_no_outage(case: Case) -> Iterator[Prose]:
         if not isinstance(claim, NoOutage):
             continue
         if claim.is_orderly and not (claim.left_stopped or claim.unplaced or claim.open_stops):
-            yield ["The logs show only orderly stops or moves of services during this incident."]
+            yield ["The logs show no outage that this fault caused."]
         elif claim.owners and not (claim.unplaced or claim.left_stopped):
             yield say("A separate outage of `<names>` belongs to another incident", names=claim.down_meanwhile)
         else:

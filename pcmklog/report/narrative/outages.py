@@ -15,9 +15,9 @@ from pcmklog.report.data.planned import Stops
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.claims import name_claim, word_command
 from pcmklog.report.narrative.context import Case
-from pcmklog.report.narrative.impact import spell_begin
+from pcmklog.report.narrative.impact import name_services, spell_begin
 from pcmklog.report.narrative.lengths import count_seconds, measure_outage, spell_duration, spell_outage, spell_range
-from pcmklog.report.narrative.prose import compose, join_sentences, list_names, make_sentence, say
+from pcmklog.report.narrative.prose import be, compose, join_sentences, list_names, make_sentence, say
 from pcmklog.report.narrative.types import OutageLine, Prose
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.config.changes import Change
@@ -170,24 +170,36 @@ def list_interruptions(stops: Sequence[Stops]) -> tuple[list[OutageLine], Prose]
     for store, row, order in sorted(_list_stopped(stops), key=lambda found: found[1].began):
         reason = _describe_orderly(store, row, order)
         alike.setdefault(repr((row.resource, row.role, row.ended is None, reason)), (reason, []))[1].append(row)
-    lines: list[OutageLine] = [
-        {
-            "service": _name_rows(rows[:1]),
-            "times": [clock(row.began) for row in rows],
-            "duration": _spell_lengths(rows) + (" each" if rows[1:] and rows[0].ended else ""),
-            "reason": reason,
-        }
-        for reason, rows in alike.values()
-    ]
-    over = [row for _, rows in alike.values() for row in rows if row.ended is not None]
+    shared: dict[str, tuple[OutageLine, list[Outage]]] = {}
+    for reason, rows in alike.values():
+        duration = _spell_lengths(rows) + (" each" if rows[1:] and rows[0].ended else "")
+        line = OutageLine(service=[], times=[clock(row.began) for row in rows], duration=duration, reason=reason)
+        shared.setdefault(repr((line, rows[0].role)), (line, []))[1].append(rows[0])
+    every = [row for _, rows in alike.values() for row in rows]
+    lines = [line | {"service": _name_rows(rows)} for line, rows in shared.values()]
+    return lines, join_sentences([_summarize_lasting(every), _summarize_finished(every)])
+
+
+def _summarize_lasting(rows: Sequence[Outage]) -> Prose:
+    lasting = [row for row in rows if row.ended is None and not row.is_removed]
+    if not lasting:
+        return []
+    first, last = clock(lasting[0].began), clock(lasting[-1].began)
+    when = f"at {first}" if first == last else f"between {first} and {last}"
+    template = "<services> <was> stopped in an orderly way <when>, and the logs do not show a later start"
+    return say(template, services=name_services(lasting), was=be([*{row.resource for row in lasting}]), when=when)
+
+
+def _summarize_finished(rows: Sequence[Outage]) -> Prose:
+    over = [row for row in rows if row.ended is not None]
     if not over:
-        return lines, []
-    kind = "moves" if all(row.reason in MOVES for row in over) else "stops or moves"
+        return []
+    are_moves = all(row.reason in MOVES for row in over)
     if over[1:]:
-        template = f"Orderly {kind} caused {len(over)} other interruptions of <length>"
+        subject, count = "Orderly moves" if are_moves else "Orderly stops or moves", f"{len(over)} other interruptions"
     else:
-        template = f"An orderly {'move' if kind == 'moves' else 'stop'} caused one other interruption of <length>"
-    return lines, say(template, length=_spell_lengths(over))
+        subject, count = "An orderly move" if are_moves else "An orderly stop", "one other interruption"
+    return [f"{subject} caused {count} of {_spell_lengths(over)}."]
 
 
 def _list_stopped(stops: Sequence[Stops]) -> Iterator[tuple[Store, Outage, Order | None]]:
@@ -199,6 +211,8 @@ def _list_stopped(stops: Sequence[Stops]) -> Iterator[tuple[Store, Outage, Order
 
 
 def _spell_lengths(rows: Sequence[Outage]) -> str:
+    if rows[0].is_removed and rows[0].ended is None:
+        return "until it was removed"
     if rows[0].ended is None:
         return "no later start logged"
     bounds = [*map(measure_outage, rows)]

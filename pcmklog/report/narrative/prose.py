@@ -19,7 +19,7 @@ CODE = re.compile(r"(\b[Nn]ode )?`([^`]+)`")
 MAX_NAMES = 4  # in one list; further ones are counted
 COMMON_OPENING = re.compile(
     r"(?:all|each|every|one|two|three|some|only|daemons|resources|messages|files|package|access|location|quorum"
-    r"|somebody|it|this|that|there|with|without|when|while|after|before|according|not|nothing|user|node) "
+    r"|somebody|startup|shutdown|it|this|that|there|with|without|when|while|after|before|according|not|nothing|user|node) "
 )
 
 Value = str | Sequence[str] | Prose
@@ -175,6 +175,16 @@ def drop_full_stop(sentence: Prose) -> Prose:
     if isinstance(last, str):
         return merge_text([*rest, last.removesuffix(".")])
     return [*rest, last | {"text": last["text"].removesuffix(".")}] if last["kind"] == "unmarked" else sentence
+
+
+def make_clause(sentence: Prose) -> Prose:
+    """Return a sentence that can stand within another one."""
+    first, *rest = drop_full_stop(sentence) or [""]
+    if isinstance(first, str) or first["kind"] != "unmarked":
+        return merge_text([first, *rest])
+    lowered = first["text"][0].lower() + first["text"][1:]
+    is_ordinary = COMMON_OPENING.match(lowered) or capitalize_clause(lowered) != lowered
+    return [first | {"text": lowered} if is_ordinary else first, *rest]
 
 
 def add_citation(sentence: Prose, line: Evidence | None) -> Prose:

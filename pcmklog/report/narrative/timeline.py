@@ -24,39 +24,37 @@ from pcmklog.report.narrative.claims import name_claim, word_act, word_entry
 from pcmklog.report.narrative.context import Case
 from pcmklog.report.narrative.prose import be, locate, make_sentence, say
 from pcmklog.report.narrative.types import EventLine, Prose
+from pcmklog.report.postmortem.types import Waterfall
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.resources.tables import NO_WRITES
 from pcmklog.words import NOBODY, format_iso
 
 MAX_ROWS = 12  # further rows are added only for outages, fencing operations and recoveries
+MIN_ROWS = 4  # with fewer, minor findings get rows too
 MAX_MILESTONES = 40
+STACK_START = "Corosync started"  # a step of a waterfall
 SAME_ACT_S = 2.0
 REJOINING = """
 select id from event where kind = 'node.state' and (fields->>'state') = 'member' and (fields->>'node') = ?
   and ts between ? and ? order by ts, id limit 1
 """
-IMPORTANCE = ("cause", "trigger", "exposure", "repair", "fault", "left", "work", "up", "booted", "start", "consequence")
+IMPORTANCE = (
+    "cause", "trigger", "exposure", "repair", "fault", "worse", "left", "work", "up", "booted", "start", "consequence",
+)  # fmt: skip
 """The kinds of entries that can be rows; if there are too many, the last kinds are dropped first."""
 ORDER = (
-    "left",
-    "work",
-    "cause",
-    "trigger",
-    "exposure",
-    "start",
-    "repair",
-    "fault",
-    "consequence",
-    "down",
-    "booted",
-    "up",
-)
+    "left", "work", "cause", "trigger", "exposure", "start", "repair", "fault", "worse", "consequence", "down",
+    "booted", "up",
+)  # fmt: skip
 """The order of rows that have the same time."""
 
 
-def list_event_lines(case: Case, changes: Sequence[EventLine] = ()) -> list[EventLine]:
-    """Return the timeline in order of time.  `changes` are rows that are added if no other row has their line."""
-    entries = [*_drop_restated(entry for entry in _list_entries(case) if entry.at is not None and entry.kind in ORDER)]
+def list_event_lines(case: Case, further: Sequence[EventLine] = ()) -> list[EventLine]:
+    """Return the timeline in order of time.  The `further` rows are added if no other row has their line."""
+    links = [entry for entry in list_links(case.store, case.report) if entry.at is not None and entry.kind in ORDER]
+    entries = [*_drop_restated(_list_entries(case, links, has_details=False))]
+    if len(entries) < MIN_ROWS:
+        entries = [*_drop_restated(_list_entries(case, links, has_details=True))]
     entries.sort(key=lambda entry: (round(entry.at or 0.0, 3), ORDER.index(entry.kind)))
     rows = [(entry, row) for entry in entries if (row := _write_row(case, entry))]
     rows = [*{_identify(row): (entry, row) for entry, row in reversed(rows)}.values()][::-1]
@@ -67,8 +65,8 @@ def list_event_lines(case: Case, changes: Sequence[EventLine] = ()) -> list[Even
     room = max(MAX_ROWS - len(milestones), MAX_ROWS // 2)
     kept = {*map(id, milestones), *(id(row) for _, row in others[:room])}
     lines = [row for _, row in rows if id(row) in kept]
-    lines += [change for change in changes if all(change["line"] != row["line"] for row in lines)]
-    return sorted(lines, key=lambda row: row["at"])
+    added = [row for row in further if all(row["line"] != other["line"] for other in lines) or not row["line"]]
+    return sorted((*added, *lines), key=lambda row: row["at"])
 
 
 def _identify(row: EventLine) -> object:
@@ -80,19 +78,36 @@ def _rank(case: Case, entry: StoryEntry) -> tuple[bool, int]:
     return not (is_on_path or entry.kind == "cause"), IMPORTANCE.index(entry.kind)
 
 
-def _list_entries(case: Case) -> Iterator[StoryEntry]:
+def _list_entries(case: Case, links: Iterable[StoryEntry], *, has_details: bool) -> Iterator[StoryEntry]:
     """Yield the events of the incident, with one entry for each finding."""
-    by_id = {finding.id: finding for finding in case.report.findings}
-    for entry in list_links(case.store, case.report):
+    for entry in links:
         if isinstance(entry.subject, Consequences):
-            claims = map(cite_finding, entry.subject.findings)
-            split = (_make_entry(entry, claim) for claim in claims)
-            yield from (own for own in split if _is_event(case, by_id.get(own.findings[0]), is_detail=True))
+            events = (one for one in entry.subject.findings if _is_event(case, one, is_detail=not has_details))
+            yield from (_make_entry(entry, cite_finding(finding)) for finding in events if finding.at is not None)
         elif isinstance(entry.subject, observed.Found):
-            if _is_event(case, entry.subject.finding, is_detail=entry.is_detail):
-                yield entry._replace(kind="fault") if entry.kind == "worse" else entry
+            if _is_event(case, entry.subject.finding, is_detail=entry.is_detail and not has_details):
+                yield entry
         elif not _is_repeat(case, entry):
             yield entry
+
+
+def list_sequence_begin(waterfall: Waterfall | None) -> list[EventLine]:
+    """Return the row with which the startup began that went wrong."""
+    sequence = waterfall["failing"] if waterfall and waterfall.get("is_first_fault") else None
+    steps = (step for step in (sequence["steps"] if sequence else ()) if step["step"] == STACK_START)
+    step = next((own for own in steps if own["evidence"] and not own["failed"]), None)
+    if sequence is None or step is None or (line := step["evidence"]) is None:
+        return []
+    row: EventLine = {
+        "at": step["at"],
+        "node": None if sequence["node"] == NOBODY else sequence["node"],
+        "text": [f"{STACK_START}."],
+        "line": {key: line[key] for key in ("node", "file", "line")},
+        "is_milestone": False,
+        "is_cause": False,
+        "is_estimate": False,
+    }
+    return [row]
 
 
 def _make_entry(group: StoryEntry, claim: observed.Found) -> StoryEntry:
@@ -100,9 +115,7 @@ def _make_entry(group: StoryEntry, claim: observed.Found) -> StoryEntry:
     return group._replace(at=claim.at, node=claim.node, subject=claim, proof=proof, findings=(claim.finding.id,))
 
 
-def _is_event(case: Case, finding: Finding | None, *, is_detail: bool) -> bool:
-    if finding is None:
-        return False
+def _is_event(case: Case, finding: Finding, *, is_detail: bool) -> bool:
     if any(fencing.id in finding.caused_by for fencing in case.fencings) and finding not in case.path:
         return False  # every fencing operation takes its node out of the cluster
     is_milestone = finding.code in load_story_table()["milestones"]
@@ -138,6 +151,8 @@ def _drop_restated(entries: Iterable[StoryEntry]) -> Iterator[StoryEntry]:
 def _write_row(case: Case, entry: StoryEntry) -> EventLine | None:
     line = None if entry.proof is None else case.report.read_line(entry.proof)
     subject = entry.subject
+    if isinstance(subject, observed.Found):
+        line = case.find_line_of_event(subject.finding)
     node = entry.node or (line.node if line else None)
     text = _word_entry(case, entry, node)
     at = entry.at

@@ -30,13 +30,18 @@ def write_title(case: Case) -> tuple[Prose, Prose]:
     reason = _name_cause(case, is_of_harm=effect != findings.name_event(headline))
     word = "because"
     if not reason and (failure := _find_failure(case, has_harm=bool(harm))):
-        reason = findings.name_event(failure)
+        reason = findings.name_event(failure, has_node=not _is_named(failure.node, effect))
         word = "because" if _is_linked(case, failure) else "after"
     if not reason or reason == effect:
         return capitalize(effect), capitalize(effect)
     if reason[0] == effect[0] and len(case.main_outages) == 1 and not case.fenced and isinstance(reason[0], dict):
         reason = ["it", *reason[1:]] if reason[0]["kind"] == "name" and " and " not in reason[1:2] else reason
     return capitalize(compose("<effect> <word> <reason>", effect=effect, word=word, reason=reason)), capitalize(effect)
+
+
+def _is_named(node: str | None, effect: Prose) -> bool:
+    """Return whether a node is the only name in the first half of a title."""
+    return [part["text"] for part in effect if not isinstance(part, str)] == [node]
 
 
 def _name_harm(case: Case) -> Prose:

@@ -76,6 +76,7 @@ class Narrative(TypedDict):
     evidence: list[Prose]
     possible_causes: list[Prose]
     factors: list[Prose]
+    began_with_failback: bool  # so the settings behind other failbacks contributed to it too
     timeline: list[EventLine]
     final_state: Prose
 
