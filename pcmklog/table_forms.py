@@ -163,7 +163,7 @@ FORMS: dict[str, Form] = {
     ),
     "incidents/since_success/subsystems.toml": Keys(subsystem=RECORD),
     "incidents/story/story.toml": Keys(
-        "consequences milestones responses", reactions=Names(Keys("links unless text needs_outage"))
+        "consequences milestones responses obstacles", reactions=Names(Keys("links unless text needs_outage"))
     ),
     "ingest/catalog/meanings.toml": Keys(subjects=WORDS, wordings=WORDS, kinds=Names(WORDS)),
     "ingest/time/sync/pairs.toml": Keys(pair=RECORD),

@@ -146,9 +146,9 @@ def _write_key_line(writer: Writer, entry: Entry) -> Text:
 
 
 def write_timeline(account: Account, heading: str = "Timeline") -> list[Block]:
-    """Return the timeline; nothing if it would have a single row."""
+    """Return the timeline; nothing if no event has a time."""
     events = account.list_events()
-    if len(events) < 2:
+    if not events:
         return []
     return make_section(heading, [write_event_table(account.writer, events, account.incident["date"])])
 
@@ -202,7 +202,7 @@ def list_small_incidents(accounts: Sequence[Account]) -> list[Block]:
 def _describe_small(accounts: Sequence[Account]) -> Text:
     first, writer = accounts[0], accounts[0].writer
     times = [wording.format_short_time(writer.report, at) for own in accounts if (at := own.incident["title"]["at"])]
-    remarks = [f"at {join_first(times, MAX_TIMES)}"] if times else []
+    remarks = [join_first(times, MAX_TIMES)] if times else []
     if writer.reader == "engineer":
         remarks.append(f"incident {join_first([own.incident['id'] for own in accounts], MAX_TIMES)}")
     sentence = end_sentence(join_texts(first.title, plain(f"({'; '.join(remarks)})" if remarks else "")))

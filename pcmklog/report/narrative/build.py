@@ -69,7 +69,7 @@ def write_narrative(case: Case, waterfall: Waterfall | None = None, *, has_timel
         "outages": list_outage_lines(case),
         "downtime": summarize_downtime(case),
         "longest_outage_s": _measure_longest(case),
-        "fenced": [finding.node or "" for finding in case.fencings] or case.fenced,
+        "fenced": case.fencing_operations,
         "is_established": case.cause is not None,
         "cause": write_cause(case),
         "error": write_error(case),

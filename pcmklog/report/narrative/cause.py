@@ -21,6 +21,7 @@ from pcmklog.report.narrative.context import Case
 from pcmklog.report.narrative.prose import (
     add_citation,
     command,
+    compose,
     drop_repeats,
     join_sentences,
     make_sentence,
@@ -30,6 +31,7 @@ from pcmklog.report.narrative.prose import (
 )
 from pcmklog.report.narrative.types import Prose
 from pcmklog.state.host.changes.as_activities import TOOLS
+from pcmklog.words import NOBODY, clock
 
 MAX_CAUSES, MAX_SUSPECTS = 3, 3
 DOUBTS = ("typed then", "undated", "only")  # the grounds that say how well a cause is known
@@ -61,6 +63,12 @@ def _word_cause(case: Case, claim: AnyClaim) -> Prose:
     sentence = word_claim(claim, line)
     if isinstance(claim, observed.ProgramLogged):
         return make_sentence(unmarked(name_cause(claim))) or sentence
+    if concluded.is_divergence(claim) and line:  # the evidence quotes its line
+        because = unmarked(claim.get_value("because"), [claim.get_value("program")])
+        time = "" if claim.at is None else f"At {clock(claim.at)} on `<node>`"
+        opening = compose(time or "On `<node>`", node=claim.node or NOBODY)
+        note = make_sentence(unmarked(claim.get_value("note")))
+        return join_sentences([say("<opening>, <because>", opening=opening, because=because), note])
     if isinstance(claim, concluded.EffectStands):
         return join_sentences([sentence, _credit_change(case, claim), word_link(claim)])
     return sentence

@@ -22,10 +22,12 @@ from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.resources.outage_reasons import find_return_before
 from pcmklog.state.resources.tables import IN_PLACE, MOVES, Outage
-from pcmklog.words import clock
+from pcmklog.words import clock, times
 
-MAX_ACTS, MAX_TRIGGERS, MAX_FAILURES = 2, 2, 5
+MAX_ACTS, MAX_TRIGGERS, MAX_FAILURES, MAX_CONSEQUENCES = 2, 2, 5, 2
+ERROR_S = 5.0  # by which an error or a record may follow the failure that it explains
 UNKNOWN = "The logs do not show what caused the first failure."
+CONNECTORS = ("In turn", "As a result")
 SAME_MOMENT_S = 1.0
 MOVE_S = 120.0  # from a trigger to the stop that it asks for
 
@@ -131,7 +133,7 @@ def _list_failures(case: Case) -> list[Finding]:
     more = [report.second_fault.finding] if report.second_fault else []
     more += [*report.main_facts, *filter(None, [report.prolonging]), *case.select_findings(graph.failed_fencings)[:1]]
     more += [finding for finding in report.findings if finding.operation and finding.severity != "info"]
-    more += [] if case.main_outages or case.fenced else case.consequences
+    more += [] if case.main_outages or case.fenced else case.consequences[:MAX_CONSEQUENCES]
     chosen: list[Finding] = []
     for finding in (*case.path, *more):
         is_response = finding.code in (*graph.fencings, *load_story_table()["responses"])
@@ -142,19 +144,18 @@ def _list_failures(case: Case) -> list[Finding]:
 
 
 def _link_failures(case: Case) -> list[_Link]:
+    """Return the failures.  None is placed before the failure that led to it, or within the path to the headline."""
     links: list[_Link] = []
     for finding in _list_failures(case):
-        clause = findings.word_lesson(finding, "event")
-        previous = links[-1] if links else None
-        follows = previous is not None and previous.finding is not None and previous.finding.id in finding.caused_by
         at = coalesce(get_time_of_effect(finding), -inf)
-        if follows and previous:
-            at = max(at, previous.at)
-        if follows and clause:
-            opening = "As a result," if len(links) % 2 else "In turn,"
-            sentence = say("<opening> <event>", opening=opening, event=clause)
-        else:
-            sentence = findings.word_event(finding)
+        causes = [link for link in links if link.finding and link.finding.id in finding.caused_by]
+        if causes:
+            at = max(at, *(link.at for link in links if link in causes or link.finding in case.path))
+        sentence = findings.word_event(finding)
+        is_result = bool(causes) and finding.code not in load_story_table()["obstacles"]
+        if is_result and findings.word_lesson(finding, "event"):
+            opening = "As a further result" if causes[-1] is not links[-1] else CONNECTORS[len(links) % 2]
+            sentence = say("<opening>, <event>", opening=opening, event=findings.word_lesson(finding, "event"))
         links.append(_Link(at, sentence, finding))
     return links
 
@@ -164,9 +165,9 @@ def _add_cause(case: Case, links: Sequence[_Link]) -> list[_Link]:
     cause, chain = case.cause, [*links]
     if cause is None or isinstance(cause, ACTS):
         return chain
-    own = next((place for place, link in enumerate(chain) if link.finding and link.finding is cause.finding), None)
+    own = next((place for place, link in enumerate(chain) if link.finding and _is_same(cause, link.finding)), None)
     mechanism = [] if isinstance(cause, concluded.EffectStands) else word_mechanism(cause)
-    if own is not None and isinstance(cause, observed.Found):
+    if own is not None:
         chain[own] = chain[own]._replace(sentence=join_sentences([chain[own].sentence, mechanism]))
         return chain
     place = _find_explained(case, chain)
@@ -180,6 +181,14 @@ def _add_cause(case: Case, links: Sequence[_Link]) -> list[_Link]:
         sentence=_explain_failure(cause, chain[place], mechanism, follows_cause=follows_cause)
     )
     return chain
+
+
+def _is_same(cause: AnyClaim, failure: Finding) -> bool:
+    """Return whether a cause is a failure of the chain, or only another description of that event."""
+    if isinstance(cause, observed.Found):
+        return cause.finding is failure
+    is_description = isinstance(cause, concluded.Concluded | observed.RuleStates) and not failure.operation
+    return is_description and not is_symptom(failure) and bool(set(cause.evidence[:1]) & set(failure.evidence))
 
 
 def _is_restated_error(case: Case) -> bool:
@@ -218,8 +227,17 @@ def _find_explained(case: Case, chain: Sequence[_Link]) -> int | None:
     user = cause.user if isinstance(cause, concluded.EffectStands) else ""
     of_user = (place for place, finding in failures.items() if user in finding.resources and finding.operation)
     prolonging = (place for place, finding in failures.items() if finding is case.report.prolonging)
-    first = [*failures][:1] if _explains_failure(case) else []
+    first = [place for place in [*failures][:1] if _explains_failure(case) and _precedes(cause, failures[place])]
     return next(iter((*of_user, *prolonging, *first)), None)
+
+
+def _precedes(cause: AnyClaim | None, failure: Finding) -> bool:
+    """Return whether a cause can have led to a failure.  A cause with a finding explains only that finding."""
+    if cause is None or (cause.finding and not isinstance(cause, observed.Found) and cause.finding is not failure):
+        return False
+    if cause.at is None or failure.at is None or isinstance(cause, concluded.UnitStartedLate):
+        return True
+    return cause.at <= max(failure.at, coalesce(failure.until, -inf)) + ERROR_S
 
 
 def _link_responses(case: Case) -> Iterator[_Link]:
@@ -234,11 +252,10 @@ def _link_responses(case: Case) -> Iterator[_Link]:
         for text in describe_reactions([*causes, finding], set(), has_outage=True):
             if text in rules and text not in before:
                 yield _Link(coalesce(get_time_of_effect(finding), inf), unmarked(text))
-    for nodes in [[finding.node for finding in case.fencings if finding.node]] if case.fencings else ():
-        at = get_time_of_effect(case.fencings[0])
-        time = f" at {clock(at)}" if len(nodes) == 1 and at else ""
-        sentence = say("Node `<nodes>` <was> fenced<time>", nodes=nodes, was=be([*{*nodes}]), time=time)
-        yield _Link(coalesce(at, inf), sentence)
+    for finding in {finding.node: finding for finding in reversed(case.fencings)}.values():
+        count = case.fencing_operations.count(finding.node or "")
+        repeats = say("That node was fenced <times> in all", times=times(count)) if count > 1 else []
+        yield _Link(coalesce(get_time_of_effect(finding), inf), join_sentences([findings.word_event(finding), repeats]))
 
 
 def _insert_responses(chain: Sequence[_Link], responses: Iterable[_Link]) -> list[_Link]:

@@ -30,6 +30,9 @@ def write_changes(case: Case) -> ChangeList | None:
     since = case.report.since_success
     if since is None:
         return None
+    has_lead = since.earlier_error or since.collected_error or any(change.is_linked for change in since.changes)
+    if case.cause is not None and not has_lead:
+        return None
     return {
         "opening": join_sentences(_word_statement(case, own) for own in sentences.describe_opening(since)),
         "changes": [_word_statement(case, sentences.describe_change(since, change)) for change in since.changes],

@@ -24,6 +24,7 @@ from pcmklog.store import Store
 from pcmklog.words import natural
 
 SAME_TIME_S = 1.0
+PENDING = "pending"  # the variant of a fencing operation whose result the logs do not show
 
 
 @dataclass(frozen=True)
@@ -57,14 +58,21 @@ class Case:
 
     @cached_property
     def fencings(self) -> list[Finding]:
-        """The findings about nodes that the cluster fenced."""
+        """The findings about nodes that the cluster fenced, or was about to fence."""
         return sorted(self.select_findings(load_graph().fencings), key=lambda finding: finding.at or 0.0)
+
+    @cached_property
+    def fencing_operations(self) -> list[str]:
+        """The node of each fencing operation that was carried out."""
+        done = [finding.node for finding in self.fencings if finding.node and finding.variant != PENDING]
+        absent = (absence.node for absence in self.report.incident.absences if absence.fenced)
+        hosts = (row.source for row in self.report.incident.outages if row.sign == "fencing")
+        return [*done, *(node for node in dict.fromkeys((*absent, *hosts)) if node not in done)]
 
     @cached_property
     def fenced(self) -> list[str]:
         """The nodes that were fenced."""
-        absent = (absence.node for absence in self.report.incident.absences if absence.fenced)
-        return sorted({*absent, *(finding.node for finding in self.fencings if finding.node)}, key=natural)
+        return sorted(set(self.fencing_operations), key=natural)
 
     def select_findings(self, codes: tuple[str, ...] | list[str] | frozenset[str]) -> list[Finding]:
         """Return the findings of the incident that have one of some codes."""

@@ -23,6 +23,7 @@ from pcmklog.report.postmortem.types import Waterfall, WaterfallSequence, Waterf
 from pcmklog.words import NOBODY, clock
 
 MAX_FACTS = 5
+SAME_END = 32  # characters with which a message ends in each of the logs that have it
 CONFIRMATIONS = ("first use", "peer", "repaired", "worked without", "corrected")  # grounds that compare with a good run
 PACEMAKER_START, UNIT_START = "pacemakerd started", "start of {}"  # steps of a waterfall
 
@@ -34,7 +35,7 @@ def list_evidence(case: Case, waterfall: Waterfall | None) -> list[Prose]:
     for claim in _list_proven(case):
         is_covered = bool(order) and isinstance(claim, concluded.UnitStartedLate)
         for line, sentence in () if is_covered else _word_proofs(case, claim):
-            facts.setdefault((line.node, " ".join(line.text.split()[-8:])), sentence)
+            facts.setdefault((line.node, line.text.strip()[-SAME_END:]), sentence)
     sentences = [*order[:1], *facts.values()][: MAX_FACTS - len(order[1:])]
     return [*sentences, *order[1:], *_confirm_cause(case)]
 

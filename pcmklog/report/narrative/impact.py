@@ -29,6 +29,8 @@ from pcmklog.state.resources.tables import NO_WRITES, Outage
 from pcmklog.state.resources.waits import select_main_waits
 from pcmklog.words import clock, day, display_zone, is_other_day, times
 
+NO_OUTAGE = "The logs show no service outage from this fault."
+OUTAGE_UNKNOWN = "The logs do not show whether a service was down."
 MAX_SERVICES = 4
 MAX_SENTENCES = 3  # on outages; the table has all
 
@@ -197,19 +199,29 @@ def _describe_no_outage(case: Case) -> Iterator[Prose]:
         if not isinstance(claim, NoOutage):
             continue
         if claim.is_orderly and not (claim.left_stopped or claim.unplaced or claim.open_stops):
-            yield ["The logs show no outage that this fault caused."]
+            yield [NO_OUTAGE]
         elif claim.owners and not (claim.unplaced or claim.left_stopped):
             yield say("A separate outage of `<names>` belongs to another incident", names=claim.down_meanwhile)
-        else:
+        elif claim.open_stops or claim.unplaced or claim.left_stopped or claim.down_meanwhile:
             yield unmarked(describe_claim(replace(claim, effect="")))
+        elif not claim.is_vacuous:
+            yield [NO_OUTAGE if claim.are_services_logged else OUTAGE_UNKNOWN]
 
 
 def _describe_fencing(case: Case) -> Iterator[Prose]:
     failed = [finding.node for finding in case.select_findings(load_graph().failed_fencings) if finding.node]
     opening = [] if case.main_outages else [case.report.headline.finding]
     if case.fenced:
-        is_said = len(case.fenced) == 1 and any(finding in case.fencings for finding in opening)
-        yield [] if is_said else say("Node `<nodes>` <was> fenced", nodes=case.fenced, was=be(case.fenced))
+        count = len(case.fencing_operations)
+        is_said = count == 1 and any(finding in case.fencings for finding in opening)
+        often = f" {times(count)}{' in all' if case.fenced[1:] else ''}" if count > len(case.fenced) else ""
+        yield [] if is_said else say(f"Node `<nodes>` <was> fenced{often}", nodes=case.fenced, was=be(case.fenced))
+    elif pending := [finding.node for finding in case.fencings if finding.node]:
+        yield say(
+            "Node `<nodes>` <was> due to be fenced, but the logs do not show the result",
+            nodes=pending,
+            was=be([*{*pending}]),
+        )
     elif failed:
         is_said = any(finding.code in load_graph().failed_fencings for finding in opening)
         yield [] if is_said else say("Pacemaker tried to fence `<nodes>`, but the fencing failed", nodes=failed)

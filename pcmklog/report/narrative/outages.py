@@ -106,6 +106,9 @@ def _explain_loss(row: Outage) -> Prose:
         why = "waited for its secondary" if row.sign == "secondary lost" else "could not store its data"
         return say("The primary on `<node>` <why>", node=row.source, why=why)
     what = "was fenced" if row.sign == "fencing" else NODE_EVENTS.get(row.cause)
+    lost = next((member for member in row.members if member.cause == row.cause), row)
+    if what and lost.source != row.source:  # a part of the service had already moved on
+        return say("`<node>` <what> before the service had recovered", node=lost.source, what=what)
     return say("`<node>` <what> while the service was running there", node=row.source, what=what) if what else []
 
 

@@ -12,6 +12,7 @@ from pcmklog.incidents.story.entry import (
     Consequences,
     MovedBack,
     NodeLeft,
+    Recovered,
     StoryEntry,
     WentDown,
     load_story_table,
@@ -160,7 +161,8 @@ def _write_row(case: Case, entry: StoryEntry) -> EventLine | None:
         at = subject.absence.rejoined
         joining = case.store.one(REJOINING, subject.absence.node, at - SAME_ACT_S, at + SAME_ACT_S)
         line = case.report.read_line(joining.id) if joining else None
-    if not text or (stamp := format_iso(at)) is None:
+    is_unproven = isinstance(subject, NodeLeft) and line is None and not case.report.outages
+    if not text or is_unproven or (stamp := format_iso(at)) is None:
         return None
     is_fencing = isinstance(subject, observed.Found) and subject.finding in case.fencings
     return {
@@ -223,6 +225,8 @@ def _word_node_event(claim: object, node: str | None) -> str:
         if claim.lacks_pacemaker:
             return "Corosync started again, but Pacemaker did not."
         return "The node booted." if claim.absence.rejoined is None else "The node rejoined the cluster."
+    if isinstance(claim, Recovered):
+        return "The cluster had recovered."
     if isinstance(claim, observed.PacemakerStarted) and claim.nodes == (node,):
         return "Pacemaker started."
     return "Pacemaker was asked to shut down." if isinstance(claim, observed.ShutdownRequested) else ""

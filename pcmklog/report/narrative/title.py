@@ -5,8 +5,10 @@ from __future__ import annotations
 from pcmklog.incidents.claims import concluded
 from pcmklog.incidents.claims.observed import Found, NodeEndState
 from pcmklog.incidents.first_failure import is_restated
+from pcmklog.incidents.grades import is_symptom
 from pcmklog.incidents.headline import explains_events, has_stayed_out, is_fault_in_move, write_headline
 from pcmklog.incidents.main_cause import has_several_harms, name_main_cause
+from pcmklog.incidents.story.entry import load_story_table
 from pcmklog.model import Finding
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.claims import list_names, word_because
@@ -19,6 +21,7 @@ from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.words import times
 
+MAX_SEARCHED = 10  # outages, for the one that a failure belongs to
 BRIEF_S = 5.0  # a shorter outage matters less than the fencing operation that it accompanies
 
 
@@ -29,14 +32,31 @@ def write_title(case: Case) -> tuple[Prose, Prose]:
     effect = harm or _name_absence(case) or findings.name_event(headline)
     reason = _name_cause(case, is_of_harm=effect != findings.name_event(headline))
     word = "because"
+    if not harm and _is_obstacle(case):
+        reason, word = [], "after"
     if not reason and (failure := _find_failure(case, has_harm=bool(harm))):
         reason = findings.name_event(failure, has_node=not _is_named(failure.node, effect))
-        word = "because" if _is_linked(case, failure) else "after"
+        word = word if _is_linked(case, failure) else "after"
     if not reason or reason == effect:
         return capitalize(effect), capitalize(effect)
-    if reason[0] == effect[0] and len(case.main_outages) == 1 and not case.fenced and isinstance(reason[0], dict):
-        reason = ["it", *reason[1:]] if reason[0]["kind"] == "name" and " and " not in reason[1:2] else reason
+    if _has_same_subject(effect, reason):
+        reason = ["it", *reason[1:]]
     return capitalize(compose("<effect> <word> <reason>", effect=effect, word=word, reason=reason)), capitalize(effect)
+
+
+def _has_same_subject(effect: Prose, reason: Prose) -> bool:
+    """Return whether both halves of a title begin with the same name, and the first half has no other."""
+    names = [part for part in effect if not isinstance(part, str)]
+    is_list = any(part in (", ", " and ") for part in reason[1:2])
+    return names == effect[:1] == reason[:1] and names[0]["kind"] == "name" and not is_list
+
+
+def _is_obstacle(case: Case) -> bool:
+    """Return whether the headline is about fencing that a failure made necessary, but did not cause to fail."""
+    headline = case.report.headline.finding
+    is_explained = headline is case.report.prolonging or (case.cause is not None and case.cause.finding is headline)
+    follows_failure = any(is_symptom(finding) or finding.daemon for finding in case.path[:-1])
+    return headline.code in load_story_table()["obstacles"] and follows_failure and not is_explained
 
 
 def _is_named(node: str | None, effect: Prose) -> bool:
@@ -135,4 +155,4 @@ def _is_linked(case: Case, failure: Finding) -> bool:
         return False
     if not case.main_outages or case.fenced or not failure.operation:
         return True
-    return failure in list_failures(case, case.main_outages[:1])
+    return any(failure in list_failures(case, [claim]) for claim in case.main_outages[:MAX_SEARCHED])
