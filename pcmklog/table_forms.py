@@ -188,6 +188,7 @@ FORMS: dict[str, Form] = {
     "parsers/timestamps/zones.toml": Keys(hours=WORDS),
     "query/notes/phrases.toml": Keys("programs prose empty undecided qualifiers denial agreement"),
     "query/timeline/topics.toml": WORDS,
+    "report/data/expected_messages.toml": Names(Keys("kinds when text")),
     "report/customer_steps.toml": Keys("guide", commands=WORDS, titles=WORDS),
     "report/postmortem/paste.toml": Keys(
         "routine_kinds routine_lines plain_kinds tied_lines starts deaths fence_agent_errors usual_warnings",

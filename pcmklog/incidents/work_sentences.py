@@ -14,11 +14,22 @@ MAX_NAMES = 4
 
 def name_work(work: Work) -> str:
     """Return what was done as a noun phrase: `rolling upgrade of a and b from Pacemaker 2.1.5 to 3.0.0`."""
+    return _fill_work(work, work.procedure.text)
+
+
+def describe_procedure(work: Work) -> str:
+    """Return what was done as a clause: `a and b were rebooted`."""
+    return _fill_work(work, work.procedure.clause)
+
+
+def _fill_work(work: Work, template: str) -> str:
     marks = work.marks
     fields = {"nodes": "node", "subjects": "subject", "old": "old", "new": "new"}
     names = {key: [*filter(None, dict.fromkeys(getattr(mark, name) for mark in marks))] for key, name in fields.items()}
     names["nodes"].sort(key=natural)
-    text = _fill(work.procedure.text, {key: list_first(own, MAX_NAMES) for key, own in names.items()})
+    values = {key: list_first(own, MAX_NAMES) for key, own in names.items()}
+    is_plural = len(names["nodes" if "<nodes>" in template else "subjects"]) > 1
+    text = _fill(template, values | {"was": "were" if is_plural else "was"})
     is_setting = "setting" in load_step_kinds()[marks[0].kind] and marks[0].old and marks[-1].new
     return f"{text} from {marks[0].old} to {marks[-1].new}" if is_setting else text
 

@@ -224,7 +224,10 @@ def format_short_time(report: Mapping[str, Any], at: str) -> str:
 
 def date_work(report: Mapping[str, Any], work: Mapping[str, Any], key: str = "text") -> str:
     """Return a text of a piece of planned work, behind its date if the logs span several days."""
-    return str(work[key]) if find_single_date(report) else f"{format_timestamp(work['began'])[:10]} {work[key]}"
+    text = str(work[key])
+    if find_single_date(report):
+        return text
+    return f"On {format_timestamp(work['began'])[:10]}, {text[:1].lower()}{text[1:]}"
 
 
 def describe_open_question(question: str | None, *, has_label: bool = False) -> str:

@@ -16,7 +16,7 @@ TABLE = (ROOT / "docs/use/usage.md").read_text("utf-8").split("\n## Commands\n")
 # The exit status of each example and what it prints, for the sample in which Corosync died on pcmk-3.
 EXPECTED = {
     "customer.tar.gz": (1, r"pcmk-3 was fenced \(reboot\) by pcmk-1"),
-    "evidence": (0, r"# New: .*\n1\. "),
+    "evidence": (0, r"# Unusual .*\n1\. "),
     "notes": (0, r"## f\d+ \[FEN601 on pcmk-3 at "),
     "ask": (0, r"The question: Why was node\d fenced\?"),
     "serve": (0, r"\A\Z"),  # without a client it ends silently; tests/cli/test_serve.py has one
@@ -25,7 +25,7 @@ EXPECTED = {
     "lines": (0, r"07:00:00\S* pcmk-3 \S+/pacemaker\.log:689: "),
     "show": (0, r"> +689  .*07:00:00"),
     "whois": (0, r"Addresses +10\.20\.0\.23"),
-    "why": (0, r"move vip from pcmk-3 to pcmk-1"),
+    "why": (0, r"move `vip` from `pcmk-3` to `pcmk-1`"),
     "check": (0, r"(?i)not checked"),
     "transition": (0, r"start vip on pcmk-3: ok"),
     "sql": (0, r"i1 +critical .*pcmk-3 was fenced"),

@@ -183,7 +183,7 @@ def test_an_unknown_finding_gets_the_nearest_names(database):
 def test_the_command_prints_the_summary_and_then_the_lists(run, database):
     done = run("evidence", database, "f1")
     assert done.returncode == 0
-    assert 0 < done.stdout.index("\ni1 ") < done.stdout.index("# Changed") < done.stdout.index("# Stands")
+    assert 0 < done.stdout.index("\ni1 ") < done.stdout.index("# Changes") < done.stdout.index("# Configuration")
     assert json.loads(run("evidence", database, "--format", "json", "--no-summary").stdout)["summary"] == ""
     refused = run("evidence", database, "--size", "10")
     assert (refused.returncode, refused.stdout, refused.stderr.count("\n")) == (2, "", 1)

@@ -211,7 +211,7 @@ def test_the_command_prints_the_timeline_of_the_report_for_a_finding_or_an_incid
     printed = run("timeline", bundle, incident["id"], "--story", "--format", "json")
     assert json.loads(printed.stdout)["timeline"] == incident["timeline"]
     text = run("timeline", bundle, incident["timeline"][-1]["findings"][0], "--story", "--width", "80").stdout
-    assert re.search(r"^ 1  10:19:40  n2  \(command\) +ops ran: dbtool", text, re.MULTILINE)
+    assert re.search(r"^Other events at that time\n(?:.*\n)+? +10:19:40  n2 +ops ran: dbtool", text, re.MULTILINE)
     assert max(map(len, text.splitlines())) <= 80
     assert not re.search(f"{HIDDEN}|\x1b", text)
 

@@ -9,8 +9,8 @@ from typing import Annotated
 import typer
 
 from pcmklog.cli.app import FAILED, FAULTS, FINE, app, prepare_analysis, report_errors
-from pcmklog.cli.options import ReadOptions, expand_option_groups
-from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
+from pcmklog.cli.options import ColourMode, ReadOptions, expand_option_groups
+from pcmklog.cli.terminal import get_terminal_width, should_use_colour, use_pager, write_stdout
 
 
 class OutputFormat(StrEnum):
@@ -48,7 +48,7 @@ def check(
             write_stdout(
                 checks.render_json(answer)
                 if fmt is OutputFormat.JSON
-                else checks.render_text(answer, get_terminal_width(100))
+                else checks.render_text(answer, get_terminal_width(100), colour=should_use_colour(ColourMode.AUTO))
             )
         if checks.count_status(answer, "failed"):
             return FAULTS

@@ -77,14 +77,16 @@ def timeline(  # noqa: PLR0913 - one parameter an option
         wanted = build_line_selection(chosen, names)
         check_output([fmt], to_stdout=output is None)
         protect_inputs(output, list_input_paths(bundles, reading))
+        shown = should_use_colour(color) and (output is None or color is ColourMode.ALWAYS)
         with prepare_analysis(reading, bundles) as options:
             if story:
-                content: str | bytes = _tell_story(bundles, incident, fmt, width or get_terminal_width(120), options)
+                content: str | bytes = _render_story(
+                    bundles, incident, fmt, options, width=width or get_terminal_width(120), colour=shown
+                )
             elif fmt in (OutputFormat.SVG, OutputFormat.PNG):
                 content = picture(bundles, wanted, fmt, **options)
             else:
                 found = laid_out(bundles, wanted, **options)
-                shown = should_use_colour(color) and (output is None or color is ColourMode.ALWAYS)
                 names = [name for name in names if name in found.nodes or not INCIDENT_ID.fullmatch(name)]
                 brief = not (chosen.min_severity or chosen.where or chosen.daemon or names)
                 if names and not (found.entries or found.left_out):
@@ -109,14 +111,27 @@ def _name_incident(chosen: FilterOptions, names: list[str], fmt: OutputFormat) -
     return next(iter(ids), None)
 
 
-def _tell_story(bundles: list[Path], name: str | None, fmt: OutputFormat, width: int, options: Options) -> str:
+def _render_story(
+    bundles: list[Path], name: str | None, fmt: OutputFormat, options: Options, *, width: int, colour: bool
+) -> str:
     from pcmklog.analyze import make_redactor
-    from pcmklog.pipeline import examine
-    from pcmklog.query.story import render_story, tell_incident
+    from pcmklog.pipeline import assemble_in_steps, examine
+    from pcmklog.query import story
+    from pcmklog.report import json_view
+    from pcmklog.report.markdown.document import render_document as render_markdown
+    from pcmklog.report.text.document import render_document
     from pcmklog.words import shown_in
 
     done = examine(bundles, **options)
     clean = make_redactor(done, secrets=options["secrets"], redact=options["redact"])
     with shown_in(done.store.zone):
-        story = tell_incident(done, name)
-        return render_story(clean(story) if clean else story, fmt, width)
+        if fmt is OutputFormat.JSON:
+            entries = story.tell_incident(done, name)
+            return json_view.render(clean(entries) if clean else entries)
+        incident = story.choose_incident(done, name)
+        report, _ = assemble_in_steps(done.keep_incident(incident), None, every_file=False)
+        story.add_story_paths(report, done.store.sources)
+        document = story.build_story_document(clean.report(report) if clean else report, incident.id)
+        if fmt is OutputFormat.MD:
+            return render_markdown(document, level=2)
+        return render_document(document, width, colour=colour)

@@ -10,8 +10,8 @@ import typer
 
 from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors
 from pcmklog.cli.names import complete_name
-from pcmklog.cli.options import IncidentOption, MomentOption, ReadOptions, expand_option_groups
-from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
+from pcmklog.cli.options import ColourMode, IncidentOption, MomentOption, ReadOptions, expand_option_groups
+from pcmklog.cli.terminal import get_terminal_width, should_use_colour, use_pager, write_stdout
 from pcmklog.cli.words import NOUNS, TIMES, split_arguments, split_moment
 from pcmklog.model import PcmklogError
 from pcmklog.query.incident_names import choose_moment
@@ -44,8 +44,8 @@ def why(
     pcmklog why BUNDLE vip
 
     BUNDLE may be a single cib.xml or pe-input-N.bz2.  The answer is a chain of reasons, root cause first, with their
-    ids in the CIB, who set them and when, and the commands that remove them.  Without a name, explains everything that
-    is not running or not promoted.  Times use the same format as `timeline`.
+    lines in the CIB, who set them and when, and the commands that remove them.  Without a name, explains everything
+    that is not running or not promoted.  Times use the same format as `timeline`.
 
     Exit status: 0 done, 2 the bundle cannot be analysed or nothing in it has this name.
     """
@@ -61,7 +61,9 @@ def why(
             answer = ask(bundles, name, at, **options)
         with use_pager():
             write_stdout(
-                render_json(answer) if fmt is OutputFormat.JSON else render_text(answer, get_terminal_width(100))
+                render_json(answer)
+                if fmt is OutputFormat.JSON
+                else render_text(answer, get_terminal_width(100), colour=should_use_colour(ColourMode.AUTO))
             )
         return FINE
 

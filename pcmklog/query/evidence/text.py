@@ -13,10 +13,16 @@ from pcmklog.words import list_first
 SIZE, SMALLEST = 16_000, 2_000  # bytes
 LISTS: tuple[ListName, ...] = get_args(ListName)
 HEADINGS: Mapping[ListName, str] = {
-    "changed": "Changed: what was done",
-    "differs": "Differs: between the nodes, or from the last boot",
-    "new": "New: rare lines, and lines that stopped",
-    "stands": "Stands: configuration and state",
+    "changed": "Changes and commands",
+    "differs": "Differences between the nodes or from the last boot",
+    "new": "Unusual log messages",
+    "stands": "Configuration and state",
+}
+SUBJECTS: Mapping[ListName, str] = {
+    "changed": "changes",
+    "differs": "differences",
+    "new": "unusual log messages",
+    "stands": "relevant settings",
 }
 FIRST_ENTRIES = 5  # of each list get room before any other, and are not shortened
 LONGEST, SHORTENED = 2_000, 280  # characters of a line in the first entries, and in the others
@@ -82,13 +88,13 @@ class _Writer:
                 yield from ("", f"# {HEADINGS[name]} ({len(found[name])} of {total})")
                 yield from (line for place, row in enumerate(found[name]) for line in self.write_row(place, row))
         if later := found.get("afterwards"):
-            yield from ("", "# Afterwards: what was done next", *(f"- {_shorten(text, SHORTENED)}" for text in later))
+            yield from ("", "# Actions after the failure", *(f"- {_shorten(text, SHORTENED)}" for text in later))
         if ruled_out := found["ruled_out"]:
             yield from ("", "# Ruled out", *(f"- {_shorten(text, SHORTENED)}" for text in ruled_out))
         if no_link := found["no_link"]:
             yield from ("", "# No link found", *(f"- {_shorten(text, SHORTENED)}" for text in no_link))
         if ruled_out or no_link:
-            yield "These keep their rank above, because a test sees only what the bundle has."
+            yield "These entries keep their rank above, because pcmklog can test only what the bundle contains."
         yield from ("", *self._write_notes(found))
 
     def write_row(self, place: int, row: LeadRow) -> Iterator[str]:
@@ -112,20 +118,18 @@ class _Writer:
 
     def _write_notes(self, found: EvidenceLists) -> Iterator[str]:
         if empty := [name for name in LISTS if not found[name] and name not in found["left_out"]]:
-            yield (
-                "Nothing stands out." if len(empty) == len(LISTS) else f"Nothing stands out under: {', '.join(empty)}."
-            )
+            yield f"pcmklog found no {' and no '.join(SUBJECTS[name] for name in empty)}."
         yield from found["limits"]
         if count := sum(found["left_out"].values()):
-            yield f"Lesser entries left out: {count:,}. The same command with `--format json` has all."
+            yield f"The lists omit {count:,} less relevant entries. To see all, add `--format json`."
         if others := found["other_incidents"]:
             names = list_first(others, MAX_INCIDENTS)
-            yield f"Other incidents ({names}): `pcmklog evidence {self._bundle} {others[0]}`"
+            yield f"To see another incident ({names}), run `pcmklog evidence {self._bundle} {others[0]}`"
         if found["about"] == "end":
-            yield f"If a service failed, name the time: `pcmklog evidence {self._bundle} --around '<time>'`"
+            yield f"If a service failed, give the time: `pcmklog evidence {self._bundle} --around '<time>'`"
         if len(empty) < len(LISTS):
-            yield f"The lines around a citation: `pcmklog show {self._bundle} FILE:LINE`"
-            yield f"To put your conclusion into the reports: `pcmklog notes {self._bundle}`"
+            yield f"To see the lines around a citation, run `pcmklog show {self._bundle} FILE:LINE`"
+            yield f"To add your conclusion to the reports, run `pcmklog notes {self._bundle}`"
 
 
 def _write_title(found: EvidenceLists) -> str:
@@ -136,7 +140,7 @@ def _write_title(found: EvidenceLists) -> str:
         about = f"{at} to {until}"
     else:
         about = f"the end of the logs, {until}" if found["about"] == "end" else f"{found['about']}, from {at}"
-    return f"Evidence for {about} ({found['zone']}), ranked by relevance, rarity and time. None is a proven cause."
+    return f"Evidence for {about} ({found['zone']}), ranked by relevance, rarity and time. No entry is a proven cause."
 
 
 def _shorten(text: str, longest: int) -> str:
@@ -150,7 +154,7 @@ def _cut_summary(summary: str, room: int) -> str:
         return summary
     return (
         summary.encode(errors="replace")[:room].decode(errors="ignore").rpartition("\n")[0]
-        + "\n(`pcmklog analyze` has more.)"
+        + "\n(For the full summary, run `pcmklog analyze`.)"
     )
 
 

@@ -9,7 +9,7 @@ from dataclasses import replace
 from pcmklog.model import PcmklogError
 from pcmklog.query.examined import Examined
 from pcmklog.query.notes.citations import CitationChecker, Quotation
-from pcmklog.query.notes.labels import MODEL_AUTHOR
+from pcmklog.query.notes.labels import HEADER, MODEL_AUTHOR
 from pcmklog.query.notes.parse import UNKNOWN, Field, Section
 from pcmklog.query.notes.phrases import is_agreement, is_denial, is_open
 from pcmklog.query.notes.times import read_event
@@ -18,7 +18,7 @@ from pcmklog.query.show.reader import FileReader
 from pcmklog.report.code_blocks import join_texts
 from pcmklog.report.facts import Report
 from pcmklog.report.postmortem.anchors import has_title, is_reference, resolve_heading
-from pcmklog.report.postmortem.types import CaseNotes, CheckedCitation, Conclusion, NotedEvent, NoteWarning
+from pcmklog.report.postmortem.note_types import CaseNotes, CheckedCitation, Conclusion, NotedEvent, NoteWarning
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.wording import parse_epoch_ms
 from pcmklog.rules.advice.final_state import read_final_state
@@ -55,7 +55,10 @@ def conclude_notes(
     warnings = sorted(writer.warnings, key=lambda warning: warning["line"])
     if by_model:
         return {"author": authors[0], "by_model": True, "conclusions": conclusions, "warnings": warnings}
-    return {"author": ", ".join(authors), "conclusions": conclusions, "warnings": warnings}
+    notes: CaseNotes = {"author": ", ".join(authors), "conclusions": conclusions, "warnings": warnings}
+    if numbers := dict.fromkeys(field.text for section in sections for field in section.select("case")):
+        notes["case"] = ", ".join(numbers)
+    return notes
 
 
 class _Writer:
@@ -76,7 +79,7 @@ class _Writer:
         is_lone = len(self._incidents) == 1 and not any(is_reference(section.heading) for section in sections)
         groups: dict[tuple[str | None, str], Section] = {}
         for section in sections:
-            fields = [field for field in section.fields if field.text and field.label != "author"]
+            fields = [field for field in section.fields if field.text and field.label not in HEADER]
             name = next(iter(self._incidents)) if is_lone else resolve_heading(self._report, section.heading)
             if fields and name is None and is_reference(section.heading):
                 self.warn(section.line, "This report has no such incident or finding; the section is shown apart.")

@@ -4,22 +4,25 @@ from __future__ import annotations
 
 from importlib.resources import files
 
+from pcmklog.report.document.account import Account, list_accounts
+from pcmklog.report.document.model import end_sentence, spell_plainly
+from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
 from pcmklog.report.postmortem.anchors import write_heading
-from pcmklog.report.postmortem.types import select_entries
 from pcmklog.report.wording import flatten_text
 
 MAX_INCIDENTS = 30
 FIELDS = ("Summary:", "Impact:", "Cause:", "Evidence:", "Rejected:", "Now:", "Fix:", "Prevent:", "Action:", "Timeline:")
 HELP = (
     "Fill in what you know, then run: pcmklog analyze BUNDLE --notes FILE",
-    "Keep the headings.  Empty fields and these comments are ignored; a label may be repeated.",
+    "Keep the headings. You can repeat a label. Empty fields and these comments are ignored.",
+    "Author and Case (the number of the support case) appear in the Environment section of the post-mortem.",
     'Evidence: a1/messages:88213 "released bond slave ens1"',
     "Timeline: 14:20 the customer called",
-    "Rejected: why the cause that pcmklog names is wrong; the customer's post-mortem does not show this",
-    'Summary, Impact and Cause replace those of pcmklog.  Begin a mere suspicion with "Not established".',
-    "Now restores the service, Fix removes the cause, Prevent avoids a repeat; Action is what was done already.",
-    "Your steps replace those of pcmklog, and your Cause its prevention, unless it had found a cause too.",
+    "Rejected: why the cause that pcmklog reports is wrong. The customer's post-mortem does not show this field.",
+    'Summary, Impact and Cause replace the text from pcmklog. Begin an unconfirmed cause with "Not established".',
+    "Now restores the service, Fix removes the cause, and Prevent avoids a recurrence. Action is what was done.",
+    "Your steps replace those from pcmklog. If pcmklog found no cause, your Cause also removes its preventive steps.",
 )
 QUESTION = "What failed, why, and what should be done?"
 
@@ -27,18 +30,26 @@ QUESTION = "What failed, why, and what should be done?"
 def write_draft(report: Report) -> str:
     """Return a section for each incident, with what the rules found as comments."""
     findings = {row["id"]: row for row in report["findings"]}
-    told = {incident["id"]: incident for incident in report["postmortem"]["incidents"]}
-    lines = [*map(_write_comment, HELP), "", "Author:"]
+    accounts = {account.incident["id"]: account for account in list_accounts(Writer(report, "engineer"))}
+    lines = [*map(_write_comment, HELP), "", "Author:", "Case:"]
     for row in report["incidents"][:MAX_INCIDENTS]:
-        incident = told.get(row["id"])
-        causes = select_entries(incident, "cause") if incident else []
-        ours = [incident["title"]["text"] if incident else row["title"]]
-        ours += (f"Cause: {entry['text']} {entry['quote']}" for entry in causes)
+        ours = _quote_account(accounts[row["id"]]) if row["id"] in accounts else [row["title"]]
         lines += ("", f"## {write_heading(findings[row['headline']])}")
         lines += (*(_write_comment(f"pcmklog: {text}") for text in ours), *FIELDS)
     if len(report["incidents"]) > MAX_INCIDENTS:
-        lines += ("", _write_comment("There are more incidents; choose them with --around or --since."))
+        lines += ("", _write_comment("There are more incidents. Select them with --around or --since."))
     return "\n".join((*lines, *(() if report["incidents"] else FIELDS), ""))
+
+
+def _quote_account(account: Account) -> list[str]:
+    """Return the title, the impact and the cause in the words of the summary."""
+    cause = spell_plainly(account.writer.resolve(account.narrative["cause"]))
+    parts = {
+        "": spell_plainly(end_sentence(account.title)),
+        "Impact: ": spell_plainly(account.impact),
+        "Cause: ": cause if account.narrative["is_established"] else f"Not established. {cause}",
+    }
+    return [f"{label}{text}" for label, text in parts.items() if text]
 
 
 def write_prompt(evidence: str, heading: str, question: str = "") -> str:

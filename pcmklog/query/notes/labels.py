@@ -12,6 +12,8 @@ LABELS = {
     "prevention": "prevention", "timeline": "timeline", "reject": "rejected", "rejected": "rejected",
     "remark": "remarks", "remarks": "remarks", "note": "remarks", "impact": "impact",
 }  # fmt: skip
+HEADER = ("author", "case")  # the fields that are about the notes, and not part of a conclusion
+CASE_LABELS = ("case", "case number")  # these are labels only in the header, and ordinary words elsewhere
 ONE_LINE, STEPS = ("author", "evidence", "timeline"), ("now", "fix", "prevention", "actions")
 BULLET = re.compile(r"(?:[-*+•·◦▪\uf0b7\uf0a7]|\d{1,3}[.)]|[o§](?=\t))\s+")
 LABEL = re.compile(

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from pcmklog.bundle.encodings import MARKS
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
-from pcmklog.query.notes.labels import BULLET, ONE_LINE
+from pcmklog.query.notes.labels import BULLET, CASE_LABELS, HEADER, ONE_LINE, split_label
 from pcmklog.report.code_blocks import fence_code
 from pcmklog.report.postmortem.anchors import is_reference
 from pcmklog.words import COMMAND, WESTERN
@@ -109,9 +109,18 @@ class _Parser:
                 self._open(block.label, block.line, block.text)
             case "code":
                 self._add_code(block.line, block.text)
+            case _ if self._is_case_number(block.text):
+                self._open("case", block.line, split_label(block.text)[1])
+                self._last = None
             case _:
                 self._add_text(block.line, block.text, is_item=block.kind == "item", is_apart=block.is_apart)
         self._is_below_title = block.kind == "heading"
+
+    def _is_case_number(self, text: str) -> bool:
+        """Return whether a line has the label `Case`, and comes before the first incident and all other text."""
+        if split_label(text)[0] not in CASE_LABELS or any(is_reference(own.heading) for own in self.sections):
+            return False
+        return all(own.label in HEADER for section in self.sections for own in section.fields)
 
     def _add_heading(self, block: Block) -> None:
         """Begin a section; a deeper heading in an incident begins a remark, or a part of the label above it."""

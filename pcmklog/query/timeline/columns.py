@@ -24,7 +24,9 @@ from pcmklog.report.wording import flatten_text, format_count, format_exact_dura
 from pcmklog.words import IN_UTC, Zone, local
 
 TIME = 12  # 14:03:22.123
-NARROWEST = 24  # a column; what is narrower says too little
+NARROWEST = 24  # a message is never cut to less
+MIN_COLUMN = 56  # narrower columns would cut most messages before their subject
+NODE_TIME = len("[14:03:22.123] ")
 LONGEST_NAME = 20  # before what a node said
 SILENCE_S = 60.0
 CLOSE = 120.0  # seconds of a timeline that need no closer look
@@ -67,7 +69,8 @@ class _Page:
         self.cell = (width - TIME) // max(1, len(timeline.nodes)) - 1
         self.time = f"time ({self.zone.name})" if self.zone == IN_UTC else "time"
         self.names = _short(timeline.nodes)
-        self.listed = self.cell < NARROWEST and len(timeline.nodes) > 1
+        has_node_times = any(format_node_time(entry, self.zone) for entry in timeline.entries)
+        self.listed = self.cell < MIN_COLUMN + NODE_TIME * has_node_times and len(timeline.nodes) > 1
         longest = max((measure_width(name) for name in self.names.values()), default=0)
         self.name = min(LONGEST_NAME, longest)
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping, Sequence
 from math import inf
 
+from pcmklog.database.internal_errors import contain_errors
 from pcmklog.incidents.explain import explain_incident
 from pcmklog.incidents.findings.saved import FINDINGS, INCIDENTS
 from pcmklog.incidents.grouping import Incident, find_incidents
@@ -13,6 +14,8 @@ from pcmklog.ingest.identity.cluster_stores import list_clusters
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.query.why.chains import Json
+from pcmklog.report.narrative.build import write_narrative
+from pcmklog.report.narrative.context import Case
 from pcmklog.report.postmortem.incident import write_incident
 from pcmklog.store import Store
 from pcmklog.words import shown_in
@@ -51,7 +54,10 @@ def describe_incident(
         report = explain_incident(store, incident, incidents, findings)
         written = write_incident(report, write_headline(report), 1, None, is_alone=True)
     head = {"id": written["id"], "finding": report.headline.finding.id, "title": written["title"]["text"]}
-    return {**head, **{key: value for key, value in written.items() if key in (*PARTS, *STEPS)}}
+    chain: Json = {**head, **{key: value for key, value in written.items() if key in (*PARTS, *STEPS)}}
+    with contain_errors(store, "the wording of an incident"), shown_in(store.zone), report.bind_day():
+        chain["narrative"] = write_narrative(Case(store, report), has_timeline=False)
+    return chain
 
 
 def _concerns(incident: Incident, by_id: Mapping[str, Finding], resources: Collection[str], node: str | None) -> bool:

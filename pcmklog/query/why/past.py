@@ -22,7 +22,7 @@ from pcmklog.state.placement.roots import list_node_reasons
 from pcmklog.state.reactions.history import add_origins, list_plan_decisions
 from pcmklog.state.resources.transitions import Move, Transition, list_transitions
 from pcmklog.store import Row, Store
-from pcmklog.words import shown_in
+from pcmklog.words import join_in_order, shown_in
 
 MAX_EVENTS = 5
 MAX_COMPARED = 30  # scheduler inputs that are searched for a move where no log tells of one
@@ -30,9 +30,10 @@ MAX_LOGGED = 6
 MAX_FOLLOWED = 50  # resources around one that moves, in search of the cause
 REPLANNED_S = 60.0  # within which the same action is taken to be planned again, not anew
 ACTIONS = frozenset({"stop", "move", "recover", "restart", "demote"})
+PLANNED, COMPARED = "Pacemaker planned to", "The next scheduler input shows that Pacemaker decided to"
 NO_INPUT = "The bundle lacks the scheduler input of this transition, so only the log shows why."
-BY_SCORES = "Nothing found forbade the node: scores decided, such as preferences, stickiness or an even spread."
-NO_CAUSE = "The CIB shows no failure; a changed parameter, or a request, restarts a resource too."
+BY_SCORES = "pcmklog found no ban from the node, so scores decided, such as preferences, stickiness or an even spread."
+NO_CAUSE = "The CIB shows no failure. A changed parameter or a request can also restart a resource."
 
 
 class Departure(NamedTuple):
@@ -62,7 +63,9 @@ def explain_past(answer: Json, store: Store, units: Collection[str] | None, node
         for _, each in times[-MAX_EVENTS:]
     ]
     if len(times) > MAX_EVENTS:
-        answer["notes"].append(f"Earlier events are left out ({len(times) - MAX_EVENTS}); --at TIME shows them.")
+        answer["notes"].append(
+            f"The timeline has the last {MAX_EVENTS} of {len(times)} events. To see earlier ones, add --at TIME."
+        )
 
 
 def _get_start(fencing: Row) -> float:
@@ -122,7 +125,7 @@ def _describe_moves(moves: Sequence[Move]) -> str:
             f" from {move.source} to {move.target}" if move.target not in (None, move.source) else f" on {move.source}"
         )
         names.setdefault((move.action, place if move.source else ""), {})[move.resource] = None
-    return "; ".join(f"{action} {', '.join(each)}{place}" for (action, place), each in names.items())
+    return ", and to ".join(f"{action} {join_in_order(each)}{place}" for (action, place), each in names.items())
 
 
 def _make_event(store: Store, ts: float, kind: str, summary: str, plan: Plan | None) -> Json:
@@ -140,7 +143,7 @@ def _make_event(store: Store, ts: float, kind: str, summary: str, plan: Plan | N
 
 def _explain_departure(store: Store, departure: Departure) -> Json:
     moves = departure.moves
-    summary = f"{'Planned' if departure.plan else 'By the next scheduler input'}: {_describe_moves(moves)}."
+    summary = f"{PLANNED if departure.plan else COMPARED} {_describe_moves(moves)}."
     event = _make_event(store, departure.ts, moves[0].action, summary, departure.plan)
     placement = None if departure.source is None else load_placement(store, departure.source)
     if placement is None:

@@ -4,18 +4,29 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
-from textwrap import wrap
-from typing import cast
 
+from pcmklog.query.answer_writer import AnswerWriter, render_blocks
 from pcmklog.query.why.chains import Json
-from pcmklog.report.facts import format_location
-from pcmklog.report.postmortem.types import LABELS, Incident, select_entries
+from pcmklog.report.document.actions import HEADING, PREVENT, RESTORE
+from pcmklog.report.document.model import (
+    Block,
+    Fields,
+    Items,
+    Piece,
+    Text,
+    end_sentence,
+    join_texts,
+    list_texts,
+    make_list,
+    make_paragraphs,
+    make_section,
+    plain,
+)
 from pcmklog.report.wording import BEFORE_CHANGES, escape_json_controls, flatten_text
-from pcmklog.words import COMMAND, full_stop, listing
+from pcmklog.words import full_stop, listing
 
 MAX_STEPS = 40  # of a chain on a terminal
 MIN_WIDTH = 60
-LABEL_WIDTH = 11
 
 
 def render_json(answer: Json) -> str:
@@ -32,133 +43,138 @@ def render_json(answer: Json) -> str:
     )
 
 
-def render_text(answer: Json, width: int) -> str:
+def render_text(answer: Json, width: int, *, colour: bool = False) -> str:
     """Return the answer as text: the present state, its incident, what happened, and what is not known."""
-    writer = _Writer(max(width, MIN_WIDTH), defers_lifts=bool(answer["precautions"]))
-    blocks = [writer.wrap(unread)] if (unread := answer.get("unread")) else []
-    blocks += ([*writer.write_explanation(each)] for each in answer["explanations"])
+    writer = _Writer(answer)
+    blocks = make_paragraphs(plain(answer.get("unread", "")), tone="warning")
+    blocks += (block for each in answer["explanations"] for block in writer.write_explanation(each))
     if answer["subject"] is None and answer["input"]:
-        blocks.append(writer.wrap(_count(answer)))
-    if writer.defers_lifts:
-        blocks.append([*writer.write_steps(BEFORE_CHANGES, answer["precautions"])])
-        blocks.append([*writer.write_steps("What to change", [*writer.lifts])])
+        blocks += make_paragraphs(writer.mark(_count(answer)))
+    if precautions := answer["precautions"]:
+        blocks += make_section(BEFORE_CHANGES, writer.number_steps(precautions))
+        blocks += make_section("What to change", writer.number_steps(writer.lifts, len(precautions) + 1))
     if answer["incident"]:
-        blocks.append([*writer.write_incident(answer["incident"], answer["precautions"])])
-    if answer["events"]:
-        blocks.append(["What happened", *(line for each in answer["events"] for line in writer.write_event(each))])
-    if answer["findings"]:
-        lines = (writer.wrap(each["title"], f"  {each['id']} {each['code']}  ") for each in answer["findings"])
-        blocks.append(["Findings", *(line for each in lines for line in each)])
-    blocks.append([line for note in (*answer["notes"], _describe_input(answer)) for line in writer.wrap(note)])
-    return "\n\n".join("\n".join(lines) for lines in blocks if lines) + "\n"
+        blocks += writer.write_incident(answer["incident"], precautions)
+    blocks += make_section("Timeline", make_list(map(writer.write_event, answer["events"])))
+    blocks += make_section("Findings", list_texts(map(writer.write_finding, answer["findings"])))
+    notes = (writer.read_markup(flatten_text(note)) for note in answer["notes"])
+    blocks += make_paragraphs(join_texts(*notes, _describe_input(answer)), tone="quiet")
+    return render_blocks(blocks, max(width, MIN_WIDTH), colour=colour)
 
 
 def _count(answer: Json) -> str:
     resources, nodes = answer["resources"], answer["nodes"]
     if not answer["input"]["has_status"]:
         blocked = sum(each["blocked"] for each in resources)
-        return f"Resources that the configuration leaves no node: {blocked} of {len(resources)}."
+        return f"The configuration prevents {blocked} of {len(resources)} resources from running on any node."
     serving = [each for each in resources if each["promoted_on" if each.get("promotable") else "running_on"]]
     running = sum(not each["failed"] for each in serving)
     alone = [each["id"] for each in serving if each.get("promotable") and len(each["running_on"]) == 1 < len(nodes)]
-    remark = f" Without a secondary: {listing(alone)}." if alone else ""
+    remark = f" There is no secondary for {listing(alone)}." if alone else ""
     online = sum(each["state"] == "online" for each in nodes)
-    return f"Resources running: {running} of {len(resources)}. Nodes online: {online} of {len(nodes)}.{remark}"
+    counts = f"{running} of {len(resources)} resources running and {online} of {len(nodes)} nodes online"
+    return f"The cluster has {counts}.{remark}"
 
 
-def _describe_input(answer: Json) -> str:
+def _describe_input(answer: Json) -> Text:
     given, zone = answer["input"], f"Times are in {answer['zone']}."
     if given is None:
-        return zone
-    when = f", the state before the transition of {_shorten_time(given['time'])}" if given["time"] else ""
-    return f"From {given['file']}{when}. {zone}"
+        return plain(zone)
+    when = f", which has the state before the transition at {_shorten_time(given['time'])}" if given["time"] else ""
+    return [Piece("This answer is based on "), Piece(given["file"], "citation"), Piece(f"{when}. {zone}")]
 
 
 def _shorten_time(iso: str | None) -> str:
     return iso[:19].replace("T", " ") if iso else "an unknown time"
 
 
-def _describe_origin(origin: Json) -> str:
-    parts = (("by", origin["user"]), ("on", origin["node"]), ("with", not origin["command"] and origin["tool"]))
-    text = " ".join([f"Set at {_shorten_time(origin['time'])}", *(f"{word} {value}" for word, value in parts if value)])
-    return f"{text}: {origin['command']}" if origin["command"] else f"{text}."
+def _list_names(answer: Json) -> Iterator[str | None]:
+    yield answer["subject"]
+    yield from (each["id"] for each in answer["resources"])
+    yield from (each.get("name") for each in answer["nodes"])
+    steps = (step for each in (*answer["explanations"], *answer["events"]) for step in each["chain"])
+    yield from (step[key] for step in steps for key in ("resource", "node"))
 
 
-class _Writer:
-    def __init__(self, width: int, *, defers_lifts: bool) -> None:
-        self.width, self.defers_lifts = width, defers_lifts
+class _Writer(AnswerWriter):
+    """Writes the parts of an answer.  With precautions, the steps that remove a reason follow them."""
+
+    def __init__(self, answer: Json) -> None:
+        super().__init__(_list_names(answer))
+        self._defers_lifts = bool(answer["precautions"])
         self.lifts: dict[str, None] = {}  # each is shown once, and so is what is logged of a transition
-        self.logged: list[str] = []
+        self._logged: list[str] = []
 
-    def wrap(self, text: str, head: str = "") -> list[str]:
-        indent = " " * len(head)
-        return wrap(
-            flatten_text(text), self.width, initial_indent=head, subsequent_indent=indent, break_on_hyphens=False,
-            break_long_words=False,
-        )  # fmt: skip
-
-    def write_explanation(self, explanation: Json) -> Iterator[str]:
+    def write_explanation(self, explanation: Json) -> list[Block]:
         summary, chain = explanation["summary"], explanation["chain"]
-        yield from self.wrap(summary)
+        opening = self.mark(flatten_text(summary))
         if len(chain) == 1 and summary.startswith(full_stop(chain[0]["text"])):
-            yield from self._write_details(chain[0], "  ")
-        else:
-            yield from self.write_chain(chain)
+            return self._write_reason(opening, chain[0])
+        return [*make_paragraphs(opening), *self._write_chain(chain)]
 
-    def write_chain(self, chain: list[Json], margin: str = "  ") -> Iterator[str]:
-        for number, step in enumerate(chain[:MAX_STEPS], 1):
-            head = f"{margin}{number}. "
-            yield from self.wrap(full_stop(step["text"] if step["is_root"] else f"so: {step['text']}"), head)
-            yield from self._write_details(step, " " * len(head))
-        if len(chain) > MAX_STEPS:
-            yield f"{margin}... and {len(chain) - MAX_STEPS:,} more: --format json has all"
+    def _write_chain(self, chain: list[Json]) -> list[Block]:
+        items = []
+        for step in chain[:MAX_STEPS]:
+            clause = step["text"] if step["is_root"] else f"As a result, {step['text']}"
+            items.append(self._write_reason(self.write_sentence(clause), step))
+        rest = len(chain) - MAX_STEPS
+        more = plain(f"To see {rest:,} more reasons, add --format json." if rest > 0 else "")
+        return [Items(items, 1), *make_paragraphs(more)] if items else []
 
-    def _write_details(self, step: Json, indent: str) -> Iterator[str]:
-        if step["is_root"] and step["ids"]:
-            line = f" (line {step['line']})" if step["line"] else ""
-            yield from self.wrap(f"CIB: {', '.join(step['ids'])}{line}", indent)
-        elif step["is_root"] and step["line"]:
-            yield from self.wrap(f"CIB: line {step['line']}", indent)
-        if step["failed_at"]:
-            yield from self.wrap(f"Failed at {_shorten_time(step['failed_at'])}.", indent)
-        if step["set_by"]:
-            yield from self.wrap(_describe_origin(step["set_by"]), indent)
+    def _write_reason(self, sentence: Text, step: Json) -> list[Block]:
+        place = f"See line {step['line']} of the CIB." if step["is_root"] and step["line"] else ""
+        failure = f"The failure occurred at {_shorten_time(step['failed_at'])}." if step["failed_at"] else ""
+        origin = self._describe_origin(step["set_by"]) if step["set_by"] else []
+        blocks = make_paragraphs(join_texts(sentence, plain(failure), origin, plain(place)))
         if step["lift"] and step["lift"] not in self.lifts:
             self.lifts[step["lift"]] = None
-            yield from () if self.defers_lifts else self._write_lift(step["lift"], indent)
+            blocks += () if self._defers_lifts else self.write_step(step["lift"])
+        return blocks
 
-    def _write_lift(self, lift: str, indent: str) -> Iterator[str]:
-        for line in map(flatten_text, lift.split("\n")):
-            yield from [f"{indent}  {line[1:-1]}"] if COMMAND.fullmatch(line) else self.wrap(line, indent)
+    def _describe_origin(self, origin: Json) -> Text:
+        parts = (("by", origin["user"]), ("on", origin["node"]), ("with", origin["command"] or origin["tool"]))
+        phrases = ([Piece(f"{word} "), Piece(flatten_text(value), "name")] for word, value in parts if value)
+        return end_sentence(join_texts(plain(f"This was set at {_shorten_time(origin['time'])}"), *phrases))
 
-    def write_steps(self, heading: str, steps: list[str]) -> Iterator[str]:
-        yield from [heading] if steps else ()
-        for step in steps:
-            first, _, rest = step.partition("\n")
-            yield from (*self.wrap(first, "  - "), *self._write_lift(rest, "    "))
+    def write_incident(self, incident: Json, precautions: list[str]) -> list[Block]:
+        """Return the narrative of an incident, and those of its steps that are not among the precautions."""
+        title, blocks = self.mark(incident["title"]), []
+        if narrative := incident.get("narrative"):
+            title, blocks = self.resolve(narrative["title"]), self._write_narrative(narrative)
+        now = [step for step in incident["now"] if step not in precautions]
+        later = [step for step in (*incident["fix"], *incident["prevention"]) if step not in (*precautions, *now)]
+        restoring = make_section(RESTORE, self.number_steps(now))
+        preventing = make_section(PREVENT, self.number_steps(later, len(set(now)) + 1))
+        heading = [Piece(f"Incident {incident['id']}: "), *title]
+        return make_section(heading, [*blocks, *make_section(HEADING, [*restoring, *preventing])])
 
-    def write_incident(self, incident: Json, told: list[str]) -> Iterator[str]:
-        yield from self.wrap(f"Incident {incident['id']}: {incident['title']}")
-        indent = " " * LABEL_WIDTH
-        for part in ("trigger", "failure", "exposure", "cause", "grounds", "suspects"):
-            for number, entry in enumerate(select_entries(cast("Incident", incident), part)):
-                label = f"  {LABELS[part]} " * (not number)
-                yield from self.wrap(f"{entry['text']} {entry['quote']}".strip(), label.ljust(LABEL_WIDTH))
-                yield from (line for one in entry["lines"] for line in self.wrap(format_location(one), indent))
-        for part in ("now", "fix"):
-            for number, step in enumerate(step for step in incident[part] if step not in told):
-                first, _, rest = step.partition("\n")
-                yield from self.wrap(first, f"  {'Also' if number else part.capitalize()}".ljust(LABEL_WIDTH))
-                yield from self._write_lift(rest, indent)
+    def _write_narrative(self, narrative: Json) -> list[Block]:
+        doubt = plain("" if narrative["is_established"] else "Not established.")
+        fields = {
+            "Impact": self.resolve(narrative["impact"]),
+            "Root cause": join_texts(doubt, self.resolve(narrative["cause"])),
+        }
+        explanation = make_paragraphs(self.resolve(narrative["chain"]), self.resolve(narrative["explanation"]))
+        return [
+            Fields([(label, text) for label, text in fields.items() if text]),
+            *make_section("Explanation", explanation),
+            *make_section("Evidence", list_texts(map(self.resolve, narrative["evidence"]))),
+            *make_section("Possible causes", list_texts(map(self.resolve, narrative["possible_causes"]))),
+        ]
 
-    def write_event(self, event: Json) -> Iterator[str]:
-        number = f" Transition {event['transition']}." if event["transition"] else ""
-        yield from self.wrap(event["summary"] + number, f"  {_shorten_time(event['time'])}  ")
-        yield from self.write_chain(event["chain"], "    ")
-        yield from (line for each in event["decisions"] for line in self.wrap(each["text"], "    Setting: "))
+    def write_event(self, event: Json) -> list[Block]:
+        number = f"This was transition {event['transition']}." if event["transition"] else ""
+        time = plain(f"{_shorten_time(event['time'])}:")
+        blocks = make_paragraphs(join_texts(time, self.mark(flatten_text(event["summary"])), plain(number)))
+        blocks += self._write_chain(event["chain"])
+        blocks += make_paragraphs(*(self.write_sentence(each["text"]) for each in event["decisions"]))
         if not (event["chain"] or event["decisions"]) and event["logged"]:
-            if event["logged"] == self.logged:
-                return
-            self.logged = event["logged"]
-            yield from (line for text in self.logged for line in self.wrap(text, "    Log: "))
-        yield from self.wrap(event["note"] or "", "    ")
+            if event["logged"] == self._logged:
+                return blocks
+            self._logged = event["logged"]
+            quotes = ([Piece("The log says "), Piece(flatten_text(text), "quote"), Piece(".")] for text in self._logged)
+            blocks += make_paragraphs(*quotes)
+        return [*blocks, *make_paragraphs(plain(event["note"] or ""))]
+
+    def write_finding(self, finding: Json) -> Text:
+        return [*self.write_sentence(finding["title"]), Piece(f" [{finding['id']} {finding['code']}]")]

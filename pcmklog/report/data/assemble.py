@@ -35,6 +35,7 @@ from pcmklog.report.data.checks import summarize_checks
 from pcmklog.report.data.clusters import judge_clusters, merge_cluster_sections
 from pcmklog.report.data.collecting import expand_requests
 from pcmklog.report.data.coverage import build_coverage_keys, describe_releases
+from pcmklog.report.data.expected_messages import list_expected_messages
 from pcmklog.report.data.file_list import list_sources
 from pcmklog.report.data.impact import describe_impact
 from pcmklog.report.data.incidents import build_incident_row
@@ -200,7 +201,10 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         _add_omissions(store, readable, postmortem["not_covered"])
         postmortem["incomplete"] = _summarize_missing_input(store, has_incidents=bool(incidents))
         postmortem["other_stops"] = [entry for own in stops for entry in describe_others(own)]
-        postmortem["reactions"] = _list_reactions(store, stores, incidents, window)
+        postmortem |= {
+            "reactions": _list_reactions(store, stores, incidents, window),
+            "expected": [] if incidents else _list_expected(store, stores, findings, window),
+        }
         postmortem["span"] = build_span(stops, incidents, window)
         return reword_unnamed_node(result | {"postmortem": _narrate(postmortem, store, parts, incidents, stops)})
 
@@ -225,6 +229,14 @@ def _list_reactions(
 ) -> list[Entry]:
     with contain_errors(store, "the list of settings"):
         return [entry for own in of_clusters for entry in describe_other_reactions(own, incidents, window)]
+    return []
+
+
+def _list_expected(
+    store: Store, of_clusters: Sequence[Store], findings: Sequence[Finding], window: Window | None
+) -> list[Entry]:
+    with contain_errors(store, "the list of expected messages"):
+        return [entry for own in of_clusters for entry in list_expected_messages(own, findings, window)]
     return []
 
 

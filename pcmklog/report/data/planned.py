@@ -13,8 +13,10 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import describe_outage
 from pcmklog.incidents.window import Window
 from pcmklog.report.data.planned_work import ToldWork, select_work, write_work_entry
+from pcmklog.report.narrative.lengths import count_seconds, has_exact_begin, spell_duration
 from pcmklog.report.postmortem.types import Entry, WorkEntry, make_entry
 from pcmklog.state.config.changes import Change
+from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.nodes.absences import find_absence, read_absences
 from pcmklog.state.nodes.restarts import Restart
 from pcmklog.state.nodes.shutdowns import find_shutdown
@@ -24,7 +26,7 @@ from pcmklog.state.resources.blocked import list_holds
 from pcmklog.state.resources.tables import Outage, group_by_service, index_services
 from pcmklog.state.unexplained import Stop, find_other_stops
 from pcmklog.store import Row, Store
-from pcmklog.words import clock, duration, format_iso, join_first, listing, times
+from pcmklog.words import clock, format_iso, join_first, listing, times
 
 MAX_SERVICES = 3  # that have a sentence of their own in an entry
 MAX_EDITS = 2
@@ -137,7 +139,7 @@ def describe_others(stops: Stops) -> list[Entry]:
 
 def _count_older(stops: Sequence[Sequence[Outage]]) -> Iterator[Entry]:
     if stops:
-        text = f"Earlier, a service was stopped {times(len(stops))}; the SQL view `outages` has each stop."
+        text = f"Earlier, a service was stopped {times(len(stops))}. The SQL view `outages` lists each stop."
         yield make_entry(text, (), at=format_iso(stops[0][0].began), basis="logged")
 
 
@@ -171,17 +173,28 @@ def _select_untouched(interruption: Interruption, begins: Sequence[float]) -> In
 def _describe_effects(interruption: Stop) -> Iterator[str]:
     merged = merge_outages(interruption.outages)
     services = [row for row in merged if not any(_is_step_of(row, other) for other in merged)]
-    yield from map(describe_outage, services[:MAX_SERVICES])
+    yield from map(_describe_interruption, services[:MAX_SERVICES])
     if more := len(services[MAX_SERVICES:]):
         yield f"{more} more {'service was' if more == 1 else 'services were'} interrupted."
     for absence in interruption.absences:
         left, back = absence.left, absence.rejoined
         if back is None:
-            yield f"{absence.node} left the cluster at {clock(left)}; this log does not show it rejoining."
+            yield f"{absence.node} left the cluster at {clock(left)}. The logs do not show that it rejoined."
             continue
         left = left if absence.fenced is None else max(left, interruption.ts)  # its last line may be older
         how = "was out" if absence.fenced is None else "was fenced on request, and was out"
-        yield f"{absence.node} {how} of the cluster for {duration(back - left)}, from {clock(left)} to {clock(back)}."
+        length = spell_duration(count_seconds(left, back))
+        yield f"Node {absence.node} {how} of the cluster for {length}, from {clock(left)} to {clock(back)}."
+
+
+def _describe_interruption(row: Row) -> str:
+    """Return the sentences on one service.  An outage with any reservation is worded like that of an incident."""
+    is_orderly = row.cause == "stopped" and row.role == "started" and not (row.is_partial or row.is_removed)
+    if not (is_orderly and row.ended and row.target and row.is_end_seen and has_exact_begin(row)):
+        return describe_outage(row)
+    length = spell_duration(count_seconds(row.began, row.ended))
+    period = f"from {clock(row.began)} to {clock(row.ended)}"
+    return f"Service {row.resource} was down for {length}, {period}, and then ran on {row.target}."
 
 
 def _describe_occasion(store: Store, stop: Stop) -> Iterator[str]:
@@ -199,7 +212,7 @@ def _describe_occasion(store: Store, stop: Stop) -> Iterator[str]:
 def _describe_holds(store: Store, stop: Stop) -> list[str]:
     """Return why the services waited for their node, if a setting kept them from the others."""
     reasons = (reason for row in stop.outages for reason in list_holds(store, row))
-    return [f"No other node took over: {text}." for text in dict.fromkeys(reason.text for reason in reasons)]
+    return [f"No other node took over because {text}." for text in dict.fromkeys(reason.text for reason in reasons)]
 
 
 def _is_step_of(row: Row, move: Row) -> bool:
@@ -218,8 +231,11 @@ def _describe_order(order: Order | None) -> str:
         return "The command is not in the logs."
     if isinstance(order, Restart):
         what = f"{order.node} was rebooted" if order.is_reboot else f"Pacemaker on {order.node} was stopped"
-        return f"At {clock(order.ts)}, {what} cleanly; the command is not in the logs."
+        return f"At {clock(order.ts)}, {what} cleanly. The command is not in the logs."
     opening = f"At {clock(order.ts)}{f' on {order.node}' if order.node else ''},"
+    if isinstance(order, Activity) and order.kind == "command" and order.text.endswith(f"ran: {order.subject}"):
+        action = order.text.removesuffix(f": {order.subject}")
+        return f'{opening} {action} "{order.subject}".'
     if not isinstance(order, Change):
         return f"{opening} {order.text}"
     edits = join_first(order.edits, MAX_EDITS, "; ")

@@ -13,27 +13,29 @@ from pcmklog.incidents.downtime import list_down_meanwhile, measure_downtime, me
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.outage_sentences import format_range
+from pcmklog.incidents.sentences import capitalize_clause
 from pcmklog.incidents.steps.action import render_step
 from pcmklog.incidents.window import Window
-from pcmklog.incidents.work_sentences import describe_misstep, describe_step, name_work
+from pcmklog.incidents.work_sentences import describe_misstep, describe_procedure, describe_step
 from pcmklog.model import Finding, Line
+from pcmklog.report.narrative.lengths import spell_duration, spell_range
 from pcmklog.report.postmortem.types import Entry, WorkEntry, WorkOutcome, make_entry
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.plan import Action, plan_actions
 from pcmklog.state.nodes.unobserved import list_unobserved_periods
 from pcmklog.state.planned import list_interrupted
-from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, Work
+from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, Work, WorkStep
 from pcmklog.state.procedures.recognition import NEAR_S
 from pcmklog.state.procedures.work import list_work
 from pcmklog.state.resources.tables import Outage, group_by_service
 from pcmklog.state.sequences.coverage import Span
 from pcmklog.store import Row, Store
-from pcmklog.words import clock, duration, format_iso, list_first, listing, natural, times, told_on
+from pcmklog.words import clock, format_iso, full_stop, list_first, natural, times, told_on
 
 NO_CHOICE = ("maintenance", "standby", "reboot", "set-up", "restored")  # beside these, no maintenance mode was missing
 NO_WORK = -1
 MAX_SERVICES = 3  # that are named in an entry
+MAX_TIMES = 3
 
 
 class ToldWork(NamedTuple):
@@ -116,11 +118,12 @@ def write_work_entry(store: Store, told: ToldWork) -> WorkEntry:
     ended = max([work.ended, *filter(None, (row.ended for row in told.outages))])
     unobserved = _list_unobserved(store, work)
     with told_on(work.began):
-        span = " to ".join(dict.fromkeys((clock(work.began), clock(ended))))
-        opening = f"{span}, {name_work(work)}"
-        cost = "; ".join((opening, *_describe_cost(store, told)))
-        text = " ".join((f"{cost}.", *map(_describe_unobserved, unobserved), *_describe_outcome(told)))
-        brief = " ".join((f"{opening}.", *_describe_missteps(work)))
+        first, last = clock(work.began), clock(ended)
+        period = f"At {first}" if first == last else f"From {first} to {last}"
+        opening = f"{period}, {describe_procedure(work) or 'planned work was done'}."
+        cost = _describe_cost(store, told)
+        text = " ".join((opening, *cost, *map(_describe_unobserved, unobserved), *_describe_outcome(told)))
+        brief = " ".join((opening, *_describe_missteps(work)))
         steps = _write_steps(store, work)
     entry: WorkEntry = {
         "procedure": work.procedure.name,
@@ -154,28 +157,32 @@ def _describe_unobserved(period: Span) -> str:
 
 
 def _describe_cost(store: Store, told: ToldWork) -> Iterator[str]:
-    """Yield what was down, and for how long the cluster did not watch."""
+    """Yield what was down, and for how long the cluster did not manage the services."""
     merged = merge_outages(told.outages)
     if lasting := [row for row in merged if row.ended is None]:
         names = list_first(sorted({row.resource for row in lasting}, key=natural), MAX_SERVICES)
-        yield f"{names} stopped at {clock(lasting[0].began)}"
+        yield f"Pacemaker stopped {names} at {clock(lasting[0].began)}."
     left = {row.resource for row in lasting}
     services = [*group_rows((row for row in merged if row.resource not in left), "resource").values()]
     has_moved = any(misstep.kind == "restored-value" for misstep in told.work.missteps)  # so clients may still miss it
-    yield from (
-        f"{'as the cluster saw it, ' * has_moved}{_describe_downtime(rows)}" for rows in services[:MAX_SERVICES]
-    )
+    lead = "As the cluster saw it, service" if has_moved else "Service"
+    yield from (f"{lead} {_describe_downtime(rows)}." for rows in services[:MAX_SERVICES])
     if more := len(services[MAX_SERVICES:]):
-        yield f"{more} more {'service was' if more == 1 else 'services were'} interrupted"
+        yield f"{more} more {'service was' if more == 1 else 'services were'} interrupted."
     if holds := told.work.select("maintenance") or told.work.select("unmanaged"):
-        what = list_first([*dict.fromkeys(hold.subject or "the services" for hold in holds)], MAX_SERVICES)
-        until = max(hold.until or inf for hold in holds)
-        when = f"since {clock(holds[0].ts)}" if until == inf else f"for {duration(until - holds[0].ts)}"
+        yield _describe_maintenance(holds)
         if any(row.earliest is None and row.ended for row in merged):
-            when += ", and downtime in that period is not counted"
-        yield f"the cluster {'has not watched' if until == inf else 'did not watch'} {what} {when}"
+            yield "Any downtime in that period is not counted."
     elif not (merged or told.incidents or _is_beside_outage(store, told.work) or _list_unobserved(store, told.work)):
-        yield "no outage is logged"
+        yield "The logs show no outage."
+
+
+def _describe_maintenance(holds: Sequence[WorkStep]) -> str:
+    what = list_first([*dict.fromkeys(hold.subject or "the services" for hold in holds)], MAX_SERVICES)
+    until = max(hold.until or inf for hold in holds)
+    if until == inf:
+        return f"The cluster has not managed {what} since {clock(holds[0].ts)}."
+    return f"The cluster did not manage {what} for {spell_duration(until - holds[0].ts)}."
 
 
 def _is_beside_outage(store: Store, work: Work) -> bool:
@@ -187,31 +194,35 @@ def _is_beside_outage(store: Store, work: Work) -> bool:
 def _describe_downtime(rows: Sequence[Row]) -> str:
     name, state = rows[0].resource, "without a promoted instance" if rows[0].role == "promoted" else "down"
     length = measure_downtime(rows)
-    total = duration(length.seconds) if length and length.seconds else "under a second"
+    total = spell_duration(length.seconds if length and length.seconds else 0.0)
     if length and length.most is None:
-        total = format_range(length.least, None)
-    return f"{name} was {state} {times(len(rows))}, {total} in all" if rows[1:] else f"{name} was {state} for {total}"
+        total = spell_range(length.least, None) or "an unknown time"
+    if rows[1:]:
+        return f"{name} was {state} {times(len(rows))}, for {total} in total"
+    return f"{name} was {state} for {total}"
 
 
 def _describe_outcome(told: ToldWork) -> Iterator[str]:
     if told.work.procedure.name == "edit":
-        now = f"; the file has a token timeout of {token} ms" if (token := told.work.marks[-1].new) else ""
-        yield f"Which setting changed was not determined{now}."
+        yield "pcmklog could not determine which setting changed."
+        if token := told.work.marks[-1].new:
+            yield f"The file now has a token timeout of {token} ms."
     if (
         told.outages
         and any(step.until != inf for step in told.work.select("all-stopped"))
         and not told.work.select(*NO_CHOICE)
     ):
-        yield "Without maintenance mode, the services stopped with the cluster."
+        yield "The services stopped with the cluster because maintenance mode was not set."
     yield from _describe_missteps(told.work)
-    if told.incidents:
-        yield f"See {listing(incident.id for incident in told.incidents)}."
+    if begins := sorted(incident.began for incident in told.incidents if incident.began is not None):
+        subject = "Incidents" if begins[1:] else "An incident"
+        yield f"{subject} began at {list_first([*dict.fromkeys(map(clock, begins))], MAX_TIMES)}."
 
 
 def _describe_missteps(work: Work) -> Iterator[str]:
-    for label, is_open in (("Deviation", False), ("Unfinished", True)):
+    for opening, is_open in (("The work deviated from the usual procedure.", False), ("The work is unfinished.", True)):
         if own := [describe_misstep(misstep) for misstep in work.missteps if misstep.is_open == is_open]:
-            yield f"{label}: {'; '.join(own)}."
+            yield from (opening, *(full_stop(capitalize_clause(clause)) for clause in own))
 
 
 def _write_steps(store: Store, work: Work) -> list[Entry]:

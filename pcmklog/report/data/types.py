@@ -8,7 +8,8 @@ from __future__ import annotations
 from typing import Literal, NotRequired, TypedDict
 
 from pcmklog.model import Section
-from pcmklog.report.postmortem.types import CaseNotes, Postmortem
+from pcmklog.report.postmortem.note_types import CaseNotes
+from pcmklog.report.postmortem.types import Postmortem
 
 
 class EvidenceRow(TypedDict):

@@ -22,4 +22,5 @@ def build_notes_form(report: Report, limit: int) -> Row:
             title = f"Incident {row['id']}: {row['title'][:120]}"
             sections.append({"heading": heading, "title": title, "incident": row["id"], "notes": noted.get(row["id"])})
     sections += ({"heading": heading, "title": heading, "notes": one} for heading, one in apart.items())
-    return {"author": notes.get("author", ""), "sections": sections}
+    header = {"caseNumber": notes["case"]} if "case" in notes else {}
+    return {"author": notes.get("author", ""), **header, "sections": sections}

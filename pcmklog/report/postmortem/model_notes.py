@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from pcmklog.report.code_blocks import join_texts, omit_code
+from pcmklog.report.postmortem.note_types import Conclusion
 from pcmklog.report.postmortem.plan_parts import list_plan_steps
-from pcmklog.report.postmortem.types import NOTES, Conclusion, Entry, Incident, Postmortem, make_entry, select_entries
+from pcmklog.report.postmortem.types import NOTES, Entry, Incident, Postmortem, make_entry, select_entries
 from pcmklog.report.wording import describe_open_question, flatten_text
 from pcmklog.words import full_stop
 

@@ -10,14 +10,12 @@ from pcmklog.report import facts, wording
 from pcmklog.report.code_blocks import join_texts, omit_code
 from pcmklog.report.facts import Report
 from pcmklog.report.postmortem import model_notes
+from pcmklog.report.postmortem.note_types import CaseNotes, CheckedCitation, Conclusion
 from pcmklog.report.postmortem.plan_parts import list_plan_steps
 from pcmklog.report.postmortem.scope import describe_open_errors
 from pcmklog.report.postmortem.timeline import list_marked
 from pcmklog.report.postmortem.types import (
     NOTES,
-    CaseNotes,
-    CheckedCitation,
-    Conclusion,
     Entry,
     Incident,
     Postmortem,

@@ -339,62 +339,6 @@ class Incident(Steps):
     remarks: NotRequired[list[Entry]]
 
 
-class CheckedCitation(TypedDict):
-    """A citation in notes.  If it is `verified` it has its `line`, and else a sentence on the `problem`."""
-
-    source: str
-    quote: str
-    remark: str
-    verified: bool
-    problem: str
-    line: dict[str, Any] | None
-    at: str | None
-
-
-class NotedEvent(TypedDict):
-    """An author's entry for the timeline."""
-
-    at: str | None
-    text: str
-
-
-class Conclusion(TypedDict):
-    """What notes say about one incident, or about none."""
-
-    heading: str
-    incident: str | None
-    summary: str
-    cause: str
-    is_established: bool
-    rejected: str  # why the cause that the rules found is wrong
-    evidence: list[CheckedCitation]
-    timeline: list[NotedEvent]
-    now: list[str]
-    fix: list[str]
-    prevention: list[str]
-    actions: list[str]
-    remarks: list[str]
-    impact: NotRequired[str]
-    precautions: NotRequired[list[str]]  # pcmklog's steps before those of a language model
-    closing_steps: NotRequired[list[str]]  # and after them
-
-
-class NoteWarning(TypedDict):
-    """What is wrong in a line of the notes."""
-
-    line: int
-    text: str
-
-
-class CaseNotes(TypedDict):
-    """The report's key `case_notes`."""
-
-    author: str
-    by_model: NotRequired[bool]  # a language model wrote them
-    conclusions: list[Conclusion]
-    warnings: list[NoteWarning]
-
-
 class Statement(TypedDict):
     """A conclusion that is about no incident that is told in full."""
 
@@ -509,6 +453,7 @@ class Postmortem(TypedDict):
     planned_work: NotRequired[list[WorkEntry]]
     planned: list[Entry]  # interruptions that somebody asked for, and that are over
     other_stops: list[Entry]  # in no incident, and not planned: not back, without a request, or followed by a fault
+    expected: NotRequired[list[Entry]]  # without an incident: alarming messages that a shutdown or startup explains
     reactions: NotRequired[list[Entry]]  # in no incident, and decided by a setting that may surprise
     lines: list[LineEntry]
     paste: NotRequired[Paste]

@@ -264,7 +264,7 @@ def test_the_state_of_a_node_is_known_at_every_moment(fenced, shown):
 
 
 def test_the_text_has_one_column_a_node_and_no_wider_line(shown):
-    for width in (100, 160, 237):
+    for width in (237, 300):
         lines = render(shown(), "text", width=width).splitlines()
         assert max(map(measure_width, lines)) <= width
         heads = next(line for line in lines if line.startswith("time (UTC)"))
@@ -378,6 +378,15 @@ def many(tmp_path, names):
     logs = {f"{name}/corosync.log": text(corosync(0, COROSYNC_START, name)) for name in names}
     done = analyze.examine([bundle(tmp_path, logs)])
     return build_timeline(done.store, "many", done.findings, Wanted(min_severity="debug"))
+
+
+def test_two_nodes_at_120_columns_leave_most_of_the_line_to_the_message(tmp_path):
+    timeline = many(tmp_path, ["n1", "n2"])
+    lines = render(timeline, "text", width=120).splitlines()
+    assert max(map(measure_width, lines)) <= 120
+    rows = [line for line in lines if "Corosync Cluster Engine" in line]
+    assert len(rows) == 2
+    assert all(row.index("corosync") <= 20 and "…" not in row for row in rows)
 
 
 def test_where_columns_would_be_too_narrow_the_bars_stand_side_by_side(tmp_path):

@@ -6,7 +6,7 @@ import { findStory } from "./story.js";
 
 /**
  * @typedef {{heading: string, title: string, incident?: string, fields: Record<string, string>}} Section
- * @typedef {{author: string, sections: Section[]}} Draft
+ * @typedef {{author: string, caseNumber?: string, sections: Section[]}} Draft
  */
 
 /** @type {(() => void)[]} */
@@ -18,13 +18,13 @@ let pendingWrites = 0;
 
 /** The notes with which the report was written; the first section is about the whole case. @returns {Draft} */
 export function readReportNotes() {
-  /** @type {{author: string, sections: (Section & {notes: Record<string, string | string[]> | null})[]}} */
+  /** @type {{author: string, caseNumber?: string, sections: (Section & {notes: Record<string, string | string[]> | null})[]}} */
   const form = JSON.parse(byId("notes").dataset.form ?? "");
   const sections = form.sections.map(({ heading, title, incident, notes }) => {
     const fields = Object.keys(LABELS).map((key) => [key, [notes?.[key] ?? []].flat().map(formatValue).join("\n")]);
     return { heading, title, incident, fields: Object.fromEntries(fields) };
   });
-  return { author: form.author, sections };
+  return { author: form.author, caseNumber: form.caseNumber, sections };
 }
 
 export const draft = readReportNotes();

@@ -40,11 +40,11 @@ function writeField(label, text) {
 }
 
 /** @param {import("./draft.js").Draft} draft */
-export function writeNotes({ author, sections }) {
+export function writeNotes({ author, caseNumber, sections }) {
   const written = sections.flatMap(({ heading, fields }, at) => {
     const lines = Object.entries(LABELS).flatMap(([key, label]) => writeField(label, fields[key]));
     /* Without any heading, notes on the case would pass for notes on its only incident. */
     return at === 1 || (at && lines.length) ? ["", `## ${heading}`, ...lines] : lines;
   });
-  return [`Author: ${author}`, ...written, ""].join("\n");
+  return [`Author: ${author}`, ...(caseNumber ? [`Case: ${caseNumber}`] : []), ...written, ""].join("\n");
 }

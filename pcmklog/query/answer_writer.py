@@ -1,0 +1,39 @@
+"""Write the answers of `why` and `check` with the blocks of a document, although they have no report."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import cast
+
+from pcmklog.incidents.sentences import capitalize_clause
+from pcmklog.report.document.model import Block, Document, Items, Text, end_sentence
+from pcmklog.report.document.writer import Writer
+from pcmklog.report.facts import Report
+from pcmklog.report.text.document import render_document
+from pcmklog.report.wording import flatten_text
+
+
+def render_blocks(blocks: Sequence[Block], width: int, *, colour: bool = False) -> str:
+    """Return blocks without a title for a terminal."""
+    # An empty list ends the header of a document, in which paragraphs have no empty line between them.
+    return render_document(Document([], [Items([]), *blocks]), width, colour=colour).lstrip("\n")
+
+
+class AnswerWriter(Writer):
+    """A writer that highlights the given names of nodes and resources."""
+
+    def __init__(self, names: Iterable[str | None]) -> None:
+        outline = {"postmortem": {}, "nodes": [{"name": name} for name in names]}
+        super().__init__(cast("Report", outline), "customer")
+
+    def write_sentence(self, clause: str) -> Text:
+        """Return a clause as a sentence.  A name at its beginning keeps its spelling."""
+        flat = flatten_text(clause)
+        marked = self.mark(flat)
+        is_name_first = bool(marked) and marked[0].kind == "name"
+        return end_sentence(marked if is_name_first or not flat else self.mark(capitalize_clause(flat)))
+
+    def number_steps(self, steps: Iterable[str], first_number: int = 1) -> list[Block]:
+        """Return steps as a numbered list; nothing if there are none."""
+        items = [blocks for step in dict.fromkeys(steps) if (blocks := self.write_step(step))]
+        return [Items(items, first_number)] if items else []

@@ -1,0 +1,62 @@
+"""The shape of the key `case_notes`."""
+
+from __future__ import annotations
+
+from typing import Any, NotRequired, TypedDict
+
+
+class CheckedCitation(TypedDict):
+    """A citation in notes.  If it is `verified` it has its `line`, and else a sentence on the `problem`."""
+
+    source: str
+    quote: str
+    remark: str
+    verified: bool
+    problem: str
+    line: dict[str, Any] | None
+    at: str | None
+
+
+class NotedEvent(TypedDict):
+    """An author's entry for the timeline."""
+
+    at: str | None
+    text: str
+
+
+class Conclusion(TypedDict):
+    """What notes say about one incident, or about none."""
+
+    heading: str
+    incident: str | None
+    summary: str
+    cause: str
+    is_established: bool
+    rejected: str  # why the cause that the rules found is wrong
+    evidence: list[CheckedCitation]
+    timeline: list[NotedEvent]
+    now: list[str]
+    fix: list[str]
+    prevention: list[str]
+    actions: list[str]
+    remarks: list[str]
+    impact: NotRequired[str]
+    precautions: NotRequired[list[str]]  # pcmklog's steps before those of a language model
+    closing_steps: NotRequired[list[str]]  # and after them
+
+
+class NoteWarning(TypedDict):
+    """What is wrong in a line of the notes."""
+
+    line: int
+    text: str
+
+
+class CaseNotes(TypedDict):
+    """The report's key `case_notes`."""
+
+    author: str
+    case: NotRequired[str]  # the number of the support case
+    by_model: NotRequired[bool]  # a language model wrote them
+    conclusions: list[Conclusion]
+    warnings: list[NoteWarning]
