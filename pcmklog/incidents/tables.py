@@ -29,6 +29,7 @@ create table finding (
   lead varchar,           -- the title without that or other detail; empty where it has none
   omits_node boolean,     -- the title names none of its nodes
   names_end boolean,      -- the time in the title is `until`
+  is_of_line boolean,     -- an entry of a table made it from one log line or status line
   steps varchar           -- JSON: the advice, each step as the list of the fields of `AdviceStep`
 );
 create table incident (
