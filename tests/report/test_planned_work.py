@@ -20,22 +20,22 @@ SAME_FILE = "have Corosync reload its file"
 
 def read(name):
     report = sample_report(SAMPLES / f"procedures/{name}.tar.xz")
-    return report, " ".join(render_screen(report).split())
+    return report, " ".join(render_screen(report).replace("`", "").split())
 
 
 @pytest.mark.parametrize(
     ("name", "said"),
     [
-        ("rolling-upgrade", "rolling upgrade of ash and elm from Pacemaker 2.1.5 to 3.0.0; cache was down for 14 s"),
-        ("reattach-upgrade", "(detach and reattach); the cluster did not watch the services for 55 s"),
-        ("set-up-again", "destruction and new setup of the cluster"),
-        ("link-removed", "removal of Corosync's link 1; no outage is logged"),
-        ("quorum-device-removed", "removal of the quorum device"),
-        ("node-removed", "removal of node lx-app02; books was down for"),
-        ("backup-loaded", "restore of a backup"),
-        ("node-readdressed", "change of the address of lx-app01"),
-        ("service-in-maintenance", "maintenance of cache-kv, with a stop by hand"),
-        ("resource-regrouped", "regrouping of status-page; status-page was down for 30 s; cache-kv was down for 19 s"),
+        ("rolling-upgrade", "to 3.0.0 in a rolling upgrade of ash and elm. Service cache was down for 14 seconds"),
+        ("reattach-upgrade", "(detach and reattach). The cluster did not manage the services for 55 seconds"),
+        ("set-up-again", "the cluster was destroyed and set up again"),
+        ("link-removed", "Corosync link 1 was removed. The logs show no outage"),
+        ("quorum-device-removed", "the quorum device was removed"),
+        ("node-removed", "lx-app02 was removed from the cluster. Service books was down for"),
+        ("backup-loaded", "a backup was restored"),
+        ("node-readdressed", "the address of lx-app01 was changed"),
+        ("service-in-maintenance", "cache-kv was put in maintenance mode and stopped manually"),
+        ("resource-regrouped", "status-page was down for 30 seconds. Service cache-kv was down for 19 seconds"),
     ],
 )
 def test_work_that_was_done_right_is_told_once_and_is_no_fault(name, said):
@@ -104,12 +104,12 @@ def test_what_put_the_deviation_into_effect_is_the_trigger(name, command):
 @pytest.mark.parametrize(
     ("name", "said"),
     [
-        ("upgrade-on-one-node", "Unfinished: Pacemaker 2.1.5 was not upgraded on lima"),
+        ("upgrade-on-one-node", "unfinished. Pacemaker 2.1.5 was not upgraded on lima"),
         ("backup-with-old-address", "changes ip of shop-ip from 10.20.0.50 to 10.20.0.70"),
         ("maintenance-not-set", "a maintenance was ended that had never been set"),
         ("maintenance-set-late", "cache-kv was stopped before the maintenance was set"),
         ("next-node-too-early", "prd7b was taken out with prd7a still stopped"),
-        ("link-removed-on-one-node", "link 1; no outage is logged. Unfinished: Corosync was reloaded before lima"),
+        ("link-removed-on-one-node", "no outage. The work is unfinished. Corosync was reloaded before lima"),
         ("not-in-host-list", "prd7c was not added to pcmk_host_list of fence-pdu"),
     ],
 )
