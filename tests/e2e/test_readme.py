@@ -25,7 +25,7 @@ EXPECTED = {
     "lines": (0, r"07:00:00\S* pcmk-3 \S+/pacemaker\.log:689: "),
     "show": (0, r"> +689  .*07:00:00"),
     "whois": (0, r"Addresses +10\.20\.0\.23"),
-    "why": (0, r"move `vip` from `pcmk-3` to `pcmk-1`"),
+    "why": (0, r"move\s+`vip`\s+from\s+`pcmk-3`\s+to\s+`pcmk-1`"),
     "check": (0, r"(?i)not checked"),
     "transition": (0, r"start vip on pcmk-3: ok"),
     "sql": (0, r"i1 +critical .*pcmk-3 was fenced"),

@@ -142,7 +142,7 @@ def test_the_text_keeps_its_size_and_counts_what_it_leaves_out(found, size):
         sum(map(int, column)) for column in zip(*re.findall(r"(?m)^# .*\((\d+) of (\d+)\)$", text), strict=True)
     )
     assert total == sum(len(found[name]) for name in LISTS) > shown
-    assert f"Lesser entries left out: {total - shown}." in text
+    assert f"omit {total - shown} less relevant entries" in text
 
 
 def test_no_secret_and_no_escape_reaches_the_text_the_json_or_the_page(found, database):
@@ -183,7 +183,9 @@ def test_an_unknown_finding_gets_the_nearest_names(database):
 def test_the_command_prints_the_summary_and_then_the_lists(run, database):
     done = run("evidence", database, "f1")
     assert done.returncode == 0
-    assert 0 < done.stdout.index("\ni1 ") < done.stdout.index("# Changes") < done.stdout.index("# Configuration")
+    assert (
+        0 < done.stdout.index("\nIncident i1 ") < done.stdout.index("# Changes") < done.stdout.index("# Configuration")
+    )
     assert json.loads(run("evidence", database, "--format", "json", "--no-summary").stdout)["summary"] == ""
     refused = run("evidence", database, "--size", "10")
     assert (refused.returncode, refused.stdout, refused.stderr.count("\n")) == (2, "", 1)

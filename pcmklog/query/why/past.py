@@ -138,6 +138,7 @@ def _make_event(store: Store, ts: float, kind: str, summary: str, plan: Plan | N
         "logged": [step.text for step in plan.why][:MAX_LOGGED] if plan else [],
         "decisions": [],
         "note": None,
+        "names": [],
     }
 
 
@@ -145,6 +146,8 @@ def _explain_departure(store: Store, departure: Departure) -> Json:
     moves = departure.moves
     summary = f"{PLANNED if departure.plan else COMPARED} {_describe_moves(moves)}."
     event = _make_event(store, departure.ts, moves[0].action, summary, departure.plan)
+    names = (name for move in moves for name in (move.resource, move.source, move.target) if name)
+    event["names"] = [*dict.fromkeys(names)]
     placement = None if departure.source is None else load_placement(store, departure.source)
     if placement is None:
         return event | {"note": NO_INPUT}
@@ -252,6 +255,7 @@ def _explain_fencing(store: Store, row: Row, planned: Sequence[Plan]) -> Json:
     )
     summary = f"Fencing of {row.target}{f' ({row.action})' if row.action else ''}{asked}: {row.outcome}."
     event = _make_event(store, ts, "fence", summary, plan)
+    event["names"] = [row.target]
     event["logged"] = event["logged"] or [text for text in (row.reason, row.said) if text]
     placement = _find_fencing_input(store, row.target, ts, plan)
     if placement is None:

@@ -93,6 +93,7 @@ def _list_names(answer: Json) -> Iterator[str | None]:
     yield from (each["id"] for each in answer["resources"])
     yield from (each.get("name") for each in answer["nodes"])
     steps = (step for each in (*answer["explanations"], *answer["events"]) for step in each["chain"])
+    yield from (name for event in answer["events"] for name in event.get("names", ()))
     yield from (step[key] for step in steps for key in ("resource", "node"))
 
 

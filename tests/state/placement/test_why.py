@@ -28,7 +28,7 @@ def write(folder, text, name="cib.xml"):
 
 
 def as_text(answer):
-    return " ".join(render_text(answer, 100).split())
+    return " ".join(render_text(answer, 100).replace("`", "").split())
 
 
 @pytest.fixture(scope="module")
@@ -48,10 +48,11 @@ def inputs(tmp_path_factory):
 def test_the_command_prints_the_chain_with_ids_and_commands(run, tmp_path):
     done = run("why", write(tmp_path, BANNED), "is", "HTTPD", "stopped")
     assert (done.returncode, done.stderr) == (0, "")
-    assert done.stdout.startswith("httpd cannot run on any node.\n  1. b is offline.\n")
+    assert done.stdout.startswith("`httpd` cannot run on any node.\n1. `b` is offline.")
     line = BANNED[: BANNED.index("cli-ban")].count("\n") + 1
-    assert f"CIB: cli-ban-web-on-a (line {line})" in done.stdout
-    assert "       crm_resource --clear --resource web --node a\n" in done.stdout
+    assert "cli-ban-web-on-a" in done.stdout
+    assert f"line {line} of the CIB" in " ".join(done.stdout.split())
+    assert "     crm_resource --clear --resource web --node a\n" in done.stdout
 
 
 def test_json_has_every_node_and_resource(tmp_path):
@@ -104,10 +105,10 @@ def test_who_set_a_reason_and_why_a_resource_moved(inputs):
     done, _ = inputs
     now = ask_bundle(done.store, done.findings, "web", None)
     assert [step["kind"] for step in now["explanations"][0]["chain"]] == ["offline", "ban"]
-    assert "Set at 2026-09-21 17:30:20 by ops on a with crm_resource." in as_text(now)
+    assert "set at 2026-09-21 17:30:20 by ops on a with crm_resource." in as_text(now)
     earlier = ask_bundle(done.store, done.findings, "web", "17:31:30")
     assert earlier["explanations"][0]["state"] == "running"
-    assert "move ip, httpd from a to b. 1. the constraint cli-ban-web-on-a bans web from a." in as_text(earlier)
+    assert "move ip and httpd from a to b. 1. The constraint cli-ban-web-on-a bans web from a." in as_text(earlier)
     with pytest.raises(PcmklogError, match="begins later"):
         ask_bundle(done.store, done.findings, "web", "2020-01-01")
 
@@ -124,7 +125,7 @@ def test_a_database_answers_the_same_and_parses_only_the_inputs_that_it_needs(in
 def test_logs_alone_tell_moves_and_fencing():
     done = examine_once(ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz")
     moved = as_text(ask_bundle(done.store, done.findings, "vip", None))
-    assert "Planned: move vip from pcmk-3 to pcmk-1" in moved
+    assert "planned to move vip from pcmk-3 to pcmk-1" in moved
     assert "The bundle has no CIB" in moved
     fenced = as_text(ask_bundle(done.store, done.findings, "pcmk-3", None))
     assert "Fencing of pcmk-3 (reboot): succeeded." in fenced
