@@ -278,7 +278,7 @@ def test_what_is_not_planned_is_told_all_the_same(analyze, lines):
 def test_a_planned_restart_of_a_node_has_one_entry_for_the_node_and_its_services(analyze):
     restart = [*stop_node(100, "n1"), *MOVE, *startup(130, "n1"), *join(132, "9")]
     (text,) = list_planned(analyze(sudo(99, "n2", "pcs cluster stop n1"), *restart))
-    assert "recovered on n2. n1 was out of the cluster for 26 s" in text
+    assert "on n2. Node n1 was out of the cluster for 26 seconds" in text
 
 
 def test_the_loser_of_a_fence_race_that_took_the_winner_along_dates_its_end(analyze):
