@@ -1,5 +1,6 @@
 """Every harm gives an incident, planned work gives none, and what is said of either is true."""
 
+import re
 from functools import partial
 
 import pytest
@@ -151,7 +152,7 @@ def test_a_move_is_not_planned_if_an_incident_begins_with_it(analyze):
 
 def test_a_move_beside_an_incident_is_told_all_the_same(analyze):
     report = analyze(*MOVE, result(900, "n2", "monitor", "db", 7))
-    assert [entry["text"][:4] for entry in report["postmortem"]["other_stops"]] == ["shop"]
+    assert [entry["text"].split()[:2] for entry in report["postmortem"]["other_stops"]] == [["Service", "shop"]]
 
 
 @pytest.mark.slow
@@ -201,8 +202,8 @@ MOVED = sudo(100, "n2", "crm_resource --move -r shop")
 def test_a_planned_interruption_is_told_with_its_length_and_its_command(analyze):
     report = analyze(MOVED, *MOVE)
     text = (
-        "shop (vip, db) was unavailable for 5.0 s, from 10:01:41 to 10:01:46; recovered on n2. "
-        "At 10:01:40 on n2, ops ran: crm_resource --move -r shop"
+        "Service shop was down for 5 seconds, from 10:01:41 to 10:01:46, and then ran on n2. "
+        'At 10:01:40 on n2, ops ran "crm_resource --move -r shop".'
     )
     assert (report["incidents"], list_planned(report)) == ([], [text])
     assert "COMMAND=" in report["postmortem"]["planned"][0]["lines"][0]["text"]
@@ -226,8 +227,8 @@ def test_the_fencing_of_an_idle_node_on_request_is_planned(analyze):
     report = analyze(ASKED, *FENCED, *BACK)
     (text,) = list_planned(report)
     assert report["incidents"] == []
-    assert text.startswith("n2 was fenced on request")
-    assert text.endswith("ops ran: pcs stonith fence n2")
+    assert text.startswith("Node n2 was fenced on request")
+    assert text.endswith('ops ran "pcs stonith fence n2".')
 
 
 @pytest.mark.slow
@@ -272,7 +273,7 @@ def test_a_time_range_has_only_its_own_planned_interruptions(analyze):
 def test_what_is_not_planned_is_told_all_the_same(analyze, lines):
     report = analyze(*lines)
     assert list_planned(report) == []
-    assert report["incidents"] or "unavailable" in report["postmortem"]["other_stops"][0]["text"]
+    assert report["incidents"] or re.search("was down|unavailable", report["postmortem"]["other_stops"][0]["text"])
 
 
 def test_a_planned_restart_of_a_node_has_one_entry_for_the_node_and_its_services(analyze):

@@ -106,7 +106,7 @@ def test_what_put_the_deviation_into_effect_is_the_trigger(name, command):
     [
         ("upgrade-on-one-node", "unfinished. Pacemaker 2.1.5 was not upgraded on lima"),
         ("backup-with-old-address", "changes ip of shop-ip from 10.20.0.50 to 10.20.0.70"),
-        ("maintenance-not-set", "a maintenance was ended that had never been set"),
+        ("maintenance-not-set", "A maintenance was ended that had never been set"),
         ("maintenance-set-late", "cache-kv was stopped before the maintenance was set"),
         ("next-node-too-early", "prd7b was taken out with prd7a still stopped"),
         ("link-removed-on-one-node", "no outage. The work is unfinished. Corosync was reloaded before lima"),
