@@ -158,7 +158,7 @@ FORMS: dict[str, Form] = {
     "incidents/since_success/sentences.toml": Keys(
         opening=WORDS, actor=WORDS, change=WORDS, link=WORDS, closing=WORDS, step=WORDS
     ),
-    "incidents/since_success/subsystems.toml": Keys(subsystem=RECORD),
+    "incidents/since_success/subsystems.toml": Keys("harmless minor incidental deferred", subsystem=RECORD),
     "incidents/story/story.toml": Keys(
         "consequences milestones responses", reactions=Names(Keys("links unless text needs_outage"))
     ),

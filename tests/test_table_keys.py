@@ -14,7 +14,7 @@ from pcmklog import packaged
 from pcmklog.incidents.diagnosis import catalogue
 from pcmklog.incidents.diagnosis.moves import releases
 from pcmklog.incidents.sequences import faults
-from pcmklog.incidents.since_success import needs
+from pcmklog.incidents.since_success import subsystems
 from pcmklog.ingest import catalog
 from pcmklog.ingest.time.sync import causal_bounds
 from pcmklog.model import PcmklogError
@@ -39,7 +39,7 @@ for toml in sorted(PACKAGE.rglob("*.toml")):
 LOADERS = {
     "incidents/diagnosis/catalogue/*": catalogue._load_tables.__wrapped__,
     "incidents/diagnosis/release_symptoms.toml": releases._load_symptoms.__wrapped__,
-    "incidents/since_success/subsystems.toml": needs.load_subsystems.__wrapped__,
+    "incidents/since_success/subsystems.toml": subsystems.load_subsystems.__wrapped__,
     "ingest/time/sync/pairs.toml": causal_bounds.load_message_pairs.__wrapped__,
     "parsers/options/*": lambda: [options.load_options.__wrapped__(scope) for scope in options.SCOPES],
     "report/postmortem/paste_implications.toml": paste_implications.load_implications.__wrapped__,

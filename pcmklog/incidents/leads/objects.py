@@ -16,7 +16,7 @@ from pcmklog.state.history.change import is_within
 
 ObjectKind = Literal[
     "path", "file", "package", "library", "unit", "interface", "subnet", "address", "host", "port", "user", "key",
-    "resource", "name", "word", "subsystem",
+    "resource", "name", "word", "cluster word", "subsystem", "subsystem part",
 ]  # fmt: skip
 
 MAX_TEXT = 2000  # characters
@@ -49,12 +49,15 @@ PACKAGING = compile_lazily(r"^(?:libapache2-|python3?-|php[\d.]*-|lib)|(?<=[a-z]
 # How closely two objects match.
 SAME, PARENT, CHILD, SAME_NAME, SIBLING, SIMILAR_NAME, WIDE_PARENT = 1.0, 0.9, 0.85, 0.8, 0.55, 0.65, 0.5
 NEIGHBOUR = 0.45  # next to a parent directory, as the target of a symbolic link often is
+SAME_TREE = 0.4  # below the same specific directory
+PART = 0.5  # of a subsystem
 
 
 class NamedObject(NamedTuple):
     """Something that an error, a change or a difference mentions.
 
     A `file` has no directory, a `name` was quoted in its text, and a `word` is any other uncommon word.
+    A `cluster word` is an argument of a cluster tool, such as the name of a ticket or an attribute.
     """
 
     kind: ObjectKind
@@ -97,6 +100,8 @@ def rate_match(changed: NamedObject, needed: NamedObject) -> float:
         return _rate_paths(changed.name, needed.name)
     if changed == needed:
         return SAME
+    if kinds == {"subsystem", "subsystem part"}:
+        return PART if changed.name == needed.name else 0.0
     if "subnet" in kinds and kinds <= {"subnet", "address"}:
         return PARENT if _overlap(changed.name, needed.name) else 0.0
     if kinds <= NAME_KINDS:
@@ -127,7 +132,7 @@ def _rate_paths(changed: str, needed: str) -> float:
         return 0.0 if is_general(needed) else CHILD
     directory = posixpath.dirname(changed)
     if is_general(directory) or not is_within(needed, directory):
-        return 0.0
+        return 0.0 if set(list_directories(changed)).isdisjoint(list_directories(needed)) else SAME_TREE
     return SIBLING if directory == posixpath.dirname(needed) else NEIGHBOUR
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import posixpath
 from bisect import bisect_right
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from typing import Literal, NamedTuple
 
@@ -13,10 +13,11 @@ from pcmklog.database.once import once
 from pcmklog.incidents.failures.footprints import load_footprints
 from pcmklog.incidents.leads.busy_times import find_occasion
 from pcmklog.incidents.leads.lead import load_lead_pattern
-from pcmklog.incidents.leads.objects import NamedObject, ObjectKind, list_objects
+from pcmklog.incidents.leads.objects import LETTERS, NamedObject, ObjectKind, is_general, list_objects
 from pcmklog.incidents.since_success import value
-from pcmklog.incidents.since_success.needs import list_subsystems
+from pcmklog.incidents.since_success.subsystems import is_listed_as, list_subsystems
 from pcmklog.incidents.since_success.value import RankedChange
+from pcmklog.incidents.since_success.weights import MINOR, UNKNOWN_EFFECT, USUAL, weigh_command
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.history.change import ANY, Change
@@ -32,11 +33,10 @@ from pcmklog.state.host.collected.written_files import list_written_files
 from pcmklog.state.host.commands.effects import list_effects
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster
+from pcmklog.state.host.peers.peer_files import list_etc_files
 from pcmklog.store import Store
 from pcmklog.words import natural
 
-# How likely a change is to do harm, compared with a command that has a known effect.
-USUAL, UNKNOWN_EFFECT, MINOR, HARMLESS = 1.0, 0.85, 0.6, 0.3
 PACKAGE_RUN_S = 900.0  # from a package manager's command to the change of a package
 SAME_ACT_S = 10.0  # from a command to its effect on a file or unit
 RECENT_S = 86400.0  # in which jobs and units are read
@@ -45,6 +45,14 @@ WORKLOAD = NamedObject("subsystem", "the workload")
 CLUSTER_TOOL = compile_lazily(r"^(?:pcs|crm|crm_\w+|cibadmin) ")
 FURTHER_COMMAND = compile_lazily(r"; (?!chmod 0?644 )")  # anything but the usual mode is worth showing
 PACKAGE_MANAGER = compile_lazily(r"(?:^|[\s/])(?:apt|apt-get|aptitude|dpkg|dnf|yum|zypper|rpm|unattended-upgrades?)\s")
+ACCOUNT_TOOL = compile_lazily(
+    r"(?:^|[\s/])(?:usermod|groupmod|gpasswd|passwd|chage|chsh|deluser|faillock|setquota|edquota) ([^;&|]*)"
+)
+ACCOUNT_NAME = compile_lazily(r"(?<![^\s,])[a-z_][\w.-]*(?![^\s,])")
+LIMITED_ACCOUNT = compile_lazily(r"([a-z_][\w.-]*)\s+(?:soft|hard|-)\s+[a-z]+\s+\w")  # a line of limits.conf
+UNIT_FILE = compile_lazily(r"/systemd/system/(?:[^/]+\.(?:wants|requires)/)?([^/]+)\.(?:service|socket|mount|timer)\b")
+CLUSTER_WORD = compile_lazily(r"[#\w][\w.:-]*")
+MAX_OWN_FILES = 20  # that have the name of a package
 READ_KINDS = ("path", "file", "key")
 VERBS: dict[str, Literal["started", "stopped"]] = {
     "starting": "started", "started": "started", "stopping": "stopped", "stopped": "stopped",
@@ -64,6 +72,17 @@ class Candidate(NamedTuple):
     weight: float = USUAL
     needs_link: bool = False
     effects: tuple[Change, ...] = ()
+
+    @property
+    def is_deferred(self) -> bool:
+        """Whether it stored a setting that takes effect only at a later reload or scheduled run."""
+        return any(effect.kind == "written" and is_listed_as("deferred", effect.target) for effect in self.effects)
+
+    @property
+    def is_cluster_wide(self) -> bool:
+        """Whether it acts on all nodes, wherever it was made."""
+        is_of_tool = any(one.kind == "cluster word" for one in self.objects)
+        return is_of_tool or isinstance(self.change.act, value.ClusterConfigured)
 
 
 def list_candidates(store: Store, nodes: Sequence[str], until: float) -> list[Candidate]:
@@ -94,7 +113,37 @@ def _list_lasting(store: Store) -> list[Candidate]:
     commands = [one for one in activities if one.kind == "command" and one.proof not in managers]
     found = [_describe_command(one) for one in commands if one.proof not in by_tools]
     found += (_describe_host_change(one) for one in by_tools.values() if one.proof not in managers)
-    return [*packages, *filter(None, found), *_list_cib_changes(store)]
+    logged = {(one.change.node, one.objects[0].name, _get_time(one) // PACKAGE_RUN_S) for one in packages}
+    others = (one for one in found if one and not _repeats_package_log(one, logged))
+    return [*(_add_own_files(store, one) for one in packages), *others, *_list_cib_changes(store)]
+
+
+def _repeats_package_log(command: Candidate, logged: Collection[tuple[str | None, str, float]]) -> bool:
+    """Return whether the package log has all that a command did, although with a slightly earlier time."""
+    period = (_get_time(command) - SAME_ACT_S) // PACKAGE_RUN_S, _get_time(command) // PACKAGE_RUN_S
+    return bool(command.effects) and all(
+        KIND_BY_EFFECT.get(effect.kind) == "package"
+        and any((effect.node, effect.target, one) in logged for one in period)
+        for effect in command.effects
+    )
+
+
+@once
+def _index_etc_files(store: Store) -> dict[tuple[str | None, str], list[str]]:
+    """Return the collected files under /etc by their node and each word of their name."""
+    index: dict[tuple[str | None, str], list[str]] = {}
+    for path, row in list_etc_files(store):
+        for word in LETTERS.findall(posixpath.basename(path).rpartition(".")[0]):
+            index.setdefault((row.node, word), []).append(path)
+    return index
+
+
+def _add_own_files(store: Store, package: Candidate) -> Candidate:
+    """Add the collected files that are named after a package, because no log shows which files it brought."""
+    word = package.objects[0].name.partition("-")[0]
+    paths = [] if is_general(word) else _index_etc_files(store).get((package.change.node, word), [])
+    classes = (one for path in paths[:MAX_OWN_FILES] for one in list_subsystems(path) if one.kind == "subsystem")
+    return package._replace(objects=tuple(dict.fromkeys((*package.objects, *classes))))
 
 
 def _list_packages(activities: Sequence[Activity]) -> tuple[list[Candidate], set[object]]:
@@ -122,7 +171,8 @@ def _describe_package(activity: Activity, author: Activity | None) -> Candidate:
     tool = TOOLS.get(author.tool, "") if author else ""
     user = author.user if author and not tool else ""
     change = RankedChange(at=activity.ts, node=activity.node, user=user, tool=tool, act=act, proof=activity.proof)
-    return Candidate(change, (NamedObject("package", activity.subject), *list_subsystems(activity.subject)))
+    classes = list_subsystems(f"package {verb} {activity.subject}")
+    return Candidate(change, (NamedObject("package", activity.subject), *classes))
 
 
 def _describe_command(activity: Activity) -> Candidate | None:
@@ -148,7 +198,8 @@ def _describe_host_change(host: HostChange) -> Candidate | None:
         return _read_command(change, activity._replace(tool=host.tool, is_undated=host.ts is None))
     text = " ".join((*host.targets, host.detail))
     names = (NamedObject("name", target) for target in host.targets if not target.startswith("/"))
-    return Candidate(change, (*list_objects(text), *names, *list_subsystems(text)), UNKNOWN_EFFECT)
+    classes = list_subsystems(f"module {host.action} {text}")
+    return Candidate(change, (*list_objects(text), *names, *classes), UNKNOWN_EFFECT)
 
 
 def _name_equivalent(line: str, targets: Sequence[str]) -> value.Act:
@@ -159,14 +210,16 @@ def _name_equivalent(line: str, targets: Sequence[str]) -> value.Act:
 
 
 def _read_command(change: RankedChange, activity: Activity) -> Candidate | None:
-    """Return a command with its objects; None if it only reads, or if the CIB or another entry has what it did."""
+    """Return a command with its objects; None if it only reads, or if another entry has what it did."""
     command = activity.subject.strip()
     script = parse_script(command, activity.folder)
     if script is None or load_lead_pattern("runs_module").search(command):
         return None
-    is_of_cluster = changes_cluster(command) or CLUSTER_TOOL.match(command)
-    if is_of_cluster or is_command_of_kind(command, "stops_cluster", "starts_cluster"):
+    if is_command_of_kind(command, "stops_cluster", "starts_cluster"):
         return None
+    if changes_cluster(command) or CLUSTER_TOOL.match(command):  # only a reason for a placement can match these words
+        words = (NamedObject("cluster word", word) for word in CLUSTER_WORD.findall(command))
+        return Candidate(change, tuple(words), weigh_command(command, ()), needs_link=True)
     if is_command_of_kind(command, "reboots"):
         return Candidate(replace(change, act=value.NodeRebooted(command)), (), USUAL)
     effects = tuple(list_effects(activity))
@@ -177,24 +230,23 @@ def _read_command(change: RankedChange, activity: Activity) -> Candidate | None:
     else:
         objects += (_name_target(target, "unit") for target in script.targets)
         objects += list_objects(posixpath.basename(command.split()[0]))
-    objects += list_subsystems(" ".join((command, *(effect.target for effect in effects))))
-    return Candidate(change, tuple(dict.fromkeys(objects)), _weigh(command, effects), effects=effects)
+    objects += _list_accounts(command)
+    objects += list_subsystems("\n".join((command, *(f"effect:{one.kind} {one.target}" for one in effects))))
+    return Candidate(change, tuple(dict.fromkeys(objects)), weigh_command(command, effects), effects=effects)
 
 
-def _weigh(command: str, effects: Sequence[Change]) -> float:
-    if not effects and is_command_of_kind(command, "changes_unit"):
-        return MINOR  # a start or a reload only applies earlier changes
-    if not effects:
-        return HARMLESS if is_command_of_kind(f"{command} ", "leaves_storage_unchanged") else UNKNOWN_EFFECT
-    if all(effect.is_comment for effect in effects):
-        return HARMLESS
-    return MINOR if all(effect.kind in ("created", "reloaded") for effect in effects) else USUAL
+def _list_accounts(command: str) -> list[NamedObject]:
+    """Return the users and groups whose properties or limits a command changes."""
+    names = [name for arguments in ACCOUNT_TOOL.findall(command) for name in ACCOUNT_NAME.findall(arguments)]
+    names += LIMITED_ACCOUNT.findall(command)
+    return [NamedObject("user", name) for name in names if not is_general(name)]
 
 
 def _list_affected(effects: Sequence[Change]) -> Iterator[NamedObject]:
     for effect in effects:
         if effect.target != ANY:
             yield _name_target(effect.target, KIND_BY_EFFECT.get(effect.kind, "name"))
+        yield from (NamedObject("unit", unit) for unit in UNIT_FILE.findall(effect.target))
         for text in (effect.detail, effect.old, effect.new):
             yield from list_objects(text)
 

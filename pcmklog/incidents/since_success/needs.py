@@ -4,23 +4,20 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
-from functools import cache
-from typing import NamedTuple
 
-from pcmklog import packaged
 from pcmklog.incidents.failures import footprints
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.leads.objects import NamedObject, ObjectKind, find_stem, is_general, list_objects
 from pcmklog.incidents.leads.relations import list_needed
+from pcmklog.incidents.since_success import surroundings
 from pcmklog.incidents.since_success.success import FENCING
 from pcmklog.incidents.since_success.value import Failed, Link, LinkKind
 from pcmklog.parsers.cib.model import Cib, Resource
 from pcmklog.parsers.software.facts import list_port_units
-from pcmklog.state.host.peers.peer_files import read_etc_files
+from pcmklog.state.placement.reasons import Reason
 from pcmklog.store import Store
-from pcmklog.table_keys import read_records
 
-MAX_DEPENDENCIES, MAX_CONFIGURED = 12, 200
+MAX_DEPENDENCIES = 12
 LINK_BY_PART: dict[str, LinkKind] = {
     "agent": "agent", "parameter": "parameter", "data": "parameter", "interface": "parameter", "unit": "unit",
     "unit file": "unit", "configured": "configured",
@@ -31,22 +28,7 @@ KIND_BY_PART: dict[str, ObjectKind] = {
     "account": "user",
     "interface": "interface",
 }
-VALUE_KINDS = ("path", "address", "subnet", "host", "port", "interface", "user")  # of the objects in a configuration
 SECRET = re.compile(r"(?i)pass|secret|token|key$")
-
-
-class Subsystem(NamedTuple):
-    """An entry of `subsystems.toml`."""
-
-    name: str
-    failures: str
-    changes: str
-
-
-@cache
-def load_subsystems() -> list[Subsystem]:
-    """Return the entries of `subsystems.toml`."""
-    return read_records(Subsystem, packaged.table(__package__, "subsystems.toml"), "subsystem", "subsystems.toml")
 
 
 def link_text(kind: LinkKind, text: str, owner: str = "") -> list[Link]:
@@ -83,6 +65,10 @@ def list_needs(store: Store, failed: Failed, cib: Cib | None) -> list[Link]:
     links = [link for resource in resources for link in _link_resource(store, resource, failed.node)]
     names = [resource.id for resource in resources] or [failed.resource]
     links += (Link("software", NamedObject("resource", name), name) for name in names)
+    units = {link.needed.name for link in links if link.needed and (link.kind, link.needed.kind) == ("unit", "unit")}
+    if units and failed.operation == "monitor":
+        links += surroundings.link_companions(store, failed, units)
+    links += surroundings.link_accounts(store, failed)
     for resource in list_dependencies(failed, cib):
         own = (link for link in _link_resource(store, resource, failed.node) if link.kind != "agent")
         links += (link._replace(kind="dependency") for link in own)
@@ -111,7 +97,10 @@ def _link_daemon(store: Store, failed: Failed) -> Iterator[Link]:
     daemons = footprints.load_footprints()["daemon"]
     for unit in dict.fromkeys((failed.resource, "corosync")):  # every other daemon needs Corosync
         title = daemons[unit]["title"]
-        links = [_link_need(need, title) for need in footprints.list_daemon_needs(store, unit, failed.node)]
+        needs = [*footprints.list_daemon_needs(store, unit, failed.node)]
+        links = [_link_need(need, title) for need in needs]
+        unit_files = [need.name for need in needs if need.part == "unit file"]
+        yield from surroundings.link_files(store, failed.node, unit_files, title)
         libraries = (name for name in daemons[unit].get("libraries", "").split("|") if name.isidentifier())
         links += (Link("software", NamedObject("library", f"lib{name}"), title) for name in libraries)
         yield from (link if unit == failed.resource else link._replace(kind="dependency") for link in links)
@@ -131,9 +120,12 @@ def _link_resource(store: Store, resource: Resource, node: str) -> Iterator[Link
     yield from (Link("software", NamedObject("unit", unit), resource.id) for unit in software.units)
     yield from (Link("software", NamedObject("port", port), resource.id) for port in software.ports)
     yield from (Link("software", NamedObject("name", tool), resource.id) for tool in software.tools)
-    if account := footprints.find_account(resource):
-        yield Link("software", NamedObject("user", account), resource.id)
-    yield from _link_configuration(store, resource, node, needs)
+    accounts = (footprints.find_account(resource), *software.usual_accounts)
+    yield from (Link("software", NamedObject("user", name), resource.id) for name in accounts if name)
+    places = [need.name for need in needs if need.part in ("parameter", "unit file", "own")]
+    configuration = [*footprints.fill_paths(resource, software.configuration)]
+    yield from (Link("software", NamedObject("path", path), resource.id) for path in configuration)
+    yield from surroundings.link_files(store, node, [*places, *configuration], resource.id)
 
 
 def _link_need(need: footprints.Need, owner: str) -> Link:
@@ -153,24 +145,9 @@ def _link_parameters(resource: Resource) -> Iterator[Link]:
         yield from (Link("parameter", one, resource.id, name) for one in found)
 
 
-def _link_configuration(
-    store: Store, resource: Resource, node: str, needs: Iterable[footprints.Need]
-) -> Iterator[Link]:
-    """Yield the objects in the collected files that the parameters and the unit of a resource point to."""
-    places = {need.name for need in needs if need.part in ("parameter", "unit file")}
-    files = read_etc_files(store, node, lambda path: path in places or path.rpartition("/")[0] in places)
-    for path, lines in files.items():
-        found = (one for line in lines[:MAX_CONFIGURED] for one in list_objects(line.text))
-        yield from (Link("configured", one, resource.id, path) for one in found if one.kind in VALUE_KINDS)
-
-
-def link_subsystems(signs: Iterable[str]) -> list[Link]:
-    """Return the subsystems that the errors or the kind of a failure point to."""
-    text = "\n".join(signs)
-    matching = (one for one in load_subsystems() if re.search(one.failures, text, re.IGNORECASE))
-    return [Link("subsystem", NamedObject("subsystem", one.name)) for one in matching]
-
-
-def list_subsystems(change: str) -> list[NamedObject]:
-    """Return the subsystems that a change touches."""
-    return [NamedObject("subsystem", one.name) for one in load_subsystems() if re.search(one.changes, change)]
+def link_placement(reasons: Iterable[Reason]) -> Iterator[Link]:
+    """Yield the tickets, attributes, options and constraints that kept a resource from running."""
+    for reason in reasons:
+        names = (reason.subject, *reason.attributes, *reason.ids, reason.kind)
+        specific = (name for name in names if name and name not in (reason.resource, reason.node))
+        yield from (Link("placement", NamedObject("cluster word", name), reason.resource) for name in specific)

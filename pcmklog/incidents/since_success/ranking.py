@@ -9,31 +9,43 @@ from math import inf, log2
 from typing import NamedTuple
 
 from pcmklog.incidents.leads.objects import SAME_NAME, NamedObject, list_match_keys, rate_match
-from pcmklog.incidents.since_success.candidates import HARMLESS, WORKLOAD, Candidate
+from pcmklog.incidents.since_success.candidates import WORKLOAD, Candidate
+from pcmklog.incidents.since_success.subsystems import is_narrow
 from pcmklog.incidents.since_success.value import (
     ClusterConfigured,
+    FileModified,
     Link,
     LinkKind,
     PackageChanged,
     RankedChange,
+    Strength,
 )
+from pcmklog.incidents.since_success.weights import HARMLESS, UNKNOWN_EFFECT
 from pcmklog.state.history.change import is_within
 from pcmklog.state.history.changes import ChangeHistory
 
 POINTS: Mapping[LinkKind, float] = {
     "error": 10.0, "earlier error": 10.0, "parameter": 8.0, "unit": 8.0, "port": 8.0, "agent": 7.0,
-    "software": 7.0, "configured": 6.5, "difference": 6.0, "dependency": 5.0, "subsystem": 4.0,
+    "software": 7.0, "configured": 7.0, "difference": 6.0, "dependency": 5.0, "account": 8.0, "companion": 8.0,
+    "symlink": 9.0, "placement": 10.0, "error class": 7.0, "subsystem": 4.5,
 }  # fmt: skip
-FOR_WORD = 0.6  # the share that is left if either object is a mere word
+CLASS_LINKS = ("error class", "subsystem")
+INDIRECT_LINKS = ("software", "difference", "dependency")  # these are strong only if the class of the error agrees
+FOR_WORD = 0.55  # the share that is left if either object is a mere word
+FOR_AGREEMENT = 0.7  # the share with which the weaker of a shared object and a matching class counts
+OF_OTHER_CLASS = 0.55  # the share of a change that seldom causes this class of error
+UNLINKED, FOR_WHOLE_NODE = 1.2, 1.3  # the points of an unlinked change; their factor if it can affect any program
+LEAST_STRONG = 6.0
 FOR_FURTHER_LINK = 0.2  # the share with which the best link of each other kind counts
 PER_SHARER = 0.15  # by which an object counts less for each doubling of the changes that share it
 LEAST_LINK = 3.0
 BEFORE_SUCCESS, UNDONE, UNDATED, ON_PEER, ROUTINE = 0.75, 0.6, 0.9, 0.6, 0.6  # the shares that are left
 ON_SEVERAL = 0.7  # the share of an unlinked change that was also made on other nodes
+INSTALLATION = 0.6  # the share of a modification time before the last success, which is often that of the setup
 MAX_REPEATS = 4  # of a change on one node; more are routine
 RECENCY, HALF_RECENCY_S = 1.0, 600.0
 REACHING_LINKS = ("error", "earlier error", "difference")
-MAX_CHANGES, MAX_UNLINKED, MAX_CHECKED = 5, 3, 20
+MAX_CHANGES, MAX_UNLINKED, MAX_UNLINKED_WITH_LINKED, MAX_CHECKED = 5, 3, 2, 20
 MAX_CANDIDATES = 10_000  # different changes that are compared; the latest are kept
 
 
@@ -55,6 +67,7 @@ class Linker:
             if link.needed and link.needed.name.lower() not in names:
                 distinct.setdefault((link.kind, link.needed), link)
         self._links = [*distinct.values()]
+        self.has_error_class = any(link.kind == "error class" for link in self._links)
         self._places: dict[str, list[int]] = {}
         for place, (_, needed) in enumerate(distinct):
             for key in list_match_keys(needed):
@@ -62,11 +75,12 @@ class Linker:
         self._known: dict[NamedObject, list[Match]] = {}
 
     def match(self, objects: Iterable[NamedObject]) -> list[Match]:
-        """Return the best match of each kind of link, the best first."""
-        best: dict[LinkKind, Match] = {}
+        """Return the best match of each kind of link and of each subsystem, the best first."""
+        best: dict[object, Match] = {}
         for match in (match for one in objects for match in self._match_object(one)):
-            if match.link.kind not in best or match.points > best[match.link.kind].points:
-                best[match.link.kind] = match
+            key = match.link if match.link.kind in CLASS_LINKS else match.link.kind
+            if key not in best or match.points > best[key].points:
+                best[key] = match
         return sorted(best.values(), key=lambda match: -match.points)
 
     def _match_object(self, changed: NamedObject) -> list[Match]:
@@ -74,8 +88,13 @@ class Linker:
             places = {place for key in list_match_keys(changed) for place in self._places.get(key, ())}
             links = (self._links[place] for place in sorted(places))
             matches = (Match(_rate_link(changed, link), changed, link) for link in links)
-            self._known[changed] = [match for match in matches if match.points >= LEAST_LINK]
+            self._known[changed] = [match for match in matches if _is_worth_keeping(match)]
         return self._known[changed]
+
+
+def _is_worth_keeping(match: Match) -> bool:
+    """A weak match of a class is kept because it can still strengthen a shared object."""
+    return match.points > 0 if match.link.kind in CLASS_LINKS else match.points >= LEAST_LINK
 
 
 def _rate_link(changed: NamedObject, link: Link) -> float:
@@ -113,6 +132,8 @@ class _Rated(NamedTuple):
     points: float
     change: RankedChange
     candidate: Candidate
+    is_convincing: bool = False  # its link is strong if it keeps enough points
+    is_late: bool = False  # it was made after the failure
 
 
 def rank_changes(candidates: Iterable[Candidate], linker: Linker, scope: Scope) -> tuple[list[RankedChange], int]:
@@ -121,44 +142,97 @@ def rank_changes(candidates: Iterable[Candidate], linker: Linker, scope: Scope) 
     for candidate in sorted(candidates, key=lambda one: one.change.at or -inf):
         groups[candidate.change.act] = [*groups.pop(candidate.change.act, ())[-2 * MAX_REPEATS :], candidate]
     rated = [one for group in [*groups.values()][-MAX_CANDIDATES:] if (one := _rate(group, linker, scope))]
-    sharers = Counter(one.change.link.needed for one in rated)
-    rated = sorted((_weigh_rarity(one, sharers[one.change.link.needed]) for one in rated), key=_order)
+    sharers = Counter(map(_get_sharing_key, rated))
+    rated = sorted((_weigh_rarity(one, sharers[_get_sharing_key(one)]) for one in rated), key=_order)
     best = sorted((_weigh_undoing(one, scope) for one in rated[:MAX_CHECKED]), key=_order)
     chosen = _choose(best)
-    return chosen, sum(not one.change.is_before_success for one in rated if one.change not in chosen)
+    listed = {one.change for one in chosen}
+    changes = [replace(one.change, strength=_find_strength(one)) for one in chosen]
+    return changes, sum(not one.change.is_before_success for one in rated if one.change not in listed)
+
+
+def _get_sharing_key(rated: _Rated) -> object:
+    change = rated.change
+    return change.link.needed if change.is_linked else change.shared
 
 
 def _order(rated: _Rated) -> tuple[bool, float]:
-    return rated.change.link.kind == "none", -rated.points
+    return rated.is_late, -rated.points
+
+
+def _find_strength(rated: _Rated) -> Strength:
+    if rated.change.link.kind == "none":
+        return "none"
+    return "strong" if rated.is_convincing and not rated.is_late and rated.points >= LEAST_STRONG else "weak"
 
 
 def _rate(repeats: Sequence[Candidate], linker: Linker, scope: Scope) -> _Rated | None:
-    """Rate the last occurrence of a change on a failed node, or else on any; None if it is out of scope."""
-    own = [one for one in repeats if one.change.node in scope.bounds]
-    candidate = (own or repeats)[-1]
-    change, matches = candidate.change, linker.match(candidate.objects)
-    share = _weigh_place(candidate, matches, scope) * _weigh_time(change, matches, scope)
+    """Rate the last occurrence of a change on the first failed node that has one; None if it is out of scope."""
+    last = {one.change.node: one for one in repeats}
+    candidate = next((last[node] for node in scope.bounds if node in last), repeats[-1])
+    change, matches = candidate.change, _select_matches(candidate, linker)
+    share = _weigh_place(candidate, matches, scope) * _weigh_time(candidate, matches, scope)
     if not share or not (matches or _is_listed_unlinked(candidate, scope)):
         return None
     is_routine = max(Counter(one.change.node for one in repeats).values()) > MAX_REPEATS
-    share *= candidate.weight * (ROUTINE if is_routine else 1.0)
-    others = sorted({one.change.node for one in repeats if one.change.node} - {change.node})
+    others = sorted(node for node in last if node and node != change.node)
     if others and candidate.needs_link and matches[0].shared == WORKLOAD:  # what runs everywhere is routine
         return None
     change = replace(change, other_nodes=tuple(others), is_before_success=_is_before_success(change, scope))
-    recency = 0.0 if change.at is None else RECENCY / (1 + max(scope.at - change.at, 0.0) / HALF_RECENCY_S)
+    rated = _rate_matches(candidate._replace(change=change), matches, linker, scope)
+    if not rated.change.is_linked and not scope.bounds.keys() >= set(others):
+        share *= ON_SEVERAL
+    return rated._replace(points=rated.points * share * (ROUTINE if is_routine else 1.0))
+
+
+def _select_matches(candidate: Candidate, linker: Linker) -> list[Match]:
+    """Return the matches of a change; none if it only touches some unrelated part of a subsystem."""
+    matches = linker.match(candidate.objects)
+    is_only_part = all(match.shared.kind == "subsystem part" for match in matches)
+    if matches and is_only_part and (candidate.needs_link or matches[0].points < LEAST_LINK):
+        return []
+    return matches
+
+
+def _rate_matches(candidate: Candidate, matches: Sequence[Match], linker: Linker, scope: Scope) -> _Rated:
+    """Rate a change by its shared objects, by its class, and by how likely it is to break anything."""
+    change, weight = candidate.change, candidate.weight
+    age = inf if change.at is None else scope.at - change.at
+    recency, is_late = RECENCY / (1 + max(age, 0.0) / HALF_RECENCY_S), age < 0
     if not matches:
-        return _Rated(share * (ON_SEVERAL if others else 1.0) * (1 + recency), change, candidate)
-    best, *further = matches
+        reach = FOR_WHOLE_NODE if any(one.kind == "subsystem" for one in candidate.objects) else 1.0
+        return _Rated(weight * reach * (UNLINKED + recency), change, candidate, is_late=is_late)
+    objects = [match for match in matches if match.link.kind not in CLASS_LINKS]
+    classes = [match for match in matches if match.link.kind in CLASS_LINKS]
+    best = (objects or classes)[0]
+    if _is_in_error(best):  # even a backup or an empty file matters if the error is about it
+        weight = max(weight, UNKNOWN_EFFECT)
+    elif linker.has_error_class and not classes and is_narrow(candidate.objects):
+        weight *= OF_OTHER_CLASS
+    weaker, stronger = sorted((_add_points(objects), _add_points(classes)))
     link = best.link._replace(kind="definition") if isinstance(change.act, ClusterConfigured) else best.link
-    points = best.points + FOR_FURTHER_LINK * sum(match.points for match in further) + recency
-    return _Rated(share * points, replace(change, shared=best.shared, link=link), candidate)
+    is_direct = bool(objects) and (bool(classes) or link.kind not in INDIRECT_LINKS)
+    return _Rated(
+        weight * (stronger + FOR_AGREEMENT * weaker + recency),
+        replace(change, shared=best.shared, link=link),
+        candidate,
+        is_convincing=is_direct and weight >= UNKNOWN_EFFECT and best.shared.kind != "word",
+        is_late=is_late,
+    )
+
+
+def _add_points(matches: Sequence[Match]) -> float:
+    return sum(match.points * (FOR_FURTHER_LINK if place else 1.0) for place, match in enumerate(matches))
+
+
+def _is_in_error(match: Match) -> bool:
+    return match.link.kind == "error" and match.shared.kind == "path" and match.shared == match.link.needed
 
 
 def _weigh_place(candidate: Candidate, matches: Sequence[Match], scope: Scope) -> float:
     """A change on another node counts only if its effect can reach the failed node."""
     change = candidate.change
-    if change.node is None or change.node in scope.bounds or isinstance(change.act, ClusterConfigured):
+    if change.node is None or change.node in scope.bounds or candidate.is_cluster_wide:
         return 1.0
     paths = [match.shared.name for match in matches if match.shared.kind == "path"]
     if any(is_within(path, directory) for path in paths for directory in scope.shared_directories):
@@ -175,22 +249,25 @@ def _is_before_success(change: RankedChange, scope: Scope) -> bool:
     return change.at is not None and change.at < bound
 
 
-def _weigh_time(change: RankedChange, matches: Sequence[Match], scope: Scope) -> float:
+def _weigh_time(candidate: Candidate, matches: Sequence[Match], scope: Scope) -> float:
+    change = candidate.change
     if change.at is None:
         return UNDATED
     if not _is_before_success(change, scope):
         return 1.0
     is_cleared = change.node in scope.cleared or scope.cleared.issuperset(scope.bounds)
-    if is_cleared or not matches or isinstance(change.act, ClusterConfigured):
+    is_unrelated = all(match.shared.kind == "subsystem part" for match in matches)
+    if (is_cleared and not candidate.is_deferred) or is_unrelated or isinstance(change.act, ClusterConfigured):
         return 0.0
-    return BEFORE_SUCCESS
+    is_only_modified = isinstance(change.act, FileModified) and not change.tool
+    return BEFORE_SUCCESS * (INSTALLATION if is_only_modified else 1.0)
 
 
 def _is_listed_unlinked(candidate: Candidate, scope: Scope) -> bool:
     """Return whether a change is listed for being recent; not if it concerns what failed in another incident."""
     if candidate.needs_link or not scope.lists_unlinked:
         return False
-    return not scope.other_failures.match(candidate.objects)
+    return not _select_matches(candidate, scope.other_failures)
 
 
 def _weigh_rarity(rated: _Rated, sharers: int) -> _Rated:
@@ -208,10 +285,15 @@ def _weigh_undoing(rated: _Rated, scope: Scope) -> _Rated:
     return rated._replace(points=rated.points * UNDONE) if is_undone else rated
 
 
-def _choose(ranked: Sequence[_Rated]) -> list[RankedChange]:
+def _choose(ranked: Sequence[_Rated]) -> list[_Rated]:
     """Keep the linked changes and a few others; one unlinked package stands for a whole update."""
     packages = [one for one in ranked if one.change.link.kind == "none" and isinstance(one.change.act, PackageChanged)]
-    changes = [one.change for one in ranked if one not in packages[1:]]
-    unlinked = [change for change in changes if not change.is_linked]
-    surplus = unlinked[MAX_UNLINKED - (unlinked != changes) :]
-    return [change for change in changes if change not in surplus][:MAX_CHANGES]
+    kept = [one for one in ranked if one not in packages[1:]]
+    unlinked = [one for one in kept if not _is_related(one.change)]
+    surplus = unlinked[MAX_UNLINKED if unlinked == kept else MAX_UNLINKED_WITH_LINKED :]
+    return [one for one in kept if one not in surplus][:MAX_CHANGES]
+
+
+def _is_related(change: RankedChange) -> bool:
+    is_of_whole_class = change.shared is not None and change.shared.kind == "subsystem"
+    return change.is_linked or (change.link.kind == "error class" and is_of_whole_class)

@@ -8,14 +8,23 @@ from math import inf
 from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.failures.footprints import list_mounts
 from pcmklog.incidents.failures.subjects import is_operation
+from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.leads.collect import find_leads
-from pcmklog.incidents.since_success import errors, needs
-from pcmklog.incidents.since_success.candidates import list_candidates
+from pcmklog.incidents.since_success import errors, needs, surroundings
+from pcmklog.incidents.since_success.candidates import Candidate, list_candidates
 from pcmklog.incidents.since_success.differences import link_differences, select_differences
 from pcmklog.incidents.since_success.ranking import Linker, Scope, rank_changes
-from pcmklog.incidents.since_success.success import FENCING, find_last_success, list_failures, states_mechanism
+from pcmklog.incidents.since_success.subsystems import link_subsystems
+from pcmklog.incidents.since_success.success import (
+    FENCING,
+    PLACEMENT,
+    find_last_success,
+    list_failures,
+    list_placement_reasons,
+    states_mechanism,
+)
 from pcmklog.incidents.since_success.value import Failed, LastSuccess, Link, PackageChanged, RankedChange, SinceSuccess
 from pcmklog.model import Finding
 from pcmklog.parsers.cib.model import Cib
@@ -39,6 +48,8 @@ def find_since_success(
         return None
     failed, nodes = failures[0], [one.node for one in failures]
     candidates = list_candidates(store, nodes, failed.at + SLACK_S)
+    if failed.operation == PLACEMENT:
+        return _find_for_placement(store, report, failed, candidates, findings)
     leads = find_leads(store, report.incident, findings, incidents)
     if leads is None:
         return None
@@ -53,6 +64,7 @@ def find_since_success(
     links = [link for message in messages for link in needs.link_error(message)]
     links += (link for one in earlier for link in needs.link_text("earlier error", one.message, one.program))
     links = needs.merge_links(links, _list_standing_links(store, failed, cib, [report.root.title, *messages]))
+    links += surroundings.resolve_symlinks([*links], (effect for one in candidates for effect in one.effects))
     hosts = [row.name for row in store.table("node")]
     differences = select_differences(leads.differs, Linker(links, hosts), report.read_line)
 
@@ -84,11 +96,26 @@ def find_since_success(
     )
 
 
+def _find_for_placement(
+    store: Store, report: IncidentReport, failed: Failed, candidates: Sequence[Candidate], findings: Sequence[Finding]
+) -> SinceSuccess | None:
+    """Return the changes that concern the reason why a resource could not run, unless the report already cites them."""
+    reasons = list_placement_reasons(report)
+    attributes = (name for reason in reasons for name in reason.attributes)
+    linker = Linker([*needs.link_placement(reasons), *link_subsystems(attributes)])
+    cited = [claim.at for claim in report.list_reasons() if isinstance(claim, ACTS) and claim.at]
+    uncited = (one for one in candidates if all(abs((one.change.at or 0.0) - at) > SLACK_S for at in cited))
+    success = find_last_success(store, failed, findings)
+    scope = Scope(at=failed.at, bounds={failed.node: success.at if success else -inf}, lists_unlinked=False)
+    changes, _ = rank_changes(uncited, linker, scope)
+    return SinceSuccess(failed=failed, success=success, changes=tuple(changes)) if changes else None
+
+
 def _list_standing_links(store: Store, failed: Failed, cib: Cib | None, messages: Sequence[str]) -> list[Link]:
     """Return the links to what the failed resource or daemon needs, and to the subsystems that the failure involves."""
     provided = (resource.software.provides for resource in needs.list_failed_resources(failed, cib))
     signs = [failed.kind, failed.operation, *provided, *messages]
-    return [*needs.list_needs(store, failed, cib), *needs.link_subsystems(signs)]
+    return [*needs.list_needs(store, failed, cib), *link_subsystems(signs)]
 
 
 def _list_quotes(report: IncidentReport) -> Iterator[str]:

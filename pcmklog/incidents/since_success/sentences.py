@@ -8,7 +8,9 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog import packaged
 from pcmklog.incidents.failures.footprints import load_footprints
+from pcmklog.incidents.leads.objects import WIDE_PARENT, rate_match
 from pcmklog.incidents.since_success import value
+from pcmklog.incidents.since_success.success import PLACEMENT
 from pcmklog.incidents.since_success.value import RankedChange, SinceSuccess
 from pcmklog.words import clock, fill_placeholders, join_first, listing
 
@@ -60,7 +62,7 @@ def describe_opening(since: SinceSuccess) -> Iterator[Statement]:
     failed, success = since.failed, since.success
     daemon = load_footprints()["daemon"].get(failed.resource, {}).get("title", "")
     names = {"resource": failed.resource, "daemon": daemon}
-    if success is None or since.is_success_on_peer:
+    if failed.operation != PLACEMENT and (success is None or since.is_success_on_peer):
         key = "no-fencing" if failed.operation == "fencing" else f"no-{failed.kind}"
         operation = "start" if failed.operation in ("monitor", "probe") else failed.operation
         yield Statement((_make_sentence("opening", key, node=failed.node, operation=operation, **names),))
@@ -133,7 +135,9 @@ def describe_link(since: SinceSuccess, change: RankedChange) -> Sentence:
         return _make_sentence("link", "none")
     base = link.kind.replace(" ", "-")
     is_near = shared.name != link.needed.name and {shared.kind, link.needed.kind} != {"path"}
-    keys = (f"{base}-near" if is_near else "", f"{base}-{link.needed.kind}", base)
+    is_beside = shared.kind == link.needed.kind == "path" and rate_match(shared, link.needed) < WIDE_PARENT
+    variant = "beside" if is_beside else "near" if is_near else ""
+    keys = (f"{base}-{variant}", f"{base}-{link.needed.kind}", base)
     key = next(key for key in keys if key in load_sentences()["link"])
     values = {"needed": link.needed.name, "shared": shared.name, "owner": link.owner, "source": link.source}
     return _make_sentence("link", key, resource=since.failed.resource, **values)

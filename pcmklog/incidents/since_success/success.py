@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from math import inf
 
 from pcmklog.incidents.claims.concluded import Concluded
-from pcmklog.incidents.claims.observed import Found, ProgramLogged, RuleStates
+from pcmklog.incidents.claims.observed import Found, NoPlace, ProgramLogged, RuleStates
 from pcmklog.incidents.failures.footprints import load_footprints
 from pcmklog.incidents.failures.subjects import ATTRIBUTE, is_operation
 from pcmklog.incidents.failures.successes import list_daemon_successes, list_joins, list_operation_successes
@@ -19,11 +19,13 @@ from pcmklog.parsers.daemons import get_family
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.placement.history import list_inputs
+from pcmklog.state.placement.reasons import Reason
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.places import read_service_history
 from pcmklog.store import Store
 
 FENCING = "fencing"  # the operation of a fence device; its `resource` is the target
+PLACEMENT = "placement"  # stands for the start that the scheduler did not allow
 MAX_INPUTS = 12  # scheduler inputs that are searched for a success from before the logs
 RECORDED_OPERATION = compile_lazily(r"<lrm_rsc_op\s([^>]*)>")
 SAME_EVENT_S = 0.001
@@ -42,6 +44,8 @@ def list_failures(store: Store, report: IncidentReport) -> list[Failed]:
     main = main or [one for one in others if one.kind == "operation"]
     if not main and not states_mechanism(report):
         main = _identify_other_fault(report.root)
+    if not main and (reasons := list_placement_reasons(report)):
+        main = _identify_blocked(report.root, reasons[0])
     failures = [*main, *others]
     if not failures:
         return []
@@ -50,6 +54,18 @@ def list_failures(store: Store, report: IncidentReport) -> list[Failed]:
         if (failure.kind, failure.resource) == (failures[0].kind, failures[0].resource):
             by_node.setdefault(failure.node, failure)
     return [*by_node.values()]
+
+
+def list_placement_reasons(report: IncidentReport) -> list[Reason]:
+    """Return the reasons in the CIB that the report states as the cause."""
+    return [claim.reason for claim in report.select_graded("cause") if isinstance(claim, NoPlace)]
+
+
+def _identify_blocked(finding: Finding, reason: Reason) -> list[Failed]:
+    node = reason.node or finding.node or next(iter(finding.nodes), "")
+    if finding.at is None or finding.severity == "info":
+        return []
+    return [Failed("operation", strip_instance(reason.resource), PLACEMENT, node, finding.at)]
 
 
 def states_mechanism(report: IncidentReport) -> bool:
@@ -91,10 +107,12 @@ def _identify_other_fault(finding: Finding) -> list[Failed]:
 
 
 def find_last_success(store: Store, failed: Failed, findings: Sequence[Finding]) -> LastSuccess | None:
-    """Return the last success of the same kind on the failed node, or else on a peer."""
+    """Return the last success of the same kind on the failed node, or else on a peer, or else the last start."""
     earlier = [one for one in _list_logged(store, failed, findings) if -inf < one.at < failed.at]
     if failed.kind == "operation" and not any(one.node == failed.node for one in earlier):
         earlier += (one for one in _list_recorded(store, failed) if _precedes_logged(one, earlier))
+    if not earlier and failed.kind == "operation" and failed.operation in ("stop", "promote", "demote"):
+        return find_last_success(store, failed._replace(operation="start"), findings)
     own = [one for one in earlier if one.node == failed.node]
     return max(own or earlier, key=lambda one: one.at, default=None)
 
@@ -106,7 +124,7 @@ def _precedes_logged(recorded: LastSuccess, logged: Sequence[LastSuccess]) -> bo
 
 def _choose_operation(failed: Failed) -> str:
     """Only the first run of a monitor is logged, so the start is the last logged success before a failed monitor."""
-    return "start" if failed.operation in ("monitor", "probe") else failed.operation
+    return "start" if failed.operation in ("monitor", "probe", PLACEMENT) else failed.operation
 
 
 def _list_logged(store: Store, failed: Failed, findings: Sequence[Finding]) -> Iterator[LastSuccess]:

@@ -11,8 +11,9 @@ if TYPE_CHECKING:
 
 LinkKind = Literal[
     "error", "earlier error", "agent", "parameter", "unit", "software", "configured", "dependency", "difference",
-    "port", "definition", "subsystem", "none",
+    "port", "definition", "account", "companion", "symlink", "placement", "error class", "subsystem", "none",
 ]  # fmt: skip
+Strength = Literal["strong", "weak", "none"]
 
 
 class Failed(NamedTuple):
@@ -121,13 +122,14 @@ class RankedChange:
     proof: Line
     shared: NamedObject | None = None
     link: Link = NO_LINK
+    strength: Strength = "none"  # a strong link is worth mentioning next to the root cause
     other_nodes: tuple[str, ...] = ()  # on which the same change was made
     is_before_success: bool = False  # it is listed because that success does not clear it
 
     @property
     def is_linked(self) -> bool:
         """Whether it shares an object with the failure, rather than being only recent or in the same subsystem."""
-        return self.link.kind not in ("subsystem", "none")
+        return self.link.kind not in ("error class", "subsystem", "none")
 
 
 class Difference(NamedTuple):

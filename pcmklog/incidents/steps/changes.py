@@ -15,7 +15,7 @@ from pcmklog.store import Store
 def add_change_steps(store: Store, report: IncidentReport, actions: Sequence[Action]) -> list[Action]:
     """Return the actions with a warning against repeating the first change, and with a check of its object."""
     since = report.since_success
-    if since is None or report.select_graded("cause") or not since.changes or not since.changes[0].is_linked:
+    if since is None or report.select_graded("cause") or not since.changes or since.changes[0].strength != "strong":
         return [*actions]
     change = since.changes[0]
     values = _list_values(since, change)

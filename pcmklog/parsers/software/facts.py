@@ -40,6 +40,7 @@ class Software:
     units: Sequence[str] = ()
     ports: Mapping[str, Sequence[str]] = field(default_factory=dict)
     account: Mapping[str, str] = field(default_factory=dict)
+    usual_accounts: Sequence[str] = ()
     configuration: Sequence[str] = ()
     settings: Mapping[str, str] = field(default_factory=dict)
     login_rules: Sequence[str] = ()

@@ -45,9 +45,9 @@ def list_change_lines(case: Case) -> frozenset[tuple[str, int]]:
 
 
 def find_leading_change(case: Case) -> RankedChange | None:
-    """Return the most relevant change, if it shares an object with the failure."""
+    """Return the most relevant change, if its link to the failure is strong."""
     since = case.report.since_success
-    return since.changes[0] if since and since.changes and since.changes[0].is_linked else None
+    return since.changes[0] if since and since.changes and since.changes[0].strength == "strong" else None
 
 
 def describe_leading_change(case: Case, *, has_link: bool) -> Prose:

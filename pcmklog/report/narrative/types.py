@@ -70,7 +70,7 @@ class Narrative(TypedDict):
     is_established: bool
     cause: Prose  # or else the first failure
     error: Prose  # of that failure
-    leading_change: Prose  # the first of `changes`, if it shares an object with the failure
+    leading_change: Prose  # the first of `changes`, if its link to the failure is strong
     explanation: Prose
     changes: ChangeList | None
     evidence: list[Prose]

@@ -136,6 +136,8 @@ class ChangeHistory:
 
 def undoes(later: Change, change: Change) -> bool:
     """Return whether a later change ends an earlier one on its node."""
+    if _supersedes(later, change):
+        return True
     if later.kind not in list_undoing_kinds(change.kind) or later.activity == change.activity or later.is_comment:
         return False
     if change.kind in ("removed", "moved"):  # whatever is put there needs the folder, and a copied folder may have it
@@ -150,6 +152,15 @@ def undoes(later: Change, change: Change) -> bool:
         return False
     is_wide = later.is_recursive or later.kind in ("removed", "mounted")
     return later.target == change.target or (is_wide and is_within(change.target, later.target))
+
+
+def _supersedes(later: Change, change: Change) -> bool:
+    """Return whether a later change took away the interface or account whose state an earlier one had set."""
+    if later.target != change.target or later.activity == change.activity:
+        return False
+    if later.kind == "account-removed":
+        return change.kind in ("account-locked", "password")
+    return (later.kind, later.detail) == ("network-changed", "gone") and change.kind == "link-down"
 
 
 def _ends_filter(later: Change, change: Change) -> bool:
