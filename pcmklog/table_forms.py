@@ -58,6 +58,7 @@ _REASON = "name pattern unless means parameter cause fix prevent is_likely sampl
 
 def _make_service_form(reason: Form) -> Keys:
     return Keys(
+        "usual_accounts "
         "agents names tools units configuration login_rules folders logs attributes optional service provider binary "
         "test parameter monitor_harm full_disk source is_infrastructure is_in_kernel needs_monitor provides log_path "
         "default_data without_effect",

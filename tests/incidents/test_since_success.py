@@ -6,10 +6,13 @@ from pcmklog import pipeline
 from pcmklog.analyze import analyze
 from pcmklog.incidents.leads.objects import NamedObject, list_objects, rate_match
 from pcmklog.incidents.since_success.candidates import Candidate
+from pcmklog.incidents.since_success.needs import link_placement
 from pcmklog.incidents.since_success.ranking import Linker, Scope, rank_changes
+from pcmklog.incidents.since_success.search import find_since_success
 from pcmklog.incidents.since_success.sentences import describe_act
 from pcmklog.incidents.since_success.value import CommandRan, Link, PackageChanged, RankedChange
 from pcmklog.model import Line
+from pcmklog.state.placement.reasons import Reason
 from tests.support.diagnosis import line, report_of, start
 
 ARCHIVE = Link("error", NamedObject("path", "/srv/archive/wal/0001"))
@@ -104,6 +107,105 @@ def test_the_linked_command_is_first_among_unrelated_and_reading_ones(tmp_path):
     assert (first.act, first.user, first.link.kind) == (CommandRan("reindex /srv/shop/data"), "ops", "parameter")
     assert [change.is_linked for change in since.changes] == [True, False, False]
     assert since.left_out == 10
+
+
+SITE_NOISE = (
+    "chmod 700 /etc/cron.weekly", "cp -a /srv/shop/data /srv/shop/data.bak", "touch /srv/shop/data/notes.txt",
+    "usermod -s /usr/sbin/nologin games", "dpkg -i /var/tmp/site-banner_1.0_all.deb", "rm -f /var/tmp/old.tgz",
+    "iptables -A INPUT -p tcp --dport 23 -j DROP", "ip route add 192.168.9.0/24 via 10.0.0.1", "apt-get clean",
+    "sed -i s/a/b/ /etc/ssh/sshd_config", "mount -t tmpfs tmpfs /media", "systemctl mask fstrim.timer",
+)  # fmt: skip
+DELAYED_FAULTS = (
+    ("tee /etc/ld.so.conf.d/vendor.conf", "symbol lookup error: undefined symbol: frob"),
+    ("pip3 install --upgrade frobnicate", "ImportError: cannot import name 'Knob' from 'frobnicate'"),
+    ("update-alternatives --set java /opt/jdk8/bin/java", "java.lang.UnsupportedClassVersionError: Main"),
+    ("sysctl -w net.ipv4.ip_nonlocal_bind=0", "bind failed: Cannot assign requested address"),
+    ("sysctl -w net.ipv6.conf.all.disable_ipv6=1", "cannot listen on [::1]:81: Cannot assign requested address"),
+    ("sysctl -w vm.overcommit_memory=2", "mmap failed: Cannot allocate memory"),
+    ("sysctl -w kernel.shmmax=1000", "shmget failed: Invalid argument"),
+    ("systemctl set-property system.slice TasksMax=20", "fork failed: Resource temporarily unavailable"),
+    ("tee /etc/security/limits.d/site.conf", "accept failed: Too many open files"),
+    ("update-crypto-policies --set FUTURE", "cannot load identity: ee key too small"),
+    ("update-ca-certificates --fresh", "certificate verify failed"),
+    ("date -s 2020-01-01", "certificate is not yet valid"),
+    ("iptables -P OUTPUT DROP", "cannot reach the license server: Connection timed out"),
+    ("iptables -A OUTPUT -p tcp --dport 5432 -j REJECT", "cannot connect to port 5432: Connection refused"),
+    ("sed -i /ledger/d /etc/hosts", "cannot look up backend: Name or service not known"),
+    ("tee /etc/resolv.conf", "Temporary failure in name resolution"),
+    ("sed -i /JAVA/d /etc/environment", "JAVA_HOME is not set"),
+    ("systemd-tmpfiles --remove", "cannot create /run/knob/lock: No such file or directory"),
+    ("setquota -u knob 10 10 0 0 /srv", "write failed: Disk quota exceeded"),
+    ("setenforce 1", "cannot open /opt/knob/key: Permission denied"),
+    ("aa-enforce /etc/apparmor.d/site", "cannot open /opt/knob/key: Permission denied"),
+    ("gpasswd -d knob keys", "cannot open /opt/vault/key: Permission denied"),
+    ("chmod 755 /tmp", "cannot create a temporary file: Permission denied"),
+    ("umount /opt/knob/share", "cannot open /opt/knob/current/a.db: No such file or directory"),
+    ("rm -r /opt/knob/releases/7", "cannot open /opt/knob/current/a.db: No such file or directory"),
+    ("chage -M 1 knob", "the password of user knob has expired"),
+    ("pam-auth-update --enable faillock", "su: Authentication failure"),
+    ("rmmod softdog", "cannot open the timer: No such device"),
+    ("a2dismod rewrite", "Invalid command 'RewriteEngine', perhaps misspelled"),
+    ("logrotate -f /etc/logrotate.d/knob", "cannot open /var/log/knob/audit.log: Permission denied"),
+)
+
+
+def rank_among_noise(tmp_path, commands, error):
+    """Return the listed commands, whether or not the diagnosis would already state one of them as the cause."""
+    lines = (sudo(200 + 20 * step, f"/usr/bin/{command}") for step, command in enumerate((*commands, *SITE_NOISE)))
+    report_of(tmp_path, *start(100, "ok"), *lines, *start(900, "error", f"widgetd[700]: fatal error: {error}"))
+    examined = pipeline.examine([tmp_path], jobs=1)
+    report = pipeline.explain(examined).reports[0]
+    return find_since_success(examined.store, report, examined.findings, [report.incident]).changes
+
+
+@pytest.mark.parametrize(("command", "error"), DELAYED_FAULTS)
+def test_the_change_that_can_cause_an_error_is_first(tmp_path, command, error):
+    assert [change.act[0] for change in rank_among_noise(tmp_path, [command], error)][:1] == [command]
+
+
+def test_a_backup_or_a_matching_class_alone_is_not_a_strong_link(tmp_path):
+    changes = rank_among_noise(tmp_path, [], "symbol lookup error: undefined symbol: frob")
+    assert changes[0].link.kind == "error class"
+    assert "strong" not in {change.strength for change in changes}
+
+
+def test_a_logged_symbolic_link_is_resolved(tmp_path):
+    commands = ["ln -s /mnt/pool/v7 /opt/knob", "mv /mnt/pool/v7 /mnt/pool/retired"]
+    changes = rank_among_noise(tmp_path, commands, "cannot open /opt/knob/a.db: No such file or directory")
+    assert (commands[1], "symlink", "strong") in [(one.act[0], one.link.kind, one.strength) for one in changes[:2]]
+
+
+def test_a_rename_supersedes_the_state_of_an_interface(tmp_path):
+    commands = ["ip link set eth1 down", "ip link set eth1 name lan0", "ip link set lan0 up"]
+    changes = rank_among_noise(tmp_path, commands, 'Device "eth1" does not exist')
+    assert [(one.act[0], one.strength) for one in changes[:2]] == [(commands[1], "strong"), (commands[0], "weak")]
+
+
+def test_the_account_to_which_an_agent_switches_is_an_object(tmp_path):
+    since = find_since(
+        tmp_path,
+        *start(100, "ok"),
+        sudo(200, "/usr/bin/chsh -s /bin/false knobadm"),
+        sudo(300, "/usr/bin/chsh -s /bin/false guest"),
+        *start(900, "error", "su[701]: (to knobadm) root on none"),
+    )
+    assert (since.changes[0].shared, since.changes[0].link.kind) == (NamedObject("user", "knobadm"), "account")
+
+
+def test_a_change_after_the_failure_is_last():
+    assert rank([candidate("useradd late", 1000.5), candidate("useradd early", 200)]) == [
+        "useradd early",
+        "useradd late",
+    ]
+
+
+def test_a_placement_reason_is_linked_to_the_command_that_mentions_it():
+    reason = Reason("ticket", "web", None, ("web-needs-site",), "", subject="site-a")
+    commands = [candidate(f"crm_ticket -r -t {name}", 200, "n2") for name in ("site-a", "site-b")]
+    words = [one._replace(objects=(NamedObject("cluster word", one.change.act.command[-6:]),)) for one in commands]
+    scope = Scope(at=1000.0, bounds={"n1": 100.0}, lists_unlinked=False)
+    changes, _ = rank_changes(words, Linker(link_placement([reason])), scope)
+    assert [(change.shared.name, change.strength) for change in changes] == [("site-a", "strong")]
 
 
 def test_a_repeated_error_leads_back_from_a_full_disk(tmp_path):

@@ -50,6 +50,7 @@ PACKAGING = compile_lazily(r"^(?:libapache2-|python3?-|php[\d.]*-|lib)|(?<=[a-z]
 SAME, PARENT, CHILD, SAME_NAME, SIBLING, SIMILAR_NAME, WIDE_PARENT = 1.0, 0.9, 0.85, 0.8, 0.55, 0.65, 0.5
 NEIGHBOUR = 0.45  # next to a parent directory, as the target of a symbolic link often is
 SAME_TREE = 0.4  # below the same specific directory
+NAMED_AFTER = 0.5  # as /etc/logrotate.d/shop is named after /var/log/shop
 PART = 0.5  # of a subsystem
 
 
@@ -132,8 +133,14 @@ def _rate_paths(changed: str, needed: str) -> float:
         return 0.0 if is_general(needed) else CHILD
     directory = posixpath.dirname(changed)
     if is_general(directory) or not is_within(needed, directory):
-        return 0.0 if set(list_directories(changed)).isdisjoint(list_directories(needed)) else SAME_TREE
+        return _rate_distant_paths(changed, needed)
     return SIBLING if directory == posixpath.dirname(needed) else NEIGHBOUR
+
+
+def _rate_distant_paths(changed: str, needed: str) -> float:
+    if not set(list_directories(changed)).isdisjoint(list_directories(needed)):
+        return SAME_TREE
+    return NAMED_AFTER if posixpath.basename(changed).removesuffix(".conf") in _list_path_stems(needed) else 0.0
 
 
 def _rate_names(changed: NamedObject, needed: NamedObject) -> float:

@@ -148,6 +148,6 @@ def _link_parameters(resource: Resource) -> Iterator[Link]:
 def link_placement(reasons: Iterable[Reason]) -> Iterator[Link]:
     """Yield the tickets, attributes, options and constraints that kept a resource from running."""
     for reason in reasons:
-        names = (reason.subject, *reason.attributes, *reason.ids, reason.kind)
+        names = (reason.subject, *reason.attributes, *reason.ids, "" if reason.subject else reason.kind)
         specific = (name for name in names if name and name not in (reason.resource, reason.node))
         yield from (Link("placement", NamedObject("cluster word", name), reason.resource) for name in specific)

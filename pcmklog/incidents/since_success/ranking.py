@@ -36,6 +36,7 @@ FOR_AGREEMENT = 0.7  # the share with which the weaker of a shared object and a 
 OF_OTHER_CLASS = 0.55  # the share of a change that seldom causes this class of error
 UNLINKED, FOR_WHOLE_NODE = 1.2, 1.3  # the points of an unlinked change; their factor if it can affect any program
 LEAST_STRONG = 6.0
+RESOLUTION_S = 1.0  # of the time of a failure; a strong link decides the order within that second
 FOR_FURTHER_LINK = 0.2  # the share with which the best link of each other kind counts
 PER_SHARER = 0.15  # by which an object counts less for each doubling of the changes that share it
 LEAST_LINK = 3.0
@@ -163,7 +164,7 @@ def _order(rated: _Rated) -> tuple[bool, float]:
 def _find_strength(rated: _Rated) -> Strength:
     if rated.change.link.kind == "none":
         return "none"
-    return "strong" if rated.is_convincing and not rated.is_late and rated.points >= LEAST_STRONG else "weak"
+    return "strong" if rated.is_convincing and rated.points >= LEAST_STRONG else "weak"
 
 
 def _rate(repeats: Sequence[Candidate], linker: Linker, scope: Scope) -> _Rated | None:
@@ -189,7 +190,8 @@ def _select_matches(candidate: Candidate, linker: Linker) -> list[Match]:
     """Return the matches of a change; none if it only touches some unrelated part of a subsystem."""
     matches = linker.match(candidate.objects)
     is_only_part = all(match.shared.kind == "subsystem part" for match in matches)
-    if matches and is_only_part and (candidate.needs_link or matches[0].points < LEAST_LINK):
+    is_unlikely = candidate.needs_link or candidate.weight < UNKNOWN_EFFECT
+    if matches and is_only_part and (is_unlikely or matches[0].points < LEAST_LINK):
         return []
     return matches
 
@@ -212,12 +214,13 @@ def _rate_matches(candidate: Candidate, matches: Sequence[Match], linker: Linker
     weaker, stronger = sorted((_add_points(objects), _add_points(classes)))
     link = best.link._replace(kind="definition") if isinstance(change.act, ClusterConfigured) else best.link
     is_direct = bool(objects) and (bool(classes) or link.kind not in INDIRECT_LINKS)
+    is_convincing = is_direct and weight >= UNKNOWN_EFFECT and best.shared.kind != "word"
     return _Rated(
         weight * (stronger + FOR_AGREEMENT * weaker + recency),
         replace(change, shared=best.shared, link=link),
         candidate,
-        is_convincing=is_direct and weight >= UNKNOWN_EFFECT and best.shared.kind != "word",
-        is_late=is_late,
+        is_convincing=is_convincing,
+        is_late=is_late and not (is_convincing and -age < RESOLUTION_S),
     )
 
 
@@ -267,7 +270,7 @@ def _is_listed_unlinked(candidate: Candidate, scope: Scope) -> bool:
     """Return whether a change is listed for being recent; not if it concerns what failed in another incident."""
     if candidate.needs_link or not scope.lists_unlinked:
         return False
-    return not _select_matches(candidate, scope.other_failures)
+    return all(match.link.kind in CLASS_LINKS for match in scope.other_failures.match(candidate.objects))
 
 
 def _weigh_rarity(rated: _Rated, sharers: int) -> _Rated:
@@ -277,12 +280,14 @@ def _weigh_rarity(rated: _Rated, sharers: int) -> _Rated:
 
 
 def _weigh_undoing(rated: _Rated, scope: Scope) -> _Rated:
-    """Lower a change that a later one took back before the failure."""
-    effects = rated.candidate.effects
-    if rated.change.at is None or not effects:
+    """Lower a change that a later one took back or superseded before the failure."""
+    at = rated.change.at
+    if at is None:
         return rated
-    is_undone = all(scope.history.find_end(effect).at < scope.at for effect in effects)
-    return rated._replace(points=rated.points * UNDONE) if is_undone else rated
+    effects = [one for one in scope.history.list_between(at, at) if one.activity.proof == rated.change.proof]
+    if effects and all(scope.history.find_end(effect).at < scope.at for effect in effects):
+        return rated._replace(points=rated.points * UNDONE, is_convincing=False)
+    return rated
 
 
 def _choose(ranked: Sequence[_Rated]) -> list[_Rated]:

@@ -106,7 +106,8 @@ def _find_for_placement(
     cited = [claim.at for claim in report.list_reasons() if isinstance(claim, ACTS) and claim.at]
     uncited = (one for one in candidates if all(abs((one.change.at or 0.0) - at) > SLACK_S for at in cited))
     success = find_last_success(store, failed, findings)
-    scope = Scope(at=failed.at, bounds={failed.node: success.at if success else -inf}, lists_unlinked=False)
+    bounds = {failed.node: success.at if success else -inf}
+    scope = Scope(at=failed.at, bounds=bounds, involves_peers=True, lists_unlinked=False)
     changes, _ = rank_changes(uncited, linker, scope)
     return SinceSuccess(failed=failed, success=success, changes=tuple(changes)) if changes else None
 
