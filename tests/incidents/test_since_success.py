@@ -10,7 +10,8 @@ from pcmklog.incidents.since_success.needs import link_placement
 from pcmklog.incidents.since_success.ranking import Linker, Scope, rank_changes
 from pcmklog.incidents.since_success.search import find_since_success
 from pcmklog.incidents.since_success.sentences import describe_act
-from pcmklog.incidents.since_success.value import CommandRan, Link, PackageChanged, RankedChange
+from pcmklog.incidents.since_success.surroundings import link_companions
+from pcmklog.incidents.since_success.value import CommandRan, Failed, Link, PackageChanged, RankedChange
 from pcmklog.model import Line
 from pcmklog.state.placement.reasons import Reason
 from tests.support.diagnosis import line, report_of, start
@@ -190,6 +191,18 @@ def test_the_account_to_which_an_agent_switches_is_an_object(tmp_path):
         *start(900, "error", "su[701]: (to knobadm) root on none"),
     )
     assert (since.changes[0].shared, since.changes[0].link.kind) == (NamedObject("user", "knobadm"), "account")
+
+
+def test_a_unit_that_systemd_stopped_with_the_failed_one_is_an_object(tmp_path):
+    names = ((900, "widgetd"), (900, "keyring"), (700, "mailer"))
+    report_of(
+        tmp_path,
+        *(line(at, f"systemd[1]: Stopped {name}.service - A service.") for at, name in sorted(names)),
+        *start(905, "error"),
+    )
+    examined = pipeline.explain(pipeline.examine([tmp_path], jobs=1))
+    failed = Failed("operation", "web", "monitor", "n2", examined.reports[0].root.at)
+    assert [link.needed.name for link in link_companions(examined.store, failed, {"widgetd"})] == ["keyring"]
 
 
 def test_a_change_after_the_failure_is_last():

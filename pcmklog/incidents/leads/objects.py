@@ -99,10 +99,9 @@ def rate_match(changed: NamedObject, needed: NamedObject) -> float:
     kinds = {changed.kind, needed.kind}
     if kinds == {"path"}:
         return _rate_paths(changed.name, needed.name)
-    if changed == needed:
-        return SAME
-    if kinds == {"subsystem", "subsystem part"}:
-        return PART if changed.name == needed.name else 0.0
+    is_part = kinds == {"subsystem", "subsystem part"} and changed.name == needed.name
+    if changed == needed or is_part:
+        return PART if is_part else SAME
     if "subnet" in kinds and kinds <= {"subnet", "address"}:
         return PARENT if _overlap(changed.name, needed.name) else 0.0
     if kinds <= NAME_KINDS:

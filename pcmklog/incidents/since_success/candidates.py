@@ -232,7 +232,10 @@ def _read_command(change: RankedChange, activity: Activity) -> Candidate | None:
         objects += list_objects(posixpath.basename(command.split()[0]))
     objects += _list_accounts(command)
     objects += list_subsystems("\n".join((command, *(f"effect:{one.kind} {one.target}" for one in effects))))
-    return Candidate(change, tuple(dict.fromkeys(objects)), weigh_command(command, effects), effects=effects)
+    weight = weigh_command(command, effects)
+    if weight == UNKNOWN_EFFECT and any(one.kind == "subsystem" for one in objects):
+        weight = USUAL  # its class shows what it affects
+    return Candidate(change, tuple(dict.fromkeys(objects)), weight, effects=effects)
 
 
 def _list_accounts(command: str) -> list[NamedObject]:

@@ -136,10 +136,8 @@ class ChangeHistory:
 
 def undoes(later: Change, change: Change) -> bool:
     """Return whether a later change ends an earlier one on its node."""
-    if _supersedes(later, change):
-        return True
     if later.kind not in list_undoing_kinds(change.kind) or later.activity == change.activity or later.is_comment:
-        return False
+        return _supersedes(later, change)
     if change.kind in ("removed", "moved"):  # whatever is put there needs the folder, and a copied folder may have it
         is_copied = later.kind == "written" and is_within(change.target, later.target)
         return is_copied or is_within(later.target, change.target)
