@@ -61,6 +61,7 @@ _REASON = "name pattern unless means parameter cause fix prevent is_likely sampl
 
 def _make_service_form(reason: Form) -> Keys:
     return Keys(
+        "usual_accounts "
         "agents names tools units configuration login_rules folders logs attributes optional service provider binary "
         "test parameter monitor_harm full_disk source is_infrastructure is_in_kernel needs_monitor provides log_path "
         "default_data without_effect",
@@ -161,7 +162,7 @@ FORMS: dict[str, Form] = {
     "incidents/since_success/sentences.toml": Keys(
         opening=WORDS, actor=WORDS, change=WORDS, link=WORDS, closing=WORDS, step=WORDS
     ),
-    "incidents/since_success/subsystems.toml": Keys(subsystem=RECORD),
+    "incidents/since_success/subsystems.toml": Keys("harmless minor incidental deferred", subsystem=RECORD),
     "incidents/story/story.toml": Keys(
         "consequences milestones responses obstacles", reactions=Names(Keys("links unless text needs_outage"))
     ),
