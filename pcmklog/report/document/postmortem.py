@@ -71,10 +71,10 @@ def _write_environment(writer: Writer) -> Iterator[Block]:
 def _write_single(account: Account, small: Sequence[Account]) -> Iterator[Block]:
     writer = account.writer
     impact = join_texts(account.impact, summarize_interruptions(account))
-    yield from make_section("Summary", [*environment.write_warnings(writer), *_write_summary(account, impact)])
+    yield from make_section("Summary", [*environment.write_warnings(writer), *write_summary(account, impact)])
     yield from background.write_statements(writer)
     yield from _write_environment(writer)
-    yield from _write_details(account, list_interruptions(writer))
+    yield from write_details(account, list_interruptions(writer))
     yield from make_section("Other incidents", sections.list_small_incidents(small))
     yield from make_section("Final state", make_paragraphs(describe_final_state(writer, [account])))
     accounts = [account, *small]
@@ -89,12 +89,12 @@ def _name_small(account: Account) -> str:
     return f"the incident at {wording.format_short_time(account.writer.report, at)}" if at else "the other incident"
 
 
-def _write_summary(account: Account, impact: Text) -> list[Block]:
+def write_summary(account: Account, impact: Text) -> list[Block]:
     attribution = account.incident.get("attribution", "") if account.writer.reader == "engineer" else ""
     return [*make_paragraphs(impact, account.chain), *make_paragraphs(plain(attribution), tone="quiet")]
 
 
-def _write_details(account: Account, interruptions: Sequence[OutageLine] = ()) -> Iterator[Block]:
+def write_details(account: Account, interruptions: Sequence[OutageLine] = ()) -> Iterator[Block]:
     """Yield the sections Impact, Root cause and Timeline."""
     writer, narrative = account.writer, account.narrative
     outages = [] if account.has_noted_impact else [*narrative["outages"], *interruptions]
@@ -121,7 +121,7 @@ def _write_several(writer: Writer, accounts: Sequence[Account], max_detailed: in
     detailed = sorted(accounts, key=lambda account: not account.has_notes)[:max_detailed]
     for account in overview.sort_by_time(detailed):
         heading = [*plain(f"Incident {labels[account.incident['id']]}: "), *account.title]
-        blocks = [*_write_summary(account, account.impact), *_write_details(account), *sections.write_notes_on(account)]
+        blocks = [*write_summary(account, account.impact), *write_details(account), *sections.write_notes_on(account)]
         yield from make_section(heading, blocks)
     if len(detailed) < len(accounts):
         yield from make_paragraphs(plain("The HTML report has the details of the other incidents."))

@@ -11,7 +11,6 @@ from pcmklog.report.facts import Report, Row
 from pcmklog.report.html import repeats
 from pcmklog.report.html.repeats import FoldedChain, RepeatedFinding
 from pcmklog.report.order import CausalChain
-from pcmklog.report.postmortem.types import Entry, Incident, Part, select_entries
 from pcmklog.words import natural
 
 MANY = 30
@@ -101,12 +100,3 @@ def _until(chapters: Iterable[FoldedChain], first: int, last: int) -> Iterator[F
         if folds:
             yield FoldedChain(chapter.rank, folds)
         at += len(chapter.folds)
-
-
-def select_new_entries(incident: Incident, part: Part) -> list[Entry]:
-    """Return the statements of a part, without the evidence that stands among the lines of that time."""
-    entries = select_entries(incident, part)
-    if part != "evidence":
-        return entries
-    quoted = [line for entry in select_entries(incident, "key_lines") for line in entry["lines"]]
-    return [entry for entry in entries if not entry["lines"] or any(line not in quoted for line in entry["lines"])]

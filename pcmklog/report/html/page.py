@@ -27,11 +27,13 @@ from pcmklog.report import (
     upstream,
     wording,
 )
-from pcmklog.report.customer_steps import adapt_steps
+from pcmklog.report.document import background, review
+from pcmklog.report.document.model import spell_plainly
 from pcmklog.report.excerpts import EVIDENCE, Excerpt, estimate_html_bytes, list_excerpts
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.html import chapters, durations, embedded_lines, node_cards, settings, span
+from pcmklog.report.html import accounts, chapters, durations, embedded_lines, node_cards, settings, span
 from pcmklog.report.html.added_rows import list_marked_events
+from pcmklog.report.html.document import format_text
 from pcmklog.report.html.environment import make_environment
 from pcmklog.report.html.layout import BAR, lay_out_picture
 from pcmklog.report.html.moments import list_intervals
@@ -45,8 +47,7 @@ from pcmklog.report.order import CausalChain
 from pcmklog.report.picture import drawing, svg, timeline
 from pcmklog.report.picture.sources import BarSources, list_bar_sources
 from pcmklog.report.postmortem import tables
-from pcmklog.report.postmortem.plan_parts import PREVENT, RESTORE
-from pcmklog.report.postmortem.types import LABELS, list_closing_checks, list_stop_sections, name_basis
+from pcmklog.report.postmortem.types import LINES_HEADING
 from pcmklog.report.sequences import comparison, listing, process_tree, timing
 from pcmklog.report.sequences.timing import TimedSequence, list_timed_sequences
 from pcmklog.report.text import commands
@@ -65,6 +66,9 @@ STYLES = (
     "story.css",
 )
 WORDS = (
+    accounts,
+    background,
+    review,
     tables,
     span,
     durations,
@@ -194,6 +198,7 @@ def _page(report: Report, limits: PageLimits, figure: timeline.Figure | None, fr
         .render(
             report=report,
             postmortem=report["postmortem"],
+            document=fragments.once("document", caller=partial(accounts.PageAccounts, report)),
             policy=fragments.once("policy", caller=partial(build_security_policy, [*scripts.values()])),
             style=Markup("".join(map(read_asset, STYLES))),  # noqa: S704 - our own files
             scripts={name: Markup(script) for name, script in scripts.items()},  # noqa: S704 - our own files
@@ -236,13 +241,9 @@ def make_jinja_environment() -> Environment:
     env.globals |= {
         "EVIDENCE": EVIDENCE,
         "BAR": BAR,
-        "adapt_steps": adapt_steps,
-        "LABELS": LABELS,
-        "name_basis": name_basis,
-        "list_stop_sections": list_stop_sections,
-        "list_closing_checks": list_closing_checks,
-        "RESTORE": RESTORE,
-        "PREVENT": PREVENT,
+        "LINES_HEADING": LINES_HEADING,
+        "format_text": format_text,
+        "spell_plainly": spell_plainly,
         "lay_out_picture": lay_out_picture,
         "opens": format_line_link,
         "time": format_time,

@@ -51,10 +51,16 @@ def format_path(text: object) -> Markup:
 
 def format_file_name(place: object) -> Markup:
     """Return a link that opens a cited line; it shows the folders only on request, on hover or in print."""
-    text = wording.escape_controls(str(place or ""))
-    folders, slash, name = text.rpartition("/")
-    title, hidden = _escape_text(text), _format_folders(folders) if slash else ""
-    link = f'<a class="file short" href="#log" data-place="{title}" title="{title}">{hidden}{_escape_text(name)}</a>'
+    text = str(place or "")
+    return format_citation(text, text.rpartition("/")[2])
+
+
+def format_citation(place: str, short: str) -> Markup:
+    """Return a link that opens a line and shows its `short` form; the directories before that are shown on request."""
+    has_folders = place.endswith(f"/{short}")
+    hidden = _format_folders(wording.escape_controls(place.removesuffix(f"/{short}"))) if has_folders else ""
+    title = _escape_text(place)
+    link = f'<a class="file short" href="#log" data-place="{title}" title="{title}">{hidden}{_escape_text(short)}</a>'
     return Markup(link)  # noqa: S704 - escaped
 
 

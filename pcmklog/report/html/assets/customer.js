@@ -4,16 +4,16 @@ import { findSection } from "./draft.js";
 import { findStory } from "./story.js";
 import { findRow } from "./table.js";
 
-const INTERNAL = "#chooser, .onward, .durations, .unlinked, .course > .meta, .of-ruled_out, .noted-rejected, [data-internal], li:empty, button";
+const INTERNAL = "#chooser, .onward, .durations, .unlinked, .course > .meta, .noted-rejected, [data-internal], li:empty, button";
 /** What the author's words replace, as with `--notes`. */
-const OUR_CAUSE = ".of-cause, .of-grounds, .of-suspects, .of-key_lines, .is-cause";
+const OUR_CAUSE = ".of-cause, .is-cause";
 const REPLACED = {
   cause: OUR_CAUSE,
-  rejected: `${OUR_CAUSE}, .row.actions, .row.fix, .row.prevention`,
-  impact: ".of-impact",
-  now: ".row.actions",
-  fix: ".row.fix",
-  prevention: ".row.prevention",
+  rejected: `${OUR_CAUSE}, .row.actions`,
+  impact: ".of-impact, .of-summary .impact",
+  now: ".actions .restore",
+  fix: ".actions .prevent > p, .actions .prevent li:not(.prevention)",
+  prevention: ".actions .prevention",
 };
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
 
@@ -25,11 +25,22 @@ function removeAll(selector, root) {
   for (const element of findAll(selector, root)) element.remove();
 }
 
+/** Close the gaps that replaced steps have left. @param {HTMLElement} story */
+function renumberSteps(story) {
+  removeAll(".actions ol:not(:has(li)), .actions .prevent:not(:has(li))", story);
+  let next = 1;
+  for (const list of findAll(".actions ol", story)) {
+    list.setAttribute("start", String(next));
+    next += list.children.length;
+  }
+}
+
 /** @param {HTMLElement} story */
 function applyConclusion(story) {
   const fields = Object.fromEntries(Object.entries(findSection().fields).map(([key, text]) => [key, text.trim()]));
   for (const [key, selector] of Object.entries(REPLACED)) if (fields[key]) removeAll(selector, story);
   if (fields.cause && (fields.now || fields.fix)) removeAll(REPLACED.rejected, story);
+  renumberSteps(story);
   const headline = fields.summary || fields.cause.split("\n")[0] || (fields.rejected && "The cause is not established.");
   if (headline) story.querySelector("h2, summary")?.replaceChildren(escapeControls(headline));
   removeAll(".noted-summary", story);
@@ -58,7 +69,7 @@ export function writeCustomerPage(table) {
   for (const link of findAll('a[href^="#"]', verdict)) {
     for (const name of ["href", "data-place", "data-around"]) link.removeAttribute(name);
   }
-  const page = document.implementation.createHTMLDocument(story.querySelector("h2, summary")?.firstChild?.textContent?.trim() || "Post-mortem");
+  const page = document.implementation.createHTMLDocument((story.querySelector(".headline") ?? story.querySelector("h2, summary"))?.textContent?.trim() || "Post-mortem");
   page.documentElement.lang = "en";
   page.head.prepend(...findAll("meta[charset], meta[name=viewport]").map(copy), Object.assign(make("meta"), { httpEquiv: "Content-Security-Policy", content: POLICY }));
   page.head.append(copy(findAll("head > style")[0]));

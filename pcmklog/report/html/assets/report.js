@@ -100,8 +100,8 @@ export function connectSections() {
       return markdown ? `\`${file}\`\n\n${fence}text\n${inside}\n${fence}` : `${file}\n${inside}`;
     });
     const parts = markdown
-      ? [`### ${title}`, `**${head}** · ${when}`, why, advice && `**What to do**\n\n${advice}`, against, ...evidence, `Finding \`${finding.id}\``]
-      : [title, `${head}, ${when}`, why, advice && `What to do:\n${advice}`, against, ...evidence, `Finding ${finding.id}`];
+      ? [`### ${title}`, `**${head}** · ${when}`, why, advice && `**Recommended actions**\n\n${advice}`, against, ...evidence, `Finding \`${finding.id}\``]
+      : [title, `${head}, ${when}`, why, advice && `Recommended actions:\n${advice}`, against, ...evidence, `Finding ${finding.id}`];
     return `${parts.filter(Boolean).join("\n\n")}\n`;
   }
 

@@ -25,8 +25,10 @@ export function chooseNeighbour(steps) {
 export function revealInStory(element) {
   const story = stories.find((one) => one.contains(element));
   if (story && story !== findStory()) navigate({ ...NO_PLACE, incident: story.dataset.story ?? "" }, { replace: true });
-  const folded = element.closest("[data-minor]")?.closest("[data-folded]:not(.unfolded)");
-  if (folded) findAll(".unfold", folded)[0].click();
+  for (let minor = element.closest("[data-minor]"); minor; minor = minor.parentElement?.closest("[data-minor]") ?? null) {
+    const folded = minor.closest("[data-folded]");
+    if (folded?.matches(":not(.unfolded)")) findAll(":scope > .unfold", folded)[0].click();
+  }
 }
 
 function showChosen() {

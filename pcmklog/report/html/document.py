@@ -1,0 +1,96 @@
+"""Lay out the parts of a document as HTML, in which no text is markup."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import assert_never
+
+from markupsafe import Markup, escape
+
+from pcmklog.report import facts, wording
+from pcmklog.report.document.model import Block, Code, Fields, Items, Paragraph, Piece, Section, Table, TableRow, Text
+from pcmklog.report.html.prose import format_citation, format_command
+
+DEEPEST_HEADING = 6
+Classes = Sequence[tuple[object, str]]
+"""Paragraphs, sections, list items and table rows that scripts or styles have to find, each with its class."""
+
+
+def format_text(text: Text) -> Markup:
+    """Return a text with its names and commands as code, and its citations as links that open their lines."""
+    return _join(map(_format_piece, text))
+
+
+def _format_piece(piece: Piece) -> Markup:
+    words = wording.escape_controls(piece.text)
+    if piece.kind == "text":
+        return escape(words)
+    if piece.kind == "quote":
+        return Markup('"<span class="quote">{}</span>"').format(words)
+    if piece.kind == "citation" and piece.line:
+        return format_citation(facts.format_location(piece.line), piece.text)
+    return Markup("<code>{}</code>").format(words)
+
+
+def format_blocks(blocks: Iterable[Block], level: int = 4, classes: Classes = ()) -> Markup:
+    """Return some blocks.  The heading of a section among them has the given `level`."""
+    return _join(_format_block(block, level, classes) for block in blocks)
+
+
+def _format_block(block: Block, level: int, classes: Classes) -> Markup:
+    match block:
+        case Paragraph():
+            return _make_element("p", format_text(block.text), block.tone, _find_class(block, classes))
+        case Code():
+            return _join(map(format_command, block.lines if block.are_commands else ["\n".join(block.lines)]))
+        case Items():
+            return _format_items(block, level, classes)
+        case Table():
+            return _format_table(block, classes)
+        case Fields():
+            field = Markup("<dt>{}</dt><dd>{}</dd>")
+            return _make_element("dl", _join(field.format(label, format_text(text)) for label, text in block.fields))
+        case Section():
+            heading = _make_element(f"h{min(level, DEEPEST_HEADING)}", format_text(block.heading))
+            content = heading + format_blocks(block.blocks, level + 1, classes)
+            return _make_element("div", content, "subsection", _find_class(block, classes))
+        case _:
+            assert_never(block)
+
+
+def _format_items(items: Items, level: int, classes: Classes) -> Markup:
+    content = _join(
+        _make_element("li", format_blocks(item, level, classes), _find_class(item, classes)) for item in items.items
+    )
+    if items.first_number is None:
+        return _make_element("ul", content)
+    return Markup('<ol start="{}">{}</ol>\n').format(items.first_number, content)
+
+
+def _format_table(table: Table, classes: Classes) -> Markup:
+    heads = _join(Markup('<th scope="col">{}</th>').format(head) for head in table.heads)
+    rows = _join(
+        _make_element("tr", _format_cells(row, table.main_column), _find_class(row, classes)) for row in table.rows
+    )
+    return Markup('<table class="listing"><thead><tr>{}</tr></thead><tbody>\n{}</tbody></table>\n').format(heads, rows)
+
+
+def _format_cells(row: TableRow, main_column: int) -> Markup:
+    return _join(
+        _make_element("td", format_text(cell), "main" * (place == main_column), "strong" * (place == row.emphasis))
+        for place, cell in enumerate(row.cells)
+    )
+
+
+def _find_class(part: object, classes: Classes) -> str:
+    return next((name for known, name in classes if known == part), "")
+
+
+def _make_element(tag: str, content: Markup, *classes: str) -> Markup:
+    names = " ".join(filter(None, classes))
+    attribute = f' class="{escape(names)}"' if names else ""
+    return Markup(f"<{tag}{attribute}>{escape(content)}</{tag}>\n")  # noqa: S704 - escaped
+
+
+def _join(parts: Iterable[Markup]) -> Markup:
+    return Markup("").join(parts)
