@@ -131,7 +131,9 @@ def test_page_begins_with_the_incidents_and_says_nothing_twice() -> None:
     page = html.render(rich())
     first = page[page.index('<div id="overview"') : page.index('<section id="timeline"')]
     assert first.index("pcmk-2 was fenced by pcmk-1") < first.index("fork failed three times on pcmk-3")
-    assert first[first.index("<article") :].count("pcmk-2 was fenced by pcmk-1") == 1  # below the table of incidents
+    assert re.findall(r'id="(postmortem-\d)"', first) == ["postmortem-1", "postmortem-2"]
+    headlines = re.findall(r'<span class="headline">.*?</span>', first)
+    assert [first.count(headline) for headline in headlines] == [1, 1]
     assert "This also happened" not in page
     folded = re.findall(r'<details class="incident \w+" id="([\w-]+)"( open)?', page)
     assert [name for name, _ in folded] == ["incident-1", "incident-2", "other-findings"]
@@ -206,7 +208,9 @@ def test_json_view_is_the_report() -> None:
 
 def test_foreign_text_starts_no_script_and_no_element() -> None:
     page, clean = Page(html.render(evil())), Page(html.render(rich()))
-    tags, expected = ([tag for tag, _ in each.elements if tag != "wbr"] for each in (page, clean))  # paths break at /
+    ours = ("wbr", "code")  # paths break at /, and parts of the odd name are highlighted as names
+    assert not any(f"<{tag}" in EVIL for tag in ours)
+    tags, expected = ([tag for tag, _ in each.elements if tag not in ours] for each in (page, clean))
     assert tags == expected
     assert len(page.scripts) == len(clean.scripts)
 

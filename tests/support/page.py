@@ -27,7 +27,13 @@ def driven(browser, page, script, **options):
 
 
 @cache
+def analyze_sample(name):
+    """Return the report of a bundle in sample_logs."""
+    path = SAMPLES / name
+    return sample_report(path) if path.parent.name == "bundles" else analyze([path], jobs=1)
+
+
+@cache
 def render_sample(name):
     """Return the page of a bundle in sample_logs."""
-    path = SAMPLES / name
-    return render(sample_report(path) if path.parent.name == "bundles" else analyze([path], jobs=1), "html")
+    return render(analyze_sample(name), "html")

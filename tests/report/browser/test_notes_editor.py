@@ -7,7 +7,12 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report import render
-from tests.support.page import LATE_DATABASE, ROWS, render_sample
+from pcmklog.report.customer_steps import adapt_report
+from pcmklog.report.document.account import list_accounts
+from pcmklog.report.document.actions import write_actions
+from pcmklog.report.document.model import Items, spell_plainly
+from pcmklog.report.document.writer import Writer
+from tests.support.page import FENCED, LATE_DATABASE, ROWS, analyze_sample, render_sample
 from tests.support.paths import SAMPLES
 
 pytestmark = pytest.mark.slow
@@ -37,9 +42,9 @@ def test_saved_notes_are_verified_and_stay_text(reader, tmp_path):
     (tmp_path / "notes.md").write_text(saved := reader.download("#notes-save"), encoding="utf-8")
     page = render(analyze([SAMPLES / LATE_DATABASE], notes=tmp_path / "notes.md", jobs=1), "html")
     assert "(2 of 2 verified)" in page
-    assert "<h2>&lt;i&gt;disk&lt;/i&gt; ## gone Fix: none" in page
     assert "<i>disk" not in page
     reader.open(page, query="?tab=notes")
+    assert reader.read(".headline") == ["<i>disk</i> ## gone Fix: none"]
     again = reader.download("#notes-save")
     assert reader.read(".conclusion") == []
     assert "Fix: Look:\n  `lsblk`" in again
@@ -83,7 +88,32 @@ def test_the_customers_page_has_only_the_story_and_its_cited_lines(reader):
     assert reader.read("h2") == [cause]
     assert "ready for connections" in text
     assert "Result of start operation for api on app1" in text  # only the timeline cites it
-    assert "too late for api" not in text
+    assert reader.read(".of-cause, .is-cause") == []
+    assert len(reader.read(".of-summary p")) == 1  # the impact, without the chain that rests on our cause
+
+
+@pytest.mark.parametrize("name", [LATE_DATABASE, FENCED])
+def test_the_customers_page_has_the_steps_of_the_post_mortem_and_no_ids(reader, name):
+    reader.open(render_sample(name), query="?tab=notes")
+    (headline,) = reader.read(".headline")
+    reader.open(reader.download("#notes-page"))
+    writer = Writer(adapt_report(analyze_sample(name)), "customer")
+    (actions,) = write_actions(writer, list_accounts(writer))
+    steps = [step for part in actions.blocks for one in part.blocks if isinstance(one, Items) for step in one.items]
+    assert reader.read(".actions li > p:first-child") == [spell_plainly(step[0].text) for step in steps]
+    assert reader.evaluate("document.title") == headline
+    assert re.findall(r"\b[ifs]\d+\b|pcmklog \w+", reader.read("main")[0]) == []
+
+
+@pytest.mark.parametrize(("field", "kept"), [("fix", ["prevention"]), ("prevention", [""])])
+def test_an_authors_steps_replace_only_our_steps_of_that_kind(reader, field, kept):
+    reader.open(render_sample(LATE_DATABASE), query="?tab=notes")
+    reader.fill(f"#notes-{field}", "Replace the disk.")
+    page = reader.download("#notes-page")
+    reader.click("#notes-discard")
+    reader.open(page)
+    assert reader.evaluate("[...new Set([...document.querySelectorAll('.actions li')].map((li) => li.className))]") == kept
+    assert reader.read(f".noted-{field} p") == ["Replace the disk."]
 
 
 def test_another_local_page_cannot_read_the_draft(reader):

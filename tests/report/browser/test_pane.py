@@ -46,9 +46,9 @@ def test_every_citation_opens_its_own_line_and_the_story_stays(reader, tmp_path,
 
 
 @pytest.mark.parametrize("name", [LATE_DATABASE, FENCED, "bundles/plugin-v0-with-v1.tar.bz2"])
-def test_the_first_screen_has_the_story_up_to_its_first_step(reader, name):
+def test_the_first_screen_has_the_summary_a_drawing_and_the_impact(reader, name):
     reader.open(render_sample(name))
-    for part in ("h2", ".of-impact", ".of-cause", ":is(.waterfall, .picture)", ":is(.actions, .fix) :is(li, code)"):
+    for part in ("h2", ".of-summary", ":is(.waterfall, .picture)", ".of-impact"):
         box = reader.locate(f".chosen {part}")
         assert box["bottom"] <= 900, part
         assert box["right"] <= reader.locate("#pane")["left"]
@@ -71,6 +71,15 @@ def test_one_incident_is_shown_but_all_are_on_paper_and_without_scripts(reader):
     assert reader.read(".postmortem > h2") == every[:1]
     reader.preview_print()
     assert (reader.read(".postmortem > h2"), reader.read("#pane")) == (every, [])
+
+
+def test_a_link_to_an_entry_of_the_detailed_timeline_unfolds_it(reader):
+    page = render_sample(LATE_DATABASE)
+    reader.open(page)
+    assert (bool(reader.read(".of-timeline tr")), reader.read(".course tr")) == (True, [])
+    entry = reader.evaluate("document.querySelector('.course .unlinked').id")
+    reader.open(page, query=f"#{entry}")
+    assert reader.read(f"#{entry}")
 
 
 def test_a_picked_line_has_its_meaning_the_state_and_a_mark_on_the_timeline(reader):
@@ -103,11 +112,11 @@ def test_the_log_follows_a_dragged_range_and_back_undoes_it(reader, axis):
 
 def test_the_keyboard_leads_from_a_citation_through_the_log_and_back(reader):
     reader.open(render_sample(LATE_DATABASE))
-    reader.evaluate("document.querySelector('.of-cause .file').focus()")
+    reader.evaluate("document.querySelector('.of-cause .file[data-place$=\":688\"]').focus()")
     reader.press("Enter", "f", "ArrowDown", "j", "k")
     assert reader.read(f"{PICKED} .no") == ["689"]
     reader.press("Escape")
-    assert reader.read(":focus") == ["syslog:688"]
+    assert reader.read(":focus") == ["app2/syslog:688"]
     reader.press("/")
     assert reader.evaluate("document.activeElement.id") == "log-text"
 
