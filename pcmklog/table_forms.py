@@ -35,7 +35,10 @@ RULE_TABLE = Keys(
     variant=Names(Keys("why advice")),
     stack=Keys(**dict.fromkeys(("heartbeat", "proxmox", "rgmanager"), Keys("why advice"))),
     statement=Keys("variant role kinds text because"),
-    lesson=Keys("variant prevent repair impact risk phrase silent in_cause blind"),
+    lesson=Keys(
+        "variant prevent repair impact risk phrase silent in_cause blind "
+        "event cause because mechanism explanation possible also daemon operation"
+    ),
 )
 
 _CONDITION = Keys("text program agent setting value")
@@ -160,7 +163,7 @@ FORMS: dict[str, Form] = {
     ),
     "incidents/since_success/subsystems.toml": Keys(subsystem=RECORD),
     "incidents/story/story.toml": Keys(
-        "consequences milestones responses", reactions=Names(Keys("links unless text needs_outage"))
+        "consequences milestones responses obstacles", reactions=Names(Keys("links unless text needs_outage"))
     ),
     "ingest/catalog/meanings.toml": Keys(subjects=WORDS, wordings=WORDS, kinds=Names(WORDS)),
     "ingest/time/sync/pairs.toml": Keys(pair=RECORD),
@@ -188,6 +191,7 @@ FORMS: dict[str, Form] = {
     "parsers/timestamps/zones.toml": Keys(hours=WORDS),
     "query/notes/phrases.toml": Keys("programs prose empty undecided qualifiers denial agreement"),
     "query/timeline/topics.toml": WORDS,
+    "report/data/expected_messages.toml": Names(Keys("kinds when text")),
     "report/customer_steps.toml": Keys("guide", commands=WORDS, titles=WORDS),
     "report/postmortem/paste.toml": Keys(
         "routine_kinds routine_lines plain_kinds tied_lines starts deaths fence_agent_errors usual_warnings",

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from pcmklog.report import facts, wording
 from pcmklog.report.document.account import Account
+from pcmklog.report.document.background import list_responses
 from pcmklog.report.document.model import (
     Block,
     Piece,
@@ -65,7 +66,9 @@ def write_findings(account: Account, *, has_nearby: bool = True) -> list[Block]:
     """Return the sections that follow the root cause."""
     narrative = account.narrative
     is_rejected = account.is_overruled and not account.incident.get("automatic", {}).get("not_established")
-    factors = [] if is_rejected else map(account.writer.resolve, narrative["factors"])
+    factors = [] if is_rejected else [*map(account.writer.resolve, narrative["factors"])]
+    if narrative["began_with_failback"] and not factors and not is_rejected:
+        factors += list_responses(account.writer, has_times=False)[:1]
     rejected = [entry for entry in account.incident["ruled_out"] if entry.get("basis") == NOTES]
     return [
         *write_changes(account),
@@ -143,9 +146,9 @@ def _write_key_line(writer: Writer, entry: Entry) -> Text:
 
 
 def write_timeline(account: Account, heading: str = "Timeline") -> list[Block]:
-    """Return the timeline; nothing if it would have a single row."""
+    """Return the timeline; nothing if no event has a time."""
     events = account.list_events()
-    if len(events) < 2:
+    if not events:
         return []
     return make_section(heading, [write_event_table(account.writer, events, account.incident["date"])])
 
@@ -199,7 +202,7 @@ def list_small_incidents(accounts: Sequence[Account]) -> list[Block]:
 def _describe_small(accounts: Sequence[Account]) -> Text:
     first, writer = accounts[0], accounts[0].writer
     times = [wording.format_short_time(writer.report, at) for own in accounts if (at := own.incident["title"]["at"])]
-    remarks = [f"at {join_first(times, MAX_TIMES)}"] if times else []
+    remarks = [join_first(times, MAX_TIMES)] if times else []
     if writer.reader == "engineer":
         remarks.append(f"incident {join_first([own.incident['id'] for own in accounts], MAX_TIMES)}")
     sentence = end_sentence(join_texts(first.title, plain(f"({'; '.join(remarks)})" if remarks else "")))

@@ -9,17 +9,19 @@ from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.conclusions import describe_grounds
 from pcmklog.incidents.decision_sentences import describe_decision
 from pcmklog.incidents.diagnosis.ruled_out import list_kernel_sources
-from pcmklog.incidents.grades import ACTS
+from pcmklog.incidents.grades import ACTS, is_symptom
 from pcmklog.incidents.lessons import find_lesson
 from pcmklog.incidents.main_cause import name_cause
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.model import Evidence
 from pcmklog.report.narrative import findings
-from pcmklog.report.narrative.chain import select_barriers
-from pcmklog.report.narrative.claims import list_names, word_claim, word_explanation, word_link
+from pcmklog.report.narrative.chain import list_acts, select_barriers
+from pcmklog.report.narrative.claims import ANONYMOUS, list_names, word_claim, word_explanation, word_link
 from pcmklog.report.narrative.context import Case
 from pcmklog.report.narrative.prose import (
     add_citation,
+    command,
+    compose,
     drop_repeats,
     join_sentences,
     make_sentence,
@@ -28,6 +30,8 @@ from pcmklog.report.narrative.prose import (
     unmarked,
 )
 from pcmklog.report.narrative.types import Prose
+from pcmklog.state.host.changes.as_activities import TOOLS
+from pcmklog.words import NOBODY, clock
 
 MAX_CAUSES, MAX_SUSPECTS = 3, 3
 DOUBTS = ("typed then", "undated", "only")  # the grounds that say how well a cause is known
@@ -41,6 +45,8 @@ def list_causes(case: Case) -> list[AnyClaim]:
         return []
     graded = [claim for claim in case.report.select_graded("cause") if claim.role == "cause"]
     further = [claim for claim in graded if not isinstance(claim, (*ACTS, observed.ProgramLogged))]
+    restated = case.cause.finding.caused_by if isinstance(case.cause, observed.Found) else ()
+    further = [claim for claim in further if not (claim.finding and claim.finding.id in restated)]
     return [case.cause, *(claim for claim in further if claim is not case.cause)][:MAX_CAUSES]
 
 
@@ -48,7 +54,7 @@ def write_cause(case: Case) -> Prose:
     """Return the cause sentence, or the first failure if the cause is not established."""
     if case.cause is None:
         failure = case.first_failure
-        return make_sentence(findings.word_lesson(failure, "cause")) or findings.word_event(failure)
+        return make_sentence(findings.word_lesson(failure, "cause")) or findings.word_title(failure, has_quote=False)
     return join_sentences(_word_cause(case, claim) for claim in list_causes(case))
 
 
@@ -57,9 +63,25 @@ def _word_cause(case: Case, claim: AnyClaim) -> Prose:
     sentence = word_claim(claim, line)
     if isinstance(claim, observed.ProgramLogged):
         return make_sentence(unmarked(name_cause(claim))) or sentence
+    if concluded.is_divergence(claim) and line:  # the evidence quotes its line
+        because = unmarked(claim.get_value("because"), [claim.get_value("program")])
+        time = "" if claim.at is None else f"At {clock(claim.at)} on `<node>`"
+        opening = compose(time or "On `<node>`", node=claim.node or NOBODY)
+        note = make_sentence(unmarked(claim.get_value("note")))
+        return join_sentences([say("<opening>, <because>", opening=opening, because=because), note])
     if isinstance(claim, concluded.EffectStands):
-        return join_sentences([sentence, word_link(claim)])
+        return join_sentences([sentence, _credit_change(case, claim), word_link(claim)])
     return sentence
+
+
+def _credit_change(case: Case, change: concluded.EffectStands) -> Prose:
+    """Return who made a change, if a log identifies the user or the tool."""
+    for act in (claim for claim in list_acts(case) if claim.evidence == change.evidence):
+        if tool := TOOLS.get(getattr(act, "tool", "")):
+            return [f"{tool} made this change."]
+        if isinstance(act, observed.CommandRun) and act.user not in ANONYMOUS:
+            return say("User `<user>` did this with the command <text>", user=act.user, text=command(act.quote))
+    return []
 
 
 def find_error(case: Case) -> observed.ProgramLogged | None:
@@ -74,8 +96,8 @@ def write_error(case: Case) -> Prose:
     if error := find_error(case):
         line = case.report.find_line(error)
         return add_citation(word_claim(replace(error, at=None), line), line)
-    is_left_out = findings.word_lesson(failure, "event") or (failure.lead and not failure.is_of_line)
-    if case.cause is None and failure.quote and is_left_out and not findings.word_lesson(failure, "cause"):
+    is_left_out = findings.word_lesson(failure, "cause") or (failure.lead and not failure.is_of_line)
+    if case.cause is None and failure.quote and is_left_out and failure.quote not in failure.extra.get("outcome", ""):
         return say("The error was <message>", message=quote(failure.quote))
     return []
 
@@ -86,7 +108,7 @@ def write_explanation(case: Case) -> Prose:
     if case.cause is None:
         return join_sentences([findings.word_lesson(case.first_failure, "explanation"), *_describe_search(case)])
     general = next(filter(None, map(word_explanation, list_causes(case))), [])
-    if not general and not isinstance(case.cause, concluded.Conclusion):
+    if not general and not (isinstance(case.cause, concluded.Conclusion) and is_symptom(report.root)):
         general = findings.word_lesson(report.root, "explanation")
     doubts = replace(case.cause, grounds=tuple(ground for ground in case.cause.grounds if ground.kind in DOUBTS))
     return join_sentences([general, unmarked(describe_grounds(doubts))])

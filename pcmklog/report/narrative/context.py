@@ -4,20 +4,27 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from functools import cached_property
+from math import inf
 
+from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import ServiceDown, ServiceEndState
 from pcmklog.incidents.grades import is_symptom
+from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import carries
 from pcmklog.incidents.story.links import cite_finding
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.model import Finding
+from pcmklog.model import GRAVE, Evidence, Finding
 from pcmklog.rules.engine.causes import list_ancestors, load_graph
+from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.state.resources.tables import Outage
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 from pcmklog.words import natural
+
+SAME_TIME_S = 1.0
+PENDING = "pending"  # the variant of a fencing operation whose result the logs do not show
 
 
 @dataclass(frozen=True)
@@ -51,14 +58,21 @@ class Case:
 
     @cached_property
     def fencings(self) -> list[Finding]:
-        """The findings about nodes that the cluster fenced."""
+        """The findings about nodes that the cluster fenced, or was about to fence."""
         return sorted(self.select_findings(load_graph().fencings), key=lambda finding: finding.at or 0.0)
+
+    @cached_property
+    def fencing_operations(self) -> list[str]:
+        """The node of each fencing operation that was carried out."""
+        done = [finding.node for finding in self.fencings if finding.node and finding.variant != PENDING]
+        absent = (absence.node for absence in self.report.incident.absences if absence.fenced)
+        hosts = (row.source for row in self.report.incident.outages if row.sign == "fencing")
+        return [*done, *(node for node in dict.fromkeys((*absent, *hosts)) if node not in done)]
 
     @cached_property
     def fenced(self) -> list[str]:
         """The nodes that were fenced."""
-        absent = (absence.node for absence in self.report.incident.absences if absence.fenced)
-        return sorted({*absent, *(finding.node for finding in self.fencings if finding.node)}, key=natural)
+        return sorted(set(self.fencing_operations), key=natural)
 
     def select_findings(self, codes: tuple[str, ...] | list[str] | frozenset[str]) -> list[Finding]:
         """Return the findings of the incident that have one of some codes."""
@@ -70,6 +84,22 @@ class Case:
         headline = self.report.headline.finding
         by_id = {finding.id: finding for finding in self.report.findings}
         return [*reversed([*list_ancestors(headline, by_id)]), headline]
+
+    @cached_property
+    def consequences(self) -> list[Finding]:
+        """The errors that followed directly from the findings on that path."""
+        ids = {finding.id for finding in self.path}
+        following = (finding for finding in self.report.findings if not ids.isdisjoint(finding.caused_by))
+        return [finding for finding in following if finding.severity in GRAVE and finding.id not in ids]
+
+    def find_line_of_event(self, finding: Finding) -> Evidence | None:
+        """Return the line that was logged when a finding took effect, or else its strongest proof."""
+        at = get_time_of_effect(finding)
+        ids = [proof for proof in finding.evidence[:MAX_EVIDENCE] if isinstance(proof, int)]
+        events = self.store.known(set(ids)) if at is not None and finding.evidence[1:] else {}
+        near = (key for key in ids if key in events and abs(coalesce(events[key].ts, inf) - (at or 0.0)) <= SAME_TIME_S)
+        proof = next(near, next(iter(finding.evidence), None))
+        return None if proof is None else self.report.read_line(proof)
 
     @cached_property
     def first_failure(self) -> Finding:

@@ -23,6 +23,7 @@ from pcmklog.report.postmortem.types import Waterfall, WaterfallSequence, Waterf
 from pcmklog.words import NOBODY, clock
 
 MAX_FACTS = 5
+SAME_END = 32  # characters with which a message ends in each of the logs that have it
 CONFIRMATIONS = ("first use", "peer", "repaired", "worked without", "corrected")  # grounds that compare with a good run
 PACEMAKER_START, UNIT_START = "pacemakerd started", "start of {}"  # steps of a waterfall
 
@@ -34,7 +35,7 @@ def list_evidence(case: Case, waterfall: Waterfall | None) -> list[Prose]:
     for claim in _list_proven(case):
         is_covered = bool(order) and isinstance(claim, concluded.UnitStartedLate)
         for line, sentence in () if is_covered else _word_proofs(case, claim):
-            facts.setdefault((line.node, " ".join(line.text.split()[-8:])), sentence)
+            facts.setdefault((line.node, line.text.strip()[-SAME_END:]), sentence)
     sentences = [*order[:1], *facts.values()][: MAX_FACTS - len(order[1:])]
     return [*sentences, *order[1:], *_confirm_cause(case)]
 
@@ -49,8 +50,8 @@ def _list_proven(case: Case) -> Iterator[AnyClaim]:
     yield from (claim for claim in errors[1:2] if not (claim.is_symptom or _is_repeat(claim, errors[0], case.cause)))
     if not errors or case.cause is None:
         yield cite_finding(case.first_failure)
-    if not errors and report.headline.finding not in case.fencings:
-        yield report.headline
+    if not errors:
+        yield from map(cite_finding, case.path[1:][-2:])
 
 
 def _is_repeat(error: observed.ProgramLogged, first: observed.ProgramLogged, cause: AnyClaim | None) -> bool:
@@ -59,7 +60,8 @@ def _is_repeat(error: observed.ProgramLogged, first: observed.ProgramLogged, cau
 
 
 def _word_proofs(case: Case, claim: AnyClaim) -> Iterator[tuple[Evidence, Prose]]:
-    line = case.report.find_line(claim)
+    is_event = isinstance(claim, observed.Found) and claim.role != "cause" and claim.finding is not case.path[0]
+    line = case.find_line_of_event(claim.finding) if is_event and claim.finding else case.report.find_line(claim)
     if line is None:
         return
     if isinstance(claim, (*ACTS, observed.ProgramLogged)):
