@@ -17,9 +17,9 @@ from pcmklog.report import facts
 from pcmklog.report.data.result import decide_result
 from pcmklog.report.html.layout import lay_out_picture
 from pcmklog.report.picture.sources import BarSources
-from pcmklog.report.postmortem.types import LABELS, select_entries
 from pcmklog.report.text import summary as text
 from pcmklog.state.placement.reasons import Reason
+from tests.support.documents import fold, read_narrative
 from tests.support.paths import ROOT
 from tests.support.report_samples import at, finding, healthy, rich
 from tests.support.report_shape import finish
@@ -36,7 +36,7 @@ def first_screen(report, fmt):
     said = reports.render(report, fmt)
     if fmt == "html":
         said = said.partition('<section id="verdict"')[2].partition("</section>")[0]
-        said = unescape(re.sub(r"(?s)<svg.*?</svg>|<[^>]*>", "", said))
+        said = unescape(re.sub(r'(?s)<(svg|template).*?</\1>|<span class="folders">.*?</span>|<[^>]*>', "", said))
     return " ".join(said.partition("# Details")[0].replace("\\", "").split())
 
 
@@ -74,8 +74,9 @@ def test_every_view_has_each_sentence_once(bundle, fmt):
     (incident,) = report["postmortem"]["incidents"]
     incident = incident | {"timeline": []}  # which repeats the findings in order of time
     said = first_screen(report | {"postmortem": report["postmortem"] | {"incidents": [incident]}}, fmt)
-    sentences = [incident["title"]["text"].rstrip("."), *incident["prevention"]]
-    sentences += (entry["text"] for part in LABELS for entry in select_entries(incident, part) if entry["text"])
+    said = said.replace("`", "")
+    parts = (read_narrative(report, key) for key in ("impact", "chain", "evidence"))
+    sentences = [*map(fold, filter(None, (*parts, *incident["prevention"])))]
     assert {sentence: said.count(sentence) for sentence in sentences} == dict.fromkeys(sentences, 1)
     assert not re.search(r"option \d|confidence", said)
 
@@ -264,5 +265,6 @@ def test_the_fix_stands_between_the_actions_and_the_prevention(fmt):
     report = finish(with_failed_fencing()[0])
     assert "Replace the cable" not in first_screen(report, fmt)
     report["postmortem"]["incidents"][0]["fix"] = ["Replace the cable."]
-    order = "Restore the service.*Prevent a recurrence ?(1. )?Replace the cable"
-    assert re.search(order, first_screen(report, fmt))
+    order = "Restore the service.*Prevent a recurrence.*Replace the cable"
+    prevention = fold(report["postmortem"]["incidents"][0]["prevention"][0])
+    assert re.search(f"{order}.*{re.escape(prevention)}", fold(first_screen(report, fmt)))

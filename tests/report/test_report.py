@@ -20,7 +20,7 @@ from pcmklog.report.markdown import ticket
 from pcmklog.report.picture import timeline
 from pcmklog.report.text import summary
 from tests.support.report_large import vast
-from tests.support.report_samples import Report, at, drawn, evil, finding, healthy, minimal, rich
+from tests.support.report_samples import EVIL, Report, at, drawn, evil, finding, healthy, minimal, rich
 
 if TYPE_CHECKING:
     from collections.abc import Callable

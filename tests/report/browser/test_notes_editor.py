@@ -112,7 +112,9 @@ def test_an_authors_steps_replace_only_our_steps_of_that_kind(reader, field, kep
     page = reader.download("#notes-page")
     reader.click("#notes-discard")
     reader.open(page)
-    assert reader.evaluate("[...new Set([...document.querySelectorAll('.actions li')].map((li) => li.className))]") == kept
+    assert (
+        reader.evaluate("[...new Set([...document.querySelectorAll('.actions li')].map((li) => li.className))]") == kept
+    )
     assert reader.read(f".noted-{field} p") == ["Replace the disk."]
 
 
