@@ -14,6 +14,7 @@ from pcmklog.report.document.model import Items, spell_plainly
 from pcmklog.report.document.writer import Writer
 from tests.support.page import FENCED, LATE_DATABASE, ROWS, analyze_sample, render_sample
 from tests.support.paths import SAMPLES
+from tests.support.report_large import many
 
 pytestmark = pytest.mark.slow
 
@@ -103,6 +104,13 @@ def test_the_customers_page_has_the_steps_of_the_post_mortem_and_no_ids(reader, 
     assert reader.read(".actions li > p:first-child") == [spell_plainly(step[0].text) for step in steps]
     assert reader.evaluate("document.title") == headline
     assert re.findall(r"\b[ifs]\d+\b|pcmklog \w+", reader.read("main")[0]) == []
+
+
+def test_the_customers_copy_of_the_overview_has_no_ids(reader):
+    reader.open(render(many(3), "html"), query="?incident=all&tab=notes")
+    reader.open(reader.download("#notes-page"))
+    assert reader.read(".overview tbody tr")
+    assert re.findall(r"\b[ifs]\d+\b", reader.read("main")[0]) == []
 
 
 @pytest.mark.parametrize(("field", "kept"), [("fix", ["prevention"]), ("prevention", [""])])
