@@ -308,6 +308,15 @@ def fill_placeholders(
     return PLACEHOLDER.sub(fill, text)
 
 
+def begin_sentence(clause: str) -> str:
+    """Capitalise a clause that begins with an article or a pronoun; a name keeps its spelling.
+
+    >>> begin_sentence("it had to wait"), begin_sentence("crmd gave up")
+    ('It had to wait', 'crmd gave up')
+    """
+    return clause[0].upper() + clause[1:] if clause.startswith(("it ", "its ", "the ", "a ", "an ", "no ")) else clause
+
+
 def full_stop(sentence: str) -> str:
     """End a sentence with exactly one punctuation mark; a line that it quotes may bring its own.
 

@@ -5,6 +5,7 @@ import re
 from pcmklog.analyze import analyze
 from pcmklog.report import use_report_zone
 from pcmklog.report.text import summary
+from tests.support.documents import fold
 
 COROSYNC = """
 00.0 systemd[1]: Starting corosync.service - Corosync Cluster Engine...
@@ -53,4 +54,4 @@ def read_screen(folder, lines, *, is_whole=False):
 def summarise(path):
     report = analyze([path], jobs=1, page=False, stories=False)
     with use_report_zone(report):
-        return " ".join(summary.render(report).split())
+        return fold(summary.render(report))

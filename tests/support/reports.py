@@ -104,8 +104,3 @@ def with_embedded_lines(output):
     """Return an output with its compressed lines in plain text instead, to search it for what it must not have."""
     unpacked = json.dumps(unpack_lines(output), ensure_ascii=False)
     return re.sub(r'(<script type="application/zlib"[^>]*>)[^<]*', lambda found: found[1] + unpacked, output)
-
-
-def count_own_lines(screen):
-    """Return the height of a summary without the lines that it quotes for an open cause, which come on top."""
-    return len(re.sub(r"(?m)^   Lines of that time.*\n(?:   (?:\d\d:|- | ).*\n)+", "", screen).splitlines())

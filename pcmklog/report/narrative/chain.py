@@ -270,7 +270,8 @@ def _insert_responses(chain: Sequence[_Link], responses: Iterable[_Link]) -> lis
 def _describe_end(case: Case) -> Iterator[Prose]:
     """Yield what kept a service down, or how it came back."""
     yield from (make_sentence(name_claim(claim)) for claim in select_barriers(case))
-    yield from (word_claim(claim) for claim in case.report.repairs[:1])
+    ended = max((coalesce(claim.outage.ended, inf) for claim in case.main_outages), default=inf)
+    yield from (word_claim(claim) for claim in case.report.repairs[:1] if coalesce(claim.at, inf) <= ended)
     last = {claim.outage.resource: claim.outage for claim in sorted(case.main_outages, key=_get_begin)}
     over = [row for row in last.values() if row.ended is not None and row.target and not row.is_removed]
     for rows in [*group_rows(over, "target", "role").values()][:2]:

@@ -9,16 +9,17 @@ from pcmklog.incidents.end_states import sort_end_states
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE
-from pcmklog.report.narrative.prose import be, compose, join_sentences, list_prose, make_sentence, say
+from pcmklog.report.narrative.prose import be, compose, join_sentences, list_names, list_prose, make_sentence, say
 from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.causes import is_setting
 from pcmklog.state.resources.left_down import list_down_services
 from pcmklog.state.resources.tables import Outage
 from pcmklog.store import Store
-from pcmklog.words import clock
+from pcmklog.words import NOBODY, clock
 
-MAX_CLAUSES = 4  # on services, and as many on nodes
+MAX_CLAUSES = 6  # on services, and as many on nodes
+MAX_NAMES = 12
 FATES = {
     "down": "<was> not running",
     "unpromoted": "had no promoted instance",
@@ -113,7 +114,10 @@ def _group_clauses(states: Iterable[tuple[str, str, dict[str, str | Sequence[str
         alike.setdefault(repr((template, values)), (template, values, []))[2].append(name)
     groups = [*alike.values()]
     for template, values, names in groups[:MAX_CLAUSES]:
-        yield compose(f"`<names>` {template}", values, names=names, was=be(names))
+        if names == [NOBODY]:
+            yield compose(f"this node {template}", values, was="was")
+            continue
+        yield compose(f"<names> {template}", values, names=list_names(names, MAX_NAMES), was=be(names))
     if rest := [name for _, _, names in groups[MAX_CLAUSES:] for name in names]:
         yield compose("the JSON report has the state of `<names>`", names=rest)
 
@@ -207,7 +211,7 @@ def _describe_online(store: Store, states: Sequence[NodeEndState]) -> Iterator[P
 def _list_remarks(store: Store, reports: Sequence[IncidentReport], nodes: Sequence[NodeEndState]) -> Iterator[Prose]:
     states = [state for report in reports for state in report.state]
     if unseen := [service.name for service in list_down_services(store) if service.fate == "unseen"]:
-        yield say("`<names>` stopped, and the logs do not show a later start", names=unseen)
+        yield say("<names> stopped, and the logs do not show a later start", names=list_names(unseen, MAX_NAMES))
     if joining := [claim.name for claim in nodes if claim.may_be_joining]:
         yield say("The logs end seconds after the boot of `<nodes>`, possibly before it could rejoin", nodes=joining)
     if any(report.is_unrepaired for report in reports) and all(state.is_well for state in states):

@@ -38,7 +38,7 @@ from pcmklog.state.sequences.failed_starts import list_failed_starts
 from pcmklog.state.sequences.start_failure import UNDATED, FailedStart, FailureKind
 from pcmklog.state.sequences.units import find_unit_failures
 from pcmklog.store import Store
-from pcmklog.words import clock, duration, fill_placeholders, times
+from pcmklog.words import begin_sentence, clock, duration, fill_placeholders, times
 
 EPISODE = 300.0  # seconds between starts that fail for one reason
 TIMEOUT = "systemd's start timeout for <subject> expired"
@@ -107,12 +107,12 @@ def _report_episode(starts: list[FailedStart]) -> Finding:
     template, variant = REASONS[first.kind]
     values = {"subject": first.subject, "reason": first.reason, "wait": duration(first.seconds)}
     why = fill_placeholders(template, values)
-    link = ":" if template == "<reason>" else " because"  # a reason is a quoted message
+    ending = f": {why}" if template == "<reason>" else f". {begin_sentence(why)}"  # a reason is a quoted message
     at = None if first.at == UNDATED else first.at
     again = f" ({times(len(starts))})" if len(starts) > 1 else ""
     return Finding(
         first.node,
-        f"The startup of {first.name} on {first.node} at {clock(at)} did not complete{link} {why}{again}.",
+        f"The startup of {first.name} on {first.node} at {clock(at)} did not complete{ending}{again}.",
         at=at,
         until=until if until > first.at else None,
         evidence=tuple(dict.fromkeys(proof for start in starts for proof in start.evidence)),

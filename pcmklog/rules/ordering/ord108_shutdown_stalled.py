@@ -51,7 +51,7 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.state.status.status_facts import Stated
 from pcmklog.store import Query, Row, Store
-from pcmklog.words import clock, duration
+from pcmklog.words import begin_sentence, clock, duration
 
 AT_ONCE_S = 2.0
 UNFINISHED = 30.0  # seconds that the log must go on after a stop that has no end
@@ -213,8 +213,7 @@ def _report_failed_stop(found: Finding, held: HeldStop, when: str, *, is_over: b
     waits = "waited" if is_over else "is waiting"
     return replace(
         found,
-        title=f"Pacemaker{where} hung{when} because its shutdown {waits} for {held.resource}, "
-        "which could not be stopped.",
+        title=f"Pacemaker{where} hung{when}. Its shutdown {waits} for {held.resource}, which could not be stopped.",
         evidence=tuple(dict.fromkeys((*found.evidence[:1], held.proof, *found.evidence))),
         severity=None if is_over else "critical",
         resources=(held.resource,),
@@ -239,7 +238,7 @@ def _finding(store: Store, stop: Row, until: float, signs: list[Row], *, endless
     last = find_coverage(store).find_end(stop.node) if is_silent else None
     took = duration((last or until) - stop.stopping)
     end = f"had not finished after {took}" if endless else f"took {took} to finish"
-    course = f"hung because {reason}" if reason else f"hung and {end}"
+    course = f"hung. {begin_sentence(reason)}" if reason else f"hung and {end}"
     return Finding(
         stop.node,
         f"The shutdown of {_name(stop)} on {stop.node} at {clock(stop.stopping)} {course}.",
@@ -318,7 +317,7 @@ def _report_unmanaged_member(stopping: Stated, member: Stated) -> Finding:
     found = status_finding(stopping, member.node, "")
     return replace(
         found,
-        title=f"The shutdown of Pacemaker on {member.node} hung because {member.name} is unmanaged. "
+        title=f"The shutdown of Pacemaker on {member.node} hung. {member.name} is unmanaged. "
         f"{member.action} is in the same group, and can stop only after {member.name}.",
         evidence=(member.proof, *found.evidence),
         extra={"resource": member.name, "earlier member": member.action},

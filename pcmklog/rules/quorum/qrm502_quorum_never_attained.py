@@ -157,7 +157,7 @@ def _given(store: Store) -> Iterator[Finding]:
     for row in store.rows(GIVEN, LEAST):
         yield Finding(
             row.node,
-            f"{row.node} gained quorum at {clock(row.at)} with {row.votes} of {row.expected} votes because "
+            f"{row.node} gained quorum at {clock(row.at)} with {row.votes} of {row.expected} votes. The option "
             f"wait_for_all was cancelled manually after {duration(row.at - row.waiting)}.",
             at=row.waiting,
             until=row.at,
