@@ -108,7 +108,10 @@ def write_explanation(case: Case) -> Prose:
     if case.cause is None:
         return join_sentences([findings.word_lesson(case.first_failure, "explanation"), *_describe_search(case)])
     general = next(filter(None, map(word_explanation, list_causes(case))), [])
-    if not general and not (isinstance(case.cause, concluded.Conclusion) and is_symptom(report.root)):
+    says_only_failure = is_symptom(report.root) and (
+        report.root.operation or isinstance(case.cause, concluded.Conclusion)
+    )
+    if not general and not says_only_failure:
         general = findings.word_lesson(report.root, "explanation")
     doubts = replace(case.cause, grounds=tuple(ground for ground in case.cause.grounds if ground.kind in DOUBTS))
     return join_sentences([general, unmarked(describe_grounds(doubts))])

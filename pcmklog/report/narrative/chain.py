@@ -152,7 +152,9 @@ def _link_failures(case: Case) -> list[_Link]:
         if causes:
             at = max(at, *(link.at for link in links if link in causes or link.finding in case.path))
         sentence = findings.word_event(finding)
-        is_result = bool(causes) and finding.code not in load_story_table()["obstacles"]
+        # A start that fails on the next node was only tried because of the first failure.
+        is_obstacle = finding.code in load_story_table()["obstacles"] or finding.operation in ("start", "promote")
+        is_result = bool(causes) and not is_obstacle
         if is_result and findings.word_lesson(finding, "event"):
             opening = "As a further result" if causes[-1] is not links[-1] else CONNECTORS[len(links) % 2]
             sentence = say("<opening>, <event>", opening=opening, event=findings.word_lesson(finding, "event"))
