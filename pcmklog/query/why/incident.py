@@ -15,7 +15,7 @@ from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.query.why.chains import Json
 from pcmklog.report.narrative.build import write_narrative
-from pcmklog.report.narrative.context import Case
+from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.postmortem.incident import write_incident
 from pcmklog.store import Store
 from pcmklog.words import shown_in
@@ -56,7 +56,7 @@ def describe_incident(
     head = {"id": written["id"], "finding": report.headline.finding.id, "title": written["title"]["text"]}
     chain: Json = {**head, **{key: value for key, value in written.items() if key in (*PARTS, *STEPS)}}
     with contain_errors(store, "the wording of an incident"), shown_in(store.zone), report.bind_day():
-        chain["narrative"] = write_narrative(Case(store, report), has_timeline=False)
+        chain["narrative"] = write_narrative(IncidentContext(store, report, has_links=False))
     return chain
 
 

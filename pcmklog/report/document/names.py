@@ -29,7 +29,7 @@ OBVIOUS_NAME = compile_lazily(
     r"|fencing|watchdog-timeout|agents)"
     r"|pacemakerd|crmd|lrmd|attrd|pengine|stonithd"
 )
-ARTICLES = frozenset({"a", "an", "the", "its", "their", "each", "every", "any", "no", "to"})
+ARTICLES = frozenset({"a", "an", "the", "its", "their", "each", "every", "any", "no", "to", "is", "was", "be", "too"})
 """After one of these words, a name that consists only of small letters may be an ordinary word."""
 
 
@@ -39,7 +39,7 @@ def collect_names(report: Report) -> frozenset[str]:
     names.update(row.get(key) for row in facts.get_rows(report, "services") for key in ("resource", "parent"))
     for finding in facts.get_rows(report, "findings"):
         names.update(finding.get("resources") or (), finding.get("nodes") or ())
-    return frozenset(name for name in names if name and name != NOBODY and not name.isdigit())
+    return frozenset(name for name in names - ARTICLES if name and name != NOBODY and not name.isdigit())
 
 
 def mark_names(text: str, names: Collection[str], certain: Collection[str] = ()) -> Iterator[Piece]:

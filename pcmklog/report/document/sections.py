@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 
+from pcmklog.parsers import daemons
 from pcmklog.report import facts, wording
 from pcmklog.report.document.account import Account
 from pcmklog.report.document.background import list_responses
@@ -23,6 +24,7 @@ from pcmklog.report.document.model import (
     spell_plainly,
 )
 from pcmklog.report.document.writer import Writer
+from pcmklog.report.facts import Row
 from pcmklog.report.narrative.types import EventLine, OutageLine
 from pcmklog.report.postmortem.types import NOTES, Entry, select_entries
 from pcmklog.report.quotations import format_message
@@ -31,8 +33,8 @@ from pcmklog.words import NOBODY, join_first
 MAX_TIMES = 4  # in one cell
 MAX_NEARBY = 3
 UNLINKED = (
-    "The logs show no link between this and the incident.",
-    "The logs show no link between these and the incident.",
+    "The logs do not show whether this is related to the incident.",
+    "The logs do not show whether these are related to the incident.",
 )
 
 
@@ -101,8 +103,14 @@ def _select_key_lines(account: Account) -> list[Entry]:
         return entries
     findings = (account.writer.findings.get(key, {}) for key in account.row.get("findings", ()))
     proofs = {format_message(line["text"]) for finding in findings for line in finding.get("evidence", ())}
-    unlinked = [one for one in entries if not any(format_message(line["text"]) in proofs for line in one["lines"])]
+    unlinked = [one for one in entries if not any(_is_about_failure(line, proofs) for line in one["lines"])]
     return [] if account.is_established else unlinked[-MAX_NEARBY:]
+
+
+def _is_about_failure(line: Row, proofs: Container[str]) -> bool:
+    """Return whether a line is evidence, or is how Pacemaker's own daemons report the failure."""
+    message = format_message(line["text"])
+    return message in proofs or daemons.get_role(message.partition(":")[0]) in facts.PACEMAKER
 
 
 def _list_quotations(account: Account) -> set[str]:

@@ -22,7 +22,7 @@ from pcmklog.report.narrative.changes import (
     list_change_lines,
     write_changes,
 )
-from pcmklog.report.narrative.context import Case
+from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.evidence import list_evidence
 from pcmklog.report.narrative.final_state import is_restored, write_final_state
 from pcmklog.report.narrative.impact import list_consequences, summarize_downtime, summarize_incidents, write_impact
@@ -49,14 +49,14 @@ def add_narratives(
     by_id = {report.incident.id: report for report in reports}
     for place, incident in enumerate((*postmortem["incidents"], *postmortem["other_incidents"])):
         report = by_id[incident["id"]]
-        case = Case(stores[report.cluster], report)
+        case = IncidentContext(stores[report.cluster], report, has_links=place < MAX_WITH_TIMELINE)
         with contain_errors(case.store, "the wording of an incident"), report.bind_day():
-            incident["narrative"] = write_narrative(case, incident["waterfall"], has_timeline=place < MAX_WITH_TIMELINE)
+            incident["narrative"] = write_narrative(case, incident["waterfall"])
     with contain_errors(stores[reports[0].cluster], "the wording of the final state"), reports[0].bind_day():
         postmortem["narrative"] = _write_cluster_narrative(stores, reports, stops)
 
 
-def write_narrative(case: Case, waterfall: Waterfall | None = None, *, has_timeline: bool = True) -> Narrative:
+def write_narrative(case: IncidentContext, waterfall: Waterfall | None = None) -> Narrative:
     """Return the account of one incident.  The caller binds its day."""
     title, event = write_title(case)
     further = [*list_change_events(case), *list_sequence_begin(waterfall)]
@@ -80,12 +80,12 @@ def write_narrative(case: Case, waterfall: Waterfall | None = None, *, has_timel
         "possible_causes": list_possible_causes(case, list_change_lines(case)),
         "factors": list_factors(case),
         "began_with_failback": began_with_failback(case),
-        "timeline": list_event_lines(case, further) if has_timeline else [],
+        "timeline": list_event_lines(case, further) if case.has_links else [],
         "final_state": write_final_state(case.store, [case.report]),
     }
 
 
-def _measure_longest(case: Case) -> float | None:
+def _measure_longest(case: IncidentContext) -> float | None:
     lengths = [measure_outage(claim.outage)[1] for claim in case.report.outages]
     return None if None in lengths else max(filter(None, lengths), default=0.0)
 
@@ -101,7 +101,7 @@ def _write_cluster_narrative(
     interruptions, summary = list_interruptions(stops)
     return {
         "fencing": _describe_fencing(stores[None]) if None in stores else None,
-        "totals": summarize_incidents([Case(stores[report.cluster], report) for report in reports]),
+        "totals": summarize_incidents([IncidentContext(stores[report.cluster], report) for report in reports]),
         "interruptions": interruptions,
         "interruptions_summary": summary,
         "final_state": join_sentences(states),

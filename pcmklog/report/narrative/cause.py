@@ -17,7 +17,7 @@ from pcmklog.model import Evidence
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.chain import list_acts, select_barriers
 from pcmklog.report.narrative.claims import ANONYMOUS, list_names, word_claim, word_explanation, word_link
-from pcmklog.report.narrative.context import Case
+from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.prose import (
     add_citation,
     command,
@@ -39,7 +39,7 @@ SUSPECT_ROLES = ("cause", "candidate", "before", "clue")
 NO_KERNEL_LOG = "[no kernel log] "  # opens a possible cause that a kernel log would have shown
 
 
-def list_causes(case: Case) -> list[AnyClaim]:
+def list_causes(case: IncidentContext) -> list[AnyClaim]:
     """Return the main cause, and the further conclusions that belong to it."""
     if case.cause is None:
         return []
@@ -50,7 +50,7 @@ def list_causes(case: Case) -> list[AnyClaim]:
     return [case.cause, *(claim for claim in further if claim is not case.cause)][:MAX_CAUSES]
 
 
-def write_cause(case: Case) -> Prose:
+def write_cause(case: IncidentContext) -> Prose:
     """Return the cause sentence, or the first failure if the cause is not established."""
     if case.cause is None:
         failure = case.first_failure
@@ -58,7 +58,7 @@ def write_cause(case: Case) -> Prose:
     return join_sentences(_word_cause(case, claim) for claim in list_causes(case))
 
 
-def _word_cause(case: Case, claim: AnyClaim) -> Prose:
+def _word_cause(case: IncidentContext, claim: AnyClaim) -> Prose:
     line = case.report.find_line(claim)
     sentence = word_claim(claim, line)
     if isinstance(claim, observed.ProgramLogged):
@@ -74,7 +74,7 @@ def _word_cause(case: Case, claim: AnyClaim) -> Prose:
     return sentence
 
 
-def _credit_change(case: Case, change: concluded.EffectStands) -> Prose:
+def _credit_change(case: IncidentContext, change: concluded.EffectStands) -> Prose:
     """Return who made a change, if a log identifies the user or the tool."""
     for act in (claim for claim in list_acts(case) if claim.evidence == change.evidence):
         if tool := TOOLS.get(getattr(act, "tool", "")):
@@ -84,13 +84,13 @@ def _credit_change(case: Case, change: concluded.EffectStands) -> Prose:
     return []
 
 
-def find_error(case: Case) -> observed.ProgramLogged | None:
+def find_error(case: IncidentContext) -> observed.ProgramLogged | None:
     """Return the message that the statement of an open cause quotes."""
     errors = (claim for claim in case.report.select_graded("failure") if isinstance(claim, observed.ProgramLogged))
     return next(errors, None) if case.cause is None else None
 
 
-def write_error(case: Case) -> Prose:
+def write_error(case: IncidentContext) -> Prose:
     """Return the error that explains the first failure best, if the cause is not established."""
     failure = case.first_failure
     if error := find_error(case):
@@ -102,7 +102,7 @@ def write_error(case: Case) -> Prose:
     return []
 
 
-def write_explanation(case: Case) -> Prose:
+def write_explanation(case: IncidentContext) -> Prose:
     """Return the general rule behind the cause, and how well the cause is known."""
     report = case.report
     if case.cause is None:
@@ -117,7 +117,7 @@ def write_explanation(case: Case) -> Prose:
     return join_sentences([general, unmarked(describe_grounds(doubts))])
 
 
-def _describe_search(case: Case) -> Iterator[Prose]:
+def _describe_search(case: IncidentContext) -> Iterator[Prose]:
     """Yield why the cause is open, if something other than a quiet log is the reason."""
     diagnosis = case.report.diagnosis
     if diagnosis is None:
@@ -128,7 +128,7 @@ def _describe_search(case: Case) -> Iterator[Prose]:
         yield make_sentence(unmarked(describe_claim(searched)))
 
 
-def list_possible_causes(case: Case, listed: frozenset[tuple[str, int]]) -> list[Prose]:
+def list_possible_causes(case: IncidentContext, listed: frozenset[tuple[str, int]]) -> list[Prose]:
     """Return the candidates for an open cause, without those whose lines are `listed` as changes."""
     report = case.report
     is_partly_open = report.open_trigger or report.open_failures or isinstance(case.cause, observed.Found)
@@ -160,7 +160,7 @@ def _word_suspect(claim: AnyClaim, line: Evidence | None) -> Prose:
     return sentence
 
 
-def _list_usual_causes(case: Case) -> Iterator[Prose]:
+def _list_usual_causes(case: IncidentContext) -> Iterator[Prose]:
     """Yield the usual causes of the first failure that the bundle can neither show nor exclude."""
     failure = case.first_failure
     with_kernel_log = {row.node for row in case.store.sources if row.id in list_kernel_sources(case.store)}
@@ -172,9 +172,10 @@ def _list_usual_causes(case: Case) -> Iterator[Prose]:
             yield join_sentences([sentence, ["The bundle contains no kernel log from that node."]]) if sentence else []
 
 
-def list_factors(case: Case) -> list[Prose]:
+def list_factors(case: IncidentContext) -> list[Prose]:
     """Return what exposed or prolonged the fault, with the settings that decided how the cluster reacted."""
-    report, in_chain = case.report, select_barriers(case)
+    report = case.report
+    in_chain = [*select_barriers(case), *(one for one in report.worse if one.finding is report.headline.finding)]
     sentences = [_word_factor(claim, report.find_line(claim)) for claim in report.worse if claim not in in_chain]
     for told in report.decisions:
         if told.is_shown:
@@ -188,7 +189,7 @@ def list_factors(case: Case) -> list[Prose]:
 def _word_factor(claim: AnyClaim, line: Evidence | None) -> Prose:
     finding = claim.finding
     if isinstance(claim, observed.Found):
-        return add_citation(findings.word_title(claim.finding), line)
+        return add_citation(word_claim(claim), line)
     if isinstance(claim, observed.RuleStates):
         sentence = add_citation(unmarked(claim.text, list_names(claim)), line)
     else:

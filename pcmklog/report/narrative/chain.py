@@ -12,19 +12,30 @@ from pcmklog.incidents.conclusions import describe_reactions
 from pcmklog.incidents.first_failure import is_restated
 from pcmklog.incidents.grades import ACTS, is_symptom
 from pcmklog.incidents.impact import get_time_of_effect
-from pcmklog.incidents.story.entry import load_story_table
-from pcmklog.model import Finding
+from pcmklog.incidents.story.entry import NodeLeft, load_story_table
+from pcmklog.model import SAYS_WHY, Finding
 from pcmklog.report.narrative import findings
-from pcmklog.report.narrative.claims import name_claim, word_because, word_claim, word_mechanism
-from pcmklog.report.narrative.context import Case
-from pcmklog.report.narrative.prose import be, compose, drop_full_stop, join_sentences, make_sentence, say, unmarked
+from pcmklog.report.narrative.claims import name_claim, word_act, word_because, word_claim, word_mechanism
+from pcmklog.report.narrative.context import FENCING_RULES, IncidentContext
+from pcmklog.report.narrative.impact import name_nodes_out
+from pcmklog.report.narrative.prose import (
+    be,
+    compose,
+    drop_full_stop,
+    join_sentences,
+    make_sentence,
+    say,
+    unmarked,
+    use_pronoun,
+)
 from pcmklog.report.narrative.types import Prose
-from pcmklog.rules.engine.causes import load_graph
+from pcmklog.rules.engine.causes import is_mismatch, load_graph
+from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.resources.outage_reasons import find_return_before
 from pcmklog.state.resources.tables import IN_PLACE, MOVES, Outage
-from pcmklog.words import clock, times
+from pcmklog.words import NOBODY, clock, times
 
-MAX_ACTS, MAX_TRIGGERS, MAX_FAILURES, MAX_CONSEQUENCES = 2, 2, 5, 2
+MAX_ACTS, MAX_TRIGGERS, MAX_FAILURES = 2, 2, 5
 ERROR_S = 5.0  # by which an error or a record may follow the failure that it explains
 UNKNOWN = "The logs do not show what caused the first failure."
 CONNECTORS = ("In turn", "As a result")
@@ -41,21 +52,44 @@ class _Link(NamedTuple):
     is_cause: bool = False
 
 
-def write_chain(case: Case) -> Prose:
+def write_chain(case: IncidentContext) -> Prose:
     """Return the chain of an incident."""
-    links = sorted([*_link_changes(case), *_link_triggers(case), *_link_failures(case)], key=_get_time)
-    opening = [] if case.main_outages else findings.word_event(case.report.headline.finding)
-    links = _insert_responses(_add_cause(case, links), _link_responses(case))
-    if links and links[0].sentence == opening and not any(link.finding for link in links[1:]):
-        del links[0]  # the paragraph before has just said it
-    return join_sentences([*(link.sentence for link in links), *_describe_end(case), *_describe_doubt(case)])
+    failures = _link_failures(case)
+    links = [*_link_changes(case), *(_link_triggers(case) if case.report.trigger else _link_restart(case)), *failures]
+    links = _insert_responses(_add_cause(case, sorted(links, key=_get_time)), _link_responses(case))
+    sentences = [link.sentence for link in _drop_opening(case, links)]
+    return join_sentences([*sentences, *_describe_end(case), *_describe_doubt(case)])
+
+
+def _drop_opening(case: IncidentContext, links: Sequence[_Link]) -> Sequence[_Link]:
+    """Return the links without a first one that only repeats the first sentence of the post-mortem."""
+    headline = case.report.headline.finding
+    if case.main_outages or name_nodes_out(case) or not links or links[0].finding is not headline:
+        return links
+    if links[0].sentence == findings.word_event(headline):
+        following = [link._replace(sentence=findings.word_event(link.finding)) for link in links[1:2] if link.finding]
+        return [*following, *links[1 + len(following) :]]
+    if case.cause and (because := word_because(case.cause)):
+        return [links[0]._replace(sentence=say("This happened because <cause>", cause=because)), *links[1:]]
+    return links
+
+
+def _link_restart(case: IncidentContext) -> Iterator[_Link]:
+    """Yield the commands with which somebody stopped and started the node before its first failure."""
+    failure = case.first_failure
+    for entry in case.links:
+        act = entry.subject.order if isinstance(entry.subject, NodeLeft) else entry.subject
+        is_before = entry.kind in ("left", "start") and coalesce(entry.at, inf) <= coalesce(failure.at, -inf)
+        if is_before and entry.node and entry.node == failure.node and isinstance(act, Activity):
+            values = {"time": clock(act.ts), "node": entry.node}
+            yield _Link(act.ts, say("At <time> on `<node>`, <act>", values, act=word_act(act)))
 
 
 def _get_time(link: _Link) -> float:
     return link.at
 
 
-def list_acts(case: Case) -> list[AnyClaim]:
+def list_acts(case: IncidentContext) -> list[AnyClaim]:
     """Return what somebody did that is, or brought about, the established cause."""
     if case.cause is None:
         return []
@@ -63,14 +97,14 @@ def list_acts(case: Case) -> list[AnyClaim]:
     return [claim for claim in graded if isinstance(claim, ACTS) and claim.role in ("cause", "before")]
 
 
-def select_barriers(case: Case) -> list[AnyClaim]:
+def select_barriers(case: IncidentContext) -> list[AnyClaim]:
     """Return the contributing factors that belong in the chain, because they kept a service down."""
     is_down = any(claim.outage.ended is None for claim in case.main_outages)
     barriers: list[AnyClaim] = [claim for claim in case.report.worse if isinstance(claim, observed.NoPlace)]
     return barriers[:1] if is_down else []
 
 
-def _link_changes(case: Case) -> Iterator[_Link]:
+def _link_changes(case: IncidentContext) -> Iterator[_Link]:
     """Yield what was changed, and why that matters.  A tool's record of a change is left to the evidence."""
     cause, acts = case.cause, list_acts(case)[:MAX_ACTS]
     if not isinstance(cause, concluded.EffectStands):
@@ -81,7 +115,7 @@ def _link_changes(case: Case) -> Iterator[_Link]:
     yield _Link(coalesce(cause.at, -inf) - 1, join_sentences(sentences), is_cause=True)
 
 
-def _link_triggers(case: Case) -> Iterator[_Link]:
+def _link_triggers(case: IncidentContext) -> Iterator[_Link]:
     triggers = [claim for claim in case.report.trigger if claim.finding not in case.path]
     dated = [claim for claim in triggers if claim.at is not None] or triggers
     for place, claim in enumerate(dated[:MAX_TRIGGERS], 1):
@@ -91,7 +125,7 @@ def _link_triggers(case: Case) -> Iterator[_Link]:
         yield _Link(at, join_sentences([sentence, move]))
 
 
-def _describe_move(case: Case, since: float) -> Prose:
+def _describe_move(case: IncidentContext, since: float) -> Prose:
     """Return the orderly move or stop with which Pacemaker answered a trigger."""
     rows = [claim.outage for claim in case.main_outages if -1 <= claim.outage.began - since <= MOVE_S]
     if not (stopped := [row for row in rows if _began_orderly(case, row)]):
@@ -103,14 +137,14 @@ def _describe_move(case: Case, since: float) -> Prose:
     return say("Pacemaker then began to <verb> `<names>` on `<node>`", verb=verb, names=names, node=row.source)
 
 
-def _began_orderly(case: Case, row: Outage) -> bool:
+def _began_orderly(case: IncidentContext, row: Outage) -> bool:
     """Return whether Pacemaker began an outage by a stop, before any operation had failed."""
     failures = (coalesce(finding.at, inf) for finding in case.report.findings if finding.operation)
     is_first = row.reason in MOVES or all(row.began < at for at in failures)
     return row.sign == "operation" and row.stopped is not None and is_first
 
 
-def find_move_target(case: Case, row: Outage) -> str | None:
+def find_move_target(case: IncidentContext, row: Outage) -> str | None:
     """Return the node to which Pacemaker was moving a service when it stopped that service cleanly."""
     failed = [finding for finding in case.report.findings if finding.operation and finding.at]
     during = [one for one in failed if row.began <= coalesce(one.at, inf) <= coalesce(row.ended, inf)]
@@ -121,48 +155,67 @@ def find_move_target(case: Case, row: Outage) -> str | None:
     return None if target == row.source else target
 
 
-def began_with_failback(case: Case) -> bool:
+def began_with_failback(case: IncidentContext) -> bool:
     """Return whether the outage began with a move to a node that had just rejoined the cluster."""
     moves = ((claim.outage, find_move_target(case, claim.outage)) for claim in case.main_outages[:1])
     return any(target and find_return_before(case.store, target, row.began) for row, target in moves)
 
 
-def _list_failures(case: Case) -> list[Finding]:
+def _list_failures(case: IncidentContext) -> list[Finding]:
     """Return the failures that a reader needs, without those that the response of the cluster covers."""
     report, graph = case.report, load_graph()
     more = [report.second_fault.finding] if report.second_fault else []
     more += [*report.main_facts, *filter(None, [report.prolonging]), *case.select_findings(graph.failed_fencings)[:1]]
     more += [finding for finding in report.findings if finding.operation and finding.severity != "info"]
-    more += [] if case.main_outages or case.fenced else case.consequences[:MAX_CONSEQUENCES]
+    if not (case.main_outages or case.fenced):
+        more += [finding for finding in case.consequences if findings.word_lesson(finding, "event")][:1]
     chosen: list[Finding] = []
-    for finding in (*case.path, *more):
+    for finding in (*_trim_path(case), *more):
         is_response = finding.code in (*graph.fencings, *load_story_table()["responses"])
-        is_repeat = any(finding is other or is_restated(other, finding) for other in chosen)
+        is_repeat = any(_identify(finding) == _identify(other) or is_restated(other, finding) for other in chosen)
         if not is_repeat and not (is_response and (chosen or finding in case.fencings)):
             chosen.append(finding)
     return chosen[:MAX_FAILURES]
 
 
-def _link_failures(case: Case) -> list[_Link]:
+def _trim_path(case: IncidentContext) -> list[Finding]:
+    """Return the path to the headline without its details: symptoms before the first failure, and other views of it."""
+    first, headline = case.path.index(case.first_failure) if case.first_failure in case.path else 0, case.path[-1]
+    kept = [finding for place, finding in enumerate(case.path) if place >= first or not is_symptom(finding)]
+    return [one for one in kept if one in (kept[0], headline, case.first_failure) or findings.word_lesson(one, "event")]
+
+
+def _identify(finding: Finding) -> tuple[object, ...]:
+    return finding.code, finding.node, finding.operation, finding.daemon, finding.resources
+
+
+def _link_failures(case: IncidentContext) -> list[_Link]:
     """Return the failures.  None is placed before the failure that led to it, or within the path to the headline."""
     links: list[_Link] = []
     for finding in _list_failures(case):
         at = coalesce(get_time_of_effect(finding), -inf)
-        causes = [link for link in links if link.finding and link.finding.id in finding.caused_by]
+        on_path = case.path[: case.path.index(finding)] if finding in case.path else []
+        causes = [
+            link for link in links if link.finding and (link.finding.id in finding.caused_by or link.finding in on_path)
+        ]
         if causes:
             at = max(at, *(link.at for link in links if link in causes or link.finding in case.path))
         sentence = findings.word_event(finding)
+        if finding is case.report.prolonging or finding.code in load_story_table()["obstacles"]:
+            sentence = make_sentence(findings.word_lesson(finding, "cause")) or sentence
         # A start that fails on the next node was only tried because of the first failure.
         is_obstacle = finding.code in load_story_table()["obstacles"] or finding.operation in ("start", "promote")
-        is_result = bool(causes) and not is_obstacle
-        if is_result and findings.word_lesson(finding, "event"):
-            opening = "As a further result" if causes[-1] is not links[-1] else CONNECTORS[len(links) % 2]
+        is_result = bool(causes) and causes[-1] is links[-1] and not (is_obstacle or is_mismatch(finding))
+        if SAYS_WHY in finding.extra:  # its title has the reason, which the short event lacks
+            sentence = findings.word_title(finding, has_quote=False)
+        elif is_result and findings.word_lesson(finding, "event"):
+            opening = CONNECTORS[len(links) % 2]
             sentence = say("<opening>, <event>", opening=opening, event=findings.word_lesson(finding, "event"))
         links.append(_Link(at, sentence, finding))
     return links
 
 
-def _add_cause(case: Case, links: Sequence[_Link]) -> list[_Link]:
+def _add_cause(case: IncidentContext, links: Sequence[_Link]) -> list[_Link]:
     """Return the links with the cause, connected to the failure that it explains."""
     cause, chain = case.cause, [*links]
     if cause is None or isinstance(cause, ACTS):
@@ -175,54 +228,57 @@ def _add_cause(case: Case, links: Sequence[_Link]) -> list[_Link]:
     place = _find_explained(case, chain)
     if place is None:
         is_said = any(link.is_cause for link in chain) or _is_restated_error(case)
-        reason = say("The underlying cause was that <cause>", cause=because) if (because := word_because(cause)) else []
+        is_down = any(case.is_still_down(claim.outage) for claim in case.main_outages)
+        template = "The service did not recover because <cause>" if is_down else "The root cause was that <cause>"
+        reason = say(template, cause=because) if (because := word_because(cause)) else []
         sentences = [] if is_said else [reason or word_claim(cause), mechanism]
         return [*chain, _Link(max(map(_get_time, chain), default=inf), join_sentences(sentences))]
     follows_cause = place > 0 and chain[place - 1].is_cause
-    chain[place] = chain[place]._replace(
-        sentence=_explain_failure(cause, chain[place], mechanism, follows_cause=follows_cause)
-    )
+    if failure := chain[place].finding:
+        sentence = _explain_failure(cause, failure, mechanism, follows_cause=follows_cause)
+        chain[place] = chain[place]._replace(sentence=sentence)
     return chain
 
 
 def _is_same(cause: AnyClaim, failure: Finding) -> bool:
     """Return whether a cause is a failure of the chain, or only another description of that event."""
-    if isinstance(cause, observed.Found):
+    if isinstance(cause, observed.Found) or (cause.finding is failure and not is_symptom(failure)):
         return cause.finding is failure
+    if cause.finding is failure and failure.code.startswith(FENCING_RULES):
+        return True
     is_description = isinstance(cause, concluded.Concluded | observed.RuleStates) and not failure.operation
     return is_description and not is_symptom(failure) and bool(set(cause.evidence[:1]) & set(failure.evidence))
 
 
-def _is_restated_error(case: Case) -> bool:
+def _is_restated_error(case: IncidentContext) -> bool:
     """Return whether the cause only quotes an error for the first failure, which is a fault of the machine."""
     return isinstance(case.cause, observed.ProgramLogged) and not is_symptom(case.path[0])
 
 
-def _explain_failure(cause: AnyClaim, failure: _Link, mechanism: Prose, *, follows_cause: bool) -> Prose:
+def _explain_failure(cause: AnyClaim, failure: Finding, mechanism: Prose, *, follows_cause: bool) -> Prose:
     """Return the sentence on a failure together with its cause."""
-    finding, because = failure.finding, word_because(cause)
-    event = drop_full_stop(findings.word_event(finding)) if finding and findings.word_lesson(finding, "event") else []
-    if follows_cause:
-        return (
-            say("As a result, <event>", event=findings.word_timed(finding)) if finding and event else failure.sentence
-        )
-    if finding and event and mechanism:
-        return join_sentences([mechanism, say("As a result, <event>", event=findings.word_timed(finding))])
+    because, event = word_because(cause), findings.word_timed(failure)
+    if event and (follows_cause or mechanism):
+        return join_sentences([mechanism, say("As a result, <event>", event=event)])
+    if because and concluded.is_divergence(cause) and failure.daemon == cause.get_value("program"):
+        return say("At <time> on `<node>`, <cause>", time=clock(failure.at), node=failure.node or NOBODY, cause=because)
     if event and because:
-        return say("<event> because <cause>", event=event, cause=because)
+        return say("<event> because <cause>", event=event, cause=use_pronoun(event, because))
+    sentence = findings.word_event(failure)
+    if follows_cause or isinstance(cause, concluded.EffectStands):
+        return sentence
     if because:
-        return join_sentences([mechanism, failure.sentence, say("This happened because <cause>", cause=because)])
-    is_said = isinstance(cause, concluded.EffectStands)
-    return join_sentences([[] if is_said else word_claim(cause), mechanism, failure.sentence])
+        return join_sentences([mechanism, sentence, say("This happened because <cause>", cause=because)])
+    return join_sentences([word_claim(cause), mechanism, sentence])
 
 
-def _explains_failure(case: Case) -> bool:
+def _explains_failure(case: IncidentContext) -> bool:
     """Return whether the cause is that of the first failure, and not only of the harm that followed."""
     is_of_harm = bool(case.report.diagnosis and case.report.diagnosis.is_trigger) or case.report.prolonging is not None
     return not is_of_harm and not isinstance(case.cause, observed.NoPlace | concluded.TookOverUnfenced)
 
 
-def _find_explained(case: Case, chain: Sequence[_Link]) -> int | None:
+def _find_explained(case: IncidentContext, chain: Sequence[_Link]) -> int | None:
     """Return the place of the failure that the cause explains; None if it explains only the harm."""
     cause = case.cause
     failures = {place: link.finding for place, link in enumerate(chain) if link.finding}
@@ -242,7 +298,7 @@ def _precedes(cause: AnyClaim | None, failure: Finding) -> bool:
     return cause.at <= max(failure.at, coalesce(failure.until, -inf)) + ERROR_S
 
 
-def _link_responses(case: Case) -> Iterator[_Link]:
+def _link_responses(case: IncidentContext) -> Iterator[_Link]:
     """Yield why the cluster reacts to such a fault as it does, and whom it fenced, each at its time."""
     report = case.report
     decided = {told.decision.entry for told in report.decisions if told.is_shown}
@@ -269,7 +325,7 @@ def _insert_responses(chain: Sequence[_Link], responses: Iterable[_Link]) -> lis
     return merged
 
 
-def _describe_end(case: Case) -> Iterator[Prose]:
+def _describe_end(case: IncidentContext) -> Iterator[Prose]:
     """Yield what kept a service down, or how it came back."""
     yield from (make_sentence(name_claim(claim)) for claim in select_barriers(case))
     ended = max((coalesce(claim.outage.ended, inf) for claim in case.main_outages), default=inf)
@@ -300,7 +356,7 @@ def _describe_recovery(rows: Sequence[Outage]) -> Prose:
     return say(template, names=names, was=be(names), node=row.target or "", time=clock(ended))
 
 
-def _describe_doubt(case: Case) -> Iterator[Prose]:
+def _describe_doubt(case: IncidentContext) -> Iterator[Prose]:
     """Yield what the logs leave open."""
     report = case.report
     if case.cause is None and report.diagnosis is not None:

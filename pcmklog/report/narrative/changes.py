@@ -5,7 +5,7 @@ from __future__ import annotations
 from pcmklog.incidents.since_success import sentences
 from pcmklog.incidents.since_success.value import CommandRan, FileModified, JobRan, NodeRebooted, RankedChange
 from pcmklog.report.narrative.claims import word_command
-from pcmklog.report.narrative.context import Case
+from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.prose import (
     Value,
     add_citation,
@@ -25,7 +25,7 @@ COMMANDS = ("command", "job")  # the placeholders for whole command lines
 FOREIGN_TEXTS = ("edits", "needed")  # outside backticks, these still come from the input
 
 
-def write_changes(case: Case) -> ChangeList | None:
+def write_changes(case: IncidentContext) -> ChangeList | None:
     """Return the section; None if the incident has no list of changes."""
     since = case.report.since_success
     if since is None:
@@ -40,20 +40,20 @@ def write_changes(case: Case) -> ChangeList | None:
     }
 
 
-def list_change_lines(case: Case) -> frozenset[tuple[str, int]]:
+def list_change_lines(case: IncidentContext) -> frozenset[tuple[str, int]]:
     """Return the places of the lines that the listed changes cite."""
     since = case.report.since_success
     lines = (case.report.read_line(change.proof) for change in (since.changes if since else ()))
     return frozenset((line.file, line.line) for line in lines if line)
 
 
-def find_leading_change(case: Case) -> RankedChange | None:
+def find_leading_change(case: IncidentContext) -> RankedChange | None:
     """Return the most relevant change, if its link to the failure is strong."""
     since = case.report.since_success
     return since.changes[0] if since and since.changes and since.changes[0].strength == "strong" else None
 
 
-def describe_leading_change(case: Case, *, has_link: bool) -> Prose:
+def describe_leading_change(case: IncidentContext, *, has_link: bool) -> Prose:
     """Return that change as a fact that is not proven to be the cause; nothing if there is none."""
     since, change = case.report.since_success, find_leading_change(case)
     if since is None or change is None:
@@ -62,7 +62,7 @@ def describe_leading_change(case: Case, *, has_link: bool) -> Prose:
     return join_sentences([["An earlier change may be related."], _word_sentence(sentences.describe_act(change)), link])
 
 
-def list_change_events(case: Case) -> list[EventLine]:
+def list_change_events(case: IncidentContext) -> list[EventLine]:
     """Return the row of that change for the timeline."""
     change = find_leading_change(case)
     if change is None or (at := format_iso(change.at)) is None:
@@ -90,7 +90,7 @@ def _word_row(change: RankedChange) -> Prose:
     return make_sentence(_word_sentence(sentences.describe_act(change, has_place=False)))
 
 
-def _word_statement(case: Case, statement: sentences.Statement) -> Prose:
+def _word_statement(case: IncidentContext, statement: sentences.Statement) -> Prose:
     is_cited = not statement.is_about_file  # the first line of a file proves nothing, and may be a key
     line = case.report.read_line(statement.proof) if is_cited and statement.proof is not None else None
     first, *others = map(_word_sentence, statement.sentences)

@@ -8,31 +8,34 @@ from math import inf
 
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.observed import ServiceDown, ServiceEndState
+from pcmklog.incidents.claims.observed import Found, ServiceDown, ServiceEndState
 from pcmklog.incidents.grades import is_symptom
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import carries
-from pcmklog.incidents.story.links import cite_finding
+from pcmklog.incidents.story.entry import StoryEntry, load_story_table
+from pcmklog.incidents.story.links import cite_finding, list_links
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, Evidence, Finding
-from pcmklog.rules.engine.causes import list_ancestors, load_graph
+from pcmklog.rules.engine.causes import is_mismatch, list_ancestors, load_graph
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.state.resources.tables import Outage
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
 from pcmklog.words import natural
 
+FENCING_RULES = "FEN"  # how their codes begin
 SAME_TIME_S = 1.0
 PENDING = "pending"  # the variant of a fencing operation whose result the logs do not show
 
 
 @dataclass(frozen=True)
-class Case:
+class IncidentContext:
     """An incident together with the store of its cluster."""
 
     store: Store
     report: IncidentReport
+    has_links: bool = True  # they need several queries, so very many incidents do without
 
     @cached_property
     def is_excerpt(self) -> bool:
@@ -87,19 +90,39 @@ class Case:
 
     @cached_property
     def consequences(self) -> list[Finding]:
-        """The errors that followed directly from the findings on that path."""
-        ids = {finding.id for finding in self.path}
-        following = (finding for finding in self.report.findings if not ids.isdisjoint(finding.caused_by))
-        return [finding for finding in following if finding.severity in GRAVE and finding.id not in ids]
+        """The errors that followed the most severe finding, without those that any such fault brings with it."""
+        headline, routine = self.report.headline.finding, load_story_table()["consequences"]
+        since, codes = coalesce(headline.at, inf), {finding.code for finding in self.path}
+        following = (finding for finding in self.report.findings if headline.id in finding.caused_by)
+        later = (finding for finding in following if since <= coalesce(finding.at, -inf) and not is_mismatch(finding))
+        return [one for one in later if one.severity in GRAVE and one.code not in (*routine, *codes)]
 
-    def find_line_of_event(self, finding: Finding) -> Evidence | None:
-        """Return the line that was logged when a finding took effect, or else its strongest proof."""
+    @cached_property
+    def links(self) -> list[StoryEntry]:
+        """The events of the incident that have a time."""
+        return (
+            [entry for entry in list_links(self.store, self.report) if entry.at is not None] if self.has_links else []
+        )
+
+    def locate_event(self, finding: Finding) -> tuple[float | None, Evidence | None]:
+        """Return when a finding showed in the logs, and the line of that moment.
+
+        A wait or a hang is dated by its beginning, but shows only in a later line, and not before what blocked it.
+        """
         at = get_time_of_effect(finding)
         ids = [proof for proof in finding.evidence[:MAX_EVIDENCE] if isinstance(proof, int)]
-        events = self.store.known(set(ids)) if at is not None and finding.evidence[1:] else {}
-        near = (key for key in ids if key in events and abs(coalesce(events[key].ts, inf) - (at or 0.0)) <= SAME_TIME_S)
-        proof = next(near, next(iter(finding.evidence), None))
-        return None if proof is None else self.report.read_line(proof)
+        times = {key: event.ts for key, event in self.store.known(set(ids)).items() if event.ts is not None}
+        proof = next(iter(finding.evidence), None)
+        if at is not None:
+            causes = (one for one in self.report.findings if one.id in finding.caused_by and one.operation)
+            blocked = max((one.at for one in causes if one.at and finding.code in load_graph().lasting), default=at)
+            wanted = max(at, blocked)
+            near = [key for key in ids if key in times and abs(times[key] - wanted) <= SAME_TIME_S]
+            if near and (finding.code not in load_graph().lasting or wanted > at):
+                proof, at = near[0], wanted
+            elif isinstance(proof, int) and times.get(proof, at) > at + SAME_TIME_S:
+                at = times[proof]
+        return at, None if proof is None else self.report.read_line(proof)
 
     @cached_property
     def first_failure(self) -> Finding:
@@ -111,11 +134,9 @@ class Case:
     def cause(self) -> AnyClaim | None:
         """The root cause, if it is established.  An error that only gives a reason for a failure is not one."""
         report = self.report
-        if report.main_cause is not None:
-            return report.main_cause
-        if report.grade != "cause":
-            return None
-        causes = report.select_graded("cause")
-        if causes:
-            return causes[0]
-        return None if is_symptom(report.root) else cite_finding(report.root)
+        cause = report.main_cause
+        if cause is None and report.grade == "cause":
+            root = None if is_symptom(report.root) else cite_finding(report.root)
+            cause = next(iter(report.select_graded("cause")), root)
+        is_unexplained = isinstance(cause, Found) and cause.finding.variant in load_story_table()["unexplained"]
+        return None if is_unexplained else cause

@@ -15,7 +15,7 @@ from pcmklog.report import wording
 from pcmklog.report.narrative.cause import find_error, list_causes
 from pcmklog.report.narrative.chain import list_acts
 from pcmklog.report.narrative.claims import word_claim
-from pcmklog.report.narrative.context import Case
+from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.lengths import spell_duration
 from pcmklog.report.narrative.prose import add_citation, cite, compose, quote_line, say, unmarked
 from pcmklog.report.narrative.types import Prose
@@ -28,7 +28,7 @@ CONFIRMATIONS = ("first use", "peer", "repaired", "worked without", "corrected")
 PACEMAKER_START, UNIT_START = "pacemakerd started", "start of {}"  # steps of a waterfall
 
 
-def list_evidence(case: Case, waterfall: Waterfall | None) -> list[Prose]:
+def list_evidence(case: IncidentContext, waterfall: Waterfall | None) -> list[Prose]:
     """Return the facts, each line once: the cause first, then the failure, and last the comparison with a good run."""
     facts: dict[object, Prose] = {}
     order = [*_compare_boots(case, waterfall)]
@@ -40,7 +40,7 @@ def list_evidence(case: Case, waterfall: Waterfall | None) -> list[Prose]:
     return [*sentences, *order[1:], *_confirm_cause(case)]
 
 
-def _list_proven(case: Case) -> Iterator[AnyClaim]:
+def _list_proven(case: IncidentContext) -> Iterator[AnyClaim]:
     report = case.report
     yield from list_acts(case)
     errors = [claim for claim in report.cause if isinstance(claim, observed.ProgramLogged) and claim.role == "cause"]
@@ -59,9 +59,9 @@ def _is_repeat(error: observed.ProgramLogged, first: observed.ProgramLogged, cau
     return first is cause or error.quote.rpartition(": ")[2] == first.quote.rpartition(": ")[2]
 
 
-def _word_proofs(case: Case, claim: AnyClaim) -> Iterator[tuple[Evidence, Prose]]:
+def _word_proofs(case: IncidentContext, claim: AnyClaim) -> Iterator[tuple[Evidence, Prose]]:
     is_event = isinstance(claim, observed.Found) and claim.role != "cause" and claim.finding is not case.path[0]
-    line = case.find_line_of_event(claim.finding) if is_event and claim.finding else case.report.find_line(claim)
+    line = case.locate_event(claim.finding)[1] if is_event and claim.finding else case.report.find_line(claim)
     if line is None:
         return
     if isinstance(claim, (*ACTS, observed.ProgramLogged)):
@@ -77,7 +77,7 @@ def _word_proofs(case: Case, claim: AnyClaim) -> Iterator[tuple[Evidence, Prose]
             yield other, _quote_proof(case, other)
 
 
-def _quote_proof(case: Case, line: Evidence) -> Prose:
+def _quote_proof(case: IncidentContext, line: Evidence) -> Prose:
     source = next((row for row in case.store.sources if row.path == line.file), None)
     node = line.node if line.node != NOBODY else None
     if source and source.role in ("config", "binary") and source.format != "journal":
@@ -93,14 +93,14 @@ def _quote_proof(case: Case, line: Evidence) -> Prose:
     return add_citation(compose(template, node=node or "", message=quote_line(line)), line)
 
 
-def _confirm_cause(case: Case) -> Iterator[Prose]:
+def _confirm_cause(case: IncidentContext) -> Iterator[Prose]:
     """Yield the comparisons with good runs that the cause has passed."""
     for claim in list_causes(case)[:1]:
         if grounds := tuple(ground for ground in claim.grounds if ground.kind in CONFIRMATIONS):
             yield unmarked(describe_grounds(replace(claim, grounds=grounds)))
 
 
-def _compare_boots(case: Case, waterfall: Waterfall | None) -> Iterator[Prose]:
+def _compare_boots(case: IncidentContext, waterfall: Waterfall | None) -> Iterator[Prose]:
     """Yield when Pacemaker and a late unit started, in the failed boot and then in a good one."""
     cause = case.cause
     if not (isinstance(cause, concluded.UnitStartedLate) and waterfall):

@@ -52,7 +52,8 @@ def fill_template(template: str, finding: Finding) -> Prose:
         "daemon": finding.daemon,
         "operation": finding.operation,
     }
-    values: dict[str, Value] = {**finding.extra, **{key: value for key, value in own.items() if value}}
+    extra = {key: text if f"`<{key}>`" in template else unmarked(text) for key, text in finding.extra.items()}
+    values: dict[str, Value] = {**extra, **{key: value for key, value in own.items() if value}}
     if not all(values.get(key) for key in PLACEHOLDER.findall(template)):
         return []
     if finding.node == NOBODY:

@@ -19,7 +19,7 @@ from pcmklog.incidents.outage_sentences import group_alike
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.report.data.waits import describe_main_wait
 from pcmklog.report.narrative import findings
-from pcmklog.report.narrative.context import Case
+from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.lengths import count_seconds, has_exact_begin, spell_duration, spell_outage, spell_total
 from pcmklog.report.narrative.prose import be, compose, date, drop_repeats, join_sentences, list_prose, say, unmarked
 from pcmklog.report.narrative.types import Prose
@@ -35,14 +35,16 @@ MAX_SERVICES = 4
 MAX_SENTENCES = 3  # on outages; the table has all
 
 
-def write_impact(case: Case) -> Prose:
+def write_impact(case: IncidentContext) -> Prose:
     """Return the first paragraph of a post-mortem."""
     if not case.main_outages:
-        return join_sentences([_date_event(case), *_describe_no_outage(case), *_describe_fencing(case)])
+        return join_sentences(
+            [_describe_nodes_out(case) or _date_event(case), *_describe_no_outage(case), *_describe_fencing(case)]
+        )
     return join_sentences([*_describe_outages(case), *_describe_fencing(case), _describe_other_outages(case)])
 
 
-def _describe_other_outages(case: Case) -> Prose:
+def _describe_other_outages(case: IncidentContext) -> Prose:
     """Return the outages of the incident that its fault did not cause, such as a failback."""
     others = [claim for claim in case.report.outages if claim not in case.report.main_outages or not claim.is_of_fault]
     rows = [claim.outage for claim in others]
@@ -76,7 +78,7 @@ def name_condition(claim: ServiceDown, *, is_plural: bool = False) -> str:
     return f"{was} unresponsive" if row.cause == "paused" else f"{was} down"
 
 
-def _describe_outages(case: Case) -> Iterator[Prose]:
+def _describe_outages(case: IncidentContext) -> Iterator[Prose]:
     by_service: dict[tuple[str, str], list[ServiceDown]] = {}
     for claim in case.main_outages:
         by_service.setdefault((claim.outage.resource, claim.outage.role), []).append(claim)
@@ -100,7 +102,7 @@ class _Dating:
         self.zone = date(f" {display_zone().name}") if is_first else []
 
 
-def _describe_outage(case: Case, claims: Sequence[ServiceDown], dating: _Dating) -> Prose:
+def _describe_outage(case: IncidentContext, claims: Sequence[ServiceDown], dating: _Dating) -> Prose:
     """Return the sentences on services that went down and came back together."""
     claim, row = claims[0], claims[0].outage
     is_plural = len({one.outage.resource for one in claims}) > 1
@@ -121,7 +123,9 @@ def _describe_outage(case: Case, claims: Sequence[ServiceDown], dating: _Dating)
     return join_sentences([sentence, *_qualify_outage(claim)])
 
 
-def _describe_open_outage(case: Case, claim: ServiceDown, subject: Prose, dating: _Dating, *, is_plural: bool) -> Prose:
+def _describe_open_outage(
+    case: IncidentContext, claim: ServiceDown, subject: Prose, dating: _Dating, *, is_plural: bool
+) -> Prose:
     row, was = claim.outage, "were" if is_plural else "was"
     verb, state = "went down", f"{was} still down"
     if claim.may_have_run:
@@ -168,7 +172,7 @@ def _qualify_outage(claim: ServiceDown) -> Iterator[Prose]:
         yield say("The service was started on `<node>`, but clients may not have reached it there", node=row.target)
 
 
-def _describe_repeats(case: Case, claims: Sequence[ServiceDown], dating: _Dating) -> Prose:
+def _describe_repeats(case: IncidentContext, claims: Sequence[ServiceDown], dating: _Dating) -> Prose:
     """Return the sentences on a service that was down several times."""
     rows = sorted((claim.outage for claim in claims), key=lambda row: row.began)
     last = rows[-1]
@@ -184,7 +188,25 @@ def _describe_repeats(case: Case, claims: Sequence[ServiceDown], dating: _Dating
     return say(template, values, subject=name_services(rows), day=dating.day, zone=dating.zone)
 
 
-def _date_event(case: Case) -> Prose:
+def name_nodes_out(case: IncidentContext) -> list[str]:
+    """Return the nodes that the fault has kept from working until the end of the logs."""
+    states = (state for state in case.report.state if isinstance(state, NodeEndState) and not state.is_premature)
+    failed = [state.name for state in states if state.has_failed and state.name == case.first_failure.node]
+    is_known = case.report.incident.is_open and case.first_failure.at is not None
+    return failed if is_known and not (case.is_excerpt or case.fenced) else []
+
+
+def _describe_nodes_out(case: IncidentContext) -> Prose:
+    nodes, at = name_nodes_out(case), case.first_failure.at
+    if not nodes or at is None:
+        return []
+    dating, seconds = _Dating(at, is_first=True), count_seconds(at, case.logs_end or at)
+    length = f" ({spell_duration(seconds)})" if seconds >= 1 else ""
+    template = "Node `<nodes>` could not run services from <time><zone><day> until the end of the logs<length>"
+    return say(template, nodes=nodes, day=dating.day, time=clock(at), zone=dating.zone, length=length)
+
+
+def _date_event(case: IncidentContext) -> Prose:
     """Return the most severe event with its day and time."""
     finding = case.report.headline.finding
     clause, at = findings.word_lesson(finding, "event"), case.report.headline.at
@@ -194,7 +216,7 @@ def _date_event(case: Case) -> Prose:
     return say("At <time><zone><day>, <event>", event=clause, day=dating.day, time=clock(at), zone=dating.zone)
 
 
-def _describe_no_outage(case: Case) -> Iterator[Prose]:
+def _describe_no_outage(case: IncidentContext) -> Iterator[Prose]:
     for claim in case.report.impact:
         if not isinstance(claim, NoOutage):
             continue
@@ -208,7 +230,7 @@ def _describe_no_outage(case: Case) -> Iterator[Prose]:
             yield [NO_OUTAGE if claim.are_services_logged else OUTAGE_UNKNOWN]
 
 
-def _describe_fencing(case: Case) -> Iterator[Prose]:
+def _describe_fencing(case: IncidentContext) -> Iterator[Prose]:
     failed = [finding.node for finding in case.select_findings(load_graph().failed_fencings) if finding.node]
     opening = [] if case.main_outages else [case.report.headline.finding]
     if case.fenced:
@@ -231,13 +253,13 @@ def _describe_fencing(case: Case) -> Iterator[Prose]:
         yield ["No node was fenced in this incident." if read_fencings(case.store) else "No node was fenced."]
 
 
-def list_consequences(case: Case) -> list[Prose]:
+def list_consequences(case: IncidentContext) -> list[Prose]:
     """Return what the incident meant for the data and the redundancy, and what prolonged an outage."""
     report, sentences = case.report, []
     for claim in report.impact:
         if isinstance(claim, PrimaryLost | SecondaryMissing | RuleStates):
             sentences.append(unmarked(describe_claim(claim)))
-        elif isinstance(claim, NoOutage) and not case.fenced:
+        elif isinstance(claim, NoOutage) and claim.effect and not case.fenced:
             sentences.append(unmarked(claim.effect))
     if report.locked_out:
         template = "These are the outages as Pacemaker saw them. `<name>` may have served clients between its restarts"
@@ -247,7 +269,7 @@ def list_consequences(case: Case) -> list[Prose]:
     return drop_repeats([*sentences, *_describe_absences(case)])
 
 
-def _explain_length(case: Case, row: Outage) -> Iterator[Prose]:
+def _explain_length(case: IncidentContext, row: Outage) -> Iterator[Prose]:
     if was_cut_off(row) and row.ended and not case.select_findings(load_graph().pauses):
         template = (
             "`<name>` kept running on `<node>` until <time>. The longer duration applies only if the network fault"
@@ -261,7 +283,7 @@ def _explain_length(case: Case, row: Outage) -> Iterator[Prose]:
         yield unmarked(describe_main_wait(waits))
 
 
-def _describe_absences(case: Case) -> Iterator[Prose]:
+def _describe_absences(case: IncidentContext) -> Iterator[Prose]:
     """Yield for how long nodes were out of the cluster."""
     incident = case.report.incident
     bare = {claim.absence for claim in case.report.returns if claim.lacks_pacemaker}
@@ -277,7 +299,7 @@ def _describe_absences(case: Case) -> Iterator[Prose]:
         yield say("The cluster has lost redundancy, because no service can fail over to `<nodes>`", nodes=out)
 
 
-def summarize_downtime(case: Case) -> Prose:
+def summarize_downtime(case: IncidentContext) -> Prose:
     """Return the services that were down with their durations, for a table of incidents."""
     phrases = []
     for name, rows in group_rows((claim.outage for claim in case.report.outages), "resource").items():
@@ -292,7 +314,7 @@ def summarize_downtime(case: Case) -> Prose:
     return list_prose(phrases)
 
 
-def summarize_incidents(cases: Sequence[Case]) -> Prose:
+def summarize_incidents(cases: Sequence[IncidentContext]) -> Prose:
     """Return how often and for how long each service was down in several incidents, those that are still down first."""
     rows = [claim.outage for case in cases for claim in case.report.outages if not claim.outage.is_partial]
     down = {

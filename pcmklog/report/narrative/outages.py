@@ -14,7 +14,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report.data.planned import Stops
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.claims import name_claim, word_command
-from pcmklog.report.narrative.context import Case
+from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.impact import name_services, spell_begin
 from pcmklog.report.narrative.lengths import count_seconds, measure_outage, spell_duration, spell_outage, spell_range
 from pcmklog.report.narrative.prose import be, compose, join_sentences, list_names, make_sentence, say
@@ -27,7 +27,7 @@ from pcmklog.state.planned import Order
 from pcmklog.state.resources.outage_reasons import JOIN_S, find_return_before
 from pcmklog.state.resources.tables import MOVES, NO_WRITES, Outage
 from pcmklog.store import Store
-from pcmklog.words import clock
+from pcmklog.words import clock, times
 
 MAX_ROWS = 40
 NODE_EVENTS = {"paused": "was paused", "node lost": "dropped out of the cluster"}
@@ -38,7 +38,7 @@ LAST_RESORTS = {
 FAILURE_S = 130.0  # by which the begin of a failed operation may precede the outage; above the usual timeouts
 
 
-def list_outage_lines(case: Case) -> list[OutageLine]:
+def list_outage_lines(case: IncidentContext) -> list[OutageLine]:
     """Return a row for each outage of an incident, in order of time; services with the same course share one."""
     groups = sorted(group_alike(case.report.outages), key=lambda claims: claims[0].outage.began)
     lines: list[OutageLine] = [
@@ -73,7 +73,7 @@ def _name_rows(rows: Sequence[Outage]) -> Prose:
     return compose("<names> (promoted role)", names=names) if rows[0].role == "promoted" else names
 
 
-def _spell_length(case: Case, claim: ServiceDown) -> str:
+def _spell_length(case: IncidentContext, claim: ServiceDown) -> str:
     row = claim.outage
     if row.ended is not None:
         return spell_outage(row) or f"until {clock(row.ended)}"
@@ -85,14 +85,15 @@ def _spell_length(case: Case, claim: ServiceDown) -> str:
     return f"until the end of the logs ({spell_duration(seconds)})" if seconds >= 1 else "until the end of the logs"
 
 
-def _find_reason(case: Case, claims: Sequence[ServiceDown]) -> Prose:
+def _find_reason(case: IncidentContext, claims: Sequence[ServiceDown]) -> Prose:
     """Return why some services went down."""
     row = claims[0].outage
     if row.reason == "failback":
         return _describe_orderly(case.store, row, None)
     failures = [make_sentence(findings.name_event(finding)) for finding in list_failures(case, claims)[:2]]
     if occasion := _explain_loss(row) or (_explain_stop(case, row) if row.cause == "stopped" else []):
-        return join_sentences([occasion, *failures[:1]])
+        is_later = row.cause == "node lost" and bool(row.members) and row.members[0].cause != row.cause
+        return join_sentences([*failures, occasion] if is_later else [occasion, *failures[:1]])
     if failures:
         return join_sentences(failures)
     if row.cause in LAST_RESORTS:
@@ -112,7 +113,7 @@ def _explain_loss(row: Outage) -> Prose:
     return say("`<node>` <what> while the service was running there", node=row.source, what=what) if what else []
 
 
-def list_failures(case: Case, claims: Sequence[ServiceDown]) -> list[Finding]:
+def list_failures(case: IncidentContext, claims: Sequence[ServiceDown]) -> list[Finding]:
     """Return the failed operations of some services during their outage, in order of time."""
     row = claims[0].outage
     names = {name for claim in claims for name in claim.outage.resources}
@@ -130,7 +131,7 @@ def _get_time(finding: Finding) -> float:
     return finding.at or 0.0
 
 
-def _explain_stop(case: Case, row: Outage) -> Prose:
+def _explain_stop(case: IncidentContext, row: Outage) -> Prose:
     """Return why Pacemaker stopped a service that had not failed, if the incident shows that."""
     for loss in case.select_findings(load_graph().quorum_losses):
         is_near = -REACTION_S <= row.began - coalesce(loss.at, inf) <= JOIN_S
@@ -197,12 +198,12 @@ def _summarize_finished(rows: Sequence[Outage]) -> Prose:
     over = [row for row in rows if row.ended is not None]
     if not over:
         return []
-    are_moves = all(row.reason in MOVES for row in over)
-    if over[1:]:
-        subject, count = "Orderly moves" if are_moves else "Orderly stops or moves", f"{len(over)} other interruptions"
-    else:
-        subject, count = "An orderly move" if are_moves else "An orderly stop", "one other interruption"
-    return [f"{subject} caused {count} of {_spell_lengths(over)}."]
+    kind = "move" if all(row.reason in MOVES for row in over) else "stop"
+    values = {"names": [row.resource for row in over], "length": _spell_lengths(over), "times": times(len(over))}
+    if not over[1:]:
+        return say(f"Separately, an orderly {kind} interrupted `<names>` for <length>", values)
+    subject = "orderly moves" if kind == "move" else "orderly stops or moves"
+    return say(f"Separately, {subject} interrupted `<names>` <times>, for <length> each", values)
 
 
 def _list_stopped(stops: Sequence[Stops]) -> Iterator[tuple[Store, Outage, Order | None]]:

@@ -204,6 +204,20 @@ def merge_text(parts: Iterable[str | Span]) -> Prose:
     return merged
 
 
+def use_pronoun(first: Prose, second: Prose) -> Prose:
+    """Return the second clause with "it" as its subject, if both clauses begin with the same single name."""
+    subject = first[0] if first else ""
+    if isinstance(subject, str) or subject["kind"] != "name" or not second or isinstance(second[0], str):
+        return second
+    if any(part in (", ", " and ") for part in (*first[1:2], *second[1:2])):
+        return second
+    if second[0] == subject:
+        return merge_text(["it", *second[1:]])
+    rest = second[0]["text"].removeprefix(f"{subject['text']} ")
+    is_repeated = second[0]["kind"] == "unmarked" and rest != second[0]["text"] and not rest.startswith("and ")
+    return ["it ", second[0] | {"text": rest}, *second[1:]] if is_repeated else second
+
+
 def be(names: Sequence[object]) -> str:
     """Return the past tense of "to be" for one or several subjects."""
     return "were" if len(names) > 1 else "was"

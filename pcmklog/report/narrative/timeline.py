@@ -12,17 +12,16 @@ from pcmklog.incidents.story.entry import (
     Consequences,
     MovedBack,
     NodeLeft,
-    Recovered,
     StoryEntry,
     WentDown,
     load_story_table,
 )
-from pcmklog.incidents.story.links import cite_finding, list_links
-from pcmklog.model import Finding
+from pcmklog.incidents.story.links import cite_finding
+from pcmklog.model import Evidence, Finding
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.chain import find_move_target
 from pcmklog.report.narrative.claims import name_claim, word_act, word_entry
-from pcmklog.report.narrative.context import Case
+from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.prose import be, locate, make_sentence, say
 from pcmklog.report.narrative.types import EventLine, Prose
 from pcmklog.report.postmortem.types import Waterfall
@@ -50,9 +49,9 @@ ORDER = (
 """The order of rows that have the same time."""
 
 
-def list_event_lines(case: Case, further: Sequence[EventLine] = ()) -> list[EventLine]:
+def list_event_lines(case: IncidentContext, further: Sequence[EventLine] = ()) -> list[EventLine]:
     """Return the timeline in order of time.  The `further` rows are added if no other row has their line."""
-    links = [entry for entry in list_links(case.store, case.report) if entry.at is not None and entry.kind in ORDER]
+    links = [entry for entry in case.links if entry.kind in ORDER]
     entries = [*_drop_restated(_list_entries(case, links, has_details=False))]
     if len(entries) < MIN_ROWS:
         entries = [*_drop_restated(_list_entries(case, links, has_details=True))]
@@ -74,12 +73,12 @@ def _identify(row: EventLine) -> object:
     return row["at"][:19], row["node"], repr(row["text"])
 
 
-def _rank(case: Case, entry: StoryEntry) -> tuple[bool, int]:
+def _rank(case: IncidentContext, entry: StoryEntry) -> tuple[bool, int]:
     is_on_path = any(finding.id in entry.findings for finding in case.path)
     return not (is_on_path or entry.kind == "cause"), IMPORTANCE.index(entry.kind)
 
 
-def _list_entries(case: Case, links: Iterable[StoryEntry], *, has_details: bool) -> Iterator[StoryEntry]:
+def _list_entries(case: IncidentContext, links: Iterable[StoryEntry], *, has_details: bool) -> Iterator[StoryEntry]:
     """Yield the events of the incident, with one entry for each finding."""
     for entry in links:
         if isinstance(entry.subject, Consequences):
@@ -96,7 +95,7 @@ def list_sequence_begin(waterfall: Waterfall | None) -> list[EventLine]:
     """Return the row with which the startup began that went wrong."""
     sequence = waterfall["failing"] if waterfall and waterfall.get("is_first_fault") else None
     steps = (step for step in (sequence["steps"] if sequence else ()) if step["step"] == STACK_START)
-    step = next((own for own in steps if own["evidence"] and not own["failed"]), None)
+    step = next((own for own in steps if own["evidence"] and not own["failed"] and own.get("since") is None), None)
     if sequence is None or step is None or (line := step["evidence"]) is None:
         return []
     row: EventLine = {
@@ -116,14 +115,14 @@ def _make_entry(group: StoryEntry, claim: observed.Found) -> StoryEntry:
     return group._replace(at=claim.at, node=claim.node, subject=claim, proof=proof, findings=(claim.finding.id,))
 
 
-def _is_event(case: Case, finding: Finding, *, is_detail: bool) -> bool:
+def _is_event(case: IncidentContext, finding: Finding, *, is_detail: bool) -> bool:
     if any(fencing.id in finding.caused_by for fencing in case.fencings) and finding not in case.path:
         return False  # every fencing operation takes its node out of the cluster
     is_milestone = finding.code in load_story_table()["milestones"]
     return not is_detail or is_milestone or finding in case.path or finding in case.fencings
 
 
-def _is_repeat(case: Case, entry: StoryEntry) -> bool:
+def _is_repeat(case: IncidentContext, entry: StoryEntry) -> bool:
     """Return whether another row says the same: a command stands for its effect, and an effect for a tool's record."""
     claim, reasons = entry.subject, case.report.list_reasons()
     if isinstance(claim, concluded.EffectStands | concluded.ParameterChanged):
@@ -149,19 +148,23 @@ def _drop_restated(entries: Iterable[StoryEntry]) -> Iterator[StoryEntry]:
             yield entry
 
 
-def _write_row(case: Case, entry: StoryEntry) -> EventLine | None:
-    line = None if entry.proof is None else case.report.read_line(entry.proof)
+def _locate_entry(case: IncidentContext, entry: StoryEntry) -> tuple[float | None, Evidence | None]:
+    """Return the time of an event, and a line of that time that shows it."""
     subject = entry.subject
     if isinstance(subject, observed.Found):
-        line = case.find_line_of_event(subject.finding)
+        return case.locate_event(subject.finding)
+    if isinstance(subject, observed.NodeReturned) and (at := subject.absence.rejoined):
+        joining = case.store.one(REJOINING, subject.absence.node, at - SAME_ACT_S, at + SAME_ACT_S)
+        return at, case.report.read_line(joining.id) if joining else None
+    return entry.at, None if entry.proof is None else case.report.read_line(entry.proof)
+
+
+def _write_row(case: IncidentContext, entry: StoryEntry) -> EventLine | None:
+    subject = entry.subject
+    at, line = _locate_entry(case, entry)
     node = entry.node or (line.node if line else None)
     text = _word_entry(case, entry, node)
-    at = entry.at
-    if isinstance(subject, observed.NodeReturned) and subject.absence.rejoined and not subject.lacks_pacemaker:
-        at = subject.absence.rejoined
-        joining = case.store.one(REJOINING, subject.absence.node, at - SAME_ACT_S, at + SAME_ACT_S)
-        line = case.report.read_line(joining.id) if joining else None
-    is_unproven = isinstance(subject, NodeLeft) and line is None and not case.report.outages
+    is_unproven = line is None and isinstance(subject, NodeLeft | observed.NodeReturned)
     if not text or is_unproven or (stamp := format_iso(at)) is None:
         return None
     is_fencing = isinstance(subject, observed.Found) and subject.finding in case.fencings
@@ -176,7 +179,7 @@ def _write_row(case: Case, entry: StoryEntry) -> EventLine | None:
     }
 
 
-def _word_entry(case: Case, entry: StoryEntry, node: str | None) -> Prose:
+def _word_entry(case: IncidentContext, entry: StoryEntry, node: str | None) -> Prose:
     """Return an event without its time; nothing for a state or a conclusion, which is no event."""
     match subject := entry.subject:
         case WentDown():
@@ -195,7 +198,7 @@ def _word_entry(case: Case, entry: StoryEntry, node: str | None) -> Prose:
             return _word_claim(case, entry, node)
 
 
-def _word_begin(case: Case, down: WentDown) -> Prose:
+def _word_begin(case: IncidentContext, down: WentDown) -> Prose:
     what = "may have gone down" if down.is_doubted else "went down"
     what = {"promoted": "lost the promoted instance", NO_WRITES: "stopped completing writes"}.get(down.role, what)
     rows = (claim.outage for claim in case.report.outages if claim.outage.latest == down.latest)
@@ -205,7 +208,7 @@ def _word_begin(case: Case, down: WentDown) -> Prose:
     return say("`<names>` <what>", names=down.services, what=what)
 
 
-def _word_claim(case: Case, entry: StoryEntry, node: str | None) -> Prose:
+def _word_claim(case: IncidentContext, entry: StoryEntry, node: str | None) -> Prose:
     claim = entry.subject
     if isinstance(claim, observed.Found):
         return findings.word_row(claim.finding, node)
@@ -223,10 +226,8 @@ def _word_claim(case: Case, entry: StoryEntry, node: str | None) -> Prose:
 def _word_node_event(claim: object, node: str | None) -> str:
     if isinstance(claim, observed.NodeReturned):
         if claim.lacks_pacemaker:
-            return "Corosync started again, but Pacemaker did not."
+            return "Corosync rejoined the cluster, but Pacemaker did not."
         return "The node booted." if claim.absence.rejoined is None else "The node rejoined the cluster."
-    if isinstance(claim, Recovered):
-        return "The cluster had recovered."
     if isinstance(claim, observed.PacemakerStarted) and claim.nodes == (node,):
         return "Pacemaker started."
     return "Pacemaker was asked to shut down." if isinstance(claim, observed.ShutdownRequested) else ""

@@ -12,11 +12,11 @@ from pcmklog.incidents.story.entry import load_story_table
 from pcmklog.model import Finding
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.claims import list_names, word_because
-from pcmklog.report.narrative.context import Case
+from pcmklog.report.narrative.context import FENCING_RULES, IncidentContext
 from pcmklog.report.narrative.impact import name_condition
 from pcmklog.report.narrative.lengths import measure_outage, spell_outage, spell_range
 from pcmklog.report.narrative.outages import list_failures
-from pcmklog.report.narrative.prose import be, capitalize, compose, unmarked
+from pcmklog.report.narrative.prose import be, capitalize, compose, unmarked, use_pronoun
 from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.words import times
@@ -25,7 +25,7 @@ MAX_SEARCHED = 10  # outages, for the one that a failure belongs to
 BRIEF_S = 5.0  # a shorter outage matters less than the fencing operation that it accompanies
 
 
-def write_title(case: Case) -> tuple[Prose, Prose]:
+def write_title(case: IncidentContext) -> tuple[Prose, Prose]:
     """Return the title, and the same without any cause."""
     report, harm = case.report, _name_harm(case)
     headline = report.headline.finding
@@ -39,19 +39,12 @@ def write_title(case: Case) -> tuple[Prose, Prose]:
         word = word if _is_linked(case, failure) else "after"
     if not reason or reason == effect:
         return capitalize(effect), capitalize(effect)
-    if _has_same_subject(effect, reason):
-        reason = ["it", *reason[1:]]
+    if not (case.fenced and case.main_outages):  # else the effect has two subjects
+        reason = use_pronoun(effect, reason)
     return capitalize(compose("<effect> <word> <reason>", effect=effect, word=word, reason=reason)), capitalize(effect)
 
 
-def _has_same_subject(effect: Prose, reason: Prose) -> bool:
-    """Return whether both halves of a title begin with the same name, and the first half has no other."""
-    names = [part for part in effect if not isinstance(part, str)]
-    is_list = any(part in (", ", " and ") for part in reason[1:2])
-    return names == effect[:1] == reason[:1] and names[0]["kind"] == "name" and not is_list
-
-
-def _is_obstacle(case: Case) -> bool:
+def _is_obstacle(case: IncidentContext) -> bool:
     """Return whether the headline is about fencing that a failure made necessary, but did not cause to fail."""
     headline = case.report.headline.finding
     is_explained = headline is case.report.prolonging or (case.cause is not None and case.cause.finding is headline)
@@ -64,7 +57,7 @@ def _is_named(node: str | None, effect: Prose) -> bool:
     return [part["text"] for part in effect if not isinstance(part, str)] == [node]
 
 
-def _name_harm(case: Case) -> Prose:
+def _name_harm(case: IncidentContext) -> Prose:
     """Return the outage and the fencing operation; nothing if the most severe finding says more."""
     report = case.report
     if report.locked_out:
@@ -72,7 +65,8 @@ def _name_harm(case: Case) -> Prose:
     if report.headline.finding.code in load_graph().of_data or (report.outages and is_fault_in_move(report)):
         return []
     outage = _name_outage(case)
-    if not case.fenced:
+    cause = case.cause.finding if case.cause else None
+    if not case.fenced or (outage and cause and cause.code.startswith(FENCING_RULES) and cause in case.path):
         return outage
     fencing = compose("`<nodes>` <was> fenced", nodes=case.fenced, was=be(case.fenced))
     rows = [claim.outage for claim in case.main_outages]
@@ -85,7 +79,7 @@ def _name_harm(case: Case) -> Prose:
     return compose("<fencing> and <outage>", fencing=fencing, outage=outage)
 
 
-def _name_outage(case: Case) -> Prose:
+def _name_outage(case: IncidentContext) -> Prose:
     claims = [claim for claim in case.main_outages if not claim.outage.is_partial and claim.outage.sign != "silence"]
     lasting = [claim for claim in claims if case.is_still_down(claim.outage)]
     names = [*dict.fromkeys(claim.outage.resource for claim in lasting or claims)]
@@ -114,7 +108,7 @@ def _name_outage(case: Case) -> Prose:
     return compose(f"`<names>` {condition} {extent}".rstrip(), names=names)
 
 
-def _name_absence(case: Case) -> Prose:
+def _name_absence(case: IncidentContext) -> Prose:
     """Return that a node is out of the cluster, if a change is the cause and no service was down."""
     report = case.report
     states = (state for state in report.state if isinstance(state, NodeEndState))
@@ -125,7 +119,7 @@ def _name_absence(case: Case) -> Prose:
     return []
 
 
-def _name_cause(case: Case, *, is_of_harm: bool) -> Prose:
+def _name_cause(case: IncidentContext, *, is_of_harm: bool) -> Prose:
     """Return the short cause, if it explains the effect in the title and does not merely repeat it."""
     report, cause = case.report, case.cause
     if cause is None or has_several_harms(report):
@@ -141,7 +135,7 @@ def _name_cause(case: Case, *, is_of_harm: bool) -> Prose:
     return unmarked(name_main_cause(report), list_names(cause))
 
 
-def _find_failure(case: Case, *, has_harm: bool) -> Finding | None:
+def _find_failure(case: IncidentContext, *, has_harm: bool) -> Finding | None:
     """Return the failure that stands in the place of a cause."""
     first, headline = case.first_failure, case.report.headline.finding
     if has_harm:
@@ -149,7 +143,7 @@ def _find_failure(case: Case, *, has_harm: bool) -> Finding | None:
     return None if first is headline or is_restated(first, headline) else first
 
 
-def _is_linked(case: Case, failure: Finding) -> bool:
+def _is_linked(case: IncidentContext, failure: Finding) -> bool:
     """Return whether a failure is known to have led to the harm, and did not just happen around it."""
     if has_several_harms(case.report):
         return False

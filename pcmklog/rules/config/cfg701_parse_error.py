@@ -89,10 +89,11 @@ def parse_error(store: Store) -> Iterator[Finding]:
         echoes: list[Row] = []
         if first.node and first.ts and (until := group[-1].ts):
             echoes = _echoes(store).between([first.node], first.ts - 1, until + 2)[:MOST_ECHOES]
+        product = "CMAN" if first.kind.startswith("cman") else "Corosync"
         finding = Finding(
             first.node,
-            f"{'CMAN' if first.kind.startswith('cman') else 'Corosync'} rejected its configuration on {first.node} at "
-            f"{clock(first.ts)}: {_reason(first)}.",
+            f"{product} rejected its configuration on {first.node} at {clock(first.ts)}: {_reason(first)}.",
+            extra={"product": product, "rejection": _reason(first)},
             at=first.ts,
             evidence=(*(event.id for event in group), *(row.id for row in echoes if row.id != first.id)),
             variant="unresolved" if HOST_NAME.fullmatch(first.fields.get("address", "")) else "",
@@ -120,7 +121,7 @@ def _advise_on_key(finding: Finding, error: Event) -> Finding:
     path = re.search(r"(?<= )/[\w./-]*\w", error.text)
     if path is None or path[0].endswith("/authkey"):
         return replace(finding, advice=get_advice("CFG701", "no-key"))
-    return replace(finding, advice=get_advice("CFG701", "other-key"), extra={"path": path[0]})
+    return replace(finding, advice=get_advice("CFG701", "other-key"), extra={**finding.extra, "path": path[0]})
 
 
 def _attempts(store: Store) -> Iterator[list[Event]]:

@@ -168,6 +168,7 @@ def _unnamed(store: Store, hosts: list[str]) -> Iterator[Finding]:
                 file.node,
                 f"nodename in the configuration of {file.node} is {nodename}, not the name of the host.",
                 evidence=tuple(file.locate("cluster.cman.nodename")),
+                extra={"nodename": nodename},
                 variant="other-nodename",
             )
             continue

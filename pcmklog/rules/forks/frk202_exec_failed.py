@@ -89,7 +89,7 @@ def exec_failed(store: Store) -> Iterator[Finding]:
                 evidence=tuple(dict.fromkeys(proof for failure in group[:MAX_REPEATS] for proof in failure.proofs)),
                 daemon=what if daemons.get_role(what) else "",
                 variant=_choose_variant(first),
-                extra={"program": what},
+                extra={"program": what, "why": first.why},
                 advice=get_advice("FRK202", "missing-glue")
                 if _choose_variant(first) == "missing" and _is_of_glue(store, node, what)
                 else "",

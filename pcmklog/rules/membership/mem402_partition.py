@@ -73,7 +73,10 @@ def partition(store: Store) -> Iterator[Finding]:
             evidence=tuple(dict.fromkeys(event for loss in group for event in loss.events)),
             nodes=nodes,
             variant="after-pause" if paused else "",
-            extra={"parts": "two" if len(sides) == 2 else "separate"},
+            extra={
+                "parts": "two" if len(sides) == 2 else "separate",
+                "sides": "; ".join(listing(sorted(side)) for side in sides),
+            },
         )
 
 

@@ -87,6 +87,7 @@ def cannot_form(store: Store) -> Iterator[Finding]:
             at=begin,
             until=end,
             evidence=tuple(row.id for row in proof),
+            extra={"apart": listing(nodes)},
             nodes=tuple(nodes),
         )
         return

@@ -201,6 +201,7 @@ def _finding(node: str, runs: list[tuple[Row, list[Row]]], longest: float) -> Fi
         node,
         f"{node} had no quorum after its startup at {clock(runs[0][0].began)} "
         f"(for at least {duration(longest)}{again}{counted}).",
+        extra={"attempt": "startups" if runs[1:] else "startup", "waited": duration(longest)},
         at=runs[0][0].began,
         until=runs[-1][0].ended,
         evidence=(

@@ -145,6 +145,7 @@ def _finding(store: Store, pairs: list[tuple[Row, Row]], symptoms: list[Row]) ->
     return Finding(
         None,
         f"Nodes ran incompatible cluster stacks {describe_period(began or None, ended)}: {told}.",
+        extra={"stacks": " ".join(f"{listing(held)} ran {family}." for family, held in nodes.items())},
         at=began or None,
         until=ended or last,
         evidence=(*(row.id for row in seen[:4]), *proof, *(row.id for row in seen[4:12])),
