@@ -61,7 +61,9 @@ def describe_period(report: Report) -> str:
     if not (first and last):
         return wording.find_single_date(report)
     (day, began), (last_day, ended) = (wording.format_timestamp(at)[:19].split() for at in (first, last))
-    period = f"{day}, {began} to {ended}" if day == last_day else f"{day} {began} to {last_day} {ended}"
+    period = f"{day} {began} to {last_day} {ended}"
+    if day == last_day:
+        period = f"{day}, {began}" if began == ended else f"{day}, {began} to {ended}"
     return f"{period} {wording.get_zone_name()}"
 
 

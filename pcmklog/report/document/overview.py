@@ -48,19 +48,18 @@ def summarize_incidents(writer: Writer, accounts: Sequence[Account]) -> Text:
     """Return how many incidents there were, for how long each service was down, and which nodes were fenced."""
     rows = facts.get_rows(writer.report, "incidents")
     began = sorted(wording.format_timestamp(row["began"])[:19] for row in rows if row.get("began"))
-    period = ""
-    if began:
-        is_one_day = began[0][:10] == began[-1][:10]
-        first, last = (
-            (f"on {began[0][:10]} between {began[0][11:]}", began[-1][11:])
-            if is_one_day
-            else (f"between {began[0]}", began[-1])
-        )
-        period = f" that began {first} and {last} {wording.get_zone_name()}"
+    period = f" that began {_describe_period(began[0], began[-1])} {wording.get_zone_name()}" if began else ""
     narrative = writer.postmortem.get("narrative")
     totals = writer.resolve(narrative["totals"]) if narrative else []
     opening = plain(f"The logs show {len(rows):,} incidents{period}.")
     return join_texts(opening, totals, *_describe_fencings(accounts, is_all=len(rows) == len(accounts)))
+
+
+def _describe_period(first: str, last: str) -> str:
+    (day, time), (last_day, last_time) = first.split(), last.split()
+    if day != last_day:
+        return f"between {first} and {last}"
+    return f"on {day} at {time}" if time == last_time else f"on {day} between {time} and {last_time}"
 
 
 def _describe_fencings(accounts: Sequence[Account], *, is_all: bool) -> Iterator[Text]:

@@ -71,7 +71,8 @@ def write_findings(account: Account, *, has_nearby: bool = True) -> list[Block]:
     factors = [] if is_rejected else [*map(account.writer.resolve, narrative["factors"])]
     if narrative["began_with_failback"] and not factors and not is_rejected:
         factors += list_responses(account.writer, has_times=False)[:1]
-    rejected = [entry for entry in account.incident["ruled_out"] if entry.get("basis") == NOTES]
+    disputed = account.incident["ruled_out"] if account.writer.reader == "engineer" else ()
+    rejected = [entry for entry in disputed if entry.get("basis") == NOTES]
     return [
         *write_changes(account),
         *make_section("Evidence", make_list(account.list_evidence())),
@@ -104,7 +105,8 @@ def _select_key_lines(account: Account) -> list[Entry]:
     findings = (account.writer.findings.get(key, {}) for key in account.row.get("findings", ()))
     proofs = {format_message(line["text"]) for finding in findings for line in finding.get("evidence", ())}
     unlinked = [one for one in entries if not any(_is_about_failure(line, proofs) for line in one["lines"])]
-    return [] if account.is_established else unlinked[-MAX_NEARBY:]
+    dated = [entry for entry in unlinked if entry["at"] or not entry["text"]]
+    return [] if account.is_established else dated[-MAX_NEARBY:]
 
 
 def _is_about_failure(line: Row, proofs: Container[str]) -> bool:

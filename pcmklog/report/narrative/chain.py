@@ -237,6 +237,9 @@ def _add_cause(case: IncidentContext, links: Sequence[_Link]) -> list[_Link]:
     if failure := chain[place].finding:
         sentence = _explain_failure(cause, failure, mechanism, follows_cause=follows_cause)
         chain[place] = chain[place]._replace(sentence=sentence)
+    following = chain[place + 1] if (follows_cause or mechanism) and chain[place + 1 :] else None
+    if following and following.finding and following.sentence[:1] == [f"{CONNECTORS[1]}, "]:
+        chain[place + 1] = following._replace(sentence=[f"{CONNECTORS[0]}, ", *following.sentence[1:]])
     return chain
 
 
@@ -260,7 +263,7 @@ def _explain_failure(cause: AnyClaim, failure: Finding, mechanism: Prose, *, fol
     because, event = word_because(cause), findings.word_timed(failure)
     if event and (follows_cause or mechanism):
         return join_sentences([mechanism, say("As a result, <event>", event=event)])
-    if because and concluded.is_divergence(cause) and failure.daemon == cause.get_value("program"):
+    if because and concluded.is_divergence(cause) and failure.daemon and not failure.operation:
         return say("At <time> on `<node>`, <cause>", time=clock(failure.at), node=failure.node or NOBODY, cause=because)
     if event and because:
         return say("<event> because <cause>", event=event, cause=use_pronoun(event, because))

@@ -22,6 +22,7 @@ from pcmklog.report.narrative.prose import (
     make_sentence,
     quote,
     say,
+    split_names,
     unmarked,
 )
 from pcmklog.report.narrative.types import Prose
@@ -201,14 +202,8 @@ def word_entry(claim: AnyClaim, key: Wording) -> Prose:
     if "`" not in template and key != "explanation":  # such as the cause of a user
         return unmarked(fill_placeholders(template, values), list_names(claim))
     typed: dict[str, Value] = {own: unmarked(value) for own, value in values.items()}
-    typed |= {own: _split_names(values[own]) for own in in_code if own in values}
+    typed |= {own: split_names(values[own]) for own in in_code if own in values}
     return compose(template, typed)
-
-
-def _split_names(value: str) -> str | list[str]:
-    """Return the names of a value that `conclude` has joined into a list, because claims store only texts."""
-    names = value.replace(" and ", ", ").split(", ")
-    return names if names[1:] and not any(" " in own for own in names) else value
 
 
 def _name_entry(claim: AnyClaim) -> str:

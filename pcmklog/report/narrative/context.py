@@ -25,6 +25,7 @@ from pcmklog.store import Store
 from pcmklog.words import natural
 
 FENCING_RULES = "FEN"  # how their codes begin
+MOMENT_AFTER_S = 0.001  # puts a row below that of its cause
 SAME_TIME_S = 1.0
 PENDING = "pending"  # the variant of a fencing operation whose result the logs do not show
 
@@ -119,7 +120,7 @@ class IncidentContext:
             wanted = max(at, blocked)
             near = [key for key in ids if key in times and abs(times[key] - wanted) <= SAME_TIME_S]
             if near and (finding.code not in load_graph().lasting or wanted > at):
-                proof, at = near[0], wanted
+                proof, at = near[0], wanted + (MOMENT_AFTER_S if wanted > at else 0.0)
             elif isinstance(proof, int) and times.get(proof, at) > at + SAME_TIME_S:
                 at = times[proof]
         return at, None if proof is None else self.report.read_line(proof)

@@ -41,7 +41,7 @@ def write_final_state(store: Store, reports: Sequence[IncidentReport]) -> Prose:
     clauses = [
         *_group_clauses(_list_service_states(store, services)),
         *_group_clauses(_list_node_states(store, nodes)),
-        *_describe_online(store, nodes),
+        *_describe_online(store, nodes, may_be_whole=all(map(_leaves_stack_working, reports))),
     ]
     return join_sentences(
         [_judge_outcome(store, reports), *_join_clauses(clauses), *_list_remarks(store, reports, nodes)]
@@ -196,13 +196,19 @@ def _list_standby(store: Store) -> list[str]:
     return [node for node in members if nodes[node].attributes.flag("standby")]
 
 
-def _describe_online(store: Store, states: Sequence[NodeEndState]) -> Iterator[Prose]:
+def _leaves_stack_working(report: IncidentReport) -> bool:
+    """Return whether members can be called online: an incident is over, or is only about resources."""
+    is_of_resources = all(finding.resources for finding in report.findings if finding.severity in GRAVE)
+    return report.incident.recovery.fact.is_yes or is_of_resources
+
+
+def _describe_online(store: Store, states: Sequence[NodeEndState], *, may_be_whole: bool) -> Iterator[Prose]:
     """Yield that all nodes were online, or which of those that an incident hit were."""
     final = read_final_state(store)
     standby = _list_standby(store)
     online = [node for node, state in final.nodes.items() if state == "member" and _is_member(node, states)]
     online = [node for node in online if node not in final.unconfirmed and node not in standby]
-    if len(online) == len(final.nodes) > 1 and not is_excerpt(store):
+    if len(online) == len(final.nodes) > 1 and may_be_whole and not is_excerpt(store):
         yield ["both nodes were online" if len(online) == 2 else f"all {len(online)} nodes were online"]
     elif back := [claim.name for claim in states if _is_member(claim.name, states) and claim.name not in standby]:
         yield compose("`<nodes>` had rejoined the cluster", nodes=back)

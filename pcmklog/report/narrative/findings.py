@@ -18,6 +18,7 @@ from pcmklog.report.narrative.prose import (
     make_sentence,
     quote,
     say,
+    split_names,
     unmarked,
 )
 from pcmklog.report.narrative.types import Prose
@@ -52,7 +53,9 @@ def fill_template(template: str, finding: Finding) -> Prose:
         "daemon": finding.daemon,
         "operation": finding.operation,
     }
-    extra = {key: text if f"`<{key}>`" in template else unmarked(text) for key, text in finding.extra.items()}
+    extra = {
+        key: split_names(text) if f"`<{key}>`" in template else unmarked(text) for key, text in finding.extra.items()
+    }
     values: dict[str, Value] = {**extra, **{key: value for key, value in own.items() if value}}
     if not all(values.get(key) for key in PLACEHOLDER.findall(template)):
         return []

@@ -118,6 +118,12 @@ def list_names(names: Iterable[str], most: int = MAX_NAMES) -> Prose:
     return list_prose([*shown, [f"{len(ordered) - most} others"]])
 
 
+def split_names(value: str) -> str | list[str]:
+    """Return the names of a value that is an English list, because claims and findings store only texts."""
+    names = value.replace(" and ", ", ").split(", ")
+    return names if names[1:] and not any(" " in own for own in names) else value
+
+
 def list_prose(items: Iterable[Prose], last: str = " and ") -> Prose:
     """Return phrases as an English list."""
     phrases = [item for item in items if item]

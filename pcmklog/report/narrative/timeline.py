@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from math import inf
 
 from pcmklog.incidents.claims import concluded, observed
 from pcmklog.incidents.first_failure import is_restated
@@ -25,6 +26,7 @@ from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.prose import be, locate, make_sentence, say
 from pcmklog.report.narrative.types import EventLine, Prose
 from pcmklog.report.postmortem.types import Waterfall
+from pcmklog.rules.engine.causes import is_setting
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.resources.tables import NO_WRITES
 from pcmklog.words import NOBODY, format_iso
@@ -118,6 +120,10 @@ def _make_entry(group: StoryEntry, claim: observed.Found) -> StoryEntry:
 def _is_event(case: IncidentContext, finding: Finding, *, is_detail: bool) -> bool:
     if any(fencing.id in finding.caused_by for fencing in case.fencings) and finding not in case.path:
         return False  # every fencing operation takes its node out of the cluster
+    fenced_at = min((one.at for one in case.fencings if one.at and one.node == finding.node), default=inf)
+    is_aftermath = finding.code in load_story_table()["consequences"] and fenced_at < (finding.at or 0.0)
+    if (is_aftermath or is_setting(finding)) and finding not in case.path:
+        return False
     is_milestone = finding.code in load_story_table()["milestones"]
     return not is_detail or is_milestone or finding in case.path or finding in case.fencings
 
@@ -129,9 +135,8 @@ def _is_repeat(case: IncidentContext, entry: StoryEntry) -> bool:
         others = [one for one in reasons if isinstance(one, observed.CommandRun | observed.ConfigurationChanged)]
         times = [one.at for one in others if one.at]
     elif isinstance(claim, observed.HostRecorded) and entry.kind == "cause":
-        times = [
-            one.at for one in reasons if isinstance(one, concluded.EffectStands) and one.role == "cause" and one.at
-        ]
+        effects = (link for link in case.links if isinstance(link.subject, concluded.EffectStands))
+        times = [link.at for link in effects if link.at and link.kind in ORDER]
     else:
         times = []
     return any(abs(at - (entry.at or 0.0)) <= SAME_ACT_S for at in times)
