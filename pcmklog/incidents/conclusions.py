@@ -95,8 +95,11 @@ def _describe_good_orders(count: int, phase: str) -> str:
 
 
 def _describe_file(claim: concluded.FileDiffers, at: str, on: str) -> str:
-    sentences = [f'the file {claim.path}{on} {"lacks" if claim.is_missing else "contains"} the line "{claim.quote}"']
-    if claim.peer_quote:
+    line = f"a line (see {claim.place})" if claim.place else f'the line "{claim.quote}"'
+    sentences = [f"the file {claim.path}{on} {'lacks' if claim.is_missing else 'contains'} {line}"]
+    if claim.peer_place:
+        sentences.append(f"The copy on {claim.peer} contains a different line (see {claim.peer_place})")
+    elif claim.peer_quote:
         sentences.append(f'The copy on {claim.peer} contains "{claim.peer_quote}" instead')
     elif claim.peer:
         sentences.append(f"The copy on {claim.peer} {'contains' if claim.is_missing else 'does not contain'} that line")

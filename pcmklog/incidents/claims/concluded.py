@@ -132,7 +132,8 @@ class UnitStartedLate(UnitOutOfOrder):
 class FileDiffers(Claim):
     """A file of the claim's node has a line, or lacks it, unlike that of a `peer`; `at` is when it was modified.
 
-    `peer_quote` is the line that the peer has in its place.
+    `peer_quote` is the line that the peer has in its place.  A line that cannot be quoted has an empty quotation, and
+    `place` or `peer_place` says where it is.
     """
 
     path: str
@@ -140,6 +141,8 @@ class FileDiffers(Claim):
     peer: str = ""
     is_missing: bool = False
     peer_quote: str = ""
+    place: str = ""
+    peer_place: str = ""
 
 
 class ParameterChanged(Claim):

@@ -8,7 +8,8 @@ from pcmklog.analyze import analyze
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.software import facts
 from pcmklog.pipeline import load_rules
-from tests.incidents.first_faults import QUIET, configure, fail_and_restart, first, move, read, read_screen, start, sudo
+from tests.incidents.first_faults import QUIET, configure, fail_and_restart, first, move, read, start, sudo
+from tests.support.documents import read_summary
 from tests.support.shop import analyze_shop, result, stop
 
 SHOPD = """
@@ -103,7 +104,7 @@ def test_a_step_that_container_engines_share_names_the_right_one(tell, engine):
 
 def test_a_wrong_setting_comes_with_its_value(tell):
     report = tell(*move(say("need at least one till")), cib=configure(tills="0"))
-    assert "refuses its parameter tills" in title(report)
+    assert "rejected the parameter tills" in title(report)
     assert 'tills is "0"' in read(report, "cause")
     assert "--set-parameter tills" in steps(report)
 
@@ -218,7 +219,7 @@ def test_only_the_lines_of_the_agent_that_failed_are_loaded(tmp_path, monkeypatc
 @pytest.mark.parametrize(
     ("line", "cause"),
     [
-        ("ln: failed to create symbolic link '/srv/etc/jobs': No such file or directory", "/srv/etc is missing"),
+        ("ln: failed to create symbolic link '/srv/etc/jobs': No such file or directory", "/srv/etc was missing"),
         ("/usr/lib/ocf/resource.d/site/shopd: 62: iptables: Permission denied", "access was denied"),
         ("Error: beginning transaction: file is not a database", "a file was damaged"),
     ],
@@ -236,7 +237,7 @@ def test_the_program_of_a_container_is_not_looked_for_on_the_host(tell):
 
 def test_the_output_of_an_agent_is_read_line_by_line(tell):
     output = r"pacemaker-controld[65]:  notice: db_start_0@n2 output [ opening the shop\nneed at least one till\n ]"
-    assert "refuses its parameter tills" in title(tell(*move(output), cib=configure(tills="0")))
+    assert "rejected the parameter tills" in title(tell(*move(output), cib=configure(tills="0")))
 
 
 USAGE = (
@@ -260,8 +261,8 @@ def test_a_usage_text_is_no_error(tell, printed):
     report = tell(*move(*print_lines(*printed)), cib=configure(depot="/srv/depot"))
     assert not [note for note in report["unread"] if note["path"].startswith("rule ")]
     assert first(report)["grade"] != "cause"
-    assert "lacks a parameter" not in read_screen(report)
-    assert not re.search(r"logged at \S+ fail-over", read_screen(report))
+    assert "lacks a parameter" not in read_summary(report)
+    assert not re.search('logged "[^"]*fail-over', read_summary(report))
 
 
 @pytest.mark.slow

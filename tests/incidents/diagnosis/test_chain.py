@@ -1,5 +1,7 @@
 """An outage has two chains, their ends give the steps, and every view has the same ones."""
 
+import re
+
 import pytest
 
 from pcmklog.analyze import why
@@ -9,6 +11,7 @@ from pcmklog.incidents.diagnosis.questions import WhyFenced
 from pcmklog.report.text import summary
 from pcmklog.state.fencing.requests import FencingRow
 from tests.support.diagnosis import BOUND, line, report_of, said, start
+from tests.support.documents import cut_section
 
 CONTROLLER = "pacemaker-controld[117]:  notice: "
 FAILED_MONITOR = f"{CONTROLLER}Result of monitor operation for shop on n2: not running"
@@ -71,7 +74,8 @@ def test_summary_why_and_the_sentences_of_watch_have_the_same_chain(tmp_path):
 
 
 def test_an_error_that_gives_its_reason_needs_no_grounds(tmp_path):
-    assert "   Grounds  " not in summary.render(report_of(tmp_path, *start(2000, "error", BOUND)))
+    (incident,) = report_of(tmp_path, *start(2000, "error", BOUND))["postmortem"]["incidents"]
+    assert incident["grounds"] == []
 
 
 @pytest.mark.slow
@@ -81,9 +85,10 @@ def test_every_incident_on_the_screen_has_its_cause_and_its_step(tmp_path):
         failed = start(300 + 300 * number, "error", BOUND.replace("8443", f"84{number}0"))
         lines += (one.replace("shop", f"shop{number}") for one in (*failed, *start(320 + 300 * number, "ok")))
     screen = summary.render(report_of(tmp_path, *(one.replace("widgetd[700]:", "shop[7]:") for one in lines)))
-    titles = sum(row.startswith("i") and " error: " in row for row in screen.splitlines())
-    assert "8 incidents in chronological order" in screen
-    assert titles == screen.count("   Cause ") == screen.count("\n   1. ") == 1
+    rows = re.findall(r"i\d \S+ (shop\d) .*? already in use", cut_section(screen, "All incidents"))
+    assert rows == [f"shop{number}" for number in range(8)]
+    ports = re.findall(r"sport = :(\d+)", cut_section(screen, "Recommended actions"))
+    assert sorted(ports) == [f"84{number}0" for number in range(8)]
 
 
 @pytest.mark.usefixtures("allow_internal_errors")

@@ -2,7 +2,8 @@
 
 import pytest
 
-from tests.incidents.first_faults import QUIET, configure, first, move, read, read_screen, start
+from tests.incidents.first_faults import QUIET, configure, first, move, read, start
+from tests.support.documents import read_summary
 from tests.support.shop import FAILED, analyze_shop, controller, result, stop
 
 pytestmark = pytest.mark.slow
@@ -47,46 +48,46 @@ def test_an_error_in_the_probe_of_a_stopped_resource_is_no_cause(tell, said):
 
 def test_an_error_of_the_probe_that_the_start_repeats_is_the_cause(tell):
     report = tell(*probe(204.5, f"shopd(db)[880]: ERROR: {MISSING}"), *move(f"shopd(db)[901]: ERROR: {MISSING}"))
-    assert "/etc/shopd/extra.conf is missing" in blame(report)
+    assert "/etc/shopd/extra.conf was missing" in blame(report)
 
 
 def test_what_the_probe_prints_too_is_not_the_failure(tell):
     text = "RTNETLINK answers: Invalid argument"
     report = tell(*probe(204.5, relay("db_monitor_0", text)), *move(), (208.01, "n2", relay("db_start_0", text)))
-    assert "RTNETLINK" not in read_screen(report)
+    assert "RTNETLINK" not in read_summary(report)
 
 
 @pytest.mark.parametrize("said", [f"shopd(db)[950]: ERROR: {MISSING}", relay("db_stop_0", MISSING)])
 def test_an_error_in_the_stop_after_the_failure_is_no_cause(tell, said):
     report = tell(*LEFT, *start(205, "n2", SYMPTOM), *stop(208.1, "n2", "db", 0.4), (208.3, "n2", said))
-    assert "extra.conf" not in read_screen(report)
+    assert "extra.conf" not in read_summary(report)
 
 
 def test_with_whole_seconds_an_error_beside_a_good_stop_still_counts(tmp_path):
     said = f"shopd(db)[901]: ERROR: {MISSING}", "shopd(db)[902]: ERROR: shopd failed to start"
     lines = *stop(204, "n2", "db"), start(205, "n2")[0], *((205, "n2", text) for text in said)
     report = analyze_shop(tmp_path, *LEFT, *lines, result(205, "n2", "start", "db", 1), *QUIET, digits=0)
-    assert "extra.conf is missing" in blame(report)
+    assert "extra.conf was missing" in blame(report)
 
 
 def test_an_error_of_each_good_monitor_is_not_why_one_failed(tell):
     said = [(at, "n1", f"shopd(db)[{at}]: ERROR: {MISSING}") for at in (39, 59, 79, 99)]
-    assert "is missing" not in blame(tell(*said, *FAILED))
+    assert "missing" not in blame(tell(*said, *FAILED))
 
 
 def test_an_error_of_the_failed_monitor_alone_is_the_cause(tell):
     said = [(at, "n1", f"shopd(db)[{at}]: INFO: all is well") for at in (39, 59, 79)]
-    assert "is missing" in blame(tell(*said, (99, "n1", f"shopd(db)[99]: ERROR: {MISSING}"), *FAILED))
+    assert "was missing" in blame(tell(*said, (99, "n1", f"shopd(db)[99]: ERROR: {MISSING}"), *FAILED))
 
 
 def test_an_error_that_good_monitors_followed_is_not_why_one_failed(tell):
     said = [(at, "n1", f"shopd[77]: [error] {MISSING}") for at in (50, 150, 250, 390)]
-    assert "is missing" not in blame(tell(*said, *((at + 300, node, text) for at, node, text in FAILED)))
+    assert "missing" not in blame(tell(*said, *((at + 300, node, text) for at, node, text in FAILED)))
 
 
 @pytest.mark.parametrize(("peer", "is_cause"), [((), True), (((85, "n2", f"shopd[66]: [error] {MISSING}"),), False)])
 def test_an_error_that_a_healthy_peer_logs_too_is_no_cause(tell, peer, is_cause):
-    assert ("is missing" in blame(tell(*peer, (90, "n1", f"shopd[77]: [error] {MISSING}"), *FAILED))) == is_cause
+    assert ("was missing" in blame(tell(*peer, (90, "n1", f"shopd[77]: [error] {MISSING}"), *FAILED))) == is_cause
 
 
 def test_the_test_that_a_probe_fails_for_lack_of_a_folder_is_no_cause(tell):
@@ -129,11 +130,11 @@ def test_a_warning_after_which_the_agent_worked_on_is_no_cause(tell):
 
 def test_a_warning_in_the_form_of_noise_is_left_out(tell):
     warning = "shopd(db)[901]: WARNING: Directory /var/run is not writable by shop, attempting to fix."
-    assert "not writable" not in read_screen(tell(*move(warning, SYMPTOM)))
+    assert "not writable" not in read_summary(tell(*move(warning, SYMPTOM)))
 
 
 def test_a_warning_right_before_the_failure_is_its_cause(tell):
-    assert "extra.conf is missing" in blame(tell(*move(f"shopd(db)[901]: WARNING: {MISSING}", SYMPTOM)))
+    assert "extra.conf was missing" in blame(tell(*move(f"shopd(db)[901]: WARNING: {MISSING}", SYMPTOM)))
 
 
 @pytest.mark.parametrize(
@@ -170,12 +171,12 @@ def test_a_command_line_in_a_symptom_is_no_reason(tell):
 def test_the_folder_on_which_a_command_works_is_no_rejected_file(tell):
     report = tell(*move(relay("db_start_0", "mount: /srv/depot: fsconfig() failed: tmpfs: Unknown parameter 'sise'.")))
     assert "a configuration was rejected" in blame(report)
-    assert "Correct /srv/depot" not in read_screen(report)
+    assert "Correct /srv/depot" not in read_summary(report)
 
 
 def test_a_socket_that_a_server_cannot_create_is_a_reason(tell):
     report = tell(*move("shopd[77]: cannot bind UNIX socket (No such file or directory) [/run/stats/shop.sock]"))
-    assert "because /run/stats is missing" in blame(report)
+    assert "because /run/stats was missing" in blame(report)
 
 
 def test_the_program_that_reports_an_error_is_not_its_subject(tell):
@@ -193,7 +194,7 @@ def test_the_reason_on_the_next_node_is_told_as_that_nodes(tell):
     report = tell(*move(), *again, *stop(232, "n1", "db"))
     assert "body_sise" in read(report, "cause")
     assert "on n1" in read(report, "cause")
-    assert "no reason was found" not in read_screen(report)
+    assert "do not show why" not in read_summary(report)
     assert "/etc/shopd/main.conf" in " ".join(first(report)["actions"])
 
 
@@ -216,9 +217,9 @@ def test_a_second_service_has_its_own_cause_and_step(tell):
 def test_a_second_service_without_a_reason_does_not_get_that_of_the_first(tell):
     report = tell(*fail_both(), cib=APART)
     assert "because" not in first(report)["title"]["text"]
-    assert "It is not established why vip" in read_screen(report)
+    assert "do not show why vip" in read_summary(report)
 
 
 def test_two_services_with_one_reason_have_one_cause(tell):
     report = tell(*fail_both(f"cart(vip)[902]: ERROR: {MISSING}"), cib=APART)
-    assert "because /etc/shopd/extra.conf is missing" in first(report)["title"]["text"]
+    assert "because /etc/shopd/extra.conf was missing" in first(report)["title"]["text"]

@@ -5,8 +5,8 @@ import pytest
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.report.html import page as html
 from pcmklog.report.markdown import ticket
-from pcmklog.report.text import summary as text
 from tests.support.diagnosis import BOUND, line, report_of, said, start
+from tests.support.documents import read_summary
 
 
 @pytest.mark.slow
@@ -39,7 +39,7 @@ def test_what_another_program_logs_all_the_time_is_not_the_cause(tmp_path):
 
 def test_where_no_line_stands_out_that_is_said_and_the_log_is_not_asked_for(tmp_path):
     report = report_of(tmp_path, *start(2000, "error"))
-    assert "no reason was found in the logs of n2" in " ".join(text.render(report).split())
+    assert "do not show why shop failed to start on n2" in read_summary(report)
     assert "journalctl" not in report["verdict"]["next"]
 
 
@@ -88,7 +88,7 @@ def test_the_line_of_a_cause_stays_text_and_keeps_no_secret(tmp_path):
     page = html.render(report)
     assert "<script>x" not in page
     assert 'class="row of-cause"' in page
-    assert "### Cause" in ticket.render(report)
+    assert "# Root cause\n" in ticket.render(report)
 
 
 @pytest.mark.parametrize(
@@ -125,7 +125,7 @@ def test_the_kernel_log_is_asked_for_only_where_the_bundle_lacks_it(tmp_path, ha
     kernel = [line(10, "kernel: [    0.000000] Linux version 6.1.0-13-amd64 (builder@example.org) #1 SMP")]
     killed = line(2000, "pacemakerd[100]:  warning: pacemaker-attrd[128] terminated with signal 9 (Killed)")
     step = report_of(tmp_path, *kernel * has_kernel_log, killed)["verdict"]["next"]
-    assert ("in the kernel's log" in step) != has_kernel_log
+    assert ("search the kernel log" in step) != has_kernel_log
     assert "coredumpctl" not in step  # signal 9 leaves none
 
 
@@ -203,7 +203,7 @@ def test_nothing_before_the_last_good_start_is_the_cause_of_a_failed_monitor(tmp
 def test_a_program_that_was_told_to_end_has_nothing_to_correct(tmp_path):
     ended = line(2005, "widgetd[700]: ERROR: worker 701 exited with code 143 (Terminated)")
     report = report_of(tmp_path, *start(100, "ok"), ended, line(2010, FAILED_MONITOR))
-    assert report["verdict"]["next"].startswith("Make sure that whoever stopped widgetd on n2")
+    assert report["verdict"]["next"].startswith("Find out who or what stopped widgetd on n2")
 
 
 @pytest.mark.slow
@@ -214,13 +214,15 @@ def test_a_start_that_failed_before_a_fencing_on_request_is_not_its_cause(tmp_pa
     )
     report = report_of(tmp_path, *start(2000, "error", BOUND), *(line(2020, text, "n1") for text in fencing))
     assert said(report, "cause") == []
-    assert said(report, "trigger") == ["somebody asked for the fencing of n2 (node attribute terminate)"]
+    (trigger,) = said(report, "trigger")
+    assert "fencing of n2 was requested" in trigger
+    assert "attribute terminate" in trigger
 
 
 @pytest.mark.slow
 def test_a_path_that_programs_make_may_be_the_job_of_the_agent(tmp_path):
     missing = "widgetd[700]: open(/var/lib/widgetd/pipes/a): No such file or directory"
-    assert "look for a newer agent" in report_of(tmp_path, *start(2000, "error", missing))["verdict"]["next"]
+    assert "newer version of the agent" in report_of(tmp_path, *start(2000, "error", missing))["verdict"]["next"]
 
 
 @pytest.mark.slow
@@ -228,7 +230,7 @@ def test_a_stop_that_an_older_systemd_logs_by_description_explains_a_failed_moni
     stops = line(2003, "systemd[1]: Stopping Widgetd Shop Server..."), line(2005, "systemd[1]: Stopping Shop Backup...")
     report = report_of(tmp_path, *start(100, "ok"), *stops, line(2010, FAILED_MONITOR))
     assert said(report, "cause") == ["systemd: Stopping Widgetd Shop Server..."]
-    assert report["verdict"]["next"].startswith("Make sure that whoever stopped shop on n2")
+    assert report["verdict"]["next"].startswith("Find out who or what stopped shop on n2")
 
 
 def test_a_remark_of_another_program_a_minute_earlier_is_no_clue(tmp_path):

@@ -52,20 +52,25 @@ INNOCENT = {
 20.5 {EXITED}
 """,
 }
+BLAMED = re.compile("on n1 logged|ran into the error")  # how the summary quotes a cause or a suspect
+
+
+def read_cause(screen):
+    return re.search("Root cause (.*?) (?:Final state|Explanation|Evidence) ", screen)[1]
 
 
 @pytest.mark.parametrize("is_whole", [False, True])
 @pytest.mark.parametrize("name", GIVING_UP)
 def test_an_unknown_last_error_is_the_cause(tmp_path, name, is_whole):
     screen = read_screen(tmp_path, GIVING_UP[name], is_whole=is_whole)
-    cause = r"Cause (?:In this startup, .* unusual error\. )?\S+ on n1 logged"
-    assert re.search(rf"(?:{cause}|rejected its configuration on n1) at \S+ (?:\[.*?\] )?{REASON}", screen)
+    assert REASON in read_cause(screen)
+    assert "on n1" in read_cause(screen)
     assert "Not established" not in screen
 
 
 @pytest.mark.parametrize("name", INNOCENT)
 def test_other_lines_are_neither_cause_nor_suspect(tmp_path, name):
-    assert "on n1 logged at" not in read_screen(tmp_path, INNOCENT[name], is_whole=True)
+    assert not BLAMED.search(read_screen(tmp_path, INNOCENT[name], is_whole=True))
 
 
 def test_a_vague_wording_of_the_quorum_device_is_not_read_into_corosync(tmp_path):
@@ -81,7 +86,7 @@ def test_the_first_error_of_heartbeat_leads(tmp_path):
 01.0 heartbeat: [44]: ERROR: Heartbeat not started: configuration error.
 """
     screen = read_screen(tmp_path, lines)
-    assert "logged at 14:10:01: Client child command" in screen
+    assert re.search('Evidence - [^"]*"[^"]*Client child command', screen)
     assert "libexec" in screen
     assert "not known to pcmklog" not in screen
 
@@ -92,7 +97,7 @@ def test_what_follows_a_failed_connection_is_no_suspect(tmp_path):
 01.0 crmd[51]:    error: The gadget failed too
 """
     screen = read_screen(tmp_path, lines)
-    assert "on n1 logged at" not in screen
+    assert not BLAMED.search(screen)
     assert "mode of /dev/shm" in screen
     assert "not known to pcmklog" not in screen
 
@@ -108,7 +113,7 @@ def test_a_dump_of_the_flight_recorder_is_no_suspect(tmp_path):
 
 
 def test_no_step_seeks_the_service_that_has_given_its_reason(tmp_path):
-    assert "1. Correct what that line reports" in read_screen(tmp_path, GIVING_UP["transport"], is_whole=True)
+    assert "1. Correct the reported error" in read_screen(tmp_path, GIVING_UP["transport"], is_whole=True)
 
 
 def test_an_error_that_a_good_startup_has_too_is_no_reason(tmp_path):
@@ -118,15 +123,15 @@ def test_an_error_that_a_good_startup_has_too_is_no_reason(tmp_path):
 20.0 corosync[60]:   [MAIN  ] Node was shut down by a signal
 20.1 corosync[60]:   [MAIN  ] Corosync Cluster Engine exiting normally
 {re.sub("(?m)^0", "4", fail_corosync(15, "[KNET  ] Unable to polish the gadget", "[KNET  ] Unable to fold it"))}"""
-    assert "14:10:41: [KNET ] Unable to fold it" in read_screen(tmp_path, good, is_whole=True)
+    assert re.search("14:10:41.* Unable to fold it", read_cause(read_screen(tmp_path, good, is_whole=True)))
 
 
 def test_a_process_of_an_earlier_boot_may_have_had_the_same_pid(tmp_path):
     lines = f"01.0 pacemaker-attrd[83]:  error: {REASON}\n18.0 systemd[1]: Startup finished in 2.1s.\n"
     lines += f"20.0 pacemaker-attrd[83]:  error: {REASON}\n20.5 {EXITED}\n"
-    assert "Cause pacemaker-attrd on n1 logged at 14:10:20" in read_screen(tmp_path, lines, is_whole=True)
+    assert "14:10:20, pacemaker-attrd on n1 logged" in read_cause(read_screen(tmp_path, lines, is_whole=True))
 
 
 def test_systemd_says_why_it_cannot_run_the_program(tmp_path):
     lines = "01.0 (cemakerd)[80]: pacemaker.service: Failed to polish the gadget" + end_unit("pacemaker", 219)
-    assert re.search("Cause .* Failed to polish", read_screen(tmp_path, lines, is_whole=True))
+    assert "Failed to polish" in read_cause(read_screen(tmp_path, lines, is_whole=True))

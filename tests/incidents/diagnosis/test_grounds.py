@@ -1,9 +1,12 @@
 """The reader sees why a change is the cause, who made it, and why another is not."""
 
+import re
+
 import pytest
 
 from pcmklog.report import render
 from tests.support.diagnosis import line, report_of, start
+from tests.support.documents import fold
 from tests.support.reports import render_details
 
 SUDO = "sudo:      ops : PWD=/srv ; USER=root ; COMMAND=/usr/bin/"
@@ -23,10 +26,11 @@ def report(folder):
 
 @pytest.mark.parametrize("view", ["text", "postmortem", "html"])
 def test_a_cause_comes_with_its_grounds_and_its_author(report, view):
-    text = " ".join((render_details(report) if view == "text" else render(report, view)).split())
+    printed = render_details(report) if view == "text" else render(report, view)
+    text = fold(re.sub("<[^>]*>", "", printed) if view == "html" else printed)
     assert "ops ran" in text
     assert "shop needs /srv/shop/data." in text
-    assert ("had worked before" in text) == (view != "postmortem")
+    assert "had worked before" in text
 
 
 def test_the_nearer_change_is_only_among_those_without_a_link(report, folder, run):

@@ -23,7 +23,7 @@ def test_a_denial_is_the_cause_beside_a_harmless_request_to_ansible(tmp_path):
     asked = line(900, "ansible-file: Invoked with path=/srv/shop/data state=directory owner=shopdb mode=0750")
     denial = 'avc:  denied  { read } for  pid=700 comm="mariadbd" name="control" tclass=file permissive=0'
     told = fail_start(tmp_path, DENIED, (1002, "AVC", denial), lines=[asked])
-    assert "SELinux kept mariadbd from using /srv/shop/data/control" in str(told.said("cause"))
+    assert "SELinux denied mariadbd access to /srv/shop/data/control" in str(told.said("cause"))
     assert "restorecon -nv /srv/shop/data/control" in told.steps
     assert not told.said("candidate")
 
@@ -31,7 +31,7 @@ def test_a_denial_is_the_cause_beside_a_harmless_request_to_ansible(tmp_path):
 def test_a_denied_port_is_the_cause(tmp_path):
     denial = 'avc:  denied  { name_bind } for  pid=700 comm="mariadbd" src=3399 tclass=tcp_socket'
     error = "mariadbd[700]: [ERROR] cannot bind to 0.0.0.0:3399: Permission denied"
-    assert "from using port 3399" in str(fail_start(tmp_path, error, (1002, "AVC", denial)).said("cause"))
+    assert "access to port 3399" in str(fail_start(tmp_path, error, (1002, "AVC", denial)).said("cause"))
 
 
 def test_a_denial_of_apparmor_leads_to_its_profile(tmp_path):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -62,7 +63,7 @@ def pacemaker(release: str) -> str:
 @pytest.mark.slow
 def test_an_old_node_that_cannot_rejoin_is_to_be_upgraded() -> None:
     told = read_report(sample_report(SAMPLE))
-    assert "half done (Pacemaker 2.1.5 on n2, 3.0.0 on n1)" in told.cause
+    assert "upgraded (Pacemaker 2.1.5 on n2, 3.0.0 on n1)" in told.cause
     assert "Upgrade Pacemaker on n2 to 3.0.0" in told.steps
 
 
@@ -73,14 +74,14 @@ def test_a_refusal_after_which_the_node_was_upgraded_asks_for_no_upgrade(tmp_pat
         "n2", pacemaker("2.1.5"), refused, "pacemakerd[9]:  notice: Shutdown complete", pacemaker("3.0.0")
     )
     told = read_report(analyze_files(tmp_path, files))
-    assert "half done" in told.cause
+    assert "only some of the nodes" in told.cause
     assert "Upgrade Pacemaker" not in told.steps
 
 
 def test_a_rejected_digest_alone_has_candidates(tmp_path: Path) -> None:
     told = read_report(analyze_files(tmp_path, log("n1", DIGEST, DIGEST)))
-    assert told.cause.startswith("Not proven. Either the authkeys")
-    assert "releases of Corosync" in told.cause
+    assert re.match(r"Not proven\. Either [^.]*authkeys", told.cause)
+    assert "Corosync versions" in told.cause
     assert "corosync -v" in told.steps
     assert "authkey" not in told.titles
 
@@ -89,7 +90,7 @@ def test_releases_that_fit_are_no_candidate(tmp_path: Path) -> None:
     files = log("n1", corosync("2.4.5"), DIGEST) | log("n2", corosync("2.3.6"), DIGEST)
     told = read_report(analyze_files(tmp_path, files))
     assert "authkeys" in told.cause
-    assert "releases" not in told.cause
+    assert "versions" not in told.cause
 
 
 @pytest.mark.slow
@@ -98,13 +99,13 @@ def test_keys_in_the_bundle_decide(tmp_path: Path, other: str, *, is_fact: bool)
     files = log("n1", DIGEST) | log("n2", DIGEST) | {"n1/authkey": "a" * 128, "n2/authkey": other}
     told = read_report(analyze_files(tmp_path, files))
     assert ("have different authkeys" in told.titles) == is_fact
-    assert "Either the authkeys" not in told.cause
+    assert not re.search("may have different .*authkeys", told.cause)
 
 
 def test_two_major_releases_of_corosync_have_no_rolling_upgrade(tmp_path: Path) -> None:
     files = log("n1", corosync("1.4.7"), DIGEST, DIGEST) | log("n2", corosync("2.4.5"), DIGEST, DIGEST)
     told = read_report(analyze_files(tmp_path, files))
-    assert "cannot run together: Corosync 1.4.7 on n1, 2.4.5 on n2" in told.cause
+    assert "cannot run together (Corosync 1.4.7 on n1, 2.4.5 on n2)" in told.cause
     assert "Not proven" not in told.cause
     assert "no rolling upgrade from Corosync 1.4.7 to 2.4.5" in told.steps
 
@@ -126,8 +127,8 @@ def test_packets_that_may_be_knets_do_not_prove_another_release(tmp_path: Path) 
         "(probably sent by unencrypted Kronosnet).. Ignoring"
     )
     told = read_report(analyze_files(tmp_path, log("n1", rejected, rejected)))
-    assert "another release" not in told.titles
-    assert "Or transport" in told.cause
+    assert "different version" not in told.titles
+    assert "Or the transport" in told.cause
 
 
 def test_pacemaker_1_and_3_need_a_release_between_them(tmp_path: Path) -> None:
@@ -172,5 +173,5 @@ def test_the_node_that_does_not_know_a_schema_is_too_old(tmp_path: Path, schema:
 def test_a_status_without_a_dc_and_without_online_nodes_has_candidates(tmp_path: Path, nodes: str) -> None:
     told = read_report(analyze_files(tmp_path, {"status.txt": STATUS + nodes}))
     assert "has not joined" in told.titles
-    assert "Not proven. Either the nodes run different releases of Pacemaker" in told.cause
+    assert re.search(r"Not proven\. Either [^.]*incompatible Pacemaker versions", told.cause)
     assert "pacemakerd --features" in told.steps

@@ -101,7 +101,7 @@ def test_the_report_keeps_the_step_after_a_chown_of_the_deleted_file(tmp_path):
     )
     shop = primitive("shop", "systemd:widgetd", {"home": "/srv/shop/data"})
     steps = tell(tmp_path, *lines, ran(1100, f"chown shop: {FILE}"), resources=shop).steps
-    assert "The cause is gone" not in steps
+    assert "already reverted" not in steps
     assert f'"chown shop: {FILE}" was run on n2 at 10:18:20, but' in steps
     assert f"estore {FILE} on n2, including its owner and permissions, from a backup" in steps
 
@@ -151,7 +151,7 @@ def test_nothing_is_undone_once_the_link_is_up_again_under_the_change(tmp_path, 
     told = tell(tmp_path, *lose_link(*commands), *shutdown, files=write_corosync_conf())
     assert f"ops ran: {commands[0]}" in told.said("cause")
     assert "The link was up again at 10:33:4" in told.steps
-    assert not any(text in told.steps for text in ("`ip addr del", "`ip route del", "`iptables -D", "Revert what"))
+    assert not any(text in told.steps for text in ("`ip addr del", "`ip route del", "`iptables -D", 'Revert the change'))
 
 
 def test_a_node_is_never_to_remove_its_own_ring_address(tmp_path):
@@ -162,7 +162,7 @@ def test_a_node_is_never_to_remove_its_own_ring_address(tmp_path):
 def test_a_rule_whose_quotes_the_log_has_lost_is_undone_in_words(tmp_path):
     lines = lose_link("iptables -I INPUT 1 -p udp -m comment --comment test of fencing -j DROP", is_back=False)
     steps = tell(tmp_path, *lines, files=write_corosync_conf()).steps
-    assert 'Revert what "iptables -I INPUT 1' in steps
+    assert 'Revert the change that "iptables -I INPUT 1' in steps
     assert "iptables -D" not in steps
 
 

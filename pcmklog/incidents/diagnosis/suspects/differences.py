@@ -248,12 +248,16 @@ def _compare_files(failure: Failure) -> Iterator[Suspect]:
     file, line, is_named = found
     is_missing = line.node != node
     other = None if is_missing else find_counterpart(line, file.only_on_peers)
+    quote, place = _quote_line(store, file.path, line)
+    peer_quote, peer_place = _quote_line(store, file.path, other)
     claim = FileDiffers(
         path=file.path,
-        quote=_quote_line(store, file.path, line),
+        quote=quote,
+        place=place,
         is_missing=is_missing,
         peer=peer,
-        peer_quote=_quote_line(store, file.path, other) if other else "",
+        peer_quote=peer_quote,
+        peer_place=peer_place,
         **cite("inferred", line.proof, None, finding.node),
     )
     values = {"path": file.path, "peer": peer, "node": node}
@@ -285,9 +289,11 @@ def drop_own_differences(file: FileDifference, identify: Callable[[str], Identit
     )
 
 
-def _quote_line(store: Store, path: str, line: FileLine) -> str:
-    """Return a line, or its place if it has backticks, which mark a command in our sentences."""
-    return f"(see {locate_line(store, path, line)})" if "`" in line.text else line.text
+def _quote_line(store: Store, path: str, line: FileLine | None) -> tuple[str, str]:
+    """Return a line's text, or else its place if it has backticks, which mark a command in our sentences."""
+    if line is None:
+        return "", ""
+    return ("", locate_line(store, path, line)) if "`" in line.text else (line.text, "")
 
 
 def select_package(

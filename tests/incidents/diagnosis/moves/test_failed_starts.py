@@ -17,7 +17,7 @@ END = (
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("before", "ending"), [([ERROR], "ended itself"), ([ERROR, SIGNAL], "was stopped")])
+@pytest.mark.parametrize(("before", "ending"), [([ERROR], "shut itself down"), ([ERROR, SIGNAL], "was stopped")])
 def test_only_without_an_order_it_ended_itself(tmp_path, before, ending):
     log = "".join([*start_corosync(10, "n2"), *(line(14, text) for text in (*before, *END))])
     findings = analyze_briefly([bundle(tmp_path, {"n2/messages": log})], jobs=1)["findings"]

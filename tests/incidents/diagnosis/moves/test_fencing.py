@@ -57,6 +57,7 @@ def test_the_report_advises_a_delay_only_where_there_is_none(tmp_path, devices, 
             line(2030, "kernel: Linux version 6.1.0-9-amd64 (gcc 12) #1 SMP", node),
         ]
     told = tell(tmp_path, *lines, resources=devices, files=write_corosync_conf())
-    sentence = "the nodes n1 and n2 fenced each other (begun at 10:33:20, in the same second), and both went down"
-    assert sentence + "; there is no fencing delay to let one survive" * is_undelayed in told.said("cause")
+    (race,) = (text for text in told.said("cause") if "n1 and n2 fenced each other" in text)
+    assert "10:33:20, in the same second" in race
+    assert ("No fencing delay" in race) == is_undelayed
     assert step in told.steps

@@ -14,4 +14,4 @@ def test_a_forced_unmount_is_advised_only_where_it_is_switched_off(tmp_path, set
     told = tell(tmp_path, *failed, resources=resource)
     assert told.said("cause")[0] == "Filesystem(shop): umount: /srv/shop: target is busy."
     assert ("force_unmount=false" in told.said("cause")[-1]) == (setting == "false")
-    assert ("shop has force_unmount=false" in told.steps) == (setting == "false")
+    assert ("force_unmount=safe" in told.steps) == (setting == "false")

@@ -1,5 +1,7 @@
 """The blocker that came with an outage is its trigger, and the older one that nobody undid is the cause."""
 
+import re
+
 import pytest
 
 from pcmklog.incidents.diagnosis.moves.takeover import Blocker, split_blockers
@@ -41,9 +43,7 @@ def test_an_old_failure_is_the_cause_and_a_command_about_another_service_is_noth
     )
     files = write_input(2000, failed + online("n2", standby="on"))
     told = tell(tmp_path, *RAN, ran(1999, "crm resource cleanup wiki"), resources="", files=files)
-    assert told.said("cause")[0].startswith(
-        "The start of shop failed on n1 (error), and its fail count on that node is"
-    )
+    assert re.search(r"start .*shop failed on n1 \(error\).* fail count .*INFINITY", told.said("cause")[0])
     assert not any("wiki" in text for _, text in told.statements)
     assert "`crm resource cleanup shop n1`" in told.steps
 
@@ -56,7 +56,8 @@ def test_a_ban_made_a_failure_worse(tmp_path):
     )
     files = write_input(2006, online("n1") + failed, ban("shop", "n1"))
     told = tell(tmp_path, *operate(2000, "start", "error"), resources="", files=files)
-    assert told.said("worse") == ["no other node could take over: the constraint cli-ban-shop-on-n1 bans shop from n1"]
+    (worse,) = told.said("worse")
+    assert re.search("no other node .* cli-ban-shop-on-n1 bans shop from n1", worse)
 
 
 def start_node(second, node, members="1 2"):
@@ -80,14 +81,14 @@ def stop_node(second, node):
 @pytest.mark.parametrize(
     ("again", "why", "step"),
     [
-        ([], "it had been shut down at 10:16:40", "Start the cluster on n1"),
+        ([], "shut down at 10:16:40", "Start the cluster on n1"),
         (
             [
                 ran(1099, "systemctl start corosync", "n1"),
                 *start_corosync(1100, "n1"),
                 *form_ring(1101, "n2", "1 2", " joined: 1"),
             ],
-            "Pacemaker was not restarted on n1 after it terminated at 10:16:40; only Corosync was started, at 10:18:20",
+            "not .*Pacemaker .*10:16:40.* Only Corosync .*10:18:20",
             "Start Pacemaker on n1",
         ),
     ],
@@ -103,7 +104,7 @@ def test_a_node_that_was_away_already_is_the_cause(tmp_path, again, why, step):
     lines = *first, *form_ring(1001, "n2", "2", " left: 1"), *again, *RAN
     files = write_corosync_conf() | write_input(2000, GONE + online("n2", standby="on"))
     told = tell(tmp_path, *lines, ran(1000, "systemctl stop corosync-qdevice", "n1"), resources="", files=files)
-    assert f"n1 could not take over: {why}" in told.said("cause")
+    assert any(re.match(f"n1 could not take over .*{why}", text) for text in told.said("cause"))
     assert "ops ran: systemctl stop corosync" in told.said("before")
     assert step in told.steps
 
@@ -139,7 +140,8 @@ def test_the_vote_that_was_missing_already_is_the_cause_of_a_lost_quorum(tmp_pat
         resources="",
         files=write_corosync_conf(count=3),
     )
-    assert told.said("cause") == ["the vote of n1 was missing: it had been shut down at 10:16:40"]
+    (cause,) = told.said("cause")
+    assert re.search("vote of n1 was missing .*shut down at 10:16:40", cause)
     assert step in told.steps
 
 

@@ -1,5 +1,7 @@
 """The user of an error is looked up on both nodes, and among the parameters of the resource."""
 
+import re
+
 import pytest
 
 from pcmklog.incidents.diagnosis.suspects.owners.parameters import select_login
@@ -20,14 +22,14 @@ def fail(folder, error, entry):
 @pytest.mark.parametrize(("path", "role"), [("/srv/shop/a.db", "cause"), ("/var/log/a.log", "candidate")])
 def test_another_uid_is_the_cause_only_on_shared_storage(tmp_path, path, role):
     told = fail(tmp_path, f"cannot open {path}: Permission denied", "widgetd:x:602:9::/:/bin/sh\n")
-    assert told.said(role)[-1].startswith("the user widgetd has the uid 602 on n2, but 601 on n1")
+    assert "widgetd has the UID 602 on n2, but 601 on n1" in told.said(role)[-1]
     assert ("`usermod --uid 601 widgetd`" in told.steps) == (role == "cause")
 
 
 @pytest.mark.slow
 def test_a_user_that_only_the_peer_has(tmp_path):
     told = fail(tmp_path, "fatal error: unknown user widgetd", "mail:x:8:8::/:/bin/sh\n")
-    assert "the user widgetd is not in /etc/passwd on n2; on n1 it has the uid 601" in told.said("cause")
+    assert re.search("widgetd is missing from /etc/passwd on n2.* n1.* 601", told.said("cause")[-1])
 
 
 def test_the_password_of_a_refused_user_is_the_parameter_that_begins_alike():

@@ -18,13 +18,14 @@ DIED = [result(1000, "start", "ok"), result(2000, "monitor", "not running")]
 @pytest.mark.parametrize(
     ("provider", "lines", "demand"),
     [
-        ("site", [*DIED, result(2001, "stop", "error")], "its stop must return 0"),
+        ("site", [*DIED, result(2001, "stop", "error")], "stop action returns 0"),
         ("heartbeat", [*DIED, result(2001, "stop", "error")], None),
-        ("site", [result(1000, "start", "ok", "n1"), result(2000, "probe", "error")], "its monitor must return 7"),
-        ("site", [result(1999, "start", "ok"), DIED[1]], "its start must wait"),
+        ("site", [result(1000, "start", "ok", "n1"), result(2000, "probe", "error")], "monitor action returns 7"),
+        ("site", [result(1999, "start", "ok"), DIED[1]], "start action returns 0 only after"),
     ],
 )
 def test_the_step_names_the_file_and_what_it_must_return(tmp_path, monkeypatch, provider, lines, demand):
     monkeypatch.setattr(diagnosis, "CIB", diagnosis.CIB.replace('"systemd"', f'"ocf" provider="{provider}"'))
     step = report_of(tmp_path, *lines)["verdict"]["next"]
-    assert f"/site/widgetd on every node: {demand}" in step if demand else "on every node: its" not in step
+    assert ("on every node so that" in step) == bool(demand)
+    assert not demand or f"/site/widgetd on every node so that its {demand}" in step

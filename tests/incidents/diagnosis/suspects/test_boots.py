@@ -50,7 +50,7 @@ def test_a_remote_node_boots_after_the_last_attempt():
     screen = summarise(SAMPLES / "boots/late-remote-node.tar.xz")
     assert "wrk1 booted after" in screen
     assert "reconnect_interval" in screen
-    assert "Suspects" not in screen
+    assert "Possible causes" not in screen
 
 
 def test_a_remote_node_that_was_not_shut_down_may_have_booted_by_its_fencing(tmp_path):
@@ -65,6 +65,8 @@ def test_a_boot_that_does_not_start_the_remote_executor(tmp_path):
     assert "did not start pacemaker_remote at boot" in screen
 
 
-@pytest.mark.parametrize(("lines", "label"), [(LISTED + LEFT, "Cause"), (LEFT, "Suspects")], ids=["listed", "unlisted"])
+@pytest.mark.parametrize(
+    ("lines", "label"), [(LISTED + LEFT, "Root cause"), (LEFT, "Possible causes -")], ids=["listed", "unlisted"]
+)
 def test_a_stop_of_corosync_explains_an_orphan(tmp_path, lines, label):
     assert f"{label} Corosync on n1 was stopped by a signal" in read_screen(tmp_path, lines)

@@ -54,7 +54,7 @@ def test_the_only_edit_is_taken_back_on_all_nodes_that_have_it(tmp_path):
 def test_a_harmless_edit_is_not_blamed(tmp_path, lines):
     told = tell(tmp_path, *STARTED, *lines)
     assert not any("was changed" in text for text in told.said("cause"))
-    assert "Revert the edit" not in told.steps
+    assert 'back to "mode strict"' not in told.steps
 
 
 def test_several_changes_are_candidates(tmp_path):
@@ -91,13 +91,13 @@ def test_the_edit_before_a_failed_start_of_corosync_is_taken_back(tmp_path):
     started = line(101, "corosync[87]:   [MAIN  ] Completed service synchronization, ready to provide service.")
     edit = ran(500, "sed -i 's/transport: knet/transport: kent/' /etc/corosync/corosync.conf")
     told = tell(tmp_path, started, edit, *(line(2000, text) for text in failed))
-    assert 'corosync.conf on n2: change "transport: kent" back to "transport: knet"' in told.steps
+    assert 'corosync.conf on n2, change "transport: kent" back to "transport: knet"' in told.steps
 
 
 def test_a_new_password_of_the_refused_account_is_the_cause(tmp_path):
     failed = operate(2000, "start", "error", 'widgetd[700]: fatal: password authentication failed for user "orders"')
     told = tell(tmp_path, *STARTED, ran(400, "passwd backup"), ran(500, "passwd orders", "n1"), *failed)
-    assert "Set the new password of the account orders" in told.steps
+    assert "new password of the account orders" in told.steps
 
 
 @pytest.mark.parametrize("earlier", [STARTED, ()], ids=["it has worked", "it was never tried"])
@@ -112,7 +112,7 @@ def test_a_shortened_timeout_is_set_back(tmp_path, earlier):
     added = change(50, f'++ {operations}:  <op id="shop-start" name="start" interval="0" timeout="2min"/>')
     shortened = change(500, f"+  {operations}/op[@id='shop-start']:  @timeout=5s")
     told = tell(tmp_path, *added, *earlier, *shortened, *operate(2000, "start", "Timed Out after 5s"))
-    assert "Set the start timeout of shop back to 120 s" in told.steps
+    assert "Set the start timeout of shop back to 120 seconds" in told.steps
 
 
 @pytest.mark.slow
@@ -122,7 +122,7 @@ def test_a_shortened_timeout_is_set_back(tmp_path, earlier):
         (SHOP, ["`grep -rnswIF -e eu-west /etc`"]),
         (
             primitive("shop", "systemd:nginx"),
-            ["`grep -rnswIF -e eu-west /etc/nginx`", "`nginx -t`", "Compare the files with those of n1"],
+            ["`grep -rnswIF -e eu-west /etc/nginx`", "`nginx -t`", "Compare the files with those on n1"],
         ),
     ],
     ids=["unknown", "known"],

@@ -1,5 +1,7 @@
 """A change of a node's network is the cause of any connection that is lost right after it."""
 
+import re
+
 import pytest
 
 from tests.incidents.diagnosis.scenes import fail_monitor, operate, ran, tell, write_corosync_conf
@@ -22,7 +24,7 @@ def fail(*before, resource="shop"):
 @pytest.mark.slow
 def test_an_agent_that_cannot_connect_gets_its_port_allowed_in_the_file(tmp_path):
     told = tell(tmp_path, *fail(ran(1990, LOAD)), files={"n2/etc/rules.nft": "table a {\n tcp sport 5432 drop\n}\n"})
-    assert "the firewall was changed on n2 at 10:33:10; that can block the packets of shop" in told.said("cause")
+    assert any(re.search("firewall .*changed on n2 at 10:33:10.* block .*shop", one) for one in told.said("cause"))
     assert any("tcp sport 5432 drop" in one for one in told.said("cause"))
     assert "Allow port 5432 in /etc/rules.nft on n2" in told.steps
 

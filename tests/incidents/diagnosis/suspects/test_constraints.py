@@ -3,8 +3,8 @@
 import pytest
 
 from pcmklog.incidents.diagnosis.suspects.ordering.constraints import list_loose_ties
-from pcmklog.report.text.summary import render
 from tests.incidents.diagnosis.scenes import FRONT, SHOP, VOLUME, read_cib
+from tests.support.documents import read_summary
 from tests.support.paths import ROOT
 from tests.support.reports import sample_report
 
@@ -33,10 +33,10 @@ def test_only_a_tie_that_does_not_order_the_stops_is_loose(order, gaps):
     ("bundle", "claim", "step"),
     [
         ("shutdown/order_not_symmetrical/dms", "docs-then-archive has symmetrical=false", 'symmetrical="true"'),
-        ("placement/exporter_in_group/orders", "only because it comes after metrics", "to the end of the group orders"),
+        ("placement/exporter_in_group/orders", "only because it starts after metrics", "to the end of the group orders"),
     ],
 )
 def test_the_structure_is_named_and_changed(bundle, claim, step):
-    screen = " ".join(render(sample_report(ROOT / f"sample_logs/lab/{bundle}-logs.tar.xz")).split())
+    screen = read_summary(sample_report(ROOT / f"sample_logs/lab/{bundle}-logs.tar.xz"))
     assert claim in screen
     assert step in screen

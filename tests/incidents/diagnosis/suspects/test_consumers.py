@@ -2,9 +2,9 @@
 
 import pytest
 
-from pcmklog.report.text.summary import render
 from tests.incidents.diagnosis.scenes import VOLUME, operate, tell
 from tests.support.diagnosis import line
+from tests.support.documents import read_summary
 from tests.support.paths import ROOT
 from tests.support.reports import sample_report
 
@@ -13,7 +13,7 @@ pytestmark = pytest.mark.slow
 
 def test_two_failures_at_one_limit_are_explained_once():
     report = sample_report(ROOT / "sample_logs/lab/service_failure/connections_used_up/billing-logs.tar.xz")
-    screen = " ".join(render(report).split())
+    screen = read_summary(report)
     assert screen.count("too many clients") == screen.count("Raise max_connections") == 1
     assert "The same as in i1." in screen
     assert "invoice-workers.service was started" in screen
@@ -32,5 +32,7 @@ def test_a_unit_that_runs_and_names_a_busy_mount_is_a_clue(tmp_path):
         ),
         resources=VOLUME,
     )
-    assert told.said("clue") == ["index.service was started and ran on; its description names /srv/shop"]
+    (clue,) = told.said("clue")
+    assert clue.startswith("index.service ")
+    assert clue.endswith(" /srv/shop")
     assert "If index.service is keeping /srv/shop busy" in told.steps

@@ -30,14 +30,14 @@ def lose_link_0(folder, *lines):
 def test_a_link_that_a_command_left_down_is_brought_up(tmp_path):
     lines = (*set_link(11, 1, "up"), ran(200, "ip link set eth1 down"), *set_link(202, 1, "down"))
     told = lose_link_0(tmp_path, *lines)
-    assert "link 1 was already down from n1 to n2 (since 10:03:22)" in told.said("cause")[0]
+    assert "link 1 from n1 to n2 had been down since 10:03:22" in told.said("cause")[0]
     assert "ops ran: ip link set eth1 down" in told.said("before")
     assert "ip link set eth1 up" in told.steps
 
 
 def test_a_link_that_never_came_up(tmp_path):
     told = lose_link_0(tmp_path)
-    assert "had not come up since the start" in told.said("cause")[0]
+    assert "link 1 from n1 to n2 had not come up" in told.said("cause")[0]
     assert "Restore link 1" in told.steps
 
 
@@ -50,4 +50,4 @@ def test_a_link_that_never_came_up(tmp_path):
     ids=["it came back", "both fell together"],
 )
 def test_a_link_that_was_up_is_no_cause(tmp_path, lines):
-    assert not any("already down" in text for text in lose_link_0(tmp_path, *lines).said("cause"))
+    assert not any("link 1" in text for text in lose_link_0(tmp_path, *lines).said("cause"))

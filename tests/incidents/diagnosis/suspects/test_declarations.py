@@ -1,5 +1,7 @@
 """A parameter or a timeout that departs from the agent's meta-data is the cause only with a further tie."""
 
+import re
+
 import pytest
 
 from tests.incidents.diagnosis.scenes import fail_monitor, operate, set_pool, tell
@@ -39,14 +41,14 @@ def test_an_ill_typed_parameter_is_the_cause_if_the_error_names_it(tmp_path):
     lines = operate(2000, "start", "error", "IPaddr2(shop)[70]: ERROR: Invalid OCF_RESKEY_arp_interval [200ms]")
     resources = make_shop("IPaddr2", IP | {"arp_interval": "200ms", "flush_routes": "ture"})
     told = tell(tmp_path, *lines, resources=resources, unfilled=["value"])
-    assert any("has arp_interval=200ms, but its agent takes a number" in text for text in told.said("cause"))
+    assert any(re.search("arp_interval=200ms.* a number", text) for text in told.said("cause"))
     assert "flush_routes" not in str(told)
 
 
 def test_a_misspelt_name_is_the_cause_if_the_error_names_the_default(tmp_path):
     lines = operate(2000, "start", "error", "mysql(shop)[70]: ERROR: Datadir /var/lib/mysql doesn't exist")
     told = tell(tmp_path, *lines, resources=make_shop("mysql", {"data_dir": "/srv/db"}))
-    assert any("has the parameter data_dir, but its agent calls it datadir" in text for text in told.said("cause"))
+    assert any(re.search("data_dir.* expects datadir", text) for text in told.said("cause"))
     assert "--set-parameter datadir --parameter-value /srv/db" in told.steps
     assert "--delete-parameter data_dir" in told.steps
 
@@ -54,20 +56,20 @@ def test_a_misspelt_name_is_the_cause_if_the_error_names_the_default(tmp_path):
 def test_a_misspelt_name_stays_beside_the_change_that_brought_it(tmp_path):
     lines = *operate(100, "start", "ok"), *add_parameter(1990, "data_dir", "/srv/db"), *operate(2000, "start", "error")
     told = tell(tmp_path, *lines, resources=make_shop("mysql", {"data_dir": "/srv/db"}))
-    assert any("its agent calls it datadir" in text for text in told.said("cause"))
+    assert any("expects datadir" in text for text in told.said("cause"))
     assert told.said("trigger", "before")
 
 
 def test_the_value_of_a_misspelt_secret_is_not_shown(tmp_path):
     resources = make_shop("mysql", {"test_paswd": "sunshine"})
     told = tell(tmp_path, *operate(2000, "start", "not configured"), resources=resources, unfilled=["value"])
-    assert "calls it test_passwd" in told.said("cause")[0]
+    assert "expects test_passwd" in told.said("cause")[0]
     assert "sunshine" not in str(told)
 
 
 def test_without_a_tie_a_misfit_is_a_suspect(tmp_path):
     told = tell(tmp_path, *operate(2000, "start", "error"), resources=make_shop("mysql", {"data_dir": "/srv/db"}))
-    assert "calls it datadir" in told.said("candidate")[0]
+    assert "expects datadir" in told.said("candidate")[0]
     assert not told.said("cause")
 
 
@@ -94,25 +96,25 @@ def test_a_misfit_with_which_it_has_worked_is_not_mentioned(tmp_path, lines):
 def test_a_tenth_of_the_advised_timeout_is_the_cause(tmp_path):
     lines = *operate(100, "start", "ok"), *operate(110, "promote", "ok"), fail_monitor(2000, "Timed Out after 30s")
     told = tell(tmp_path, *lines, resources=make_hana(30))
-    assert "monitor timeout of shop is 30 s, but its agent recommends 700 s" in told.said("cause")[0]
+    assert re.search("monitor .*shop.* 30 seconds.* recommends 700 seconds", told.said("cause")[0])
     assert """'<op id="of-primary" timeout="700s"/>'""" in told.steps
 
 
 def test_a_timeout_that_is_less_far_below_is_a_suspect_with_a_condition(tmp_path):
     lines = *operate(100, "start", "ok"), *operate(110, "promote", "ok"), fail_monitor(2000, "Timed Out after 2m")
     told = tell(tmp_path, *lines, resources=make_hana(120))
-    assert "is 120 s, but its agent recommends 700 s" in told.said("candidate")[0]
+    assert re.search(" 120 seconds.* recommends 700 seconds", told.said("candidate")[0])
     assert not told.said("cause")
-    assert "Only if it was slow" in told.steps
+    assert "If it was only slow" in told.steps
 
 
 def test_the_short_timeout_of_the_other_role_does_not_count(tmp_path):
     lines = *operate(100, "start", "ok"), fail_monitor(2000, "Timed Out")
-    assert "advises" not in str(tell(tmp_path, *lines, resources=make_hana(30)))
+    assert "recommend" not in str(tell(tmp_path, *lines, resources=make_hana(30)))
 
 
 def test_a_timeout_is_not_blamed_if_the_failure_has_said_why(tmp_path):
     full = line(2002, "mysql(shop)[70]: ERROR: cannot write /srv/db/ibdata1: No space left on device")
     resources = make_shop("mysql", {}, ops='<op id="shop-start" name="start" interval="0" timeout="10s"/>')
     told = tell(tmp_path, *operate(2000, "start", "Timed Out after 10s", lasts=10), full, resources=resources)
-    assert "advises" not in str(told)
+    assert "recommend" not in str(told)

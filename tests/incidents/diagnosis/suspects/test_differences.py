@@ -1,5 +1,7 @@
 """A difference is the cause if the error or a second source confirms it; what has to differ is not named."""
 
+import re
+
 import pytest
 
 from pcmklog.incidents.diagnosis.suspects.differences import (
@@ -81,7 +83,7 @@ def restart_alone(address, *, has_joined=True):
         (
             "192.0.2.7",
             True,
-            "the address 192.0.2.7 at 10:18:20; when it last joined, it had 192.0.2.2",
+            "the address 192.0.2.7 at 10:18:20.* 192.0.2.2 when it last joined",
             "resolves to 192.0.2.2 again",
         ),
         (
@@ -95,13 +97,15 @@ def restart_alone(address, *, has_joined=True):
 def test_the_report_traces_an_address_to_the_hosts_file(tmp_path, address, has_joined, sentence, step):
     files = write_corosync_conf("n{}") | {"n2/etc/hosts": f"{address} n2\n", "n1/etc/hosts": "192.0.2.2 n2\n"}
     told = tell(tmp_path, *restart_alone(address, has_joined=has_joined), files=files)
-    assert told.said("cause") == [f"Corosync on n2 took {sentence}", f"the file /etc/hosts on n2 has: {address} n2"]
+    used, listed = told.said("cause")
+    assert re.match(f"Corosync on n2 .*{sentence}", used)
+    assert re.search(f'/etc/hosts on n2 contains .*"{address} n2"', listed)
     assert step in told.steps
 
 
 def test_without_a_second_source_an_address_is_a_candidate(tmp_path):
     told = tell(tmp_path, *restart_alone("192.0.2.7"), files=write_corosync_conf("n{}"))
-    assert told.said("candidate")[0].startswith("Corosync on n2 took the address 192.0.2.7")
+    assert re.match(r"Corosync on n2 .*address 192\.0\.2\.7", told.said("candidate")[0])
     assert "`getent hosts n2`" in told.steps
 
 
@@ -137,8 +141,8 @@ def test_the_report_compares_only_with_an_earlier_start(tmp_path, good):
         *operate(good, "start", "ok", "widgetd[70]: using port 7000"),
         *operate(2000, "start", "error", "widgetd[700]: using port 7001"),
     )
-    sentence = "new since the last good start, widgetd on n2 logged 7001 in place of 7000"
-    assert (sentence in tell(tmp_path, *lines).said("clue")) == (good == 100)
+    clues = tell(tmp_path, *lines).said("clue")
+    assert any(re.match("widgetd on n2 logged 7001.* 7000", clue) for clue in clues) == (good == 100)
 
 
 @pytest.mark.parametrize(
@@ -177,9 +181,9 @@ def test_the_report_quotes_the_line_that_differs(tmp_path):
     files = {"n1/etc/widgetd.conf": "cache /var/slow\n", "n2/etc/widgetd.conf": "cache /var/fast\n"}
     failed = operate(2000, "start", "error", "widgetd[700]: cannot open /var/fast: No such file or directory")
     told = tell(tmp_path, *GOOD_ON_PEER, *failed, files=files)
-    lines = "has: cache /var/fast; n1 has: cache /var/slow"
-    assert f"the file /etc/widgetd.conf on n2, unlike that of n1, {lines}" in told.said("cause")
-    assert 'replace that line by "cache /var/slow"' in told.steps
+    lines = r'/etc/widgetd\.conf on n2 contains .*"cache /var/fast".* n1 contains "cache /var/slow"'
+    assert any(re.search(lines, text) for text in told.said("cause"))
+    assert 'replace that line with "cache /var/slow"' in told.steps
     assert "`sha256sum /etc/widgetd.conf`" in told.steps
 
 
@@ -195,33 +199,39 @@ def test_the_report_quotes_the_line_that_differs(tmp_path):
 def test_a_secret_that_only_its_place_in_a_line_shows_is_not_quoted(tmp_path, text, shown):
     files = {"n1/etc/widgetd.conf": "workers 2\n", "n2/etc/widgetd.conf": f"workers 2\n{text}\n"}
     told = tell(tmp_path, *GOOD_ON_PEER, *operate(2000, "start", "error"), files=files)
-    assert told.said("clue") == [f"the file /etc/widgetd.conf on n2, unlike that of n1, has: {shown}"]
+    (clue,) = told.said("clue")
+    assert "/etc/widgetd.conf on n2" in clue
+    assert re.findall('"(.*?)"', clue) == [shown]
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("on_peer", "step"),
     [
-        ("cache /var/n1/slow", "by line 1 of n1's file (cache), but with n2's own name in place of n1's;"),
-        ("cache /var/`hostname -s`", "by line 1 of n1's file (cache);"),
+        ("cache /var/n1/slow", "with line 1 of n1's file (cache), but with n2's own name in place of n1's."),
+        ("cache /var/`hostname -s`", "with line 1 of n1's file (cache)."),
     ],
 )
 def test_a_line_that_cannot_be_copied_is_named_by_its_place(tmp_path, on_peer, step):
     files = {"n1/etc/widgetd.conf": f"{on_peer}\n", "n2/etc/widgetd.conf": "cache /var/fast\n"}
     failed = operate(2000, "start", "error", "widgetd[700]: cannot open /var/fast: No such file or directory")
-    assert step in tell(tmp_path, *GOOD_ON_PEER, *failed, files=files).steps
+    told = tell(tmp_path, *GOOD_ON_PEER, *failed, files=files)
+    assert step in told.steps
+    assert set(re.findall('"(.*?)"', told.said("cause")[-1])) <= {"cache /var/fast", on_peer}
 
 
 def test_lines_that_differ_only_in_own_values_are_not_named(tmp_path):
     files = {f"n{n}/etc/widgetd.conf": f"server-id {n}\ndisk /dev/sdb{n}\nlog /var/log_n{n}\n" for n in (1, 2)}
     failed = operate(2000, "start", "error", "widgetd[700]: cannot open /dev/sdb2: No such file or directory")
-    assert "unlike that of" not in str(tell(tmp_path, *GOOD_ON_PEER, *failed, files=files).statements)
+    assert "widgetd.conf" not in str(tell(tmp_path, *GOOD_ON_PEER, *failed, files=files).statements)
 
 
 def test_a_missing_line_without_an_error_is_a_clue(tmp_path):
     files = {"n1/etc/widgetd.conf": "workers 2\ncache /var/slow\n", "n2/etc/widgetd.conf": "workers 2\n"}
     told = tell(tmp_path, *GOOD_ON_PEER, *operate(2000, "start", "error"), files=files)
-    assert told.statements == [("clue", "the file /etc/widgetd.conf on n2, unlike that of n1, lacks: cache /var/slow")]
+    ((role, text),) = told.statements
+    assert role == "clue"
+    assert re.search(r'/etc/widgetd\.conf on n2 lacks .*"cache /var/slow".* n1 contains', text)
 
 
 @pytest.mark.parametrize(
@@ -247,6 +257,6 @@ def test_the_report_compares_the_versions_of_that_time(tmp_path, upgraded, diffe
     upgrade = f"2026-11-02 {upgraded} upgrade widgetd:amd64 2.0-1 2.1-1\n"
     files = {"n1/var/log/dpkg.log": installed, "n2/var/log/dpkg.log": installed + upgrade}
     told = tell(tmp_path, *GOOD_ON_PEER, *operate(2000, "start", "error"), files=files)
-    sentence = "the package widgetd has the version 2.1-1 on n2; n1, where shop has worked, has 2.0-1"
-    assert told.said("cause", "candidate")[:1] == [sentence] * differs
+    first = told.said("cause", "candidate")[:1]
+    assert [bool(re.search(r"widgetd .*2\.1-1 on n2.* 2\.0-1 on n1", text)) for text in first] == [True] * differs
     assert ("between 2.0-1 and 2.1-1, and use the same version on n2 and n1" in told.steps) == differs

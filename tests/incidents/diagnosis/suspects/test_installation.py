@@ -35,7 +35,7 @@ def tell_old_failure(folder, rc, *failure):
 @pytest.mark.slow
 def test_the_cib_alone_shows_a_missing_unit(tmp_path):
     steps = tell_old_failure(tmp_path, 5).steps
-    assert steps.index("Install the unit widgetd.service on n1: copy its file from n2") < steps.index("cleanup")
+    assert steps.index("widgetd.service on n1") < steps.index("from n2") < steps.index("cleanup")
 
 
 @pytest.mark.slow

@@ -55,4 +55,4 @@ def test_a_job_of_unknown_content_is_a_candidate(tmp_path):
 def test_a_job_that_takes_the_pid_file_needs_no_error(tmp_path):
     shop = primitive("shop", "ocf:heartbeat:anything", {"pidfile": "/srv/pool/a.pid"})
     told = tell(tmp_path, *fail_after("find /srv/pool -mtime +7 -delete"), resources=shop)
-    assert "leaves /srv/pool/a.pid alone" in told.steps
+    assert "no longer touches /srv/pool/a.pid" in told.steps

@@ -75,7 +75,8 @@ def hang(second):
 def test_the_report_asserts_the_job_and_keeps_its_name_text(tmp_path):
     told = tell(tmp_path, *operate(100, "start", "ok"), *hang(1000), *hang(2000))
     assert told.said("cause")[0].startswith("the job /opt/dump shop --to `date` ran on n2 (at ")
-    assert "for 40 s) during both failed monitors of shop, and never ran without a failure" in told.said("cause")[0]
+    assert "for 40 s) during both failed monitors of shop" in told.said("cause")[0]
+    assert "Every logged run" in told.said("cause")[0]
     assert "Change the job /opt/dump shop --to 'date' on n2 so that shop" in told.steps
 
 
@@ -83,7 +84,7 @@ def test_the_report_does_not_ask_to_run_a_candidate(tmp_path):
     told = tell(tmp_path, *operate(100, "start", "ok"), *hang(1000))
     assert told.said("cause") == []
     assert told.said("candidate")[0].endswith("during the failed monitor of shop")
-    assert "see whether shop still answers during the next run" in told.steps
+    assert "whether shop still responds during the next run" in told.steps
 
 
 @pytest.mark.slow

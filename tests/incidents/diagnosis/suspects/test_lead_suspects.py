@@ -92,7 +92,7 @@ def test_a_change_by_ansible_is_undone_and_the_playbook_is_named():
 
 def test_a_proven_lead_takes_the_place_of_the_guesses():
     incident = load_case("service_failure/database_shut_down_by_hand")
-    assert "because crm-db was stopped directly on sql-jhb-a, not by the cluster" in incident["title"]["text"]
+    assert "because crm-db was stopped on sql-jhb-a outside the cluster" in incident["title"]["text"]
     assert "mariadb-admin" in str(incident["cause"])
     assert "max_allowed_packet" not in str([incident["cause"], incident["suspects"]])
 
@@ -112,7 +112,7 @@ def test_a_last_command_decides_among_the_faults_that_share_a_wording():
     incident = load_case("startup/new_authkey_on_one_node")
     assert incident["grade"] == "cause"
     assert "corosync-keygen" in str(incident["cause"])
-    assert "The time of the command is not proven" in str(incident["grounds"])
+    assert "time of the command is not certain" in str(incident["grounds"])
 
 
 def test_a_follower_that_stayed_down_is_not_called_restarted():

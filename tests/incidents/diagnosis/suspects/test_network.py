@@ -1,5 +1,7 @@
 """A change of the network is the cause of a lost link if both ends lived on and nothing else explains it."""
 
+import re
+
 import pytest
 
 from tests.incidents.diagnosis.scenes import (
@@ -30,9 +32,10 @@ def lose_link(*nodes):
 def test_the_report_undoes_the_change_and_keeps_the_command_text(tmp_path):
     command = "nft -f /etc/`id`/<node>.nft"
     told = tell(tmp_path, ran(1997, command), *lose_link("n1", "n2"), files=write_corosync_conf(), unfilled=["node"])
-    state = "the firewall was changed on n2 at 10:33:17; that can block the packets of Corosync"
-    assert told.said("cause") == [state, f"ops ran: {command}"]
-    assert """Revert what "nft -f /etc/'id'/<node>.nft" changed""" in told.steps
+    state, act = told.said("cause")
+    assert re.search("firewall .*changed on n2 at 10:33:17.* block .*Corosync", state)
+    assert act == f"ops ran: {command}"
+    assert """Revert the change that "nft -f /etc/'id'/<node>.nft" made on n2""" in told.steps
     assert "UDP port 5415" in told.steps
 
 

@@ -123,7 +123,7 @@ def mentions(told, name):
 @pytest.mark.slow
 def test_a_late_mount_that_the_error_names_is_ordered_but_not_pulled_in(tmp_path):
     told = tell(tmp_path, *operate(1010, "start", "error", NO_FILE), *boot(1000, "Mounted /srv/my-shop."))
-    assert r"in the same boot srv-my\x2dshop.mount was ready only at 10:17:40, too late for shop" in told.said("cause")
+    assert told.said("cause")[-1].startswith(r"srv-my\x2dshop.mount was not ready until 10:17:40")
     assert r"After='srv-my\x2dshop.mount'" in told.steps
     assert "Wants=" not in told.steps
 
@@ -131,11 +131,12 @@ def test_a_late_mount_that_the_error_names_is_ordered_but_not_pulled_in(tmp_path
 @pytest.mark.slow
 def test_the_only_late_service_is_a_candidate_until_it_logs_the_port(tmp_path):
     lines = *operate(1010, "start", "error", REFUSED), *boot(1000, "Started Token store.")
-    sentence = "in the same boot Token store was ready only at 10:17:40, too late for shop"
-    assert tell(tmp_path / "silent", *lines, unfilled=["unit"]).said("candidate") == [sentence]
+    (sentence,) = tell(tmp_path / "silent", *lines, unfilled=["unit"]).said("candidate")
+    assert sentence.startswith("Token store was not ready until 10:17:40")
+    assert sentence.endswith("for shop")
     told = tell(tmp_path / "told", *lines, line(1059, "tokend[9]: accepting on 127.0.0.1:7000"), unfilled=["unit"])
     assert sentence in told.said("cause")
-    assert "look up the name of that unit" in told.steps
+    assert "Look up the name of the unit" in told.steps
 
 
 @pytest.mark.slow
@@ -163,7 +164,7 @@ def test_a_start_that_also_hangs_after_the_boot_has_no_late_unit(tmp_path):
 def test_a_stop_that_hangs_after_many_units_went_down_is_told_as_such(tmp_path):
     gone = (f"Stopped {name}.service." for name in ("one", "two", "three", "four"))
     told = tell(tmp_path, *shut_down(2000, *gone), *operate(2001, "stop", TIMED_OUT, lasts=20))
-    assert any("during the shutdown of the host" in text for text in told.said("candidate"))
+    assert any("while the host was shutting down" in text for text in told.said("candidate"))
     assert "resource-agents-deps.target" in told.steps
 
 

@@ -1,5 +1,6 @@
 """The owner of what an error names is blamed if its state explains the failure, and a bystander is not."""
 
+import re
 from types import SimpleNamespace
 
 import pytest
@@ -160,8 +161,8 @@ def test_a_start_before_the_provider_is_back_came_too_early():
 def test_the_report_orders_a_resource_after_its_file_system(tmp_path):
     lines = *operate(2000, "start", "error", UNMOUNTED), *operate(2004, "start", "ok", resource="volume")
     told = tell(tmp_path, *lines, resources=f'{SHOP}<clone id="volumes">{VOLUME}</clone>')
-    state = "had not started there yet; no order lets shop wait for it"
-    assert f"the resource volume provides /srv/shop/orders.db, and it {state}" in told.said("cause")
+    state = r"volume provides /srv/shop/orders\.db.* not yet started.* No ordering .*shop wait for volume"
+    assert re.search(state, told.said("cause")[-1])
     assert 'first="volumes" then="shop"' in told.steps
 
 
@@ -177,7 +178,7 @@ def test_no_second_order_is_advised_against_that_of_a_group(tmp_path):
 def test_an_address_that_is_reached_from_anywhere_needs_no_colocation(tmp_path):
     front = *operate(100, "start", "ok", resource="front"), *operate(1900, "stop", "ok", resource="front")
     told = tell(tmp_path, *front, *operate(2000, "start", "error", UNREACHED), resources=SHOP + FRONT)
-    assert told.said("cause")[-1].endswith("and it was not running; no order constraint makes shop wait for it")
+    assert re.search("front was not running.* No ordering .*shop wait for front", told.said("cause")[-1])
     assert "rsc_order" in told.steps
     assert "rsc_colocation" not in told.steps
 
@@ -194,7 +195,7 @@ def test_an_address_that_is_reached_from_anywhere_needs_no_colocation(tmp_path):
 def test_an_address_on_another_node_explains_only_a_failed_bind(tmp_path, error, constraints, is_blamed):
     lines = *operate(100, "start", "ok", resource="front", node="n1"), *operate(2000, "start", "error", error)
     told = tell(tmp_path, *lines, resources=SHOP + FRONT, constraints=constraints)
-    assert any("ran on another node; nothing keeps the two together" in one for one in told.said("cause")) == is_blamed
+    assert any(re.search("on another node.* No constraint", one) for one in told.said("cause")) == is_blamed
     assert ("rsc_colocation" in told.steps) == is_blamed
 
 
@@ -206,7 +207,7 @@ def test_a_provider_that_ran_long_before_the_error_is_only_a_candidate(tmp_path)
         *operate(2000, "start", "ok", resource="volume"),
     )
     told = tell(tmp_path, *lines, resources=SHOP + VOLUME)
-    assert told.said("candidate")[0].startswith("the resource volume provides")
+    assert told.said("candidate")[0].startswith("resource volume provides")
 
 
 # ---------------------------------------------------------------------- a file that was left
@@ -237,8 +238,8 @@ def test_only_a_lock_file_is_called_stale_and_moved(tmp_path, error, command):
     )
     unfilled = ["path"] * ("$" in error)
     told = tell(tmp_path, *lines, resources=f'<group id="g">{VOLUME}{SHOP}</group>', unfilled=unfilled)
-    origin = "was left on the shared storage (volume): shop last ran on n1, which was fenced before it could stop"
-    assert any(one.endswith(origin) for one in told.said("cause")) == bool(command)
+    origin = r"left on the shared storage \(volume\).* shop last ran on n1.* fenced"
+    assert any(re.search(origin, one) for one in told.said("cause")) == bool(command)
     assert f"`{command}`" in told.steps if command else "mv " not in told.steps
 
 
@@ -268,10 +269,8 @@ def test_the_report_names_the_interfaces_unless_the_cluster_creates_some(tmp_pat
     resources = primitive("shop", "ocf:heartbeat:IPaddr2", {"nic": "bond7"}) + vlan
     unfilled = [] if vlan else ["value"]
     told = tell(tmp_path, *lines, resources=resources, files={"n2/sysstats.txt": links}, unfilled=unfilled)
-    assert ("shop has nic=bond7, and there is no such interface on n2 (it has bond0)" in told.said("cause")) != bool(
-        vlan
-    )
-    assert ("a value that is right on every node" in told.steps) != bool(vlan)
+    assert any(re.search("nic=bond7.* no such interface on n2.* bond0", one) for one in told.said("cause")) != bool(vlan)
+    assert ("a value that is valid on every node" in told.steps) != bool(vlan)
 
 
 @pytest.mark.parametrize(
@@ -296,8 +295,8 @@ def test_the_holder_is_not_to_be_stopped_if_the_resource_has_started_since(tmp_p
     sockets = 'tcp   LISTEN 0  128  0.0.0.0:8443  0.0.0.0:*  users:(("java",pid=84,fd=3))\n'
     lines = operate(2000, "start", "error", "widgetd[700]: 0.0.0.0:8443: Address already in use")
     told = tell(tmp_path, *lines, *later, files={"n2/sysstats.txt": sockets})
-    assert ("the port 8443 was held by java on n2 when the bundle was collected" in told.said("cause")) != bool(later)
-    assert ("java no longer holds port 8443 on n2" in told.steps) != bool(later)
+    assert any(re.match("java .*port 8443 on n2 .*collected", one) for one in told.said("cause")) != bool(later)
+    assert ("java no longer uses port 8443 on n2" in told.steps) != bool(later)
 
 
 # ---------------------------------------------------------------------- fence devices
@@ -337,26 +336,26 @@ def complain(error, *seconds):
         (
             "Failed: Can't find port with name rack-a!",
             "cause",
-            "rack-a, from the parameter pcmk_host_map of pdu: the device does not know that plug",
+            "rack-a, .*pcmk_host_map of pdu.* plug",
             "Correct rack-a in",
         ),
         (
             "authentication failed for power",
             "cause",
-            "power, from the parameter username of pdu: the device refuses",
-            "Correct the user power of pdu",
+            "power, .*username of pdu.* rejects",
+            "user name power or the password in pdu",
         ),
         (
             "connect to 192.0.2.9: No route to host",
             "candidate",
-            "192.0.2.9, from the parameter ip of pdu: either",
+            "192.0.2.9, .* ip of pdu.* Either",
             "Check whether 192.0.2.9 is the address of pdu",
         ),
     ],
 )
 def test_the_report_names_the_parameter_of_the_device(tmp_path, error, role, sentence, step):
     told = tell(tmp_path, *complain(error, 2000, 2030), resources=PDU, unfilled=["options"] * (role == "candidate"))
-    assert told.said(role)[0].startswith(f"both failed attempts name {sentence}")
+    assert re.match(f"both failed attempts mention {sentence}", told.said(role)[0])
     assert step in told.steps
 
 
@@ -364,7 +363,7 @@ def test_the_errors_during_a_failed_fencing_count_too(tmp_path):
     errors = complain("Failed: Can't find port with name rack-a!", 2001, 2005)
     lines = *ask_for_fencing(2000, "n2", "n1"), *errors, end_fencing(2006, "n2", "n1", "Error occurred")
     told = tell(tmp_path, *lines, resources=PDU)
-    assert any(one.startswith("both failed attempts name rack-a") for one in told.said("cause"))
+    assert any(one.startswith("both failed attempts mention rack-a") for one in told.said("cause"))
     assert "Correct rack-a in" in told.steps
 
 
@@ -385,8 +384,6 @@ def test_the_address_that_was_moving_is_known_by_the_cib_or_by_its_id(tmp_path, 
     plan = line(1990, f"{SCHEDULER}Actions: Move       {moved}     ( n2 -> n1 )")
     errors = complain("Unable to connect to https://192.0.2.50:8006", 2000, 2005)
     told = tell(tmp_path, plan, *errors, resources=resources, unfilled=["options"] * (not is_blamed))
-    sentence = (
-        f"the cluster was moving {moved}, as planned at 10:33:10, when fence_apc could not reach its address 192.0.2.50"
-    )
-    assert told.said("cause") == [sentence] * is_blamed
+    cause = f"fence_apc could not reach .*192.0.2.50 .*moving {moved}.* 10:33:10"
+    assert [bool(re.match(cause, one)) for one in told.said("cause")] == [True] * is_blamed
     assert (f"--resource {moved} --meta --set-parameter resource-stickiness" in told.steps) == is_blamed

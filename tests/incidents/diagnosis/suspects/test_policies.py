@@ -32,9 +32,9 @@ def place(on_fail="", meta=None, defaults="", past=FAILED_MONITOR, constraints="
 @pytest.mark.parametrize(
     ("given", "text"),
     [
-        ({"on_fail": "block"}, "the monitor of db has on-fail=block, so"),
-        ({"on_fail": "stop"}, "stops db and starts it nowhere"),
-        ({"on_fail": "standby", "constraints": ban("db", "b")}, "put a into standby"),
+        ({"on_fail": "block"}, "monitor operation of db has on-fail=block"),
+        ({"on_fail": "stop"}, "on-fail=stop, so the cluster stops db"),
+        ({"on_fail": "standby", "constraints": ban("db", "b")}, "put a in standby"),
         ({"on_fail": "fence", "properties": {"stonith-enabled": "false"}}, "on-fail=fence and fencing is disabled"),
         ({"defaults": DEFAULTS}, "on-fail=block from op_defaults"),
         ({"meta": {"is-managed": "false"}}, "db has is-managed=false"),
@@ -73,7 +73,7 @@ def analyze_case(name):
 def test_the_policy_is_the_cause_and_a_change_near_in_time_is_not():
     report = analyze_case("placement/on_fail_block")
     summary = " ".join(report["incidents"][0]["sentences"])
-    assert "Cause: The monitor of shop-db has on-fail=block" in summary
+    assert "Cause: The monitor operation of shop-db has on-fail=block" in summary
     assert "after its configuration was changed by" not in summary
     *_, repair, cleanup = report["postmortem"]["incidents"][0]["now"]
     assert 'on-fail="restart"' in repair
@@ -82,7 +82,7 @@ def test_the_policy_is_the_cause_and_a_change_near_in_time_is_not():
 
 @pytest.mark.slow
 def test_nodes_that_went_down_at_once_are_told_together():
-    assert "hd-n1 and hd-n2 went down together" in said(analyze_case("nodes/both_reset"), "clue")[0]
+    assert "hd-n1 and hd-n2 went down at the same time" in said(analyze_case("nodes/both_reset"), "clue")[0]
 
 
 @pytest.mark.slow

@@ -49,8 +49,8 @@ def test_a_service_that_goes_on_serving_does_not_get_on_with_its_stop():
     ("operation", "step"),
     [
         ('<op id="shop-start" name="start" interval="0" timeout="60s"/>', """'<op id="shop-start" timeout="180s"/>'"""),
-        ("", "Give shop a start operation with a longer timeout; 180 s is a guess"),
-        ('<op id="shop-start" name="start" interval="0" timeout="600s"/>', "The start timeout of shop is 600 s by now"),
+        ("", "longer timeout to shop. The suggested 180 seconds"),
+        ('<op id="shop-start" name="start" interval="0" timeout="600s"/>', "start timeout of shop is now 600 seconds"),
     ],
     ids=["configured", "default", "raised since"],
 )
