@@ -8,6 +8,7 @@ import pytest
 from pcmklog.analyze import analyze
 from pcmklog.report.text.summary import render
 from pcmklog.state.resources.evictions import find_evictions
+from tests.support.documents import fold, read_summary, read_postmortem, cut_section
 from tests.support.logs import loaded
 from tests.support.reports import sample_report
 
@@ -43,13 +44,13 @@ def test_only_a_change_that_lowers_the_score_explains_a_move(tmp_path, change, c
 
 
 def test_the_cause_is_the_silent_target():
-    assert "node1 got no answer" in str(sample_report(SAMPLE)["incidents"])
+    assert "No reply reached node1" in str(sample_report(SAMPLE)["incidents"])
 
 
 def tell(tmp_path, log, cib=CIB):
     (tmp_path / "messages").write_text(log)
     (tmp_path / "cib.xml").write_text(cib)
-    return render(analyze([tmp_path]), width=1000)
+    return read_summary(analyze([tmp_path]))
 
 
 @pytest.mark.parametrize(
@@ -64,7 +65,7 @@ def test_a_target_that_could_not_be_pinged_is_not_called_silent(tmp_path, error,
     said = f"Nov 22 10:09:54 node1 ping({name})[51]: ERROR: Unexpected result for 'ping -n -q gate' {error}\n"
     screen = tell(tmp_path, LOG.replace("Nov 22 10:09:55", said + "Nov 22 10:09:55"))
     assert cause in screen
-    assert "got no answer" not in screen
+    assert not re.search("No reply|stopped answering", screen)
 
 
 def test_the_attribute_of_another_agent_has_the_meaning_that_its_file_gives(tmp_path):

@@ -55,7 +55,7 @@ def fail_children(message, *names):
 @pytest.mark.parametrize(
     ("lines", "said"),
     [
-        (BOOT + UP + DONE, "were not started on n1 by the boot"),
+        (BOOT + UP + DONE, "were not started at boot on n1"),
         (BOOT + "00.1 systemd[1]: Starting Wait for the SAN...\n", "still waits for Wait for the SAN"),
         (BOOT + UP + "01.1 systemd[1]: Reached target Network is Online.\n" + DONE, "because .* an ordering cycle"),
         (PACEMAKER.partition("00.6")[0] + UNSUPPORTED, "failed to start on n1 because .*cman"),
@@ -69,7 +69,7 @@ def fail_children(message, *names):
             "UDP port",
         ),
         (BOOT + CYCLE + UP + DONE, "ordering cycle .* prepare.service"),
-        (BOOT + SILENT_EXIT, "an option on its command line"),
+        (BOOT + SILENT_EXIT, "command-line option"),
         (PACEMAKER.partition("00.6")[0] + DENIED, "does not run as root(?!.*too early)"),
         (BOOT + MASKED, "because corosync.service is masked.*unmask corosync"),
         (REFUSED + (BOOT + UP + DONE).replace("\n0", "\n5"), "because systemd refuses corosync.service"),

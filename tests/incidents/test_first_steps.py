@@ -4,6 +4,7 @@ import pytest
 
 from pcmklog.report import render
 from pcmklog.state.nodes.roster import map_last_states
+from tests.support.documents import fold, read_summary, read_postmortem, cut_section
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 from tests.support.shop import CIB, LOST, analyze_shop, boot, examine_shop, result, start_shop, stop
@@ -59,5 +60,5 @@ def test_a_node_that_was_switched_off_is_off_until_it_boots(tmp_path, lines, is_
 @pytest.mark.parametrize("name", SCREENS)
 def test_the_screen_has_what_is_urgent_in_order(name):
     case = SAMPLES / "lab" / name
-    screen = " ".join(render(sample_report(*list_bundles(case, load_truth(case))), "text").split())
+    screen = read_summary(sample_report(*list_bundles(case, load_truth(case))))
     assert sorted(SCREENS[name], key=screen.index) == SCREENS[name]

@@ -4,13 +4,14 @@ import pytest
 
 from pcmklog.incidents.failures.line_ties import load_vocabulary
 from pcmklog.incidents.failures.reasons import is_failed_launch
+from tests.support.documents import fold, read_summary, read_postmortem, cut_section
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 from tools.golden import render_screen
 
 
 def screen_of(path):
-    return " ".join(render_screen(sample_report(path)).split())
+    return fold(render_screen(sample_report(path)))
 
 
 @pytest.mark.slow
@@ -41,7 +42,7 @@ def test_a_unit_that_starts_with_a_series_of_kills_is_only_a_suspect(tmp_path):
         for at in range(11, 18)
     )
     (tmp_path / "messages").write_text("".join(f"Jan  1 08:55:{line}\n" for line in lines))
-    assert "Suspects tidy.service was started" in screen_of(tmp_path)
+    assert "tidy.service was started" in cut_section(render_screen(sample_report(tmp_path)), "Possible causes")
 
 
 @pytest.mark.parametrize(

@@ -4,6 +4,7 @@ import pytest
 
 from pcmklog.incidents.failures.reasons import extract_arguments
 from pcmklog.report import render
+from tests.support.documents import fold, read_summary, read_postmortem, cut_section
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 from tools.score.cases import list_bundles, load_truth
@@ -24,7 +25,7 @@ STEPS = {
 @pytest.mark.parametrize("name", STEPS)
 def test_each_step_is_given_once_and_in_order(name):
     case = SAMPLES / "lab" / name
-    screen = " ".join(render(sample_report(*list_bundles(case, load_truth(case))), "text").split())
+    screen = read_summary(sample_report(*list_bundles(case, load_truth(case))))
     assert [screen.count(text) for text in STEPS[name]] == [1] * len(STEPS[name]), screen
     assert sorted(STEPS[name], key=screen.index) == STEPS[name]
 

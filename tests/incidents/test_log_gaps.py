@@ -4,6 +4,7 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report import render
+from tests.support.documents import fold, read_summary, read_postmortem, cut_section
 from tests.support.logs import bundle
 
 CONTROLLER = "pacemaker-controld[65]: notice:"
@@ -40,7 +41,7 @@ def select(report, code):
 
 
 def read(report, view="text"):
-    return " ".join(render(report, view).split())
+    return fold(render(report, view))
 
 
 @pytest.fixture(scope="module")
@@ -93,13 +94,13 @@ def test_logs_that_begin_late_are_a_note_if_nothing_failed_before(tmp_path):
 
 def test_a_shutdown_is_found_when_the_logs_of_the_peer_have_ended(tmp_path):
     [(_, title)] = select(analyze_logs(tmp_path, node1=BEGIN + SHUTDOWN, node2=BEGIN), "SYS964")
-    assert title.startswith("node1 was shut down in order at 10:03:20, and these logs do not show its return")
+    assert title.startswith("node1 was shut down cleanly at 10:03:20, and these logs do not show its return")
 
 
 def test_a_shutdown_is_found_in_logs_without_an_earlier_membership(tmp_path):
     seen = [(206, f"{CONTROLLER} Node node1 state is now lost"), LATER]
     [(_, title)] = select(analyze_logs(tmp_path, node1=BEGIN[4:] + SHUTDOWN, node2=seen), "SYS964")
-    assert title.startswith("node1 was shut down in order at 10:03:20, and has not come back")
+    assert title.startswith("node1 was shut down cleanly at 10:03:20, and has not come back")
 
 
 def test_a_reset_is_found_in_logs_that_begin_after_the_startup(tmp_path):

@@ -7,6 +7,7 @@ from pcmklog.report.data.result import TOO_FEW_LINES
 from pcmklog.report.text import summary
 from pcmklog.rule import rules
 from pcmklog.rules.engine.causes import load_graph
+from tests.support.documents import fold, read_summary, read_postmortem, cut_section
 from tests.support.catalog import CATALOG
 from tests.support.reports import analyze_briefly
 
@@ -32,7 +33,7 @@ def test_an_error_that_no_rule_knows_is_told_instead_of_no_faults(report):
         "Nov 22 07:00:06 node1 corosync[40]:   [VOTEQ ] error: the frobnicator is out of sorts (18)",
     )
     assert [(row["daemon"], row["count"], row["nodes"]) for row in found["open_lines"]] == [("corosync", 2, ["node1"])]
-    said = " ".join(summary.render(found).split())
+    said = fold(summary.render(found))
     assert TOO_FEW_LINES not in said
     assert "2 errors not recognised" in said
     assert "the frobnicator is out of sorts" in said

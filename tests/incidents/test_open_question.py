@@ -7,6 +7,7 @@ import pytest
 from pcmklog.incidents.grades import reports_reason
 from pcmklog.model import Finding
 from pcmklog.report import render
+from tests.support.documents import fold, read_summary, read_postmortem, cut_section
 from tests.support.consistency import list_muddled_answers
 from tests.support.reports import analyze_briefly
 
@@ -42,7 +43,7 @@ def test_every_view_leaves_only_the_origin_of_a_reason_open(tmp_path):
     (incident,) = report["postmortem"]["incidents"]
     assert (incident["grade"], incident["open_question"]) == ("failure", "origin")
     for view in ("text", "md", "postmortem"):
-        assert incident["not_established"] in " ".join(render(report, view).split())
+        assert fold(incident["not_established"]) in fold(render(report, view))
     assert list_muddled_answers(report) == []
     incident["open_question"] = "cause"
     assert list_muddled_answers(report)

@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.documents import fold, read_summary, read_postmortem, cut_section
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 from tools.golden import render_screen
@@ -14,7 +15,7 @@ pytestmark = pytest.mark.slow
 
 def check_screen(path, said, unsaid):
     report = sample_report(path)
-    screen = " ".join(render_screen(report).split())
+    screen = fold(render_screen(report))
     assert [text for text in said if text not in screen] == []
     assert [text for text in unsaid if text in screen] == []
 

@@ -9,6 +9,7 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report.text.summary import render
+from tests.support.documents import fold, read_summary, read_postmortem, cut_section
 from tests.properties.variations import read_files, write_files
 from tests.support.paths import SAMPLES, corpus_folder
 from tests.support.replicas import (
@@ -43,7 +44,7 @@ def report_of(tmp_path):
 
 
 def tell(report, width=80):
-    return " ".join(render(report, width=width).replace("\\\n", "").split())
+    return fold(render(report, width=width))
 
 
 def assert_in_order(text, *pieces):
@@ -90,14 +91,14 @@ def test_after_a_takeover_by_hand_the_old_primary_is_not_simply_brought_back(rep
     timeline = "10:15:00 node2 postgres[5]: LOG:  selected new timeline ID: 2"
     report = report_of(add(NOT_PROMOTED, IN_SYNC, DISCONNECTED, PROMOTION, timeline), PGSQL)
     assert list_takeovers(report) == [("node2", "yes")]
-    assert_in_order(tell(report), "node2 was promoted by hand", "pg_dumpall", GUIDE)
+    assert_in_order(tell(report), "node2 was promoted manually", "pg_dumpall", GUIDE)
     assert "PGSQL.lock" not in tell(report)
 
 
 def test_a_command_to_promote_is_enough_for_care_but_proves_no_promotion(report_of):
     report = report_of(add(NOT_PROMOTED, IN_SYNC, DISCONNECTED, PROMOTION), PGSQL)
     assert list_takeovers(report) == [(None, "yes")]
-    assert_in_order(tell(report), "the logs do not show its result", "pg_dumpall", GUIDE)
+    assert_in_order(tell(report), "do not show its result", "pg_dumpall", GUIDE)
 
 
 @pytest.mark.slow

@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests.support.documents import fold, read_summary, read_postmortem, cut_section
 from tests.support.consistency import list_contradictions
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
@@ -25,7 +26,7 @@ pytestmark = pytest.mark.slow
 )
 def test_the_screen_tells_what_the_releases_did(name, said, unsaid):
     report = sample_report(SAMPLES / "daemons" / f"{name}.tar.xz")
-    screen = " ".join(render_screen(report).split())
+    screen = fold(render_screen(report))
     assert [text for text in said if text not in screen] == []
     assert unsaid not in screen
     assert not [*list_contradictions(report)]

@@ -4,6 +4,7 @@ import bz2
 
 import pytest
 
+from tests.support.documents import fold, read_summary, read_postmortem, cut_section
 from tests.support.paths import RULE_SAMPLES, unpack_sample
 
 pytestmark = pytest.mark.slow
@@ -15,7 +16,7 @@ FENCING_OFF = b'<nvpair id="off" name="stonith-enabled" value="false"/>'
 @pytest.fixture
 def read(run, tmp_path):
     """Return a function that runs a command on a bundle, and returns its output without line breaks."""
-    return lambda command, bundle: " ".join(run(command, bundle, cwd=tmp_path).stdout.split())
+    return lambda command, bundle: fold(run(command, bundle, cwd=tmp_path).stdout)
 
 
 def test_under_fence_scsi_the_nodelist_is_shortened_only_while_all_nodes_are_stopped(read):

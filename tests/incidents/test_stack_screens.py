@@ -9,6 +9,7 @@ import pytest
 from pcmklog.incidents.steps.action import drop_searches, render_step
 from pcmklog.report import render
 from pcmklog.state.nodes.presence import find_node_states
+from tests.support.documents import fold, read_summary, read_postmortem, cut_section
 from tests.support.consistency import list_contradictions
 from tests.support.paths import SAMPLES
 from tests.support.reports import analyze_briefly, examine_once, sample_report
@@ -23,7 +24,7 @@ def report_of(name):
 
 
 def screen_of(name):
-    return " ".join(render_screen(report_of(name)).split())
+    return fold(render_screen(report_of(name)))
 
 
 def told_of(name):
@@ -69,7 +70,7 @@ def test_a_main_fact_is_on_the_screen(name, fact):
         ("fork-failed", "raise the limit .* Make sure that the daemons .* service corosync start .* `ver: 1`"),
         ("pacemakerd-fork-fails", "raise the limit .* Make sure that the daemons .* service pacemaker start"),
         ("cib-writer-fork-fails", "raise the limit .* cibadmin --query .* pkill -PIPE"),
-        ("respawn-limit", "who or which script killed .* explain hung-shutdown.* restart Pacemaker on zebra"),
+        ("respawn-limit", "which user or script killed .* explain hung-shutdown.* restart Pacemaker on zebra"),
         ("agent-fork-fails", "raise the limit .* Make sure that vip is down .* --cleanup"),
         ("stop-refused-then-forced", "start corosync pacemaker .* Pacemaker has to be stopped before Corosync"),
     ],
@@ -127,10 +128,10 @@ def test_the_invariants_notice_their_breach():
 @pytest.mark.parametrize(
     ("name", "said", "unsaid"),
     [
-        ("ordering-cycle", "not started on arc2 by the boot .* enabled archive-prep.* systemd-analyze", "No serious"),
+        ("ordering-cycle", "not started at boot on arc2 .* enabled archive-prep.* systemd-analyze", "No serious"),
         (
             "alone-until-address",
-            "stayed alone .* Suspects .* site-network.service .*After=site-network",
+            "stayed alone .* Possible causes .* site-network.service .*After=site-network",
             "No serious|authkey",
         ),
         ("packaged-file-after-upgrade", "corosync.conf differs on nas2", "member again"),
@@ -140,7 +141,7 @@ def test_the_invariants_notice_their_breach():
             "Node update|member again",
         ),
         ("file-size-limit", "SIGXFSZ.* LimitFSIZE.* systemctl start corosync", "was stopped"),
-        ("nothing-started", "were not started on web2 by the boot .* masked", "Planned work is unfinished"),
+        ("nothing-started", "were not started at boot on web2 .* masked", "Planned work is unfinished"),
         ("awaited-node-fails", "pacemaker-schedulerd could not be executed .* reinstall", "because wait_for_all"),
         (
             "needed-unit-times-out",

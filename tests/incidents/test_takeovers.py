@@ -5,6 +5,7 @@ from functools import partial
 import pytest
 
 from pcmklog.report.text.summary import render
+from tests.support.documents import fold, read_summary, read_postmortem, cut_section
 from tests.support.replicas import (
     CRASH,
     DISCONNECTED,
@@ -33,7 +34,7 @@ def report_of(tmp_path):
 
 
 def tell(report):
-    return " ".join(render(report, width=1000).split())
+    return fold(render(report, width=1000))
 
 
 ANSWERS = {
@@ -91,7 +92,7 @@ def test_no_loss_is_said_only_of_a_copy_that_was_synchronous_to_the_end(report_o
     (takeover,) = (one for incident in report["incidents"] for one in incident["takeovers"])
     assert (takeover["from_node"], takeover["to_node"], takeover["data_lost"]) == ("node1", "node2", answer)
     assert "No data was lost" not in tell(report)
-    assert ("no later line contradicts that" in tell(report)) == (answer == "no")
+    assert ("No later log message contradicts" in tell(report)) == (answer == "no")
     assert ("RSC819" in {one["code"] for one in report["findings"]}) == (answer == "yes")
 
 

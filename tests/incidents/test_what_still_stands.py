@@ -3,6 +3,7 @@
 import pytest
 
 from pcmklog.report import render
+from tests.support.documents import fold, read_summary, read_postmortem, cut_section
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 
@@ -11,7 +12,7 @@ pytestmark = pytest.mark.slow
 
 def read_case(name):
     report = sample_report(SAMPLES / "outages" / f"{name}.tar.xz")
-    return report["postmortem"]["incidents"][0], " ".join(render(report, "text").split())
+    return report["postmortem"]["incidents"][0], read_summary(report)
 
 
 def test_the_parameters_of_a_new_resource_are_no_change_to_revert():
