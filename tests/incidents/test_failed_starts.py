@@ -56,9 +56,9 @@ def fail_children(message, *names):
     ("lines", "said"),
     [
         (BOOT + UP + DONE, "were not started at boot on n1"),
-        (BOOT + "00.1 systemd[1]: Starting Wait for the SAN...\n", "still waits for Wait for the SAN"),
+        (BOOT + "00.1 systemd[1]: Starting Wait for the SAN...\n", "still waiting for Wait for the SAN"),
         (BOOT + UP + "01.1 systemd[1]: Reached target Network is Online.\n" + DONE, "because .* an ordering cycle"),
-        (PACEMAKER.partition("00.6")[0] + UNSUPPORTED, "failed to start on n1 because .*cman"),
+        (PACEMAKER.partition("00.6")[0] + UNSUPPORTED, "did not complete its startup on n1 because .*cman"),
         (
             fail_children("{}[{}] exited with status 127 (Unknown exit status)", "based", "attrd"),
             "runuser -u hacluster",
@@ -70,12 +70,12 @@ def fail_children(message, *names):
         ),
         (BOOT + CYCLE + UP + DONE, "ordering cycle .* prepare.service"),
         (BOOT + SILENT_EXIT, "command-line option"),
-        (PACEMAKER.partition("00.6")[0] + DENIED, "does not run as root(?!.*too early)"),
+        (PACEMAKER.partition("00.6")[0] + DENIED, "not running as root(?!.*too early)"),
         (BOOT + MASKED, "because corosync.service is masked.*unmask corosync"),
-        (REFUSED + (BOOT + UP + DONE).replace("\n0", "\n5"), "because systemd refuses corosync.service"),
+        (REFUSED + (BOOT + UP + DONE).replace("\n0", "\n5"), "because systemd rejects corosync.service"),
         (fail_children("{}[{}] exited with status 127 (x)", "based", "attrd") + CRASH, "^(?!.*only root).*library"),
         (PACEMAKER + ASSERTED, "^(?!.*crashed).*failed assertion"),
-        (PACEMAKER + FAILED_STOP, "Corosync did not stop in order on n1 because .*ExecStop"),
+        (PACEMAKER + FAILED_STOP, "on n1 because .*ExecStop.*Shutdown of n1"),
     ],
     ids=[
         "left out",

@@ -192,7 +192,7 @@ def test_a_suspect_does_not_repeat_the_cause_from_another_file():
 def test_a_unit_that_the_boot_left_out_is_the_cause(tmp_path):
     failure = move("mysqld[900]: [ERROR] cannot connect to slapd at 127.0.0.1:389: Connection refused")
     report = tell(tmp_path, *made.run_unit(15, "n2", "slapd", "slapd"), *made.reboot("n2", 120), *failure)
-    assert first(report)["title"]["text"] == "shop is down because the last boot of n2 did not start slapd.service."
+    assert first(report)["title"]["text"].startswith("shop is down because slapd.service was not started when n2 boot")
     assert "systemctl enable slapd.service" in first(report)["now"][0]
 
 
@@ -233,7 +233,7 @@ def test_an_agent_that_gave_up_is_no_all_clear(tmp_path, said):
     [
         ("Nov  2 10:30:00 n1 dlm_controld[77]: 31 fence request 2 pid 7 startup time 1 fence_all dlm_stonith\n", "",
          "node 2 was due to be fenced"),
-        ("", "WARNING: no stonith devices and stonith-enabled is not false\n", "no fencing device was configured"),
+        ("", "WARNING: no stonith devices and stonith-enabled is not false\n", "no fencing device is configured"),
     ],
 )  # fmt: skip
 def test_the_list_of_incidents_says_only_what_happened(tmp_path, more, warning, listed):

@@ -56,7 +56,7 @@ def read_steps(folder, lines, *, is_whole=False):
 )
 def test_a_missing_file_can_be_supplied_instead_of_reverting_the_change(tmp_path, edit, error, missing):
     steps = advise(tmp_path, error, ran(500, edit))
-    assert "Revert" in steps
+    assert re.search("Revert|back to", steps.partition("keep the change")[0])
     assert f"install {missing} on n2" in steps
     assert "almost" not in steps
 

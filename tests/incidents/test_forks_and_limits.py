@@ -19,8 +19,8 @@ def screen_of(path):
     ("name", "told", "untold"),
     [
         ("account-process-limit", "Raise or remove the limit nproc", "/srv/pg/data"),
-        ("agent-with-crlf", "ops ran: install -m 755", "standby. ada is in standby"),
-        ("daemon-closed-to-others", "ops ran: chmod o-rx", "rpm -V"),
+        ("agent-with-crlf", "ops ran install -m 755", "standby. ada is in standby"),
+        ("daemon-closed-to-others", "ops ran chmod o-rx", "rpm -V"),
         ("daemon-reaped", "proc-reaper killed pacemaker-attrd", "Find out who"),
         ("alert-not-executed", "/usr/local/bin/page-oncall could not be executed on mon1 and mon2", "not explained"),
         ("open-file-limit", "Too many open files", "Check that metadata action"),

@@ -13,6 +13,7 @@ from tests.support.documents import fold, read_summary, read_postmortem, cut_sec
 from tests.support.consistency import list_contradictions
 from tests.support.paths import SAMPLES
 from tests.support.reports import analyze_briefly, examine_once, sample_report
+from tests.support.stories import CHILDREN_117
 from tools.golden import render_screen
 
 pytestmark = pytest.mark.slow
@@ -52,11 +53,11 @@ def test_the_headline_opens_with_the_first_failure(name, opening):
 @pytest.mark.parametrize(
     ("name", "fact"),
     [
-        ("plugin-v0-child-killed", "attrd, pengine, lrmd, stonith-ng, cib and crmd on node2"),
+        *(("plugin-v0-child-killed", f"node2 {daemon} was killed") for daemon in CHILDREN_117),
         ("fail-fast", "PCMK_fail_fast is set"),
         ("agent-fork-fails", "pacemakerd on kvm-2 could not create a process and aborted"),
         ("stop-refused-then-forced", "a second copy may run there"),
-        ("stop-refused-then-forced", "Proof corosync: [CFG ] Node 2 was shut down by sysadmin"),
+        ("stop-refused-then-forced", 'Evidence - gate-b logged "corosync: [CFG ] Node 2 was shut down by sysadmin'),
         ("partition-then-shutdown", "The clock of pcmk-3 was 5.8 s ahead"),
     ],
 )
@@ -67,12 +68,12 @@ def test_a_main_fact_is_on_the_screen(name, fact):
 @pytest.mark.parametrize(
     ("name", "steps"),
     [
-        ("fork-failed", "raise the limit .* Make sure that the daemons .* service corosync start .* `ver: 1`"),
+        ("fork-failed", "raise the limit .* Make sure that the daemons .* service corosync start .* ver: 1"),
         ("pacemakerd-fork-fails", "raise the limit .* Make sure that the daemons .* service pacemaker start"),
         ("cib-writer-fork-fails", "raise the limit .* cibadmin --query .* pkill -PIPE"),
         ("respawn-limit", "which user or script killed .* explain hung-shutdown.* restart Pacemaker on zebra"),
-        ("agent-fork-fails", "raise the limit .* Make sure that vip is down .* --cleanup"),
-        ("stop-refused-then-forced", "start corosync pacemaker .* Pacemaker has to be stopped before Corosync"),
+        ("agent-fork-fails", "raise the limit .* Make sure that vip .* stopped .* --cleanup"),
+        ("stop-refused-then-forced", "start corosync pacemaker .* Pacemaker must be stopped before Corosync"),
     ],
 )
 def test_the_steps_repair_and_then_start(name, steps):
@@ -101,7 +102,7 @@ def test_nothing_is_said_that_the_logs_refute(name, wrong):
 
 @pytest.mark.parametrize("name", ["stop-fails-unfenced", "agent-fork-fails"])
 def test_a_service_that_could_not_be_stopped_may_still_run(name):
-    assert re.search("is blocked and may be down.* may still run on", screen_of(name))
+    assert re.search("is blocked and may be down.* possibly still running on", screen_of(name))
 
 
 def test_an_orderly_stop_is_no_harm_of_another_fault():
@@ -151,11 +152,11 @@ def test_the_invariants_notice_their_breach():
         ("file-without-node-ids", "because .*corosync.conf lacks .nodeid.* systemctl start corosync", "Do not reload"),
         ("invalid-local-cib", "because the local cib.xml .* requires=.*cib.old", "live-check|stopped its cluster"),
         ("daemon-reaped", "Kill only pacemakerd on etl-s.* --kill-who=main", "systemctl restart"),
-        ("corosync-hung", "pop1 went down uncleanly or hung at", "uncleanly at"),
+        ("corosync-hung", "pop1 went down uncleanly or hung", "uncleanly at"),
         ("remounted-noexec", "because /opt/lb was remounted with noexec .* remount,exec /opt/lb", "namei"),
-        ("older-program-restored", "was overwritten .* ops ran: rsync .* reinstall its package", "whether the change"),
+        ("older-program-restored", "was overwritten .* ops ran rsync .* reinstall its package", "whether the change"),
         ("agent-package-upgraded", "site-agents was changed .* spool_dir .* from 1.4 to 2.0", "Reinstall"),
-        ("fenced-by-unseen-peer", "Cause Not established.*Made worse by: pcmk-1 gets no quorum", "Cause pcmk-1"),
+        ("fenced-by-unseen-peer", "Root cause Not established.*Contributing factors .*pcmk-1 [^.]*quorum", "Root cause pcmk-1"),
     ],
 )
 def test_the_screen_says_what_the_logs_show_and_no_more(name, said, unsaid):

@@ -1,5 +1,6 @@
 """A database is down while it has no primary, and each takeover says why, what may be lost, and what comes first."""
 
+import re
 from functools import partial
 
 import pytest
@@ -112,8 +113,8 @@ def test_an_error_from_before_the_replication_worked_is_not_its_cause(report_of)
 
 def test_a_stale_promotion_has_the_reason_of_the_broken_replication_and_its_time(report_of):
     screen = tell(report_of(*read_sample("RSC819/bad")))
-    assert "may lack data, because the primary refuses the login of the replica on node2" in screen
-    assert "from about 10:08:00 on" in screen
+    assert "outdated data on node2 because the primary refuses the login of the replica on node2" in screen
+    assert "written on node1 after about 10:08:00" in screen
 
 
 def test_the_copy_of_a_former_primary_is_saved_before_it_may_start(report_of):
@@ -159,9 +160,11 @@ def test_a_primary_from_before_the_logs_is_down_until_the_promotion(report_of):
 
 
 def test_a_promotion_by_hand_is_the_cause_of_two_primaries(report_of):
-    screen = tell(report_of(*read_sample("RSC821/bad")))
-    assert "critical: node2 became a second primary at 10:08:00, because it was promoted by hand" in screen
-    assert "anna ran: redis-cli replicaof no one" in screen
+    report = report_of(*read_sample("RSC821/bad"))
+    screen = tell(report)
+    assert report["incidents"][0]["severity"] == "critical"
+    assert re.search("second primary on node2 at 10:08:00 because .* promoted manually", screen)
+    assert "anna ran redis-cli replicaof no one" in screen
 
 
 def test_a_full_disk_that_no_monitor_sees_is_no_all_clear(report_of):
