@@ -14,7 +14,6 @@ from pcmklog.query.examined import Examined
 from pcmklog.query.notes import disclosure
 from pcmklog.query.notes.draft import write_prompt
 from pcmklog.query.timeline import Wanted
-from pcmklog.report.data.lines.applications import mask_quoted_lines
 from pcmklog.report.data.types import Report
 from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.privacy.redaction import Redaction
@@ -65,8 +64,10 @@ def _select_evidence(done: Examined, request: PromptRequest) -> tuple[EvidenceLi
     choice = choose_subject(done, request.subject, request.window)
     choice = choice._replace(done=pipeline.explain(choice.done))
     found = write_evidence(done, choice)
-    report: Section = dict(pipeline.assemble_in_steps(choice.done, None, stories=False, every_file=False)[0])
+    assembled, _ = pipeline.assemble_in_steps(
+        choice.done, None, application_lines=request.application_lines, stories=False, every_file=False
+    )
+    report: Section = dict(assembled)
     if not request.application_lines:
         found = disclosure.drop_application_lines(done.store, found, report)
-        report["postmortem"] = mask_quoted_lines(done.store, report)
     return found, report

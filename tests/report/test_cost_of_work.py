@@ -17,7 +17,7 @@ STOPPED = Outage(**dict.fromkeys(Outage._fields))._replace(resource="db", cause=
 
 
 def make_work(step):
-    return Work(Procedure("work", "", (step.kind,)), (step,))
+    return Work(Procedure("work", "", "", (step.kind,)), (step,))
 
 
 @pytest.mark.parametrize(("ordered", "step"), [(95, 100), (117, None)])

@@ -151,6 +151,8 @@ def describe_closing(since: SinceSuccess) -> Iterator[Statement]:
         yield Statement((sentence,), difference.proof)
     if nodes := since.nodes_without_package_log:
         yield Statement((_make_sentence("closing", "no-package-log", nodes=listing(nodes)),))
+    if since.has_withheld_lines:
+        yield Statement((_make_sentence("closing", "withheld"),))
     if since.left_out:
         key = "one-more" if since.left_out == 1 else "more"
         yield Statement((_make_sentence("closing", key, count=f"{since.left_out:,}"),))

@@ -165,6 +165,7 @@ class SinceSuccess:
     earlier_error: LoggedError | None = None  # that preceded the exhaustion of a resource
     collected_error: LoggedError | None = None  # of a command that the collector ran
     nodes_without_package_log: tuple[str, ...] = ()  # only if the first change is that of a package
+    has_withheld_lines: bool = False  # entries were removed because they quote applications
 
     @property
     def is_success_on_peer(self) -> bool:

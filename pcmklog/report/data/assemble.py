@@ -40,6 +40,7 @@ from pcmklog.report.data.file_list import list_sources
 from pcmklog.report.data.impact import describe_impact
 from pcmklog.report.data.incidents import build_incident_row
 from pcmklog.report.data.left_down import describe_down_services
+from pcmklog.report.data.lines.withheld_changes import withhold_changes
 from pcmklog.report.data.missing_files import list_missing_inputs, select_open_questions
 from pcmklog.report.data.missing_host_data import list_missing_host_data
 from pcmklog.report.data.planned import Stops, describe_others, describe_planned, describe_work, find_stops
@@ -95,11 +96,13 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     build_story: BuildStory | None = None,
     noted: Sequence[str] = (),
     every_file: bool = True,
+    application_lines: bool = True,
 ) -> Section:
     """Build the report dictionary, without the keys that only the HTML page uses.
 
     `parts` are the clusters of the bundle where it has several, `window` is the time range that it was narrowed to.
     `noted` are the headings under which an author has written.  For `every_file`, see `list_sources`.
+    Without `application_lines`, the changes since the last success do not quote uncited lines of applications.
     """
     missed = _not_checked(store, rules)
     unexplained = find_open_lines(store, [*findings, *accepted, *(window.outside if window else ())], window)
@@ -161,6 +164,8 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         ],
         "not_observed": list_unobserved(store),
     }
+    if not application_lines:
+        incidents = withhold_changes(store, incidents, result)
     readable = cast("Report", result)
     with use_report_zone(readable):
         stops = [find_stops(own, incidents, window) for own in stores]

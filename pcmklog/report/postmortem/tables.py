@@ -20,7 +20,7 @@ KINDS = {
     "work": "Planned work",
     "left": "Left",
     "cause": LABELS["cause"],
-    "worse": LABELS["worse"],
+    "worse": "Contributing factor",
     "fault": "Fault",
     "consequence": "Consequence",
     "down": "Down",

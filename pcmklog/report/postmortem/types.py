@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable, Mapping
 from typing import Any, Literal, NotRequired, TypedDict
 
@@ -18,25 +17,24 @@ LABELS: dict[Part, str] = {
     "trigger": "Trigger",
     "failure": "Failure",
     "exposure": "Exposed by",
-    "cause": "Cause",
-    "grounds": "Grounds",
-    "suspects": "Suspects",
+    "cause": "Root cause",
+    "grounds": "Explanation",
+    "suspects": "Possible causes",
     "evidence": "Evidence",
-    "key_lines": "Lines of that time",
+    "key_lines": "Nearby log messages",
     "nearby": "Around the same time",
-    "worse": "Made worse by",
-    "reactions": "Why the cluster reacted so",
+    "worse": "Contributing factors",
+    "reactions": "Cluster response",
     "related": "Related events",
     "ruled_out": "Ruled out",
-    "state": "When the logs end",
-    "done": "Actions",
+    "state": "Final state",
+    "done": "Actions taken",
     "remarks": "Remarks",
 }
 """The parts of an incident in the order of reading, with their headings."""
 PeriodKind = Literal["gap", "change", "planned", "stop", "outage", "fault"]
 WorkOutcome = Literal["finished", "deviated", "unfinished", "incident"]
 NOTES = "notes"  # the basis of an author's statement
-REACTIONS_HEADING = "Settings"
 LINES_HEADING = "What the warnings and errors mean"
 
 
@@ -51,9 +49,6 @@ class DecidingSetting(TypedDict):
     is_default: bool
     changed_at: str | None
     changed_by: str | None
-
-
-CHANGES_SINCE = "Changes since this last worked"
 
 
 class Entry(TypedDict):
@@ -510,25 +505,6 @@ def list_entries(incident: Incident) -> list[Entry]:
 def is_concluded(incident: Incident) -> bool:
     """Return whether the cause of an incident is that of an author."""
     return any(entry.get("basis") == NOTES for entry in incident["cause"])
-
-
-def has_code(entry: Entry) -> bool:
-    """Return whether a statement is an author's, with code on lines of its own."""
-    return entry.get("basis") == NOTES and bool(re.search(r"(?m)^(?:`{3,}|`[^`\n]+`)$", entry["text"]))
-
-
-def name_basis(incident: Incident, part: Part) -> str:
-    """Return how well a trigger or cause is known: `logged` only if the logs state each of its links."""
-    if part == "cause" and is_concluded(incident):
-        return "from the notes"
-    if part == "cause" and incident.get("grounds"):
-        return ""
-    bases = (
-        {entry["basis"] for entry in select_entries(incident, part)} & {"logged", "inferred"}
-        if part in ("trigger", "exposure", "cause")
-        else set()
-    )
-    return "inferred" if "inferred" in bases else "logged" if bases else ""
 
 
 def make_entry(

@@ -7,7 +7,7 @@ import pytest
 from pcmklog.analyze import analyze
 from pcmklog.report import render
 from pcmklog.report.data.lines.applications import name_application
-from tests.support.diagnosis import BOUND, CIB, line, start
+from tests.support.diagnosis import BOUND, CIB, line, report_of, start
 from tests.support.paths import SAMPLES
 from tests.support.reports import examine_once, unpack_lines, with_embedded_lines
 
@@ -97,3 +97,37 @@ def test_the_option_holds_for_the_errors_of_a_paste_that_are_only_listed(tmp_pat
     )
     reports = [analyze([tmp_path], application_lines=wanted) for wanted in (True, False)]
     assert ["Erika" in render(report, "json") for report in reports] == [True, False]
+
+
+def write_changed_shop(folder):
+    """Write a start that fails for lack of space, after commands and repeated errors that identify a person."""
+    sudo = "sudo[90]:      ops : TTY=pts/0 ; PWD=/tmp ; USER=root ; COMMAND=/usr/local/bin/"
+    report_of(
+        folder,
+        *start(100, "ok"),
+        line(150, f"{sudo}reindex /srv/shop/data --customer Mustermann"),
+        line(200, f"{sudo}relocate /mnt/Mustermann/outbox"),
+        *(line(at, f"widgetd[700]: error: export to /mnt/Mustermann/outbox/{at} failed") for at in range(210, 300, 10)),
+        *start(2000, "error", "widgetd[700]: fatal: cannot write journal: No space left on device"),
+    )
+
+
+def test_the_option_holds_for_the_narrative_and_the_changes_since_the_last_success(tmp_path):
+    write_changed_shop(tmp_path)
+    whole, reduced = (analyze([tmp_path], application_lines=wanted) for wanted in (True, False))
+    for key in ("narrative", "changes_since"):
+        assert "--customer Mustermann" in str(whole["postmortem"]["incidents"][0][key])
+        assert "export to" in str(whole["postmortem"]["incidents"][0][key])
+        assert "Mustermann" not in str(reduced["postmortem"]["incidents"][0][key])
+    assert "No space left on device" in str(reduced["postmortem"]["incidents"][0]["narrative"])
+    assert "--no-application-lines" in str(reduced["postmortem"]["incidents"][0]["changes_since"]["closing"])
+    for name in ("html", "json", "md", "postmortem", "text"):
+        assert "Mustermann" not in with_embedded_lines(render(reduced, name)), name
+
+
+def test_the_option_holds_for_the_changes_in_a_prompt(run, tmp_path):
+    write_changed_shop(tmp_path)
+    assert "Mustermann" in run("ask", tmp_path, "--dry-run").stdout
+    prompt = run("ask", tmp_path, "--dry-run", "--no-application-lines").stdout
+    assert "No space left on device" in prompt
+    assert "Mustermann" not in prompt
