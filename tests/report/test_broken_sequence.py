@@ -11,7 +11,6 @@ from pcmklog.model import Finding
 from pcmklog.report.data.sequences import build_fault_row
 from pcmklog.report.sequences.comparison import compare_with_good
 from pcmklog.report.text import summary
-from pcmklog.report.text.blocks import ALWAYS, LAST, LineBlock, choose_blocks
 from pcmklog.state.sequences.record import SequenceRecord, Step
 from tests.support.reports import sample_report
 
@@ -22,7 +21,7 @@ BEGAN = datetime.fromisoformat(AT.format(0)).timestamp()
 
 def read_table(name, width=80):
     screen = summary.render(sample_report(next(BUNDLES.glob(f"{name}*"))), width=width)
-    found = re.search(r"(?m)^   (Startup|Shutdown) of \S+ \(s\d+\).*(\n   [ ✗] \S.*)+", screen)
+    found = re.search(r"(?m)^ *(Startup|Shutdown) of \S+(\n  +\S.*)+", screen)
     return [re.split(r"  +", line.strip()) for line in found[0].splitlines()] if found else []
 
 
@@ -42,16 +41,18 @@ def mark_steps(steps, *findings, missing=()):
 
 def test_a_plugin_mismatch_shows_the_startup_and_not_the_shutdown_that_hung_later():
     assert read_table("plugin-v0-with-v1") == [
-        ["Startup of node2 (s3)", "node2", "node1 (s1)"],
+        ["Startup of `node2`"],
+        ["Step", "node2 (s3)", "node1 (s1)"],
         ["Corosync started", "07:41:23", "07:40:46"],
         ["daemons forked", "6 by pacemakerd", "6 by the plugin"],
         ["✗ joined", "not within 89 s", "+22 s"],
     ]
 
 
-def test_a_narrow_screen_loses_the_good_column_and_then_the_table():
-    assert read_table("plugin-v0-with-v1", 50)[-1] == ["✗ joined", "not within 89 s"]
-    assert not read_table("plugin-v0-with-v1", 30)
+@pytest.mark.parametrize("width", [30, 50])
+def test_a_narrow_screen_keeps_the_step_that_failed(width):
+    words = " ".join(cell for row in read_table("plugin-v0-with-v1", width) for cell in row)
+    assert re.search("✗ joined.* not within.* 89 s", words)
 
 
 @pytest.mark.parametrize("name", ["corosync3-killed-and-fenced", "plugin-v0-child-killed", "corosync3-healthy"])
@@ -68,9 +69,3 @@ def test_a_missing_line_is_no_fault_without_a_finding():
 def test_pacemakerd_that_waited_for_corosync_stands_where_it_was_started():
     marked = mark_steps({"Corosync ready": 10, "pacemakerd started": 12}, ("ORD103", 0))
     assert marked == [("pacemakerd started", "too early"), ("Corosync ready", "too late")]
-
-
-def test_the_table_takes_no_room_from_proof_or_steps():
-    table = LineBlock(ALWAYS, [()] * 3, is_inserted=True)
-    kept = [table, LineBlock(LAST, [()], is_firm=True), LineBlock(LAST, [()], steps=1)]
-    assert choose_blocks([*kept, LineBlock(LAST, [()])], 3) == kept

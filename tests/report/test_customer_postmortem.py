@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+from tests.support.documents import fold
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import HostRecorded, PacemakerStarted, ProgramLogged
 from pcmklog.incidents.story.entry import StoryEntry
@@ -75,7 +76,7 @@ def test_a_step_that_runs_pcmklog_is_left_out():
 )
 def test_the_timeline_has_the_event_of_the_cause_once(sample, event):
     lines = render(sample_report(SAMPLES / sample), "postmortem").splitlines()
-    assert sum(event in line for line in lines if line.startswith("|")) == 1
+    assert sum(event in fold(line) for line in lines if line.startswith("|")) == 1
 
 
 @pytest.fixture
@@ -89,17 +90,19 @@ def change_incident(report, **fields):
 
 
 @pytest.mark.slow
-def test_an_open_cause_follows_what_is_established_and_has_the_lines(killed):
+def test_an_open_cause_has_what_is_established_and_the_lines(killed):
     line = {"node": "n1", "file": "n1/syslog", "line": 7, "text": "licence expired"}
-    cause = change_incident(killed, key_lines=[make_entry("", [line])]).partition("## Cause")[2].partition("##")[0]
-    assert cause.index("was fenced") < cause.index("Not established") < cause.index("`licence expired`")
+    cause = change_incident(killed, key_lines=[make_entry("", [line])]).partition("## Root cause")[2]
+    cause = fold(cause.partition("\n## ")[0])
+    assert cause.index("not established") < cause.index("stopped responding") < cause.index("licence expired")
 
 
 @pytest.mark.slow
 def test_our_backticks_are_code_and_those_of_a_log_stay_text(killed):
     line = {"file": "syslog", "line": 2, "text": "echo `date`"}
-    text = change_incident(killed, worse=[make_entry("By `a < 1`."), make_entry("ops ran: echo `date`", [line])])
-    assert "By `a < 1`. ops ran: echo \\`date\\`" in text
+    text = change_incident(killed, nearby=[make_entry("By `a < 1`."), make_entry("ops ran: echo `date`", [line])])
+    assert "By `a < 1`." in text
+    assert "ops ran: echo \\`date\\`" in text
 
 
 def test_only_the_count_of_further_traps_is_kept_from_a_customer():

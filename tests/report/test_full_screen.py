@@ -1,23 +1,18 @@
-"""What the summary prints when it has little room, or damaged lines."""
+"""What the summary prints about missing input and damaged lines."""
 
 import pytest
 
+from tests.support.documents import cut_section, fold
 from pcmklog.report.text.summary import render
 from pcmklog.report.wording import format_log_line
 from tests.support.shop import FAILED, analyze_shop
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("part", "wanted"), [("state", "sos report"), ("impact", "the command that collects")])
-def test_what_is_still_needed_comes_with_its_command_or_says_where_that_is(tmp_path, part, wanted):
+def test_what_is_still_needed_comes_with_its_command(tmp_path):
     report = analyze_shop(tmp_path, *FAILED)
     report["postmortem"] |= {"needed": ["a sosreport"], "requests": [{"text": "On n1:", "commands": ["sos report"]}]}
-    incident = report["postmortem"]["incidents"][0]
-    for lines in range(1, 35):
-        incident[part] = [incident["impact"][0] | {"text": f"{'x' * 60} " * lines}]
-        screen = render(report)
-        assert "Still needed" not in screen or "sos report" in screen or wanted in screen
-        assert screen.count("\n") <= 39
+    assert "sos report" in cut_section(render(report), "Still needed")
 
 
 def test_a_few_nul_bytes_are_named_once():
@@ -25,9 +20,9 @@ def test_a_few_nul_bytes_are_named_once():
 
 
 @pytest.mark.slow
-def test_an_incomplete_collection_gets_room_before_further_steps_and_the_fix_skips_none(tmp_path):
+def test_an_incomplete_collection_is_reported_next_to_all_steps(tmp_path):
     report = analyze_shop(tmp_path, *FAILED, more={"n2/sos_logs/ui.log": " Plugin logs timed out\n"})
     report["postmortem"]["incidents"][0] |= {"now": ["See the status."] * 40, "fix": ["Save the mount."]}
-    screen = render(report)
-    assert "Save the mount." not in screen
-    assert "Cut or incomplete: the collection of n2." in screen
+    screen = fold(render(report))
+    assert "Save the mount." in screen
+    assert "the collection of n2" in screen

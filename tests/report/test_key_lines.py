@@ -5,6 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 
+from tests.support.documents import fold, read_summary
 from pcmklog.analyze import analyze
 from pcmklog.incidents.leads.lead import FileWritten, Lead
 from pcmklog.model import Evidence, Line
@@ -34,7 +35,7 @@ def test_up_to_eight_lines_are_quoted_in_order_of_time(bundle):
 @pytest.mark.slow
 @pytest.mark.parametrize("view", ["text", "md"])
 def test_the_change_before_the_failure_is_shown(view):
-    assert "ops ran: sed -i" in " ".join(render(sample_report(EDITED), view).split()).partition("Lines of that time")[2]
+    assert "ops ran sed -i" in fold(render(sample_report(EDITED), view)).partition("Changes since this last worked")[2]
 
 
 @pytest.mark.slow
@@ -50,12 +51,12 @@ def test_a_known_cause_needs_no_lines():
 @pytest.mark.slow
 def test_lines_of_applications_can_be_left_out():
     assert "sed -i" in str(list_key_lines(sample_report(EDITED)))
-    assert "sed -i" not in str(list_key_lines(analyze([EDITED], application_lines=False, stories=False)))
+    assert "sed -i" not in str(analyze([EDITED], application_lines=False, stories=False)["postmortem"])
 
 
 @pytest.mark.slow
 def test_show_takes_the_citation_of_a_sosreport_as_the_screen_has_it(run):
-    place = re.search(r"link: 0 is down\s+\((\S+:\d+)\)", render(sample_report(SOSREPORT), "text"))[1]
+    place = re.search(r'link: 0 is down" \((\S+:\d+)\)', read_summary(sample_report(SOSREPORT)))[1]
     assert "link: 0 is down" in run("show", SOSREPORT, place).stdout
 
 

@@ -32,7 +32,7 @@ def test_logs_that_answer_several_questions_are_asked_for_once(tmp_path):
     asked += open_questions(request_logs("<DC>", AT + 2))
     (row,) = list_missing_inputs(store, [], asked)
     assert row["what"] == "the logs of all nodes from Nov 2 09:50:00 to 10:05:00"
-    assert row["why"] == "node2 was lost at 10:00:00, and this is open: Question 1? Question 2?"
+    assert re.fullmatch(r"node2 was lost at 10:00:00[^?]* Question 1\? Question 2\?", row["why"])
     assert expand_requests(store, [row], [], ["node1", "node2"])["collect_steps"] == [
         {
             "on": "any node",

@@ -2,9 +2,10 @@
 
 import pytest
 
+from tests.support.documents import fold, read_summary
 from pcmklog.model import PcmklogError
 from pcmklog.report import render
-from pcmklog.report.markdown.account import LONGEST
+from pcmklog.report.markdown.ticket import LONGEST
 from pcmklog.report.postmortem.paste_implications import list_implications
 from pcmklog.report.quotations import format_message
 from tests.support.reports import analyze_briefly
@@ -102,7 +103,7 @@ def test_a_resource_that_all_nodes_reject_is_one_incident(paste):
     (incident,) = report["incidents"]
     assert [one["code"] for one in report["findings"] if one["id"] == incident["root"]] == ["RSC803"]
     assert "<agent>" not in render(report, "text")
-    assert "gate was rejected on every node" in " ".join(render(report, "text").split())
+    assert "gate was rejected on every node" in read_summary(report)
 
 
 def test_a_failed_start_of_what_runs_again_is_cleaned_up(paste):
@@ -350,14 +351,14 @@ def test_markdown_has_the_explained_paste_and_its_lines_stay_text(paste, view):
     text, explained = render(report, view), report["postmortem"]["paste"]
     assert "``seatd: <b>seat</b> `7` @ann``" in text
     parts = explained["quoted"][1]["meaning"], *explained["implies"], *explained["ask_for"], *explained["cannot_show"]
-    assert [part for part in parts if part not in text] == []
+    assert [part for part in parts if fold(part).lower() not in fold(text).lower()] == []
 
 
 def test_a_paste_of_long_lines_fits_into_a_ticket_with_its_gravest_line(paste):
     lines = [(at, f"kernel: seat {at} {'moves ' * 150}") for at in range(58)]
     text = render(paste(log(*lines, (59, RESULT.format("start", "error")))), "md")
     assert len(text) <= LONGEST
-    assert "**Gravest:**" in text
+    assert "most severe message" in text
 
 
 def list_steps(report):

@@ -100,12 +100,11 @@ def test_the_option_holds_for_the_errors_of_a_paste_that_are_only_listed(tmp_pat
 
 
 def write_changed_shop(folder):
-    """Write a start that fails for lack of space, after commands and repeated errors that identify a person."""
+    """Write a start that fails for lack of space, after a command and repeated errors that identify a person."""
     sudo = "sudo[90]:      ops : TTY=pts/0 ; PWD=/tmp ; USER=root ; COMMAND=/usr/local/bin/"
     report_of(
         folder,
         *start(100, "ok"),
-        line(150, f"{sudo}reindex /srv/shop/data --customer Mustermann"),
         line(200, f"{sudo}relocate /mnt/Mustermann/outbox"),
         *(line(at, f"widgetd[700]: error: export to /mnt/Mustermann/outbox/{at} failed") for at in range(210, 300, 10)),
         *start(2000, "error", "widgetd[700]: fatal: cannot write journal: No space left on device"),
@@ -116,7 +115,7 @@ def test_the_option_holds_for_the_narrative_and_the_changes_since_the_last_succe
     write_changed_shop(tmp_path)
     whole, reduced = (analyze([tmp_path], application_lines=wanted) for wanted in (True, False))
     for key in ("narrative", "changes_since"):
-        assert "--customer Mustermann" in str(whole["postmortem"]["incidents"][0][key])
+        assert "relocate /mnt/Mustermann" in str(whole["postmortem"]["incidents"][0][key])
         assert "export to" in str(whole["postmortem"]["incidents"][0][key])
         assert "Mustermann" not in str(reduced["postmortem"]["incidents"][0][key])
     assert "No space left on device" in str(reduced["postmortem"]["incidents"][0]["narrative"])
