@@ -1,10 +1,12 @@
 """A service that is down at the end opens every view."""
 
 import os
+import re
 from datetime import UTC, datetime
 
 import pytest
 
+from tests.support.documents import fold
 from pcmklog.analyze import analyze
 from pcmklog.report import render
 from pcmklog.report.text import summary
@@ -26,7 +28,7 @@ def test_another_incident_does_not_hide_it(tmp_path):
     noise = [(430 + n / 100, "n1", "CRON[9]: (root) CMD (true)") for n in range(600)]
     report = analyze([write_shop(tmp_path, *FAILED, *CACHE, *noise)])
     for text in (summary.render(report), render(report, "md"), render(report, "postmortem")):
-        assert STOPPED in text[:600]
+        assert re.search("cache was stopped .* at 10:05:01.* not show a later start", fold(text)[:600])
     assert f"<strong>{STOPPED}" in render(report, "html")
     report["postmortem"]["summary"] = []
     assert list_untold_outages(report)

@@ -7,6 +7,7 @@ import re
 
 import pytest
 
+from tests.support.documents import fold
 from pcmklog import analyze
 from pcmklog.query.timeline import Wanted, build_timeline
 from pcmklog.query.timeline import render as laid_out
@@ -15,7 +16,7 @@ from tests.support.reports import examine_once, render_details
 
 ARTICLE = re.compile(r'<article [^>]*data-finding="(f\d+)".*?Finding </span>(f\d+)<.*?<h3>(.*?)</h3>', re.DOTALL)
 
-NAMED = re.compile(r"\b(f\d+) (?:[\d:-]+ )*(?:(?:critical|error|warning|info) )?([A-Z]{3}\d{3})\b")
+NAMED = re.compile(r"\b(f\d+) (?:[\d:-]+ )*(?:(?:critical|error|warning|info) )?\(?([A-Z]{3}\d{3})\b")
 
 
 @pytest.fixture(scope="module")
@@ -31,12 +32,10 @@ def test_a_finding_has_one_number_in_all_views(done):
     assert len(codes) > 5
     page = {name: (number, html.unescape(title)) for name, number, title in ARTICLE.findall(render(report, "html"))}
     assert page == {name: (name, title) for name, title in titles.items()}
-    for view in (render(report, "md"), render_details(report)):
+    for view, has_all in ((render(report, "md"), True), (fold(render_details(report)), False)):
         told = NAMED.findall(view)
         again = re.findall(r"(?:again|,) (f\d+) [\d:]+ on ", view)  # under the code of the first
-        # One screen has room for the gravest, and says that there is more.
-        is_cut = "more details." in view
-        needed = {row["id"] for row in report["findings"] if row["severity"] == "critical" or not is_cut}
+        needed = {row["id"] for row in report["findings"] if has_all or row["severity"] != "info"}
         assert needed <= {*again, *(name for name, _ in told)} <= {*codes}
         assert all(codes[name] == code for name, code in told)
     line = build_timeline(done.store, "b", done.findings, Wanted(around="f6", within="1s"))

@@ -5,6 +5,7 @@ import re
 
 import pytest
 
+from tests.support.documents import fold, read_narrative
 from pcmklog import pipeline
 from pcmklog.analyze import analyze
 from pcmklog.cli.fleet.causes import build_tables_and_report
@@ -24,10 +25,10 @@ UNFINISHED = [{"actions": ["End the standby."], "deviations": ["n1 is in standby
 
 
 def read_views(report):
-    texts = {view: render(report, view).replace("\\", "") for view in ("text", "md", "postmortem")}
+    texts = {view: render(report, view) for view in ("text", "md", "postmortem")}
     section = render(report, "html").partition('<section id="verdict"')[2].partition("</section>")[0]
     texts |= {"html": html.unescape(re.sub(r"<[^>]*>", "", section)), "verdict": report["verdict"]["summary"]}
-    return {view: " ".join(text.split()) for view, text in texts.items()}
+    return {view: fold(text) for view, text in texts.items()}
 
 
 @pytest.mark.slow
@@ -36,13 +37,18 @@ def test_all_views_have_one_headline_and_cause(name):
     done = pipeline.explain(examine_once(next((SAMPLES / "bundles").glob(f"{name}.*"))))
     tables, report = build_tables_and_report(done)
     headline = report["postmortem"]["incidents"][0]["title"]["text"]
-    views = read_views(report) | {"json": report["incidents"][0]["title"], "fleet": tables["incidents"][0]["title"]}
+    documents = read_views(report)
+    views = {"verdict": documents.pop("verdict")}
+    views |= {"json": report["incidents"][0]["title"], "fleet": tables["incidents"][0]["title"]}
     with use_report_zone(report):
         views["watch"] = describe_incident(done.reports[0])["title"]
         (row,) = build_overview([done.reports[0]] * 2)
     assert [view for view, text in views.items() if headline.rstrip(".") not in text] == []
+    title = fold(read_narrative(report, "title"))
+    assert [view for view, text in documents.items() if title not in text] == []
     if name == "corosync3-missing-certificate":
         assert headline.endswith(f"because {row['brief_cause']}.")
+        assert title.endswith(f"because {row['brief_cause']}")
 
 
 @pytest.mark.slow
@@ -78,7 +84,7 @@ def test_a_paste_gets_no_all_clear_however_long_its_configuration_is(tmp_path):
     ],
 )
 def test_only_whole_logs_without_an_outage_or_open_work_get_an_all_clear(report, work, text, mood):
-    assert decide_result(report, work) == (text, mood)
+    assert decide_result(report, work)[:2] == (text, mood)
 
 
 def test_the_verdict_has_what_was_checked_or_what_a_command_answered():

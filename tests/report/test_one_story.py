@@ -7,6 +7,7 @@ from copy import deepcopy
 import pytest
 from markdown_it import MarkdownIt
 
+from tests.support.documents import fold, read_narrative, read_postmortem, read_summary
 from pcmklog.model import PcmklogError
 from pcmklog.pipeline import assemble_report
 from pcmklog.query.choice import choose_window
@@ -45,11 +46,12 @@ def find_id(report, cause):
 
 def test_the_terminal_lists_every_incident_by_time_and_then_tells_the_most_urgent(whole):
     screen = render(whole, "text")
-    rows = re.findall(r"(?m)^(i\d+) +([\d:]{8}) (?:.*\((\d+)\s+incidents)?", screen)
-    assert [time for _, time, _ in rows] == sorted(time for _, time, _ in rows)
-    assert sum(int(count or 1) for *_, count in rows) == len(whole["incidents"])
-    assert re.search(r"02:27:56 cache was down for 28 s: redis-server was masked on riga", screen)
-    assert re.findall(r"(?m)^(i\d+) (?:critical|error): ", screen) == ["i1"]
+    times = dict(re.findall(r"(?m)^ *(i\d+) +([\d:]{8}) ", screen))
+    assert [*times.values()] == sorted(times.values())
+    assert sorted(times) == sorted(row["id"] for row in whole["incidents"])
+    (row,) = re.findall(rf"(?m)^ *{find_id(whole, 'was masked')} .*(?:\n {{4}}.*)*", screen)
+    assert all(value in fold(row) for value in ("cache (28", "redis-server", "masked", "riga"))
+    assert re.findall(r"(?m)^Incident (i\d+): ", screen) == ["i1"]
 
 
 def test_the_services_have_the_outages_as_their_causes_bound_them(whole):
@@ -63,15 +65,13 @@ def test_a_headline_names_all_nodes_that_could_not_run_the_services(whole):
     assert {"bern", "oslo", "riga"} <= {*re.findall(r"\w+", sentence)}
 
 
-def test_beyond_25_lines_the_rest_is_counted_but_an_open_incident_stays(whole):
-    report, row = deepcopy(whole), whole["postmortem"]["overview"][0]
-    report["incidents"] = [whole["incidents"][0] | {"id": f"i{n}"} for n in range(1, 201)]
-    rows = [row | {"ids": [f"i{n}"], "numbers": [n]} for n in range(1, 201)]
-    rows[-1] |= {"state": "open", "is_down": True}
-    report["postmortem"]["overview"] = rows
+def test_incidents_without_an_account_are_counted_and_an_open_one_is_explained(whole):
+    report = deepcopy(whole)
+    report["incidents"][-1]["open"] = True
+    report["incidents"] += [whole["incidents"][0] | {"id": f"i{n}"} for n in range(101, 276)]
     screen = render(report, "text")
-    assert re.search(r"\ni200 .*(?:\n .*)?\nand 175 more;", screen)
-    assert len(screen.splitlines()) <= 25 * 2 + 3 + 25
+    assert "175 more incidents" in fold(screen)
+    assert re.findall(r"(?m)^Incident (i\d+): ", screen) == ["i1", whole["incidents"][-1]["id"]]
 
 
 def test_the_span_has_each_incident_and_sums_up_each_service(whole):
@@ -97,14 +97,14 @@ def test_a_click_on_an_outage_opens_its_incident(whole, browser, width):
     seen.overflow = document.documentElement.scrollWidth - innerWidth;"""
     seen = driven(browser, render(whole, "html"), script, size=(width, 900), query="#overview")
     assert (seen["broken"], seen["overflow"] <= 0) == (0, True)
-    assert "without its execute bit" in seen["text"]
+    assert "/usr/sbin/apache2 was not executable" in seen["text"]
 
 
 def test_any_incident_is_told_alone_with_its_id_and_its_older_cause(trio, whole):
     report = choose(trio, incident=(name := find_id(whole, "is in standby")))
     assert [row["id"] for row in report["incidents"]] == [name]
-    assert f"\n{name} error: " in render(report, "text")
-    assert "standby oslo" in render(report, "postmortem")
+    assert f"Incident {name} " in read_summary(report)
+    assert "standby oslo" in read_postmortem(report)
     assert not report["postmortem"]["planned"] + report["postmortem"]["other_stops"]
 
 
@@ -149,34 +149,36 @@ def test_the_files_of_an_incident_include_the_post_mortem_and_have_their_own_nam
     }
 
 
-def test_the_post_mortem_is_one_short_story_in_one_zone_with_its_repair(trio, whole):
+def test_the_post_mortem_is_one_story_in_one_zone_with_its_repair(trio, whole):
     text = render(choose(trio, incident=find_id(whole, "was masked")), "postmortem")
-    assert len(text.split()) < 500
     assert {*re.findall(r"\b(\d\d):\d\d:\d\d", text)} == {"02"}  # the nodes log 03
-    assert re.search(r"\| Repair: ops ran: systemctl unmask redis-server", text)
-    assert "The cause is gone" in text
+    assert re.search(r"\| 02:28:28 \|.*systemctl unmask redis-server", text)
+    assert "already reverted at 02:28:28" in text
     assert not re.search(r"portal|```sh|Still needed", text)
+    assert re.search(r"\| 02:27:27 \|.*mask", text)
 
 
-def test_the_post_mortem_of_a_whole_bundle_has_a_section_for_each_other_incident(whole):
+def test_the_post_mortem_of_a_whole_bundle_has_a_section_for_each_incident(whole):
     text = render(whole, "postmortem")
-    assert text.count("## Impact") == 1
-    assert sorted(re.findall(r"### Incident (i\d+)", text)) == sorted(row["id"] for row in whole["incidents"][1:])
-    assert "redis-server was masked on riga" in text
-    assert "leaves out" not in text
+    assert re.findall(r"(?m)^## Incident (\d+):", text) == [str(n + 1) for n in range(len(whole["incidents"]))]
+    assert "redis-server was masked on riga" in fold(text)
+    assert "details of the other incidents" not in text
 
 
-def test_the_post_mortem_of_a_time_only_counts_the_other_incidents(trio, whole):
-    text = render(choose(trio, Wanted(around=MASKED, within="6min")), "postmortem")
-    assert "### Incident" not in text
-    assert f"also show {len(whole['incidents']) - 1} other incidents" in text
+def test_the_post_mortem_of_a_time_only_counts_the_incidents_outside_it(trio, whole):
+    report = choose(trio, Wanted(around=MASKED, within="6min"))
+    text, inside = render(report, "postmortem"), len(report["incidents"])
+    assert text.count("\n## Incident ") == inside
+    assert f"outside of it: {len(whole['incidents']) - inside} incidents" in text
 
 
 def test_the_overview_has_whole_causes_and_the_figures_of_the_headlines(whole):
     screen, postmortem = render(whole, "text"), whole["postmortem"]
     titles = {one["id"]: one["title"]["text"] for one in postmortem["incidents"] + postmortem["other_incidents"]}
     assert max(map(len, screen.splitlines())) <= 80
-    assert all(row["brief_cause"] in " ".join(screen.split()) for row in postmortem["overview"])
+    table = render(whole, "postmortem").partition("## Environment")[0]
+    for number in range(len(titles)):
+        assert fold(read_narrative(whole, "cause", number)) in fold(table)
     timed = [row for row in postmortem["overview"] if not row["ids"][1:] and " down " in titles[row["ids"][0]][:30]]
     assert len(timed) > 5
     for row in timed:
@@ -185,12 +187,12 @@ def test_the_overview_has_whole_causes_and_the_figures_of_the_headlines(whole):
         assert title.endswith(f". {row['brief']}.") if is_of_stack else title.startswith(row["brief"])
 
 
-@pytest.mark.parametrize("cause", ["was in maintenance mode", "with its former password"])
+@pytest.mark.parametrize("cause", ["was in maintenance mode", "password"])
 def test_no_repair_is_advised_for_what_has_been_corrected(whole, cause):
     every = whole["postmortem"]["incidents"] + whole["postmortem"]["other_incidents"]
     step, *others = next(one["actions"] for one in every if one["id"] == find_id(whole, cause))
     assert all(one.startswith("Look for the reason") for one in others)  # the trigger is still unexplained
-    assert step.startswith("Nothing is left to undo")
+    assert step.endswith("needs no further action.")
 
 
 def test_notes_choose_the_story_and_nothing_contradicts_them(trio, whole):
@@ -198,9 +200,10 @@ def test_notes_choose_the_story_and_nothing_contradicts_them(trio, whole):
     notes = f"## {name}\nCause: The licence had expired.\nRejected: Nobody did that.\nFix: Renew it."
     report = choose(trio, Wanted(until="02:09"), notes=notes)
     text = render(report, "postmortem")
-    assert "**The licence had expired.**" in text
-    assert "## What to do\n\n### Prevent a recurrence\n\nRenew it.\n\n## Other incidents" in text
-    assert not re.search(r"Rejected|Nobody did|automatic|which manages it", text)
+    assert "### Root cause\n\nThe licence had expired.\n" in text
+    assert re.search(r"For incident 2:\n\n\d+\. Renew it\.\n\nFor incident", text)
+    assert not re.search(r"\bi\d+\b", text)
+    assert not re.search(r"Rejected|Nobody did|automatic|stopped outside", text)
     assert next(one for one in report["postmortem"]["incidents"] if one["id"] == twin)["cause"] == []
 
 

@@ -4,6 +4,7 @@ import tarfile
 
 import pytest
 
+from tests.support.documents import fold
 from pcmklog.incidents.work_sentences import name_work
 from pcmklog.pipeline import examine
 from pcmklog.report import use_report_zone
@@ -20,7 +21,7 @@ SAME_FILE = "have Corosync reload its file"
 
 def read(name):
     report = sample_report(SAMPLES / f"procedures/{name}.tar.xz")
-    return report, " ".join(render_screen(report).replace("`", "").split())
+    return report, fold(render_screen(report))
 
 
 @pytest.mark.parametrize(

@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests.support.documents import fold
 from pcmklog.analyze import collect_evidence
 from pcmklog.pipeline import assemble_report, examine
 from pcmklog.query.choice import choose_window
@@ -24,17 +25,18 @@ def choose(done, at):
 @pytest.mark.parametrize(
     ("at", "rows"),
     [
-        ("21:14:00", ["pcs resource ban books", "Repair: ops ran: pcs resource clear books"]),
-        ("21:20:25", ["corosync-keygen", "was stopped on prd7b; ops ran: systemctl reboot", "Repair: ", "rejoined"]),
-        ("21:22:50", ["fallocate", "Repair: ops ran: rm -f /srv/pgrun", "Repair: ops ran: pcs node unstandby"]),
+        ("21:14:00", ["pcs resource ban books", "ops ran pcs resource clear books"]),
+        ("21:20:25", ["corosync-keygen", "ops ran systemctl reboot", "authkey", "rejoined"]),
+        ("21:22:50", ["fallocate", "ops ran rm -f /srv/pgrun", "ops ran pcs node unstandby"]),
     ],
 )
 def test_the_timeline_has_the_repair_and_no_command_is_left(pair, at, rows):
     rest = render(assemble_report(choose(pair, at), None), "postmortem").partition("## Timeline")[2]
+    assert "```" not in rest
+    rest = fold(rest.partition("## Final state")[0])
     for row in rows:
         assert row in rest
         rest = rest.partition(row)[2]
-    assert "```" not in rest
 
 
 def test_the_evidence_lists_what_was_done_afterwards(pair):

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
+from tests.support.documents import fold
 from pcmklog.report.markdown import key_events, ticket
 from pcmklog.report.text import summary
 from tests.support.report_large import vast
@@ -22,10 +23,8 @@ every_report = pytest.mark.parametrize("make", [rich, healthy, minimal, evil, va
 @pytest.mark.slow
 @every_report
 @pytest.mark.parametrize("width", [20, 72, 100, 200])
-def test_terminal_view_fits_the_screen(make: Callable[[], Report], width: int) -> None:
+def test_terminal_view_fits_the_width(make: Callable[[], Report], width: int) -> None:
     lines = summary.render(make(), width=width).splitlines()
-    # The only proof always stays; twice the hostile name makes it 21 lines of 20 columns.
-    assert len(lines) < (40 if width > 20 else 88 if make is evil else 70)
     assert max(len(line) for line in lines) <= width
     assert summary.render(make(), colour=True, width=width).count("\n") == len(lines)
 
@@ -39,10 +38,10 @@ def test_terminal_view_counts_wide_characters_twice() -> None:
 
 
 def test_terminal_view_has_the_incidents_with_the_proof_of_the_first() -> None:
-    said = summary.render(rich())
-    assert "i1 critical: Corosync was stopped while Pacemaker still ran. pcmk-2 was fenced" in said
-    assert "i2 critical: fork failed three times on pcmk-3 at 06:40:20." in said
-    assert re.search(r"Proof crmd: Corosync was .*\(pcmk-2/corosync.log:101\)", " ".join(said.split()))
+    said = fold(summary.render(rich()))
+    assert "Incident i1: Corosync was stopped while Pacemaker still ran. pcmk-2 was fenced" in said
+    assert "Incident i2: fork failed three times on pcmk-3 at 06:40:20" in said
+    assert re.search(r'Evidence - "crmd: Corosync was [^"]*" \(pcmk-2/corosync.log:101\)', said)
 
 
 @pytest.mark.slow
@@ -55,14 +54,14 @@ def test_terminal_view_counts_together_what_has_no_line_of_its_own() -> None:
 def test_terminal_view_says_what_to_do_next_on_a_line_of_its_own() -> None:
     report = rich()
     report["findings"][3]["advice"] = "1. Mend it."
-    assert "   1. Mend it." in summary.render(finish(report)).splitlines()
+    assert "1. Mend it." in map(str.strip, summary.render(finish(report)).splitlines())
 
 
 def test_terminal_view_has_a_line_for_each_node_that_needs_one() -> None:
-    assert "pcmk-2  last shutdown killed; clock +0.4 s" in summary.render(rich(), details=True)
+    assert "`pcmk-2`: last shutdown killed; clock +0.4 s" in summary.render(rich(), details=True)
     report = rich()
     report["nodes"][0]["versions"] = report["nodes"][0]["versions"] | {"corosync": "1.4.6"}
-    assert "pcmk-1  Corosync 1.4.6, Pacemaker 1.1.12\n" in summary.render(report, details=True)
+    assert "`pcmk-1`: Corosync 1.4.6, Pacemaker 1.1.12.\n" in summary.render(report, details=True)
 
 
 def test_colour_is_all_that_colour_adds() -> None:
@@ -113,13 +112,12 @@ def test_ticket_begins_with_the_incidents_and_has_commands_to_copy() -> None:
     report = rich()
     report["findings"][3]["advice"] = "1. Look `here`:\n   `ls *_*`\n2. Mend it."
     said = ticket.render(report)
-    assert re.findall(r"(?m)^## .*", said)[:3] == [
-        "## 2 incidents",
-        (
-            "## Incident i1 (critical, 2026-11-22): Corosync was stopped while Pacemaker still ran. "
-            "pcmk-2 was fenced by pcmk-1 at 06:46:44"
-        ),
-        "## Incident i2 (critical, 2026-11-22): fork failed three times on pcmk-3 at 06:40:20",
+    assert said.startswith("# Analysis: 2 incidents")
+    assert [*map(fold, re.findall(r"(?m)^## (.*)", said)[:4])] == [
+        "Summary",
+        "Environment",
+        "Incident i1: Corosync was stopped while Pacemaker still ran. pcmk-2 was fenced by pcmk-1 at 06:46:44",
+        "Incident i2: fork failed three times on pcmk-3 at 06:40:20",
     ]
     assert "This also happened" not in said
     assert '```sh\ncrm_report --nodes "pcmk-4"\n```' in said
@@ -184,7 +182,7 @@ def test_ticket_gives_the_steps_as_a_list_and_always_a_next_one() -> None:
     report = rich()
     report["findings"][3]["advice"] = "1. Look.\n2. Mend it."
     assert "**What to do**\n\n1. Look.\n2. Mend it." in ticket.render(report)
-    assert "## What to do now\n\nIf a service failed anyway" in ticket.render(healthy())
+    assert "## Recommended actions\n\nIf a service failed anyway" in ticket.render(healthy())
 
 
 def test_ticket_says_who_changed_the_configuration_and_leaves_out_what_daemons_did() -> None:
@@ -196,4 +194,4 @@ def test_ticket_says_who_changed_the_configuration_and_leaves_out_what_daemons_d
 def test_ticket_says_which_time_range_was_asked_for() -> None:
     asked = {"since": "2026-11-22T06:46:00.000Z", "until": "2026-11-22T06:50:00.000Z", "outside": {"findings": 2}}
     said = ticket.render(rich() | {"window": asked})
-    assert "\n\nTime range 2026-11-22 06:46:00 – 06:50:00 UTC; outside of it: 2 findings\n\n## 2 incidents" in said  # noqa: RUF001 - meant
+    assert "## Summary\n\nTime range 2026-11-22 06:46:00 – 06:50:00 UTC; outside of it: 2 findings.\n" in said  # noqa: RUF001 - meant

@@ -84,13 +84,13 @@ def _withdraw_from_repeats(postmortem: Postmortem, notes: CaseNotes, events: Map
     """Take a rejected cause from the other incidents that have it too."""
     rejected = {one["incident"] for one in notes["conclusions"] if one["rejected"]}
     rows = (row["ids"] for row in postmortem["overview"])
-    twins = {name: noted for ids in rows for noted in rejected.intersection(ids) for name in ids}
+    twins = {name for ids in rows if not rejected.isdisjoint(ids) for name in ids}
     for one in (*postmortem["incidents"], *postmortem.get("other_incidents", ())):
         if one["id"] in twins and "automatic" not in one:
             one["automatic"] = deepcopy({key: value for key, value in one.items() if key in REPLACED})
             one["title"], one["grade"] = one["title"] | {"text": events[one["id"]]}, "failure"
             one["title"].pop("for_customer", None)
-            one["not_established"] = f"It is like incident {twins[one['id']]}; see the notes on that."
+            one["not_established"] = "The cause that pcmklog found was rejected for a similar incident."
             one["timeline"] = [row for row in one["timeline"] if row["kind"] not in ("cause", "repair")]
             one.update(
                 {"cause": [], "grounds": [], "suspects": [], "actions": [], "now": [], "fix": [], "prevention": []}
