@@ -1,5 +1,6 @@
 """Planned work on lab clusters: done right it is told and no fault, done wrong its deviation is the cause."""
 
+import re
 import tarfile
 
 import pytest
@@ -16,7 +17,7 @@ from tools.golden import render_screen
 
 pytestmark = pytest.mark.slow
 
-SAME_FILE = "have Corosync reload its file"
+SAME_FILE = "reload the file and check the votes"
 
 
 def read(name):
@@ -61,17 +62,17 @@ def test_a_requested_fencing_that_takes_a_service_down_is_a_warning_with_its_out
     [
         ("renamed-while-running", "shop-ip was not stopped first", "cleanup shop-vip"),
         ("maintenance-ended-early", "maintenance mode was ended before por2 had rejoined", "crm_mon"),
-        ("old-backup-restored", "the configuration that was put back lacks cache", "cibadmin --replace"),
-        ("constraint-keeps-old-name", "docs-second still names test2", 'id="docs-second" node="doc2"'),
-        ("reload-before-copy", "only lab1 got the new corosync.conf", "lab1:/etc/corosync/corosync.conf"),
-        ("cipher-not-reloaded", "no reload is logged on kyiv", SAME_FILE),
+        ("old-backup-restored", "restored configuration lacks cache", "cibadmin --replace"),
+        ("constraint-keeps-old-name", "docs-second still refers to test2", 'id="docs-second" node="doc2"'),
+        ("reload-before-copy", "only lab1 received the new corosync.conf", "lab1:/etc/corosync/corosync.conf"),
+        ("cipher-not-reloaded", "no reload on kyiv", SAME_FILE),
         ("key-not-copied", "only prd7a had the new key", "prd7b:/etc/corosync/authkey"),
-        ("started-before-key-copy", "ash started with another key", "sha256sum /etc/corosync/authkey"),
-        ("token-on-one-node", "with 30000 as totem.token", "On ash: scp -p /etc/corosync/corosync.conf fir:"),
+        ("started-before-key-copy", "ash started with a different key", "sha256sum /etc/corosync/authkey"),
+        ("token-on-one-node", "totem.token to 30000", "on ash: scp -p /etc/corosync/corosync.conf fir:"),
         ("started-on-one-node", "started again on ash and elm", "start the cluster on ash and elm"),
         ("service-not-started", "ended before cache-kv had been started again", "cleanup cache-kv"),
         ("fenced-in-reload", "reloaded before ash had the new corosync.conf", "Start the cluster on elm"),
-        ("qnetd-not-started", "corosync-qnetd did not answer", "enable --now corosync-qnetd"),
+        ("qnetd-not-started", "corosync-qnetd did not respond", "enable --now corosync-qnetd"),
     ],
 )
 def test_the_deviation_is_the_cause_and_the_advice_mends_it(name, cause, step):
@@ -105,11 +106,11 @@ def test_what_put_the_deviation_into_effect_is_the_trigger(name, command):
 @pytest.mark.parametrize(
     ("name", "said"),
     [
-        ("upgrade-on-one-node", "unfinished. Pacemaker 2.1.5 was not upgraded on lima"),
+        ("upgrade-on-one-node", "unfinished. The logs do not show that Pacemaker 2.1.5 was upgraded on lima"),
         ("backup-with-old-address", "changes ip of shop-ip from 10.20.0.50 to 10.20.0.70"),
-        ("maintenance-not-set", "A maintenance was ended that had never been set"),
-        ("maintenance-set-late", "cache-kv was stopped before the maintenance was set"),
-        ("next-node-too-early", "prd7b was taken out with prd7a still stopped"),
+        ("maintenance-not-set", "ended without having been enabled"),
+        ("maintenance-set-late", "cache-kv was stopped before maintenance mode was enabled"),
+        ("next-node-too-early", "prd7b was taken out of service with prd7a still stopped"),
         ("link-removed-on-one-node", "no outage. The work is unfinished. Corosync was reloaded before lima"),
         ("not-in-host-list", "prd7c was not added to pcmk_host_list of fence-pdu"),
     ],
@@ -133,7 +134,7 @@ def test_a_foreign_file_and_the_times_of_a_collector_show_no_deviation(case):
 def test_without_an_incident_the_postmortem_is_the_record_of_the_change():
     report, _ = read("rolling-upgrade")
     with use_report_zone(report):
-        text = postmortem.render(report)
+        text = fold(postmortem.render(report))
     assert text.startswith("# Change record")
     steps = "elm was put in standby", "elm started with Pacemaker 3.0.0", "ash was put in standby"
     assert sorted(steps, key=text.index) == [*steps]
@@ -171,4 +172,4 @@ def test_earlier_work_is_not_blamed_for_what_later_work_brings_with_it():
     _, screen = read("key-replaced-after-edit")
     assert "because the Corosync authkey was replaced on kyiv" in screen
     assert "corosync-cfgtool -R" not in screen
-    assert "Cause At 20:07:50 on kyiv, Ansible began a task with the command: corosync-keygen" in screen
+    assert re.search(r"Evidence - At 20:07:50 on kyiv, Ansible [^.]*corosync-keygen", screen)

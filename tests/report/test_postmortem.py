@@ -52,7 +52,7 @@ def texts(entries):
 def test_the_demo_has_impact_trigger_cause_fix_and_prevention():
     postmortem = sample_report(DEMO)["postmortem"]
     (incident,) = postmortem["incidents"]
-    assert incident["title"]["text"] == "shop is down because /etc/ssl/shop/shop-2027.pem is missing on web2."
+    assert incident["title"]["text"] == "shop is down because /etc/ssl/shop/shop-2027.pem was missing on web2."
     assert incident["failure"][0]["text"] == "shop-web could not be started on web2 at 19:23:05."
     assert "unavailable" in incident["impact"][0]["text"]
     assert incident["trigger"][0]["quote"] == "crm node standby web1"
@@ -75,14 +75,15 @@ def test_every_view_has_each_sentence_once(bundle, fmt):
     incident = incident | {"timeline": []}  # which repeats the findings in order of time
     said = first_screen(report | {"postmortem": report["postmortem"] | {"incidents": [incident]}}, fmt)
     said = said.replace("`", "")
-    parts = (read_narrative(report, key) for key in ("impact", "chain", "evidence"))
+    parts = [read_narrative(report, key) for key in ("impact", "chain")]
+    parts += re.split(r"(?<=\)\.) ", read_narrative(report, "evidence"))
     sentences = [*map(fold, filter(None, (*parts, *incident["prevention"])))]
     assert {sentence: said.count(sentence) for sentence in sentences} == dict.fromkeys(sentences, 1)
     assert not re.search(r"option \d|confidence", said)
 
 
 def test_the_markdown_report_has_its_details_below_the_incidents():
-    assert re.search(r"(?s)### Impact.*\n# Details\n", reports.render(sample_report(FENCED), "md"))
+    assert re.search(r"(?s)\n## Impact.*\n# Details\n", reports.render(sample_report(FENCED), "md"))
 
 
 def test_a_node_that_has_not_rejoined_gets_a_state_and_an_action():
@@ -136,9 +137,9 @@ def test_the_summary_wraps_a_long_title_and_cuts_no_sentence(width):
     next(row for row in report["findings"] if row["id"] == "f4")["title"] = title
     report["bundle"]["name"] = "a-very-long-name-of-a-bundle-" * 3
     said = text.render(finish(report), width=width)
-    assert title in " ".join(said.split())
-    assert "UTC" in said.partition("Corosync")[0]
-    assert "…" not in said.partition("The most urgent")[2]
+    assert title in fold(said)
+    assert "UTC" in said.partition("Impact")[0]
+    assert "…" not in said
 
 
 def test_the_local_time_is_that_of_the_end_of_a_fencing():
@@ -157,7 +158,7 @@ def test_a_healthy_bundle_says_what_the_logs_do_not_cover_and_promises_nothing(f
 
 
 def test_a_warning_beside_unexplained_errors_is_not_headed_no_known_fault():
-    report = healthy() | {"open_lines": [{"count": 8}]}
+    report = healthy() | {"open_lines": [{"count": 8, "evidence": {"file": "pcmk-1/messages", "line": 3}}]}
     assert decide_result(report).text == "No known fault found: 8 errors not recognised"
     report["findings"] = [finding(1, "ORD102", "warning", "pcmk-1", "06:10:00.000", "It refused to stop.")]
     assert decide_result(report).text == "Warnings found: 1 warning, 8 errors not recognised"
