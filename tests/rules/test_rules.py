@@ -84,6 +84,7 @@ def test_finds_the_bad_sample(sample):
     rule = RULES[sample.partition("/")[0]]
     assert found.by_function or rule.table.declaration or rule.detect_last
     assert [*list_hidden_own_words(found.report), *list_untrue_statements(found.report)] == []
+    assert found.undeclared_reasons == []
 
 
 @pytest.mark.slow

@@ -4,6 +4,7 @@ from typing import NamedTuple
 
 from pcmklog import analyze, pipeline
 from pcmklog.rule import rules
+from pcmklog.rules.engine.causes import says_why
 from pcmklog.store import Store
 from tests.support.consistency import require_consistent
 from tests.support.paths import RULE_SAMPLES
@@ -17,6 +18,7 @@ class Outcome(NamedTuple):
     """What a rule finds in a sample: how many lines prove each finding, and which kinds of events are in the sample.
 
     A faulty sample also has its `report`, and `alone`, which is what the rule finds when no other runs.
+    `undeclared_reasons` are the titles of any rule that say "because" although their finding declares no reason.
     """
 
     proofs: tuple[int, ...]
@@ -26,6 +28,7 @@ class Outcome(NamedTuple):
     alone: list | None
     report: dict | None
     advice: str
+    undeclared_reasons: list[str]
 
 
 def load_sample(code, sample):
@@ -55,4 +58,6 @@ def examine_sample(code, sample):
     kinds = frozenset(row.kind for row in store.rows("select distinct kind from event"))
     alone = find_alone(store, code) if sample == "bad" else None
     advice = "\n".join(finding.advice for finding in found)
-    return Outcome(proofs, kinds, {one.severity for one in found}, any(RULES[code].find(store)), alone, report, advice)
+    severities = {one.severity for one in found}
+    undeclared = [one.title for one in findings if " because " in one.title and not says_why(one)]
+    return Outcome(proofs, kinds, severities, any(RULES[code].find(store)), alone, report, advice, undeclared)

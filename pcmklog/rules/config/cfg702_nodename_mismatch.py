@@ -35,7 +35,7 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, coalesce, get_first_field
 from pcmklog.database.stamps import load_event_times
 from pcmklog.ingest.identity.host_keys import get_host_keys
-from pcmklog.model import Finding, Line
+from pcmklog.model import SAYS_WHY, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.config._ids import find_shared_ids
 from pcmklog.rules.engine.tables import get_advice
@@ -124,7 +124,7 @@ def _called(store: Store, told: set[str | None]) -> Iterator[Finding]:
             told.add(later.node)
             yield Finding(
                 later.node,
-                f"{later.node} probably has the nodename of {earlier.node}, because CMAN gave both the node id "
+                f"{later.node} probably has the nodename of {earlier.node}. CMAN gave both the node id "
                 f"{later.nodeid} ({clock(later.ts)}).",
                 at=later.ts,
                 evidence=(later.id, earlier.id),
@@ -153,6 +153,7 @@ def _loopback(store: Store) -> Iterator[Finding]:
             severity="info" if capitals else None,
             explanation=CAPITALS if capitals else "",
             advice=get_advice("CFG702", "upper-case") if capitals else "",
+            extra={} if capitals else {SAYS_WHY: ""},
         )
 
 

@@ -23,7 +23,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.model import Finding, Line
+from pcmklog.model import SAYS_WHY, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.config._ids import SharedId, find_shared_ids
 from pcmklog.rules.engine.tables import get_advice
@@ -71,6 +71,7 @@ def duplicate_nodeid(store: Store) -> Iterator[Finding]:
             f"because corosync.conf lists node id {row.nodeid} twice.",
             at=row.ts,
             evidence=(row.id, *(echo.id for echo in echoes), *_listed(store, row.nodeid, row.node)),
+            extra={SAYS_WHY: ""},
         )
     shared = find_shared_ids(store)
     yield from (_ran(store, pair) for pair in shared)

@@ -126,7 +126,7 @@ def _explain_occasion(store: Store, episode: FencingEpisode) -> FencingRemark:
             " after its kernel had crashed, according to fence_kdump", get_advice("FEN601", "kernel-dump"), (event.id,)
         )
     if episode.is_by_attribute:
-        return FencingRemark(" on request, because its node attribute terminate was set", variant="requested")
+        return FencingRemark(" on request, through its node attribute terminate", variant="requested")
     startup = _explain_startup(store, episode)
     return startup if startup.variant or not is_excerpt(store) else _quote_reason(episode)
 
@@ -154,7 +154,7 @@ def _explain_startup(store: Store, episode: FencingEpisode) -> FencingRemark:
     runs = index_messaging_runs(store).list_running(target, at) if at is not None else ()
     is_cut_off = any(run.began is not None and (at or 0.0) - run.began >= FORMING_S for run in runs)
     return FencingRemark(
-        " because it had not joined since the cluster started",
+        ". The node had not joined since the cluster started",
         get_advice("FEN601", "found-no-peers") if is_cut_off and _was_alone(store, target, at or 0.0) else "",
         tuple(waited[:1]),
         f"This is startup fencing: its peers could not know whether {target} still ran resources.",

@@ -61,7 +61,7 @@ NAMED = 4  # resources in a title
 JOINED = "PCMK_node_start_state made it join in standby mode at {at}"
 LEFT_OUT = {
     "not started": ("it booted at {at}, and the cluster was not started there", "left-out-by-boot"),
-    "disabled": ("it booted at {at} without the cluster, because a command had disabled its units", "left-out-by-boot"),
+    "disabled": ("it booted at {at} without the cluster after a command had disabled its units", "left-out-by-boot"),
     "stopped": ("its Pacemaker was shut down at {at}, and not started again", "left-stopped"),
     "standby": ("it has been in standby mode since {at}", "left-in-standby"),
     "start state": (JOINED, "joined-in-standby"),
@@ -189,7 +189,7 @@ def _report_left_out(one: LeftOut) -> Finding:
         severity="warning",
         advice=advice,
         variant="left-out",
-        extra={SAYS_WHY: ""} if one.reason in ("disabled", *START_STATES) else {},
+        extra={SAYS_WHY: ""},
     )
 
 

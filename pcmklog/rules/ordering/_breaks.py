@@ -48,7 +48,7 @@ where stage = 'result' and task = 'stop' and kind in ('resource.failed', 'resour
 )
 _index_failed_stops = index_by_time(FAILED_STOPS)
 EITHER = "The node may have crashed or hung, or only Corosync may have hung"
-UNSEEN_KILL = " or crashed, because its daemons lost their connection while Corosync kept running"
+UNSEEN_KILL = " or crashed. Its daemons lost their connection while Corosync kept running"
 OR_CUT_OFF = "It was unreachable, hung or down"  # a remote node has no Corosync that would log a lost link
 Ending = Literal["unasked", "unasked-or-hung", "silent", "silent-remote", "in-shutdown", "reset-in-shutdown"]
 

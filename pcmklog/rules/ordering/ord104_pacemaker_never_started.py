@@ -168,7 +168,7 @@ def _add_wait(finding: Finding, lead: str, awaited: Sequence[UnitChange]) -> Fin
     units = listing(change.name for change in awaited)
     return replace(
         finding,
-        title=f"{lead} because systemd was still waiting for {units}, which began to start at {clock(awaited[0].ts)}.",
+        title=f"{lead}. systemd was still waiting for {units}, which began to start at {clock(awaited[0].ts)}.",
         evidence=tuple(dict.fromkeys((*(change.proof for change in awaited), *finding.evidence))),
         variant="boot-waits",
         extra={"awaited": units},

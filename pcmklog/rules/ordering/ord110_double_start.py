@@ -145,13 +145,11 @@ def _finding(store: Store, group: list[Event], said: dict[int, list[int]]) -> Fi
         proofs.append(running.began_event)
     if first.kind == "pacemakerd.needs_plugin_v1":
         proofs += [Line(row.source, row.line) for row in store.settings("corosync.conf", "service[%].ver", node)]
-        title = (
-            f"pacemakerd refused to start on {node} at {clock(at)} because the plugin (ver: 0) runs Pacemaker{again}."
-        )
+        title = f"pacemakerd refused to start on {node} at {clock(at)}{again}. The plugin (ver: 0) runs Pacemaker."
     else:
         name = "Corosync" if corosync else "pacemakerd"
         name = first.fields.get("program", name)
-        title = f"A second {name} was refused on {node} at {clock(at)}{again} because one had been running{since}."
+        title = f"A second {name} was refused on {node} at {clock(at)}{again}. The first had been running{since}."
     variant = "plugin-v0" if first.kind == "pacemakerd.needs_plugin_v1" else ""
     if running is not None and running.stopping is not None and running.stopping <= at:
         variant = "during-stop"

@@ -21,7 +21,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.model import Finding
+from pcmklog.model import SAYS_WHY, Finding
 from pcmklog.rule import rule
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing
@@ -113,6 +113,7 @@ def _refused(store: Store) -> Iterator[Finding]:
             at=first.ts,
             until=last.ts if last.ts != first.ts else None,
             evidence=tuple(row.id for row in rows[:20]),
+            extra={SAYS_WHY: ""},
         )
 
 

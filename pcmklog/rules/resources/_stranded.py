@@ -39,7 +39,7 @@ def report_stranding(stranding: Stranding) -> Finding:
     proofs = (first.began_event, stranding.event, *(one.event for one in stranding.spares))
     return Finding(
         first.source,
-        f"{list_first(left, MAX_NAMED)} had no node to run on at {clock(first.began)} because "
+        f"{list_first(left, MAX_NAMED)} had no node to run on at {clock(first.began)}. "
         f"{TRIGGERS[stranding.trigger].format(node=first.source)}, and {', and '.join(obstacles)}.",
         at=first.began,
         until=stranding.until,

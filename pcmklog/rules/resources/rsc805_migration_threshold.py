@@ -46,7 +46,7 @@ def migration_threshold(store: Store) -> Iterator[Finding]:
         own = [one for one in find_failures(store) if one.node == row.node and one.is_time_read and one.ts is not None]
         finding = Finding(
             row.node,
-            f"{names} can no longer run on {row.node} because migration-threshold was reached "
+            f"{names} can no longer run on {row.node}. The migration-threshold was reached "
             f"{_describe_time(row, own)}.",
             at=row.first,
             until=row.last if row.last is not None and row.last > row.first else None,
@@ -59,7 +59,7 @@ def migration_threshold(store: Store) -> Iterator[Finding]:
             cleared = f"the fencing at {clock(fencing.ended)} cleared the fail count"
             yield replace(finding, title=f"{title}, but {cleared}.", severity="info", variant="cleared")
         elif old := _find_old_failure(row, own):
-            title = f"{names} cannot run on {row.node} because migration-threshold was reached {old.when}."
+            title = f"{names} cannot run on {row.node}. The migration-threshold was reached {old.when}."
             yield replace(finding, title=title, at=None, until=None, variant="standing")
         elif _is_fatal(store, row):
             yield replace(finding, variant="everywhere")

@@ -22,7 +22,7 @@ from collections.abc import Iterator
 from math import inf
 
 from pcmklog.database.near import index_by_time
-from pcmklog.model import Finding, Line
+from pcmklog.model import SAYS_WHY, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
 from pcmklog.store import Query, Store
@@ -102,6 +102,7 @@ def _started_under_v0(store: Store) -> Iterator[Finding]:
             at=first,
             until=until if until > first else None,
             evidence=(*(i for _, i in group), *_before(store, node, first), *_block(store, node)),
+            extra={SAYS_WHY: ""},
         )
 
 

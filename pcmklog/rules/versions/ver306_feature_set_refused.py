@@ -27,7 +27,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pcmklog.database.near import index_by_time
-from pcmklog.model import Event, Finding
+from pcmklog.model import SAYS_WHY, Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.versions._mixtures import describe_lines_period
 from pcmklog.state.disruptions import split_episodes
@@ -104,6 +104,7 @@ def _executor(node: str, group: list[Event]) -> Finding:
         at=first.ts,
         until=group[-1].ts if len(group) > 1 else None,
         evidence=tuple(event.id for event in sorted(group, key=lambda event: event is not first)[:12]),
+        extra={SAYS_WHY: ""},
         variant="remote-protocol",
     )
 

@@ -22,7 +22,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.model import Finding, Line
+from pcmklog.model import SAYS_WHY, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.membership.tenures import date_removals
 from pcmklog.state.releases.compatibility import is_dropped_schema
@@ -107,6 +107,7 @@ def _report_latest(store: Store, refusal: Row) -> Finding:
         at=refusal.ts,
         evidence=(refusal.id,),
         severity=None if is_behind else "info",
+        extra={SAYS_WHY: ""},
         variant="already-latest",
     )
 
