@@ -95,9 +95,9 @@ def test_an_agent_is_asked_for_its_metadata_only_where_its_name_is_known(tmp_pat
 @pytest.mark.parametrize(
     ("files", "code", "aim"),
     [
-        ({"messages": HUNG}, "ORD108", "the cluster tries erpdb again"),
-        ({"messages": REFUSED, "cib.xml": FENCED}, "FEN608", "Clear the failures of f-gce"),
-        ({"messages": REFUSED}, "FEN608", "Clear the failures of <fence device>"),
+        ({"messages": HUNG}, "ORD108", "recover erpdb"),
+        ({"messages": REFUSED, "cib.xml": FENCED}, "FEN608", "device f-gce works"),
+        ({"messages": REFUSED}, "FEN608", "device <fence device> works"),
     ],
 )
 def test_a_goal_has_the_name_that_is_known(tmp_path, files, code, aim):

@@ -90,7 +90,7 @@ def test_pacemakerd_is_replaced_only_where_that_was_played(release, without_attr
 def test_a_restart_says_once_what_a_failed_stop_costs():
     (step,) = Recovery(make_state(primitive("db"))).rule_on(Goal("pacemaker-restarted", ("b",))).steps
     assert "db may move to b" in step.text
-    assert step.text.count("failed stop") + step.text.count("stop fails") == 1
+    assert sum(map(step.text.count, ("failed stop", "stop fails", "fails to stop"))) == 1
 
 
 def test_a_restart_without_the_cib_does_for_a_plain_one():

@@ -15,8 +15,8 @@ HAZARDS = {
     ),
     "sbd gives up a disk whose header changes": (r'create the (SBD )?header|sbd command "create"', r"on all nodes"),
     "the others must wait longer than the watchdog": (
-        r"([Rr]aise|[Ss]et) the watchdog timeout|timeout longer than the longest pause",
-        r"[Ff]irst raise",
+        r"([Rr]aise|[Ii]ncrease|[Ss]et) the watchdog timeout|timeout longer than the longest pause",
+        r"[Ff]irst (raise|increase)",
     ),
     "systemd ends a start of sbd that takes too long": (r"[Ss]et `?SBD_DELAY_START", r"TimeoutStartSec|init script"),
     "a new unfencing restarts the resources": (r"provides=unfencing|reservation_key|to `?pcmk_host_list", r"restart"),

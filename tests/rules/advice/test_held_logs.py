@@ -27,8 +27,9 @@ SENDS_TO_LOG = re.compile(
 )
 NEVER_COLLECTED = re.compile(r"BMC|hypervisor|(?:Cloud's audit|change|device's own) log")
 NO_SEARCH = re.compile(
-    r"(?:redo|binary|relay) log|tc\.log|that log has expired|log service|which logs exist|logs so much|last log line|"
-    r"/var/log/rabbitmq|folder logs|the logs in it|send the |does not reach back"
+    r"(?:redo|binary|relay) log|tc\.log|that log has expired|log service|which logs exist|logs so much|"
+    r"last log (?:line|message)|/var/log/rabbitmq|directory logs|the logs in it|send the |does not reach back|"
+    r"the log describes as|kept syslog and Pacemaker from starting"
 )
 """The data of a database, and sentences that only mention a log."""
 OF_OTHER_LOG = re.compile(r"\[reads: other\] [^\[@]*?(?=[.:]\s*(?:[\[@]|$))")
