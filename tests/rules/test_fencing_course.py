@@ -100,7 +100,7 @@ def test_one_device_of_a_level_does_not_date_the_fencing_if_another_was_still_as
 def test_a_node_that_never_joined_this_dc_is_fenced_at_startup(tmp_path):
     found = report(tmp_path, start(0, "node1", 5) + fence(25, "node2", "node1", "node is unclean"))
     (fenced,) = of(found, "FEN601")
-    assert "it had not joined since the cluster started" in fenced["title"]
+    assert "had not joined since the cluster started" in fenced["title"]
     assert "Everything that ran" not in fenced["explanation"]
     assert "startup fencing" in answers(found, "Was fencing scheduled?")[0]
 
@@ -181,14 +181,14 @@ def test_a_node_that_was_switched_on_all_the_same_is_not_left_off(tmp_path, sign
     logs = [(65.5, line) if at == 68 else (at, line) for at, line in level("targeting", *sign)]
     (fenced,) = of(report(tmp_path, logs), "FEN601")
     assert "could not be switched on" not in fenced["title"]
-    assert "power it on" not in str(fenced["advice"])
+    assert "tart the cluster on" not in str(fenced["advice"])
     assert "pdu1 failed to switch it on" in fenced["explanation"]
 
 
 def test_a_node_that_came_back_much_later_needs_no_switching_on(tmp_path):
     (fenced,) = of(report(tmp_path, level("targeting", *start(3000, "node2", 11, "node1"))), "FEN601")
     assert "could not be switched on again" in fenced["title"]
-    assert "power it on" not in str(fenced["advice"])
+    assert "tart the cluster on" not in str(fenced["advice"])
 
 
 # ---------------------------------------------------------------- whether it was enabled

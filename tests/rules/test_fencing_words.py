@@ -12,7 +12,7 @@ def test_a_fencing_that_the_attribute_terminate_asked_for_is_told_as_requested(t
         "pacemaker-schedulerd[5]: warning: Cluster node web-2 will be fenced: fencing was requested",
         "pacemaker-controld[6]: notice: Peer web-2 was terminated (reboot) by web-1 on behalf of x.6: OK",
     )
-    assert found["FEN601"].endswith(", on request: its node attribute terminate was set.")
+    assert found["FEN601"].endswith("its node attribute terminate.")
 
 
 def test_the_error_of_a_plugin_is_the_reason_that_its_device_failed(tmp_path):

@@ -28,7 +28,7 @@ def test_a_failure_that_is_repeated_without_its_date_may_be_older(tmp_path):
         report_of(tmp_path, "pengine[3]: warning: Processing failed op start for db on b: error (1)", BANNED)
     )
     assert found["RSC802"]["title"] == "db could not be started on b at or before 14:00:05."
-    assert found["RSC805"]["title"].endswith("migration-threshold reached at or before 14:00:05.")
+    assert found["RSC805"]["title"].endswith("migration-threshold was reached at or before 14:00:05.")
 
 
 @pytest.mark.slow

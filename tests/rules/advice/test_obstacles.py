@@ -172,4 +172,4 @@ def test_a_withheld_step_has_its_conditions_in_sentences_of_their_own(tmp_path):
     state = read_final_state(load_store(tmp_path)).with_nodes({"a": "member", "b": "booted"})
     hazards = [Hazard("dlm"), Hazard("nodelists", ("b",))]
     text = plan(replace(state, hazards=hazards), START_B).actions[-1].step.text
-    assert [sentence.split()[0] for sentence in text.split(". ")[:3]] == ["Wait", "Also", "Then"]
+    assert [sentence.split()[0] for sentence in text.split(". ")[:3]] == ["Wait", "Also", "After"]

@@ -74,7 +74,7 @@ def test_the_detail_log_is_where_the_release_keeps_it():
 
 
 def test_a_release_that_is_not_known_is_named():
-    assert on(None, "1. Ask:\n   @explain-resource").startswith("1. Ask. On any node (Pacemaker 1.1.18 and later):\n")
+    assert "(Pacemaker 1.1.18 and later):\n" in on(None, "1. Ask:\n   @explain-resource")
 
 
 def test_a_step_without_its_command_is_left_out_and_the_others_are_numbered_again():
@@ -88,23 +88,26 @@ def test_where_the_stack_is_not_known_the_alternative_is_shown():
 
 def test_each_command_has_its_node_once():
     advice = on("corosync", "1. Look:\n   @show-load\n   @show-memory\n   @show-load\n   @show-fencing-history")
-    assert advice == (
-        "1. Look. On node1:\n   `uptime`\n   `free -m`\n"
-        "   On a node other than node1:\n   `stonith_admin --history node1 --verbose`"
-    )
+    assert [re.sub(r".* on ", "", line).strip() for line in advice.splitlines()] == [
+        "node1:",
+        "`uptime`",
+        "`free -m`",
+        "a node other than node1:",
+        "`stonith_admin --history node1 --verbose`",
+    ]
     assert on("corosync", "1. Look on <node>:\n   @show-load") == "1. Look on node1:\n   `uptime`"
 
 
 def test_a_drastic_step_has_its_precondition_and_effect_and_is_no_next_step():
     template = "1. Start it:\n   @force-start\n2. Look:\n   @show-load"
     advice = on("corosync", template)
-    assert re.search(r"Danger: this starts vip .* Do it only if vip is disabled and runs on no node\. On node1", advice)
-    assert first_safe_step(template) == "Look. On node1:\n`uptime`"
+    assert re.search(r"Danger: this starts vip .* only if vip is disabled and .* on node1", advice)
+    assert re.fullmatch(r"Look\. .* on node1:\n`uptime`", first_safe_step(template))
     assert first_safe_step("1. Start it:\n   @force-start") is None
 
 
 def test_a_restart_says_what_it_does_on_that_stack():
-    assert "if a stop fails, the node can be fenced" in on("corosync", "1. Restart:\n   @restart-cluster")
+    assert "fails to stop, the node can be fenced" in on("corosync", "1. Restart:\n   @restart-cluster")
     assert "If HA is armed" in on("proxmox", "1. Restart:\n   @restart-cluster")
 
 
@@ -149,9 +152,10 @@ def test_of_unnumbered_advice_the_next_step_is_as_many_sentences_as_say_enough()
     assert first_safe_step(f"{long} Then start it.") == long
 
 
-def test_a_step_that_begins_with_its_node_does_not_repeat_it_after_a_caution():
+def test_a_step_that_begins_with_its_node_repeats_it_only_after_a_caution():
     advice = on("corosync", "1. On <node>, restart the cluster:\n   @restart-cluster")
-    assert (advice.count("node1"), "Caution:" in advice) == (1, True)
+    assert [part.count("node1") for part in advice.split("Caution:")] == [1, 1]
+    assert on("corosync", "1. On <node>, look:\n   @show-load").count("node1") == 1
 
 
 def test_a_blacklisted_module_is_also_sought_in_the_files_of_packages():

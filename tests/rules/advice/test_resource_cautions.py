@@ -20,6 +20,7 @@ from pcmklog.rules.advice.resource_cautions import describe_runbook
 from pcmklog.rules.advice.withheld_steps import write_withheld
 from tests.rules.checks.bundles import corosync, write
 from tests.rules.checks.cibs import ban, cib, history, online, primitive
+from tests.support.documents import fold
 
 IPMI = primitive("ipmi", "stonith:fence_ipmilan", {"pcmk_host_list": "a b"})
 OFF = {"stonith-enabled": "false"}
@@ -163,7 +164,7 @@ def test_a_quoted_command_has_no_password(tmp_path):
     resource = make_fs(meta={"target-role": "Stopped"})
     write(tmp_path, make_files(resource, lines=["/opt/bin/restore --password=hunter2secret /srv/web"]))
     command = [sys.executable, "-m", "pcmklog", "why", str(tmp_path), "fs"]
-    output = " ".join(subprocess.run(command, capture_output=True, text=True, check=False).stdout.split())
+    output = fold(subprocess.run(command, capture_output=True, text=True, check=False).stdout)
     assert list_keys(output) == ["worked"]
     assert "hunter2secret" not in output
 

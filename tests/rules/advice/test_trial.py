@@ -69,7 +69,7 @@ def test_a_step_after_which_a_check_fails_is_not_advised(advise, reference, fail
 )
 def test_a_harmless_step_is_advised_as_it_is(advise, reference):
     step = advise(reference)
-    assert step.text == f"Do it. On any node:\n   `{step.command_lines[0]}`"
+    assert step.text == f"Do it. Run this command on one node:\n   `{step.command_lines[0]}`"
 
 
 def test_what_comes_before_a_refused_command_stays_and_what_follows_it_goes(advise):

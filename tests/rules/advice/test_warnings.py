@@ -96,7 +96,7 @@ def test_a_crashed_node_is_started_before_the_crash_is_investigated():
 @pytest.mark.slow
 def test_the_cleanup_that_restores_the_service_comes_before_the_end_of_a_standby():
     plan = sample_report(SAMPLES / "hazards/tiebreaker.tar.xz")["postmortem"]["incidents"][0]["plan"]
-    cleanup, standby = ([word in step["text"] for step in plan].index(True) for word in ("--cleanup", "standby of"))
+    cleanup, standby = ([word in step["text"] for step in plan].index(True) for word in ("--cleanup", "out of standby"))
     assert cleanup < standby
     assert (plan[cleanup]["part"], plan[-1]["part"]) == ("restore", "prevent")
 
