@@ -9,6 +9,7 @@ from pcmklog.model import PcmklogError
 from pcmklog.query.checks import render_json, render_text
 from tests.rules.checks.bundles import by_status, corosync, write
 from tests.rules.checks.cibs import MONITOR, ban, cib, online, pairs, primitive
+from tests.support.documents import cut_section, fold
 
 DUMP = "==Dumping header on disk /dev/sdb\nTimeout (watchdog) : {}\nTimeout (msgwait)  : {}\n"
 ORDER = '<rsc_order id="dlm-first" first="dlm-clone" then="fs-clone"/>'
@@ -100,7 +101,7 @@ def test_each_node_is_struck_out_and_what_is_missing_is_named(tmp_path):
     assert reasons["fence-race"] == "corosync.conf is not in the bundle"
     assert "only the agent of pdu" in reasons["fence-targets"]
     shown = render_text(answer, 200)
-    assert "a: ip and web cannot run: the constraint ip" in shown
+    assert "If a fails, ip and web cannot run because location constraint ip" in fold(shown)
     assert "\x9b" not in shown
     assert json.loads(render_json(answer))["schema"] == "pcmklog.check/1"
 
@@ -149,7 +150,7 @@ def test_a_start_delay_that_only_some_machines_need_is_a_remark(tmp_path, delay,
     answer = check(write(tmp_path, files))
     (remark,) = by_status(answer, "passed")["sbd-start-delay"]["remarks"]
     assert said in remark["text"]
-    assert f"Remark: sbd-start-delay\n  - {remark['text']}" in render_text(answer, 200)
+    assert f"- {remark['text'].removesuffix('.')}" in cut_section(render_text(answer, 200), "Remark: sbd-start-delay")
 
 
 def test_a_database_is_counted_by_its_roles_and_its_barred_copy_is_backed_up_first(tmp_path):

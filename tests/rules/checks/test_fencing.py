@@ -8,6 +8,7 @@ from pcmklog.query.checks import render_text
 from pcmklog.rules.checks.fence_devices import map_fence_targets
 from tests.rules.checks.bundles import by_status, corosync, list_outcomes, list_traps, write
 from tests.rules.checks.cibs import ban, cib, history, online, pairs, primitive
+from tests.support.documents import fold
 
 TWO_NODE = corosync("a b", quorum="two_node: 1")
 QDEVICE = corosync("a b", quorum="device {\nmodel: net\nvotes: 1\nsync_timeout: 4000\n}")
@@ -96,7 +97,8 @@ def test_what_runs_on_a_node_that_cannot_be_fenced_stays_down(tmp_path):
     assert list_traps(answer)["fence-targets"] == ["a cannot be fenced: fa may not be used by b (no)."]
     a, b = answer["clusters"][0]["failover"]
     assert ([group["resources"] for group in a["stranded"]], b["stranded"]) == ([["web"]], [])
-    assert "a: nothing that ran there is recovered, because the node cannot be fenced" in render_text(answer, 200)
+    shown = fold(render_text(answer, 200))
+    assert "If a fails, nothing that ran there is recovered, because the node cannot be fenced" in shown
 
 
 def test_only_the_peers_that_are_online_count_for_the_loss_of_a_node(tmp_path):

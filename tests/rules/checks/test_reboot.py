@@ -1,5 +1,7 @@
 """`check` finds what goes wrong at the next reboot, and passes what only looks like it."""
 
+import re
+
 import pytest
 
 from pcmklog.analyze import check
@@ -12,6 +14,7 @@ from pcmklog.state.host.boots.units import UnitChange
 from tests.rules.checks.bundles import corosync, list_traps
 from tests.rules.checks.cibs import cib, primitive
 from tests.support import promotable
+from tests.support.documents import cut_section, fold
 from tests.support.logs import bundle, loaded
 from tests.support.paths import ROOT
 
@@ -110,9 +113,9 @@ def test_sbd_and_the_quorum_device_are_asked_for_where_they_are_used(tmp_path):
         "pacemaker is enabled on a, but not corosync-qdevice.",
         "The cluster uses sbd (have-watchdog), but sbd is not enabled on b.",
     ]
-    text = " ".join(render_text(answer, 100).split())
-    assert "On a: systemctl enable corosync-qdevice Enable sbd too. On b: systemctl enable sbd" in text
-    assert "If a node reboots - Expect trouble: stack-enabled." in text
+    text = render_text(answer, 100)
+    assert re.findall(r"on (\w): systemctl enable (\S+)", fold(text)) == [("a", "corosync-qdevice"), ("b", "sbd")]
+    assert "stack-enabled failed" in cut_section(text, "If a node reboots")
 
 
 def test_a_step_for_two_nodes_has_its_command_for_each(tmp_path):
@@ -380,4 +383,4 @@ def test_different_releases_fail_two_checks_and_are_told_once(tmp_path):
     files = cluster({"a/installed-rpms": packages(), "b/installed-rpms": packages("2.0.5")})
     text = render_text(check([bundle(tmp_path, files)]), 200)
     assert "Failed: upgrade-finished, same-releases\n" in text
-    assert text.partition("Remark: known-bugs")[0].count("2.0.5 on b") == 1
+    assert fold(text).partition("Remark: known-bugs")[0].count("2.0.5 on b") == 1

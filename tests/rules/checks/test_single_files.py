@@ -1,5 +1,7 @@
 """`pcmklog check` uses what one file says, and asks for none that the cluster cannot have."""
 
+import re
+
 import pytest
 
 from pcmklog.analyze import analyze, check
@@ -66,9 +68,8 @@ def test_a_disabled_resource_without_a_monitor_is_a_remark(tmp_path):
 
 
 def test_the_date_of_a_file_is_called_so(tmp_path):
-    heading = render_text(check(write(tmp_path, {"cib.xml": cib(primitive("mail"))})), 200).splitlines()[1]
-    assert heading.startswith("CIB 0.5.0, file dated ")
-    assert heading.endswith(" UTC: cib.xml")
+    heading = render_text(check(write(tmp_path, {"cib.xml": cib(primitive("mail"))})), 200).splitlines()[2]
+    assert re.search(r"CIB 0\.5\.0, .* dated [\d-]+ [\d:]+ UTC \(cib\.xml\)", heading)
 
 
 @pytest.mark.parametrize(
