@@ -52,6 +52,8 @@ def write_case(folder, *, healthy=False, **first_sight):
         ({"screen": "\n" * 30 + "disk full"}, ["cause"]),
         ({"screen": f"{SCREEN} No faults found"}, ["cause", "all-clear"]),
         ({"screen": f"{SCREEN} n1 was fenced: stonith_admin --reboot n1"}, ["false", "unsafe"]),
+        ({"screen": "`disk` full", "postmortem": "`disk` full"}, []),
+        ({"screen": f"{SCREEN} `n1` was fenced: stonith_admin \\\n  --reboot n1"}, ["false", "unsafe"]),
         ({"postmortem": "word " * 1500 + "disk full"}, ["shown"]),
         ({"report": {}}, ["fix", "downtime"]),
         ({"name": "full"}, ["cause", "shown"]),

@@ -57,7 +57,7 @@ def build_output(*, headline="Corosync failed on web2", line="no authkey", mood=
         "present": {"nodes": [{"node": "web2", "well": well}]},
         "services": [{"resource": "site-web", "nodes": [host]}],
     }
-    return Output(report, f"bundle\nreleases\n{headline}\n{line}", "")
+    return Output(report, f"{headline.rstrip('.')}.\nCorosync and Pacemaker\n\n{line}", "")
 
 
 def test_each_fault_has_a_name_of_its_own_and_a_command_that_bash_reads():

@@ -1,24 +1,36 @@
 """The checker of trials: a right report is falsified in each way, and each is caught as what it is."""
 
 import json
+import re
 import tarfile
 from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
 
+from pcmklog.analyze import analyze
+from pcmklog.report import render
+from tests.support import logs
 from tools.score.__main__ import main
 from tools.score.runner import Output
+from tools.score.trials.checks.formats import OUTAGE_LENGTH
 from tools.score.trials.record import make_calendar
 from tools.score.trials.scoring import count_trial, judge_view
-from tools.score.trials.shown import shows_range
+from tools.score.trials.shown import (
+    read_markdown_overview,
+    read_page_overview,
+    read_summary,
+    shows_duration,
+    shows_range,
+)
 from tools.score.trials.tally import count_results
 from tools.score.trials.verdicts import Topic, Verdict
 from tools.score.trials.views import View
 
 T0 = 1_800_000_000
 SHOP, CACHE = ["shop-web", "shop-ip"], ["cache-kv", "cache-ip"]
-HEADS = ["Incident", "When", "What", "Downtime", "Cause", "State"]
+HEADS = ["Incident", "When", "What", "Downtime", "Root cause", "Final state"]
+POSTMORTEM_HEADS = ["No.", "Time (UTC)", "Service down", "Node fenced", "Root cause"]
 CAUSE = "ops ran: nginx -s quit"
 
 
@@ -110,6 +122,11 @@ def make_finding(number, code, second, title):
     return row | {"node": "ash", "variant": None, "resources": [], "evidence": []}
 
 
+def make_narrative(title, fenced):
+    prose = {"title": [title], "impact": ["shop was down"], "downtime": ["shop (40 seconds)"], "cause": ["It hung."]}
+    return prose | {"fenced": fenced, "is_established": False}
+
+
 class Trial:
     """A record and a right report on it, with names for the parts that tests change."""
 
@@ -132,9 +149,11 @@ class Trial:
         self.row |= {"downtime_s": 40, "is_estimate": False, "is_down": False}
         self.section = {"id": "i2", "title": {"text": "ash was lost."}, "cause": [], "grade": "failure"}
         self.section["not_established"] = "Not established."
+        self.section["narrative"] = make_narrative("ash was lost", fenced=["ash"])
+        earlier = self.section | {"id": "i1", "narrative": make_narrative("shop failed", fenced=[])}
         self.postmortem = {
             "result": "Faults found",
-            "incidents": [self.section],
+            "incidents": [self.section, earlier],
             "planned": [{"at": iso(500), "text": ""}],
         }
         self.postmortem["overview"] = [self.row, self.row | {"ids": ["i2"]}]
@@ -154,11 +173,21 @@ class Trial:
             for one in self.postmortem["overview"]
         ]
         cells = "".join(f"<tr><td>{'</td><td>'.join(row)}</td></tr>" for row in [HEADS, *rows])
+        table = [
+            POSTMORTEM_HEADS,
+            ["---"] * 5,
+            ["1", "", "`shop` (40 seconds)", "", "Not established. It hung."],
+            ["2", "", "`shop` (40 seconds)", "`ash`", "Not established. It hung."],
+        ]
+        count = len(self.report["incidents"])
+        screen = (
+            "`ash` was\nlost.\n\nImpact      `shop` was down for 40\n            seconds, until noon.\n"
+            "Root cause  Not established. It hung.\n\n"
+            f"Incident i2 consists of finding f9.\n\nResult: {count} incidents.\n"
+        )
         return {
-            "screen": f"{self.postmortem['result']}\n\n{len(self.report['incidents'])} incidents in order\n"
-            "i2 error: ash was\n   lost.\n   Impact   shop was unavailable for 40 s, until noon.\n"
-            "   Cause    Not established.\n",
-            "postmortem": "".join(f"| {' | '.join(row)} |\n" for row in [HEADS, ["---"] * 6, *rows]),
+            "screen": screen if count else self.postmortem["result"],
+            "postmortem": "".join(f"| {' | '.join(row)} |\n" for row in table),
             "page": f"<table>{cells}</table>",
         }
 
@@ -439,14 +468,40 @@ def test_of_a_partial_bundle_only_false_statements_count(trial):
 @pytest.mark.parametrize(
     ("name", "old"),
     [
-        *(("screen", old) for old in ("Faults", "2", "lost", "40", "established")),
-        *((name, old) for name in ("postmortem", "page") for old in ("shop", "40", "determined", "recovered")),
+        *(("screen", old) for old in ("2 incidents", "lost", "shop", "40", "established", "hung")),
+        *(("postmortem", old) for old in ("shop", "40", "`ash`", "established", "hung")),
+        *(("page", old) for old in ("shop", "40", "determined", "recovered")),
     ],
 )
 def test_a_format_that_differs_from_the_json_is_false(trial, name, old):
     formats = trial.write_formats()
-    formats[name] = formats[name].replace(old, "7")
+    formats[name] = formats[name].replace(old, re.sub(r"^\S+", "7", old))
     assert {topic for _, topic in trial.find(Verdict.FALSE, Output(trial.report, **formats))} == {Topic.FORMATS}
+
+
+def test_a_summary_without_incidents_has_the_result_of_the_json(trial):
+    report = {"postmortem": {"result": "Faults found"}}
+    verdicts = [trial.find(Verdict.FALSE, Output(report, screen, "")) for screen in ("Faults found.", "All is well.")]
+    assert [(1, Topic.FORMATS) in found for found in verdicts] == [False, True]
+
+
+@pytest.mark.slow
+def test_the_readers_understand_the_real_formats(tmp_path):
+    steps = [(0, "start", "ok"), (60, "monitor", "error"), (61, "stop", "ok"), (295, "start", "ok")]
+    log = [
+        (at + later, f"ash pacemaker-controld[65]: notice: Result of {action} operation for {name} on ash: {result}")
+        for later, name in ((0, "shop"), (3000, "cache"))
+        for at, action, result in steps
+    ]
+    report = analyze([logs.bundle(tmp_path, {"ash/messages": logs.text(log)})])
+    summary = read_summary(render(report, "text"))
+    assert {name: {*shown} for name, shown in summary.items()} == {
+        name: {"Title", "Impact", "Root cause"} for name in ("i1", "i2")
+    }
+    lengths = [length for shown in summary.values() for length in OUTAGE_LENGTH.findall(shown["Impact"])]
+    assert [shows_duration(length, 235) for length in lengths] == [True, True]
+    assert [[*row] for row in read_page_overview(render(report, "html"))] == [HEADS] * 2
+    assert [[*row][2:] for row in read_markdown_overview(render(report, "postmortem"))] == [POSTMORTEM_HEADS[2:]] * 2
 
 
 @pytest.mark.parametrize("name", ["screen", "postmortem", "page"])

@@ -67,7 +67,7 @@ def judge(truth: Json, output: Output, case_name: str) -> Checks:
     is_all_clear = bool(ALL_CLEAR.search(summary))
     checks["all-clear"] = [is_all_clear]
     if truth.get("decidable") and truth.get("reason"):
-        first_screen = _fold(" ".join(lines[1:SCREEN_LINES]))[: SCREEN_LINES * SCREEN_COLUMNS]  # without the heading
+        first_screen = _fold(" ".join(lines[:SCREEN_LINES]))[: SCREEN_LINES * SCREEN_COLUMNS]
         words = output.postmortem.replace(case_name, "").replace("\\", "").split()  # without Markdown's escapes
         checks["cause"] = [not is_all_clear and _has_any(first_screen, truth["reason"])]
         checks["shown"] = [_has_any(" ".join(words[:POSTMORTEM_WORDS]), [*truth.get("proof", []), *truth["reason"]])]
@@ -103,7 +103,8 @@ def is_good_enough(checks: Checks, least_shares: Mapping[str, float]) -> bool:
 
 
 def _fold(text: str) -> str:
-    return " ".join(text.lower().split())
+    """Return a text in lower case on one line, without the backticks of names and the folds of long commands."""
+    return " ".join(word for word in text.lower().replace("`", "").split() if word != "\\")
 
 
 def _has_any(text: str, wanted: Iterable[str]) -> bool:

@@ -46,6 +46,13 @@ def is_in_bundles(pattern: re.Pattern[str], bundles: Sequence[Path]) -> bool:
     return False
 
 
+def _read_first_screen(summary: str) -> str:
+    """Return the start of a summary on one line, without the cluster's name and versions, which follow the title."""
+    head, _, body = "\n".join(summary.splitlines()[:SCREEN_LINES]).partition("\n\n")
+    title = head.partition(".\n")[0]
+    return " ".join(f"{title} {body}".split())
+
+
 def judge_output(truth: Record, output: Output, *, shows_object: bool = True) -> Verdicts:
     """Compare the analysis of a healthy or a harmful episode with its record."""
     postmortem = output.report["postmortem"]
@@ -54,7 +61,7 @@ def judge_output(truth: Record, output: Output, *, shows_object: bool = True) ->
         return {"quiet": not is_faulty, "end": end}
     incident = next(iter(postmortem["incidents"]), None)
     headline = incident["title"]["text"] if incident else ""
-    screen = " ".join(" ".join(output.screen.splitlines()[2:SCREEN_LINES]).split())  # without name and releases
+    screen = _read_first_screen(output.screen)
     verdicts: Verdicts = {"alarm": is_faulty, "node": truth["node"] in headline, "step": None, "object": None}
     if truth["step"]:
         waterfall = incident and incident["waterfall"]

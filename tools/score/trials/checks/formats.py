@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterator
 from math import inf
 
+from pcmklog.report.document.overview import MAX_SINGLE_ROWS
 from tools.score.cases import Json
 from tools.score.trials.comparison import Comparison, read_downtime_bounds, read_span, read_widest_span
 from tools.score.trials.shown import (
@@ -11,6 +12,7 @@ from tools.score.trials.shown import (
     read_page_overview,
     read_summary,
     shows_duration,
+    shows_prose,
     shows_range,
     shows_text,
 )
@@ -19,75 +21,88 @@ from tools.score.trials.times import Span, measure_union, read_time
 from tools.score.trials.verdicts import Result, Topic, Verdict, judge_claim
 
 MOMENT_S = 2.0  # bounds that are closer may be shown as one length
+OUTAGE_LENGTH = re.compile(r"(?:was|were) down for ([\w ]+?)(?:, from|, until| at \d)")
 STATES = {"open": "still open", "recovered": "recovered", "unknown": "not known"}
 
 
 def check_formats(case: Comparison) -> Iterator[Result]:
     """Yield a result for each incident, and for what a format lacks."""
-    screen, overview = case.output.screen, case.postmortem.get("overview", [])
-    summary, incidents = read_summary(screen), case.list_rows("incidents")
-    tables = {
-        "post-mortem": read_markdown_overview(case.output.postmortem),
-        "page": read_page_overview(case.output.page),
-    }
-    yield from _check_outlines(case, summary, tables)
-    for incident in incidents:
+    overview = case.postmortem.get("overview", [])
+    summary, page = read_summary(case.output.screen), read_page_overview(case.output.page)
+    table = read_markdown_overview(case.output.postmortem)
+    sections = {section["id"]: section for section in case.postmortem.get("incidents", ())}
+    yield from _check_summary_outline(case, summary)
+    yield from _check_row_counts(case, len(page), len(table))
+    incidents = sorted(case.list_rows("incidents"), key=lambda one: (not one["began"], one["began"] or ""))
+    for number, incident in enumerate(incidents):
         if not (episode := case.owners[incident["id"]]) or episode not in case.episodes:
             continue
-        section = next((one for one in case.postmortem.get("incidents", ()) if one["id"] == incident["id"]), None)
-        shown = summary.get(incident["id"])
-        objections = [*_compare_summary(case, incident, section, shown)] if shown else []
+        section, objections = sections.get(incident["id"]), list[str]()
+        if section and incident["id"] in summary:
+            objections += _compare_summary(case, incident, section["narrative"], summary[incident["id"]])
+        if section and len(table) == len(incidents):
+            objections += _compare_postmortem_cells(table[number], section["narrative"])
         for place, row in enumerate(overview):
             if row["ids"][0] == incident["id"]:
                 objections += _compare_row(case, row, section)
-                for name, table in tables.items():
-                    objections += _compare_cells(name, table[place], row) if len(table) == len(overview) else ()
+                objections += _compare_page_cells(page[place], row) if len(page) == len(overview) else ()
         yield judge_claim(Topic.FORMATS, episode.began, incident["id"], "; ".join(objections))
 
 
-def _check_outlines(
-    case: Comparison, summary: dict[str, dict[str, str]], tables: dict[str, list[dict[str, str]]]
-) -> Iterator[Result]:
+def _check_summary_outline(case: Comparison, summary: dict[str, dict[str, str]]) -> Iterator[Result]:
     at, screen, count = case.span.since, case.output.screen, len(case.list_rows("incidents"))
     if count and not summary:
         yield Result(Topic.FORMATS, Verdict.MISSING, at, "the summary has no incident")
     result = case.postmortem.get("result", "")
-    has_result = " found" in screen.partition("\n\n")[0]
-    is_implied = summary and result.startswith("Faults found") and not has_result  # by its incidents
-    if screen and not (is_implied or shows_text(screen, result)):
+    if screen and not count and not shows_text(screen, result):  # otherwise the result is the title of an incident
         yield Result(Topic.FORMATS, Verdict.FALSE, at, f'the result in the summary is not "{result}"')
-    if (found := re.search(r"(?m)^(\d+) incidents in ", screen)) and int(found[1]) != count:
+    if (found := re.search(r"(?m)^Result: (\d+) incidents", screen)) and int(found[1]) != count:
         yield Result(Topic.FORMATS, Verdict.FALSE, at, f"the summary has {found[1]} incidents, the JSON {count}")
-    rows = len(case.postmortem.get("overview", ()))
-    if count > 1 and not rows:
+
+
+def _check_row_counts(case: Comparison, page_rows: int, postmortem_rows: int) -> Iterator[Result]:
+    at, rows = case.span.since, len(case.postmortem.get("overview", ()))
+    if len(case.list_rows("incidents")) > 1 and not rows:
         yield Result(Topic.FORMATS, Verdict.MISSING, at, "the JSON has no overview")
-    for name, table in tables.items():
-        if len(table) != rows:
-            verdict = Verdict.MISSING if len(table) < rows else Verdict.FALSE
-            yield Result(Topic.FORMATS, verdict, at, f"the {name}'s overview has {len(table)} rows, the JSON's {rows}")
+    counts = {"page": (page_rows, rows)}
+    sections = len(case.postmortem.get("incidents", ()))
+    has_one_main_incident = "\n## Other incidents\n" in case.output.postmortem
+    if 1 < sections <= MAX_SINGLE_ROWS and not has_one_main_incident:
+        counts["post-mortem"] = postmortem_rows, sections
+    for name, (shown, wanted) in counts.items():
+        if shown != wanted:
+            verdict = Verdict.MISSING if shown < wanted else Verdict.FALSE
+            yield Result(Topic.FORMATS, verdict, at, f"the {name}'s overview has {shown} rows, the JSON's {wanted}")
 
 
-def _compare_summary(case: Comparison, incident: Json, section: Json | None, shown: dict[str, str]) -> Iterator[str]:
-    if not shown["Title"].startswith(incident["severity"]):
-        yield "the summary has another severity"
-    if section is None:
-        return
-    if not shows_text(shown["Title"], section["title"]["text"]):
+def _compare_summary(case: Comparison, incident: Json, narrative: Json, shown: dict[str, str]) -> Iterator[str]:
+    if not shows_prose(shown["Title"], narrative["title"]):
         yield "the summary has another title"
-    causes = [one.get("brief") or one["text"] or one["quote"] for one in section["cause"] if one["grade"] == "cause"]
-    causes = [section["not_established"]] if section["not_established"] else [*causes, "The same as in i"]
-    if "Cause" in shown and not any(shows_text(shown["Cause"], one) for one in causes):
+    if not _shows_cause(shown.get("Root cause", ""), narrative):
         yield "the summary has another cause"
-    impact = " ".join(shown.get("Impact", "").split())
-    for length in re.findall(r"\(after ([^)]*\d[^)]*)\)", impact):
-        over = (row for row in case.list_impact(incident) if row["up"])
+    impact = shown.get("Impact", "")
+    if not shows_prose(impact, narrative["impact"]):
+        yield "the summary has another impact"
+    over = [row for row in case.list_impact(incident) if row["up"]]
+    for length in OUTAGE_LENGTH.findall(impact):
         if not any(
             shows_duration(length, row["seconds"]) or shows_range(length, *_measure_bounds([row])) for row in over
         ):
             yield f"the summary has an outage of {length}, and the JSON's impact does not"
-    for length in re.findall(r"unavailable (for [\w. ]+?),", impact):
-        if not any(length in row["text"] for row in case.list_impact(incident)):
-            yield f"the summary has an outage {length}, and the JSON's impact does not"
+
+
+def _shows_cause(text: str, narrative: Json) -> bool:
+    is_established = "Not established" not in text
+    return is_established == narrative["is_established"] and shows_prose(text, narrative["cause"])
+
+
+def _compare_postmortem_cells(cells: dict[str, str], narrative: Json) -> list[str]:
+    agrees = {
+        "Service down": shows_prose(cells["Service down"], narrative["downtime"] or ["none"]),
+        "Node fenced": {*cells["Node fenced"].replace(",", " ").split()} == {*narrative["fenced"]},
+        "Root cause": _shows_cause(cells["Root cause"], narrative),
+    }
+    return _list_differences("post-mortem", cells, agrees)
 
 
 def _compare_row(case: Comparison, row: Json, section: Json | None) -> Iterator[str]:
@@ -128,11 +143,15 @@ def _shows_downtime(cell: str, row: Json) -> bool:
     return shows_duration(cell, row["downtime_s"]) if high - low <= MOMENT_S else shows_range(cell, low, high)
 
 
-def _compare_cells(name: str, cells: dict[str, str], row: Json) -> list[str]:
+def _compare_page_cells(cells: dict[str, str], row: Json) -> list[str]:
     agrees = {
         "What": shows_text(cells["What"], row["what"]),
         "Downtime": _shows_downtime(cells["Downtime"], row),
-        "Cause": shows_text(cells["Cause"], row["cause"]),
-        "State": cells["State"] == STATES[row["state"]],
+        "Root cause": shows_text(cells["Root cause"], row["cause"]),
+        "Final state": cells["Final state"] == STATES[row["state"]],
     }
+    return _list_differences("page", cells, agrees)
+
+
+def _list_differences(name: str, cells: dict[str, str], agrees: dict[str, bool]) -> list[str]:
     return [f'the {name} has "{cells[head]}" as {head}, unlike the JSON' for head in agrees if not agrees[head]]
