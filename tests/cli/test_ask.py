@@ -14,6 +14,7 @@ from pcmklog.model import PcmklogError
 from pcmklog.query.notes.citations import Quotation
 from pcmklog.query.notes.dialogue import Dialogue
 from pcmklog.report import render
+from tests.support.documents import fold
 from tests.support.paths import ROOT, SAMPLES
 
 pytestmark = pytest.mark.slow
@@ -87,7 +88,7 @@ def test_the_model_gets_what_a_dry_run_prints_and_its_corrected_notes_lead(ask, 
     assert "Why did node1 fail on /srv?" in printed
     assert 'that file and line: messages:2 "node1 burned"' in second
     assert not re.search(f"alpha1|{HIDDEN_VALUE}", second)
-    assert "Language model: The bond of alpha1" in result.stdout
+    assert "Language model: The bond of alpha1" in fold(result.stdout)
     assert (reports / "case-ask.json").read_text() == "mine"
     assert not (tmp_path / "ran").exists()
     notes = json.loads((reports / "case-ask-3.json").read_text())["case_notes"]
@@ -103,7 +104,7 @@ def test_a_name_is_replaced_in_a_script_that_has_no_spaces(ask, question):
 def test_what_a_model_copies_from_the_form_is_no_answer(ask, tmp_path):
     form = [line for line in ask("Why?", "--dry-run").stdout.splitlines() if line.startswith(("Summary:", "Prevent:"))]
     result = ask("Why?", "--with", write_model(tmp_path, "\n".join([*form, GOOD])))
-    assert "Language model: The bond of alpha1" in result.stdout
+    assert "Language model: The bond of alpha1" in fold(result.stdout)
     assert "at most 25 words" not in (tmp_path / "reports/case-ask.json").read_text()
 
 

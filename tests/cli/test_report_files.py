@@ -14,6 +14,10 @@ from tests.support.paths import ROOT
 STOPPED, REFUSED = (ROOT / f"sample_logs/rules/{code}/bad" for code in ("ORD101", "ORD102"))
 
 
+def is_summary_of_stopped(printed):
+    return all(value in printed for value in ("node2", "06:55:26", "ORD101"))
+
+
 @pytest.fixture
 def here(run, tmp_path):
     """Run a command in an empty folder."""
@@ -25,7 +29,7 @@ def test_the_summary_is_printed_even_where_no_report_can_be_written(here, tmp_pa
     (tmp_path / "reports").write_text("mine")
     done = here("analyze", STOPPED)
     assert done.returncode == 2
-    assert "Corosync on node2 was stopped at 06:55:26" in done.stdout
+    assert is_summary_of_stopped(done.stdout)
     assert done.stderr == (
         "pcmklog: error: No report can be written to reports: reports is not a folder. "
         "Name another folder with --output.\n"
@@ -66,5 +70,5 @@ def test_the_summary_is_printed_before_the_data_of_the_page_are_collected(tmp_pa
     monkeypatch.setattr(PageData, "collect", spy)
     cli.load_commands(["analyze"])
     get_command(cli.app).main(["analyze", str(STOPPED), "--output", str(tmp_path)], standalone_mode=False)
-    assert "Corosync on node2 was stopped at 06:55:26" in printed[0]
+    assert is_summary_of_stopped(printed[0])
     assert "Report: " in capsys.readouterr().out

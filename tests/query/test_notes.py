@@ -16,6 +16,7 @@ from pcmklog.report import render
 from pcmklog.report.postmortem.anchors import resolve_heading, write_heading
 from pcmklog.report.privacy.identity.restore import restore_names
 from pcmklog.report.privacy.identity.standins import StandIns
+from tests.support.documents import fold
 from tests.support.logs import bundle, text
 from tests.support.paths import SAMPLES
 
@@ -101,7 +102,7 @@ def test_a_quotation_may_omit_words_but_not_change_them():
 def test_each_view_leads_with_the_conclusion_and_the_json_keeps_ours(done):
     report, ours = conclude(done, NOTES), analyze.build_report(done)
     for view in ("text", "postmortem", "html"):
-        shown = " ".join(render(report, view).split())
+        shown = fold(render(report, view))
         assert "bond0 of alpha1 lost its last port" in shown
         assert "From the notes of Dana" in shown
         assert "(1 of 1 verified), not the reasoning or the commands" in shown
@@ -180,9 +181,7 @@ def test_a_rejected_cause_is_ruled_out_and_loses_its_steps(tmp_path):
     report = analyze.analyze(
         [*SAMPLES.glob("lab/service_start/unit_left_masked/webproxy-report.tar*")], notes=tmp_path / "notes.md"
     )
-    shown = render(report, "postmortem")
-    assert not re.search("unmask|because squid", shown)
-    assert "The unit squid was masked" not in shown
+    assert not re.search("(?i)mask|free again|ruled out", render(report, "postmortem"))
     assert re.search("### Ruled out\n\n.*The unit squid was masked.*free again", render(report, "md"))
     assert "systemctl unmask squid" in render(report, "json")
 

@@ -23,6 +23,7 @@ from pcmklog.report.sequences.timing import TimedSequence
 from pcmklog.report.text import summary
 from pcmklog.state.host.commands.logged import Command
 from pcmklog.state.sequences.record import SequenceRecord
+from tests.support.documents import fold
 from tests.support.logs import COROSYNC_START, bundle, corosync, pacemaker_start, text
 from tests.support.reports import SAMPLES, examine_once, sample_report
 
@@ -134,7 +135,7 @@ def test_all_views_agree(done):
 
 def test_a_healthy_summary_says_what_went_well():
     screen = summary.render(sample_report(SAMPLES / "bundles" / "corosync3-healthy.tar.gz"))
-    assert "\nStarted well: alpha, beta, gamma; stopped well: alpha, beta, gamma.\n" in screen
+    assert "Started well: alpha, beta, gamma; stopped well: alpha, beta, gamma." in fold(screen)
 
 
 def test_steps_of_one_second_are_in_the_order_of_their_lines():

@@ -97,7 +97,9 @@ def make_truth():
 def make_outage(incident, down, up, target="ash"):
     row = {"incident": incident, "service": "shop", "resources": SHOP, "cause": "stopped", "up": iso(up), "to": target}
     return (
-        row | {"from": "ash", "text": "for 40 s"} | dict.fromkeys(["down", "down_earliest", "down_latest"], iso(down))
+        row
+        | {"from": "ash", "text": "for 40 s", "seconds": 40}
+        | dict.fromkeys(["down", "down_earliest", "down_latest"], iso(down))
     )
 
 
