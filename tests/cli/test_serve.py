@@ -56,7 +56,7 @@ def answers(tmp_path_factory):
 
 def test_every_tool_answers_without_secrets_and_names(answers):
     assert [answers[name] for name in NAMES if answers[name].startswith("error: ")] == []
-    assert "could not be started" in answers["summary"]
+    assert "RSC802" in answers["summary"]
     assert not re.search(f"{HIDDEN_VALUE}|alpha1|shopweb", str(answers))
 
 

@@ -6,6 +6,7 @@ The errors are real ones, which root gets too.
 import errno
 import io
 import os
+import re
 import resource
 import tarfile
 import tempfile
@@ -25,6 +26,7 @@ from pcmklog.query.evidence.text import render_evidence
 from pcmklog.query.why.text import render_text
 from pcmklog.report import render_bytes
 from pcmklog.report.data.result import decide_result
+from tests.support.documents import fold
 from tests.support.shop import FAILED, write_shop
 
 ORDERS = [(400 + n / 10, "n1", f"shopd[7]: order {n} paid") for n in range(MAX_PASTE_LINES)]
@@ -72,7 +74,7 @@ def test_each_view_begins_with_it(lines, tmp_path):
     found = analyze.analyze([write_with_unreadable_log(tmp_path, *lines)])
     for form in ("text", "md", "postmortem"):
         text = render_bytes(found, form).decode()
-        assert SENTENCE in " ".join([*filter(None, text.splitlines())][:4]).replace("\\", "")
+        assert SENTENCE in fold(" ".join(re.split(r"\n\n(?:#+ .*\n\n)?", text)[:2]))  # the title and the next paragraph
         assert "No faults found" not in text
     assert SENTENCE in render_bytes(found, "html").decode().partition('id="verdict"')[2][:300]
 
