@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Sequence
 from typing import cast
 
@@ -11,6 +12,9 @@ from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
 from pcmklog.report.text.document import render_document
 from pcmklog.report.wording import flatten_text
+
+KIND_FIRST = re.compile(r"(?:(?:location |ordering |colocation )?constraint|group|resources|quorum|ticket) ")
+"""The nouns with which a reason for a placement can begin, and which are not names."""
 
 
 def render_blocks(blocks: Sequence[Block], width: int, *, colour: bool = False) -> str:
@@ -31,7 +35,10 @@ class AnswerWriter(Writer):
         flat = flatten_text(clause)
         marked = self.mark(flat)
         is_name_first = bool(marked) and marked[0].kind == "name"
-        return end_sentence(marked if is_name_first or not flat else self.mark(capitalize_clause(flat)))
+        if is_name_first or not flat:
+            return end_sentence(marked)
+        sentence = flat[0].upper() + flat[1:] if KIND_FIRST.match(flat) else capitalize_clause(flat)
+        return end_sentence(self.mark(sentence))
 
     def number_steps(self, steps: Iterable[str], first_number: int = 1) -> list[Block]:
         """Return steps as a numbered list; nothing if there are none."""

@@ -18,12 +18,17 @@ from pcmklog.query.timeline import Wanted, rawlines
 from pcmklog.query.transitions import text as transitions_text
 from pcmklog.report import render
 from pcmklog.words import clock
+from tests.support.documents import fold
 from tests.support.logs import COROSYNC_START, bundle, corosync, text
 from tests.support.reports import sample_report
 
 FENCED = "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"
 PARTITION = "sample_logs/bundles/corosync3-partition.tar.bz2"
 TIME = re.compile(r"\b(\d\d):\d\d:\d\d\b")
+
+
+def read_header(summary):
+    return fold(summary.partition("\n\n")[0])
 
 
 def without_words(report):
@@ -47,7 +52,7 @@ def test_words_are_in_the_zone_and_data_in_utc(root, log):
     # A report is shown in its own zone, whatever was analysed since.
     analyze(log)
     shown = render(tokyo, "text")
-    assert "16:06:08 Asia/Tokyo" in shown.splitlines()[0]
+    assert "16:06:08 Asia/Tokyo" in read_header(shown)
     assert "16:04:32" in render(tokyo, "md")
 
 
@@ -81,8 +86,8 @@ def test_times_without_any_zone_are_not_called_utc(tmp_path):
     line = "Nov  2 10:00:00 node1 corosync[1]:   [TOTEM ] A processor failed, forming new configuration.\n"
     (tmp_path / "messages").write_text(line)
     report = analyze([tmp_path])
-    assert "10:00:00 node time" in render(report, "text").splitlines()[0]
-    assert "10:00:00 UTC" in render(analyze([tmp_path], given=Given(zones={"": "UTC"})), "text").splitlines()[0]
+    assert "10:00:00 node time" in read_header(render(report, "text"))
+    assert "10:00:00 UTC" in read_header(render(analyze([tmp_path], given=Given(zones={"": "UTC"})), "text"))
 
 
 TOKYO, LIMA = "Asia/Tokyo", "America/Lima"

@@ -108,7 +108,7 @@ def test_who_set_a_reason_and_why_a_resource_moved(inputs):
     assert "set at 2026-09-21 17:30:20 by ops on a with crm_resource." in as_text(now)
     earlier = ask_bundle(done.store, done.findings, "web", "17:31:30")
     assert earlier["explanations"][0]["state"] == "running"
-    assert "move ip and httpd from a to b. 1. The constraint cli-ban-web-on-a bans web from a." in as_text(earlier)
+    assert "move ip and httpd from a to b. 1. Location constraint cli-ban-web-on-a bans web from a." in as_text(earlier)
     with pytest.raises(PcmklogError, match="begins later"):
         ask_bundle(done.store, done.findings, "web", "2020-01-01")
 
