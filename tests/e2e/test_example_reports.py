@@ -10,6 +10,7 @@ import pytest
 
 from pcmklog import __version__
 from pcmklog.report import render_bytes
+from tests.support.documents import fold
 from tests.support.paths import ROOT, SAMPLES
 from tests.support.reports import sample_report
 from tools.golden import drop_rule_set
@@ -30,7 +31,8 @@ def test_a_post_mortem_is_what_its_input_gives(name):
 
 @pytest.mark.parametrize("name", ["webproxy-report", "late-database"])
 def test_a_page_is_of_this_release_and_has_the_headline_and_the_commands_of_its_post_mortem(name):
-    page, postmortem = html.unescape((REPORTS / f"{name}.html").read_text("utf-8")), read_postmortem(name)
-    headline, commands = re.search(r"(?m)^## (.+)", postmortem)[1], re.findall(r"```sh\n *(.+)", postmortem)
+    markup, postmortem = (REPORTS / f"{name}.html").read_text("utf-8"), read_postmortem(name)
+    page = html.unescape(re.sub(r"</?code\b[^>]*>", "", markup))
+    headline, commands = fold(re.match(r"# Post-mortem: (.+)", postmortem)[1]), re.findall(r"```sh\n *(.+)", postmortem)
     assert commands
     assert [text for text in (f"pcmklog {__version__} ", headline, *commands) if text not in page] == []

@@ -129,7 +129,7 @@ def test_the_readme_has_four_headlines() -> None:
 @pytest.mark.parametrize("sample", HEADLINES)
 def test_a_headline_of_the_readme_is_the_whole_one_of_its_sample(run, folder, sample):
     printed = run("analyze", sample, "--format", "text", cwd=folder).stdout
-    headline = re.search(r"(?ms)^i1 \w+: (.*?)\[f\d", printed)[1]
+    headline = re.match(r"(?s).*?\.(?=\n)", printed)[0]
     assert headline.split() == HEADLINES[sample].split()
 
 

@@ -5,7 +5,7 @@ import tarfile
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.report import render
+from tests.support.documents import read_summary
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 
@@ -94,16 +94,12 @@ PASTES = {
 }
 
 
-def summarize(report):
-    return " ".join(render(report, "text").split())
-
-
 @pytest.mark.slow
 @pytest.mark.parametrize("name", PASTES)
 def test_a_paste_is_answered(tmp_path, name):
     text, wanted = PASTES[name]
     (path := tmp_path / "paste.txt").write_text(text + "\n")
-    summary = summarize(analyze([path], jobs=1, page=False))
+    summary = read_summary(analyze([path], jobs=1, page=False))
     assert [one for one in wanted if one not in summary] == [], summary
     assert "start corosync" not in summary
 
@@ -129,7 +125,7 @@ def test_an_agent_of_another_release_is_recognised_by_a_short_option(tmp_path):
     for name, data in files.items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_bytes(data.replace(b"unrecognized option '--promotion'", b"invalid option -- 'p'"))
-    summary = " ".join(summarize(analyze([tmp_path], jobs=1, page=False)).split())
+    summary = read_summary(analyze([tmp_path], jobs=1, page=False))
     assert "written for another release of Pacemaker" in summary
     assert "unrecognized option" not in summary
 
@@ -138,10 +134,10 @@ def test_a_label_that_the_agent_measures_without_iflabel_is_to_be_removed(tmp_pa
     error = "ERROR: Interface label [enp0s31f6np0abc:] exceeds maximum character limit of 15"
     result = "pacemaker-controld[6]: notice: Result of start operation for vip on n1: 6 (not configured)"
     (path := tmp_path / "paste.txt").write_text(f"{AT}1 n1 aws-vpc-move-ip(vip)[9]: {error}\n{AT}2 n1 {result}\n")
-    assert "Remove the parameter iflabel of vip" in summarize(analyze([path], jobs=1, page=False))
+    assert "Remove the parameter iflabel of vip" in read_summary(analyze([path], jobs=1, page=False))
 
 
 def test_a_link_is_no_suspect_for_a_monitor_that_did_not_wait(tmp_path):
     result = "n1 pacemaker-controld[6]: notice: Result of monitor operation for web on n1: 7 (not running)"
     (path := tmp_path / "paste.txt").write_text(f"{AT}1 n1 kernel: eth3: link up\n{AT}2 {result}\n")
-    assert "link of eth3" not in summarize(analyze([path], jobs=1, page=False))
+    assert "link of eth3" not in read_summary(analyze([path], jobs=1, page=False))

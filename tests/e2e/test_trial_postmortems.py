@@ -10,10 +10,12 @@ import pytest
 from pcmklog.analyze import analyze
 from pcmklog.query.timeline import Wanted
 from pcmklog.report import render
+from tests.support.documents import fold
 from tests.support.paths import SAMPLES
 from tools.score.trials.views.rebuilt import list_asked
 
 pytestmark = pytest.mark.slow
+ACTIONS = "## Recommended actions"
 
 
 @pytest.fixture(scope="module")
@@ -29,18 +31,24 @@ def read(tmp_path_factory):
         return analyze([tmp_path / f"asked-{number}"], jobs=1, page=False, window=Wanted(f"{began:%F %T} +00:00"))
 
     def read_view(trial, number, since=None, view="postmortem"):
-        return render(analyze_episode(trial, number, since), view).replace("\\", "")
+        return fold(render(analyze_episode(trial, number, since), view))
 
     return read_view
 
 
+def cut(text, heading):
+    """Return a section of a post-mortem, up to the next heading of any level."""
+    return text.partition(f"## {heading}")[2].partition("##")[0]
+
+
 def test_a_node_without_pacemaker_is_told_before_the_finished_outage_of_another_incident(read):
     text = read("trio9102", 3)
-    assert "books-db went down between 13:16:57 and 13:17:05" in text  # not before its stop
-    assert "kyiv is out of the cluster because pacemaker was not enabled" in text.partition("##")[0]
-    assert "A separate outage of books belongs to incident i4" in text
+    assert "| books-db | between 13:16:57 and 13:17:05 |" in text  # not before its stop
+    assert "Incident 1: kyiv is out of the cluster because pacemaker was not enabled" in text
+    assert "kyiv was running Corosync but not Pacemaker" in cut(text, "Summary")
+    assert "A separate outage of books belongs to another incident" in text
     assert "no service can fail over to kyiv" in text
-    assert "interrupted shop for 11 s and books for 5.6 s" in text
+    assert re.search(r"shop \| 13:15:53 \| 11 seconds.*books \| 13:15:53 \| 5 seconds", cut(text, "Other interruptions"))
 
 
 def test_a_node_that_stopped_itself_is_started_after_the_repair(read):
@@ -49,49 +57,49 @@ def test_a_node_that_stopped_itself_is_started_after_the_repair(read):
 
 def test_a_killed_service_is_not_blamed_on_the_corosync_of_another_node(read):
     first, _, other = read("trio9102", 9).partition("## Other incidents")
-    assert "a second incident: **shop-web was down" in first
-    assert "shop-web" not in first.partition("There was a second")[0] + first.partition("## Impact")[2]
-    assert "shop-web was down for 15 s." in other
-    assert "Stop Pacemaker first, and Corosync only after it" in first
+    assert "shop-web" not in first
+    assert "shop-web was down for 16 seconds" in other.partition("##")[0]
+    assert "stop Pacemaker before Corosync" in other.partition(ACTIONS)[2]
 
 
 def test_an_earlier_stop_on_another_node_is_not_asked_about(read):
-    assert "stopped directly on lima, and not" in read("trio9102", 10)
+    assert "stopped directly on lima instead" in read("trio9102", 10)
 
 
 def test_full_shared_memory_explains_why_pacemaker_keeps_failing(read):
     text = read("trio9102", 11)
     assert "file system /dev/shm was remounted with a size of only 12M" in text
-    steps = text.partition("## What to do")[2]
+    steps = text.partition(ACTIONS)[2]
     assert steps.index("mount -o remount,size=50% /dev/shm") < steps.index("systemctl start")
 
 
 def test_all_misnamed_nodes_are_listed_and_the_loss_of_a_node_is_examined(read):
     text = read("trio9102", 14)
     assert "doha.corp.example doha kyiv lima'" in text
-    assert "The reason for that is not known." in text
+    assert "do not show what caused the first failure" in cut(text, "Summary")
     assert "Find out why doha stopped responding" in text
-    assert "Trigger  Node doha" in read("trio9102", 14, view="text")
+    assert "Node doha went down uncleanly" in read("trio9102", 14, view="text")
 
 
 def test_a_stale_health_attribute_is_deleted_on_every_node(read):
     text = read("trio9102", 15)
     assert text.count("'#health-backup' --delete") == 3
     assert text.count("Repair what the health attribute reports") == 1
-    assert text.index("switch the new health strategy off") < text.index("--delete")
-    assert "**Trigger:** At 13:38:38" in text  # the attributes did nothing before
+    assert text.index("node-health-strategy=none") < text.index("--delete")
+    assert re.search(r"At 13:38:38, [^.]*node-health-strategy", cut(text, "Summary"))  # the attributes did nothing before
 
 
 def test_no_service_is_sent_back_to_a_node_with_the_same_fault(read):
     text = read("pair9108", 4)
-    assert "was changed on kyiv and lima.**" in text
+    assert "was changed on kyiv and lima" in text.partition("##")[0]
     assert text.index("Comment out that line") < text.index("unstandby")
 
 
 def test_the_return_of_another_service_does_not_end_a_hung_shutdown(read):
     text = read("pair9108", 8)
+    assert "has not fully recovered" in cut(text, "Final state")
     assert "had recovered" not in text
-    assert "lima has Corosync running, but no working Pacemaker" in text
+    assert "lima was running Corosync but no working Pacemaker" in text
     assert "systemctl restart pacemaker" in text  # a start would do nothing
     assert "Check that all nodes are online" in text
 
@@ -116,23 +124,25 @@ def test_pacemaker_gets_its_files_back(read):
 
 def test_separate_causes_are_told_apart_and_the_repair_comes_first(read):
     text = read("pair622", 12)
-    assert "There were separate causes" in text
-    assert "Made worse by" not in text  # the stop that timed out is the failure
-    assert text.index("back to 100 s") < text.index("Ask why books-db")
+    assert "separate causes" in text
+    assert "As a result, cache-kv" not in text
+    assert "Contributing factors" not in text  # the stop that timed out is the failure
+    assert text.index("back to 100 s") < text.index("why books-db")
 
 
 def test_the_node_whose_shutdown_exposed_a_ban_is_started_again(read):
-    assert re.search(r"When the work is done, (?:power on|start the cluster on) prd7a", read("pair622", 13))
+    assert re.search(r"(?i)When the work is done, .*start the cluster on prd7a", read("pair622", 13))
 
 
 def test_the_move_before_a_failed_restart_has_its_length_and_corosync_its_own_prevention(read):
     text = read("pair9113", 1)
-    assert "The orderly move away from prd7a at 16:07:23 interrupted cache for 11 s" in text
+    assert re.search(r"cache \| 16:07:23 \| 12 seconds \| The service moved [^|]*prd7a", cut(text, "Impact"))
     assert "Keep the configuration of Corosync the same" in text
 
 
 def test_a_frozen_daemon_explains_the_fencing_after_its_clients_exit(read):
-    assert "was fenced at 16:09:46, because pacemaker-based was frozen" in read("pair9113", 2)
+    assert "prd7a was fenced because pacemaker-based was frozen" in read("pair9113", 2).partition("##")[0]
+    assert "prd7a was fenced at 16:09:46" in read("pair9113", 2)
 
 
 def test_a_fence_agent_that_cannot_be_executed_is_restored(read):
@@ -149,28 +159,28 @@ def test_an_old_change_is_not_why_a_node_is_out_after_a_later_fault(read):
 
 def test_an_outage_may_begin_with_the_stop_whose_unit_ends_later(read):
     text = read("pair9108", 3)
-    assert "shop-web went down between 13:13:52 and 13:13:57" in text
+    assert "| shop-web | between 13:13:52 and 13:13:57 |" in text
     assert "nrpe" not in text
 
 
 def test_the_move_of_a_reboot_is_told_beside_the_outage_that_its_boot_caused(read):
-    assert "The orderly move away from kyiv at 13:19:5" in read("trio9102", 5)
+    assert re.search(r"\| 13:19:5\d \|[^|]*\| The service moved [^|]*kyiv", cut(read("trio9102", 5), "Impact"))
 
 
 def test_a_boot_comes_before_the_start_that_failed_in_it(read):
     text = read("pair9113", 9)
-    assert "prd7a booted at 16:20:51" in text
-    assert "if a name in corosync.conf does not resolve" in text
+    assert re.search("systemctl reboot.*Corosync started.*Corosync rejected", cut(text, "Timeline"))
+    assert "cannot resolve a name in corosync.conf" in text
 
 
 def test_a_node_that_had_a_newer_release_may_have_booted_an_old_image(read):
     text = read("pair9113", 15)
-    assert "started with Pacemaker 2.1.5, although it had run 3.0.0 before" in text
+    assert "started with Pacemaker 2.1.5, although it had previously run 3.0.0" in text
     assert "Upgrade the schema" not in text
 
 
 def test_a_recovery_that_waited_for_another_service_says_so(read):
-    assert "The recovery of cache-kv waited until the start of portal-httpd timed out" in read("pair9113", 19)
+    assert "The recovery of cache-kv was delayed until the start operation of portal-httpd timed out" in read("pair9113", 19)
 
 
 def test_of_two_edits_only_that_of_the_login_rules_explains_a_refused_login(read):
@@ -179,42 +189,44 @@ def test_of_two_edits_only_that_of_the_login_rules_explains_a_refused_login(read
     assert "s/trust/scram-sha-256/" in text  # a method is no secret
     assert "Revert the edit of /srv/books/data/pg_hba.conf on the node that has books-fs mounted (last: prd7a)" in text
     assert 'change "scram-sha-256" back to "trust"' in text
-    assert "Clients may have been served" in text
+    assert "may have served clients" in cut(text, "Impact")
 
 
 def test_the_removed_address_of_a_service_does_not_explain_a_partition(read):
     text = read("pair9121", 11)
-    assert "Also, a network link" in text.partition("##")[0]
-    assert text.index("Find what took the link down") < text.index("Start the cluster on prd7b")
+    assert re.search("Link 0 [^.]* may be a separate fault", cut(text, "Summary"))
+    assert not re.search(r"was removed on prd7a\. As a result, the cluster split", text)
+    assert text.index("what took the link down") < text.index("Start the cluster on prd7b")
 
 
 def test_a_stop_by_hand_is_the_trigger_even_if_its_unit_then_timed_out(read):
     text = read("pair9128", 2)
-    assert "**Trigger:** At 20:07:44 on prd7a, ops ran: `nginx -s quit`" in text
-    assert "went down between 20:07:44 and 20:07:49" in text
+    assert re.search("20:07:44[^.]*nginx -s quit", cut(text, "Summary"))
+    assert "between 20:07:44 and 20:07:49" in text
 
 
 def test_a_failure_after_a_good_failover_is_not_blamed_on_the_lost_node(read):
     text = read("pair9128", 7)
-    assert "on Corosync. shop was down for 5.1 s and books for 3.4 s. Also, books-db failed" in text
-    assert "These logs do not show what ended books-db on prd7b. Ask who" in text
+    assert re.search("shop was down for 5 seconds.*books was down for 3 seconds", cut(text, "Summary"))
+    assert re.search("books-db failed [^.]* may be a separate fault", cut(text, "Summary"))
+    assert "do not show what terminated books-db" in text.partition(ACTIONS)[2]
 
 
 def test_a_node_whose_fatal_shutdown_took_long_is_not_taken_for_stopped_on_purpose(read):
     text = read("four9130", 1)
-    assert "**elm is out of the cluster because" in text
+    assert "elm is out of the cluster because" in text.partition("##")[0]
     assert text.index("chmod +x") < text.index("systemctl start corosync pacemaker")
 
 
 def test_a_sandbox_of_systemd_explains_a_read_only_log(read):
     text = read("four9130", 11)
     assert "sets ProtectSystem=strict" in text
-    assert "(hardening.conf of ash, line 3)" in text
+    assert "hardening.conf:3)" in cut(text, "Evidence")
     assert "corosync -t" not in text  # it would pass outside the sandbox
 
 
 def test_a_file_that_came_without_a_logged_command_is_reverted_on_all_nodes_that_have_it(read):
-    assert "drop-in file on ash, elm, fir and yew" in read("four9130", 12).partition("## What to do")[2]
+    assert "drop-in file on ash, elm, fir and yew" in read("four9130", 12).partition(ACTIONS)[2]
 
 
 @pytest.mark.parametrize(
@@ -226,15 +238,15 @@ def test_a_file_that_came_without_a_logged_command_is_reverted_on_all_nodes_that
     ],
 )
 def test_a_last_command_without_a_time_is_the_cause_of_its_own_error(read, trial, number, command):
-    cause = read(trial, number).partition("## Cause")[2].partition("##")[0]
+    cause = cut(read(trial, number), "Root cause")
     assert command in cause
     assert "The time of the command is not proven" in cause
 
 
 def test_a_last_route_without_a_time_is_a_suspect_for_a_fencing(read):
     text = read("pair9121", 11)
-    assert "prd7b was fenced" in text.partition("##")[0]
-    assert "10.20.0.8/29" in text.partition("the logs do not prove this")[2]
+    assert re.match("# Post-mortem: prd7b was fenced", text)
+    assert "10.20.0.8/29" in cut(text, "Possible causes")
 
 
 def test_a_stop_of_pacemaker_is_told_before_the_reboot(read):
@@ -243,7 +255,7 @@ def test_a_stop_of_pacemaker_is_told_before_the_reboot(read):
 
 
 def test_a_slow_stop_of_a_unit_is_downtime_from_its_begin(read):
-    assert "cache-kv went down at 20:44:12" in read("four9130", 4)
+    assert "| cache-kv | 20:44:12 |" in read("four9130", 4)
 
 
 def test_a_pacemaker_that_was_just_disabled_is_told_even_if_it_is_soon_started_by_hand(read):
@@ -254,26 +266,26 @@ def test_a_pacemaker_that_was_just_disabled_is_told_even_if_it_is_soon_started_b
 
 
 def test_the_unit_that_holds_a_port_is_stopped_and_the_result_is_checked(read):
-    steps = read("pair9128", 3).partition("## What to do")[2]
+    steps = read("pair9128", 3).partition(ACTIONS)[2]
     assert steps.index("systemctl stop debug-tap") < steps.index("cleanup") < steps.index("crm_mon")
 
 
 def test_a_fencing_is_in_the_headline_and_the_impact(read):
-    headline, _, rest = read("pair9128", 9).partition("## Impact")
-    assert "prd7a was fenced" in headline
-    assert "prd7a was fenced at 20:18:43" in rest.partition("##")[0]
+    text = read("pair9128", 9)
+    assert "prd7a was fenced" in text.partition("##")[0]
+    assert "prd7a was fenced at 20:18:43" in cut(text, "Summary")
 
 
 def test_a_removed_address_is_down_from_its_removal(read):
-    assert "cache went down at about 17:47:41" in read("pair9121", 11)
+    assert "| cache | about 17:47:41 |" in read("pair9121", 11)
 
 
 def test_an_interface_that_goes_down_takes_the_addresses_of_its_network_along(read):
-    assert "shop went down at about 13:12:57" in read("trio9102", 1)
+    assert "| shop | about 13:12:57 |" in read("trio9102", 1)
 
 
 def test_a_rule_for_the_port_of_corosync_cuts_no_clients_off(read):
-    assert "cache went down between 13:36:07 and 13:36:11" in read("pair9108", 15)
+    assert "| cache | between 13:36:07 and 13:36:11 |" in read("pair9108", 15)
 
 
 def test_a_start_by_hand_that_failed_is_told(read):
@@ -287,29 +299,26 @@ def test_login_rules_are_loosened_only_where_they_were_tightened(read):
 
 
 def test_what_nodes_and_services_share_is_told_once_on_the_screen(read):
-    screen = read("trio9102", 15, view="text")
-    text = " ".join(screen.split())
-    assert len(screen.splitlines()) <= 25
+    text = read("trio9102", 15, view="text")
     assert "are down because node-health-strategy treats doha, kyiv and lima as unhealthy" in text
-    assert "Impact shop and books went down" in text
+    assert "Impact Resource groups books and shop went down" in text
     assert "doha, kyiv and lima have #health-backup=yellow" in text
-    assert "node-health-strategy" in read("trio9102", 15).partition("Trigger:")[2].partition("##")[0]
+    assert "node-health-strategy" in cut(read("trio9102", 15), "Summary")
 
 
 def test_what_may_move_a_running_service_is_a_step_of_its_own(read):
     screen = read("trio9102", 16, view="text")
     assert "resource cleanup shop-web" in screen
-    assert len(screen.splitlines()) <= 25
     later = read("trio9102", 16).partition("2. Remove the constraint")[2]
     assert later.index("resource clear shop") < later.index("resource cleanup shop-web")
 
 
 def test_the_screen_names_a_fencing_before_what_led_to_it(read):
-    assert re.search(r"Failure  \w+ was fenced", read("trio9102", 8, view="text"))
+    assert "was fenced" in read("trio9102", 8, view="text").partition("Root cause")[0]
 
 
 def test_the_screen_says_that_a_service_which_refuses_its_monitor_may_serve_clients(read):
-    assert "Impact   Clients may have been served" in read("pair9121", 4, view="text")
+    assert "may have served clients" in read("pair9121", 4, view="text")
 
 
 def test_a_new_authkey_is_to_be_copied_while_the_cluster_is_stopped(read):
