@@ -201,6 +201,7 @@ FORMS: dict[str, Form] = {
         implied_by=WORDS,
         open=Keys("begins ends text"),
     ),
+    "report/chart/content/faults.toml": Keys(family=WORDS, code=Names(Keys("row label lasts is_reset"))),
     "report/postmortem/paste_implications.toml": Keys(implication=RECORD, effects=WORDS),
     "report/privacy/identity/free_text.toml": Keys(
         "suffixes weak_suffixes second_levels packages public technical",

@@ -481,6 +481,22 @@ class Store:
         known = self._find_witnesses(ids := [event for event in events if event is not None])
         return {one: (path, first + line - 1) for one in ids for _, path, _, line, first in known.get(one, [])[:1]}
 
+    def locate_lines(self, proofs: Sequence[int | Line]) -> list[Evidence | None]:
+        """Return the best line of each proof without its text, which would have to be unpacked."""
+        witnesses = self._find_witnesses([proof for proof in proofs if not isinstance(proof, Line)])
+        found: list[Evidence | None] = []
+        for proof in proofs:
+            if isinstance(proof, Line):
+                file = self.find_source(proof.source)
+                found.append(Evidence(file.node, file.path, file.first_line + proof.line - 1, "") if file else None)
+            else:
+                lines = (
+                    Evidence(node, path, first + line - 1, "")
+                    for _, path, node, line, first in witnesses.get(proof, ())
+                )
+                found.append(next(lines, None))
+        return found
+
     def evidence(self, proof: int | Line, node: str | None = None) -> list[Evidence]:
         """Return the log lines behind an event id (all witnesses) or a line address."""
         return self.evidences([proof], node)[0]

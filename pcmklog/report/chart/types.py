@@ -8,6 +8,8 @@ from pcmklog.report.narrative.types import Place, Prose
 
 BarKind = Literal["state", "running", "operation", "waiting", "silent", "planned", "fault", "event"]
 """A wide pale band, a line, a box, dashes, hatching, a grey band, a red box, and a tick for a single moment."""
+RowKind = Literal["service", "membership", "host", "corosync", "pacemaker", "daemon", "unit", "resource", "fencing"]
+LaneKind = Literal["service", "node", "others", "comparison"]
 
 
 class Bar(TypedDict):
@@ -27,7 +29,7 @@ class Row(TypedDict):
     """One row of a lane."""
 
     key: str  # unique in the chart; arrows refer to it
-    kind: Literal["service", "membership", "host", "corosync", "pacemaker", "daemon", "unit", "resource", "fencing"]
+    kind: RowKind
     title: Prose
     remark: str  # such as "7 daemons"
     is_fault: bool
@@ -39,7 +41,7 @@ class Row(TypedDict):
 class Lane(TypedDict):
     """A service, a node, several nodes with the same history, or a good run for comparison."""
 
-    kind: Literal["service", "node", "others", "comparison"]
+    kind: LaneKind
     node: str | None
     note: Prose  # for a comparison, which run it is
     rows: list[Row]  # the first row carries the title of the lane

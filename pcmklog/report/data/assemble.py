@@ -205,27 +205,39 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         _add_meanings(postmortem, meanings, incidents, paste)
         _add_omissions(store, readable, postmortem["not_covered"])
         postmortem["incomplete"] = _summarize_missing_input(store, has_incidents=bool(incidents))
-        postmortem["other_stops"] = [entry for own in stops for entry in describe_others(own)]
         postmortem |= {
+            "other_stops": [entry for own in stops for entry in describe_others(own)],
             "reactions": _list_reactions(store, stores, incidents, window),
             "expected": [] if incidents else _list_expected(store, stores, findings, window),
         }
         postmortem["span"] = build_span(stops, incidents, window)
-        return reword_unnamed_node(result | {"postmortem": _narrate(postmortem, store, parts, incidents, stops)})
+        narrated = _narrate(
+            postmortem,
+            {part.name: part.store for part in parts} or {None: store},
+            incidents,
+            stops,
+            has_charts=build_story is not None,
+        )
+        return reword_unnamed_node(result | {"postmortem": narrated})
 
 
 def _narrate(
     postmortem: Postmortem,
-    store: Store,
-    parts: Sequence[Cluster],
+    stores: Mapping[str | None, Store],
     incidents: Sequence[IncidentReport],
     stops: Sequence[Stops],
+    *,
+    has_charts: bool,
 ) -> Postmortem:
-    """Return the post-mortem with the narratives of its incidents."""
+    """Return the post-mortem with the narratives and the charts of its incidents."""
     if incidents:
         from pcmklog.report.narrative.build import add_narratives  # noqa: PLC0415 - only an incident needs it
 
-        add_narratives(postmortem, {part.name: part.store for part in parts} or {None: store}, incidents, stops)
+        add_narratives(postmortem, stores, incidents, stops)
+    if incidents and has_charts:
+        from pcmklog.report.chart.content.build import add_charts  # noqa: PLC0415 - a summary has no chart
+
+        add_charts(postmortem, stores, incidents)
     return postmortem
 
 

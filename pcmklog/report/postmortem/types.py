@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any, Literal, NotRequired, TypedDict
 
+from pcmklog.report.chart.types import Chart
 from pcmklog.report.narrative.types import ClusterNarrative, Narrative, Prose
 from pcmklog.report.postmortem.plan_parts import PlanStep
 
@@ -327,6 +328,7 @@ class Incident(Steps):
     timeline_left_out: int
     leads: dict[str, list[LeadRow]]  # the best of `changed`, `differs` and `new`; a list without any is missing
     narrative: NotRequired[Narrative]  # the sentences of the summary and the post-mortem
+    chart: NotRequired[Chart | None]  # null if the logs give the incident no time
     # Only with notes on the incident:
     attribution: NotRequired[str]  # which parts are the author's, and what was checked
     automatic: NotRequired[dict[str, Any]]  # the keys that notes replace, with the values of the rules

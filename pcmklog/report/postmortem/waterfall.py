@@ -47,7 +47,7 @@ class NeededUnit(NamedTuple):
     def name_step(self, sequence: SequenceRecord) -> str:
         """Return its step in a sequence."""
         if not self.layer:
-            return _name_step(sequence, self.unit)
+            return name_step(sequence, self.unit)
         layer = packaged.table("pcmklog.state.storage", "layers.toml")["layer"][self.layer]
         return str(layer.get(sequence.kind, self.layer))
 
@@ -63,7 +63,7 @@ def build_waterfall(
 
     The good sequence is one of the same node or of one of `peers`, by default of any node.
     """
-    needs = [*_list_needs(incident)]
+    needs = [*list_needs(incident)]
     marked = _find_first_fault(store, incident, faults)
     failing = _find_by_need(store, incident, needs) or marked or _find_faulty(store, incident)
     if failing is None:
@@ -109,7 +109,8 @@ def _find_first_fault(
     return min(broken, key=lambda mark: (mark[0].model.is_effect, mark[1].began))[1] if broken else None
 
 
-def _list_needs(incident: IncidentReport) -> Iterator[NeededUnit]:
+def list_needs(incident: IncidentReport) -> Iterator[NeededUnit]:
+    """Yield the units and storage layers that the causes of an incident name."""
     for claim in (*incident.cause, *incident.nearby):
         if unit := getattr(claim, "unit", ""):
             yield NeededUnit(unit, getattr(claim, "resource", ""), claim)
@@ -117,6 +118,13 @@ def _list_needs(incident: IncidentReport) -> Iterator[NeededUnit]:
             values = dict(claim.values)
             name, layer = values.get("name", ""), values.get("layer", "")
             yield NeededUnit(name, values["resource"], claim, layer, is_holder=order == "within")
+
+
+def list_unit_names(store: Store, need: NeededUnit) -> set[str]:
+    """Return the name of a unit, and the description by which an older systemd logs most of its steps."""
+    at = need.claim.at
+    changes = [] if at is None else read_unit_changes(store, need.claim.node, at, at)
+    return {need.unit, *(change.name for change in changes if change.proof in need.claim.evidence)}
 
 
 def _find_by_need(store: Store, incident: IncidentReport, needs: Sequence[NeededUnit]) -> SequenceRecord | None:
@@ -148,7 +156,7 @@ def _list_broken_needs(sequence: SequenceRecord, needs: Sequence[NeededUnit]) ->
     """Yield the orders that are shown to be broken; a unit that is only a candidate has none."""
     for need in needs:
         if need.claim.role == "cause" and need.resource:
-            unit, resource = need.name_step(sequence), _name_step(sequence, strip_instance(need.resource))
+            unit, resource = need.name_step(sequence), name_step(sequence, strip_instance(need.resource))
             resource = STACK_STEPS.get((sequence.kind, need.resource), resource)
             is_first = sequence.kind == "startup" or need.is_holder
             yield {"first": unit, "then": resource} if is_first else {"first": resource, "then": unit}
@@ -190,18 +198,12 @@ class _ColumnBuilder:
     def _list_units(self, sequence: SequenceRecord, *, is_failing: bool) -> Iterator[WaterfallStep]:
         logged = list_unit_steps(self.store, sequence) if self.needs else []
         for need in self.needs:
-            names, name, claim = self._list_names(need), need.name_step(sequence), need.claim
+            names, name, claim = list_unit_names(self.store, need), need.name_step(sequence), need.claim
             if own := [step for step in logged if step.unit in names]:
                 since = min((step.since for step in own if step.since is not None), default=None)
                 yield self._describe(own[-1]._replace(step=name, since=since))
             elif is_failing and claim.at is not None and not need.is_holder:
                 yield self._describe(HostStep(name, claim.at, next(iter(claim.evidence), None)))
-
-    def _list_names(self, need: NeededUnit) -> set[str]:
-        """Return the name of a unit, and the description by which an older systemd logs most of its steps."""
-        at = need.claim.at
-        changes = [] if at is None else read_unit_changes(self.store, need.claim.node, at, at)
-        return {need.unit, *(change.name for change in changes if change.proof in need.claim.evidence)}
 
     def _list_operations(self, sequence: SequenceRecord) -> Iterator[WaterfallStep]:
         """Yield the first start or stop of each resource, from its request to its result."""
@@ -211,7 +213,7 @@ class _ColumnBuilder:
                 self.store, OPERATIONS, sequence.node, resource, TASKS[sequence.kind], since, until
             )
             if result := next((row for row in rows if row.stage == "result" and row.result != "pending"), None):
-                step = HostStep(_name_step(sequence, resource), result.ts, result.event, rows[0].ts)
+                step = HostStep(name_step(sequence, resource), result.ts, result.event, rows[0].ts)
                 yield self._describe(step, failed=not result.ok)
 
     def _describe(self, step: HostStep, *, failed: bool = False) -> WaterfallStep:
@@ -233,7 +235,8 @@ def _select_stack_steps(row: Row, models: Sequence[StepModel], also: set[str]) -
             before = step["at"]
 
 
-def _name_step(sequence: SequenceRecord, subject: str) -> str:
+def name_step(sequence: SequenceRecord, subject: str) -> str:
+    """Return the step in which a sequence starts or stops a unit or a resource."""
     return f"{TASKS[sequence.kind]} of {subject}"
 
 

@@ -41,6 +41,11 @@ def find_host_shutdown(store: Store, node: str | None, ts: float) -> HostShutdow
     return own[place - 1] if place and ts <= own[place - 1].until else None
 
 
+def list_host_shutdowns(store: Store, node: str) -> list[HostShutdown]:
+    """Return the shutdowns of a node in order of time."""
+    return _list_shutdowns(store).get(node, [])
+
+
 @once
 def _list_shutdowns(store: Store) -> dict[str | None, list[HostShutdown]]:
     found: dict[str | None, list[HostShutdown]] = {}

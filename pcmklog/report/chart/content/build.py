@@ -1,0 +1,160 @@
+"""Build the chart of each incident from the state of the cluster and the incident's narrative."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+
+from pcmklog.database.internal_errors import contain_errors
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.report.chart.content.faults import SAME_FAULT_S, add_findings
+from pcmklog.report.chart.content.fencing import select_fencings
+from pcmklog.report.chart.content.focus import Focus, choose_focus, parse_time
+from pcmklog.report.chart.content.history import index_sequences
+from pcmklog.report.chart.content.lengths import abbreviate
+from pcmklog.report.chart.content.nodes import build_node_lanes
+from pcmklog.report.chart.content.orders import draw_broken_order, draw_comparison
+from pcmklog.report.chart.content.serialize import list_tracks, serialize_chart
+from pcmklog.report.chart.content.services import build_service_lanes, list_bands
+from pcmklog.report.chart.content.tracks import Anchor, ArrowDraft, Frame, LaneDraft, Period, Track, label
+from pcmklog.report.chart.types import Chart
+from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.prose import compose, drop_full_stop
+from pcmklog.report.narrative.types import EventLine, Prose
+from pcmklog.report.postmortem.types import Postmortem, Waterfall
+from pcmklog.rules.engine.causes import is_mismatch, list_ancestors, load_graph
+from pcmklog.store import Store
+
+MAX_BARS = 80  # in a row; the chart ends where a row would have more
+MAX_RED_ARROWS = 2
+
+
+def add_charts(postmortem: Postmortem, stores: Mapping[str | None, Store], reports: Sequence[IncidentReport]) -> None:
+    """Add the chart of each incident that has a narrative.  `stores` are those of the clusters by name."""
+    by_id = {report.incident.id: report for report in reports}
+    for incident in (*postmortem["incidents"], *postmortem["other_incidents"]):
+        if "narrative" in incident:
+            report = by_id[incident["id"]]
+            case = IncidentContext(stores[report.cluster], report)
+            with contain_errors(case.store, "the chart of an incident"), report.bind_day():
+                incident["chart"] = build_chart(case, incident["narrative"]["timeline"], incident["waterfall"])
+
+
+def build_chart(case: IncidentContext, events: Sequence[EventLine], waterfall: Waterfall | None) -> Chart | None:
+    """Return the chart of an incident; None if the logs give it no time."""
+    if (focus := choose_focus(case, events, waterfall)) is None:
+        return None
+    lanes = _build_lanes(case, focus)
+    title = _write_title(case, focus, waterfall)
+    if (until := _find_cut(lanes)) is not None and until > focus.frame.since:
+        focus, title = focus._replace(frame=Frame(focus.frame.since, until)), [*title, " (first part)"]
+        lanes = _build_lanes(case, focus)
+    frame, by_node = focus.frame, {lane.node: lane for lane in lanes if lane.node}
+    anchors = add_findings(case, by_node, focus.failed, frame)
+    failing = by_node.get(waterfall["failing"]["node"]) if waterfall else None
+    broken = draw_broken_order(case, waterfall, failing, frame) if waterfall and failing else None
+    arrows = [broken or _draw_effect(case, anchors), *_draw_fencing(case, by_node, frame)]
+    shown = [*filter(None, arrows)][:MAX_RED_ARROWS]
+    if waterfall and failing and (comparison := _compare(case, waterfall, failing, frame)):
+        lanes.append(comparison[0])
+        shown += comparison[1]
+    lanes = [
+        lane for lane in lanes if _has_bars(lane) or any(event["node"] == lane.node for event in events if lane.node)
+    ]
+    if not any(map(_has_bars, lanes)) and not (lanes := _draw_events(events, frame)):
+        return None
+    bands = list_bands(case, (claim.outage for claim in case.report.outages), frame)
+    return serialize_chart(case.store, title, frame, lanes, bands, shown)
+
+
+def _build_lanes(case: IncidentContext, focus: Focus) -> list[LaneDraft]:
+    return [*build_service_lanes(case, focus.services, focus.frame), *build_node_lanes(case, focus)]
+
+
+def _has_bars(lane: LaneDraft) -> bool:
+    return any(track.periods for track in list_tracks(lane.tracks))
+
+
+def _find_cut(lanes: Sequence[LaneDraft]) -> float | None:
+    """Return when the first row becomes too full to be read."""
+    tracks = list_tracks(track for lane in lanes for track in lane.tracks)
+    return min((track.periods[MAX_BARS].began for track in tracks if len(track.periods) > MAX_BARS), default=None)
+
+
+def _draw_events(events: Sequence[EventLine], frame: Frame) -> list[LaneDraft]:
+    """Return a lane with the events of the timeline, for an incident of which the state shows nothing."""
+    dated = ((parse_time(event["at"]), event) for event in events)
+    periods = [
+        Period("event", at, at, [drop_full_stop(event["text"])], event["line"], event["node"])
+        for at, event in dated
+        if frame.overlaps(at, at)
+    ]
+    return [LaneDraft("others", None, [Track("membership", ["Cluster"], periods)])] if periods else []
+
+
+def _compare(
+    case: IncidentContext, waterfall: Waterfall, failing: LaneDraft, frame: Frame
+) -> tuple[LaneDraft, list[ArrowDraft]] | None:
+    """Return a good run, if that helps.  It does not if the chart has it already, next to a mismatched one."""
+    good = waterfall["good"]
+    if good is None or not waterfall.get("is_first_fault"):
+        return None
+    began = parse_time(good["began"])
+    is_shown = any(is_mismatch(one) and good["node"] in one.nodes for one in case.report.findings)
+    is_comparable = waterfall["failing"]["kind"] == "startup" or bool(waterfall["broken"])
+    if not is_comparable or (is_shown and frame.overlaps(began, began)):
+        return None
+    return draw_comparison(case, waterfall, failing, frame)
+
+
+def _draw_effect(case: IncidentContext, anchors: Mapping[str, Anchor]) -> ArrowDraft | None:
+    """Return an arrow from the first fault to the loss of a node that it led to, or else to the gravest finding."""
+    first = next((finding for finding in case.path if finding.id in anchors), None)
+    if first is None:
+        return None
+    by_id = {finding.id: finding for finding in case.report.findings}
+    source = anchors[first.id]
+    effects = (*case.select_findings(load_graph().node_losses), *reversed(case.path))
+    for effect in (one for one in effects if one.id in anchors and first in list_ancestors(one, by_id)):
+        target = anchors[effect.id]
+        if target.track is not source.track and target.at - source.at > SAME_FAULT_S:
+            return ArrowDraft(source, target, label(f"{abbreviate(target.at - source.at)} later"))
+    return None
+
+
+def _draw_fencing(case: IncidentContext, lanes: Mapping[str, LaneDraft], frame: Frame) -> Iterator[ArrowDraft]:
+    """Yield an arrow from each fencing operation of the incident to the node that it hit."""
+    for row in select_fencings(case.store, frame):
+        target = lanes.get(row.target)
+        if (
+            target
+            and row.outcome == "succeeded"
+            and row.ended
+            and row.ended <= frame.until
+            and row.target in case.fenced
+        ):
+            tracks = (lane.find_track("fencing", row.target) for lane in lanes.values() if lane is not target)
+            hits = (one for one in tracks if one and any(period.ended == row.ended for period in one.periods))
+            if source := next(hits, None):
+                yield ArrowDraft(Anchor(source, row.ended), Anchor(target.tracks[0], row.ended))
+
+
+def _write_title(case: IncidentContext, focus: Focus, waterfall: Waterfall | None) -> Prose:
+    mismatch = next((finding for finding in case.report.findings if is_mismatch(finding)), None)
+    startups = [
+        node
+        for node in focus.failed
+        if any(one.kind == "startup" for one in index_sequences(case.store).select(node, focus.frame))
+    ]
+    if mismatch and startups[1:]:
+        return compose("Startups of `<nodes>`", nodes=startups)
+    if case.fenced:
+        is_failure = case.first_failure not in case.fencings and case.first_failure.node in case.fenced
+        return compose(f"{'Failure and fencing' if is_failure else 'Fencing'} of `<nodes>`", nodes=case.fenced)
+    if waterfall:
+        failing = waterfall["failing"]
+        kinds = [*dict.fromkeys(one.kind for one in index_sequences(case.store).select(failing["node"], focus.frame))]
+        return compose(f"{' and '.join(kinds or [failing['kind']]).capitalize()} of `<node>`", node=failing["node"])
+    first = case.first_failure
+    if first.operation and first.resources and first.node:
+        return compose("Failure of `<names>` on `<node>`", names=first.resources, node=first.node)
+    return ["Services and nodes during the incident" if focus.services else "Nodes during the incident"]

@@ -1,0 +1,209 @@
+"""The rows of Corosync and Pacemaker on a node, and those of single daemons."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+from math import inf
+from typing import NamedTuple
+
+from pcmklog.database.rows import coalesce, group_rows
+from pcmklog.parsers.daemons import get_family
+from pcmklog.report.chart.content.history import SpanIndex, find_logged, index_sequences, list_logged
+from pcmklog.report.chart.content.lengths import abbreviate
+from pcmklog.report.chart.content.tracks import (
+    Frame,
+    Period,
+    Track,
+    group_alike,
+    intersect_periods,
+    label,
+    merge_tracks,
+    name_all,
+    stack_periods,
+)
+from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRunRow, read_runs
+from pcmklog.state.sequences.record import SLACK_S, SequenceRecord
+from pcmklog.store import Store, once
+
+MEMBERSHIP_ROLES = {MESSAGING: "Corosync", "heartbeat": "Heartbeat"}
+MAIN_ROLES = (MCP, "controller", "remote")  # Pacemaker runs while one of these does
+FAULTS = ("killed", "exited", "failed", "refused")
+MAX_ROWS = 3  # of daemons that ended in an unusual way
+MAX_DEPTH = 4
+JOINED, STOPPED = "joined", "Pacemaker stopped"  # steps
+
+
+class _Life(NamedTuple):
+    """A run of a daemon, with the time for which the logs show it."""
+
+    run: DaemonRunRow
+    since: float
+    until: float
+
+
+def build_daemon_tracks(store: Store, node: str, frame: Frame) -> list[Track]:
+    """Return the rows of the membership layer and of Pacemaker, and of the daemons that ended unexpectedly."""
+    lives = _index_lives(store).select(node, frame)
+    tracks = []
+    for role, title in MEMBERSHIP_ROLES.items():
+        own = [life for life in lives if life.run.role == role]
+        if periods := _stack_lives(store, node, own, frame):
+            tracks.append(Track("corosync", [title], periods, tuple({life.run.daemon: None for life in own})))
+    others = [life for life in lives if life.run.role not in MEMBERSHIP_ROLES]
+    tree = _build_tree(store, node, others, frame)
+    of_pacemaker = [track for track in tree if get_family(track.names[0]) == "pacemaker"]
+    if of_pacemaker:
+        periods = _draw_pacemaker(store, node, others, frame)
+        count = f"{len(of_pacemaker)} daemons" if of_pacemaker[1:] else ""
+        tracks.append(Track("pacemaker", ["Pacemaker"], periods, ("pacemakerd",), count, details=of_pacemaker))
+    elif tracks:
+        tracks[0].details = tree
+    return [*tracks, *_select_unusual(tree, frame, has_parent=bool(of_pacemaker))]
+
+
+@once
+def _index_lives(store: Store) -> SpanIndex[_Life]:
+    lives = []
+    runs = (run for run in read_runs(store) if run.how != "unknown" and _find_first_time(run) is not None)
+    for own in group_rows(runs, "node", "daemon").values():
+        own.sort(key=_find_first_time)
+        previous_end = -inf
+        for place, run in enumerate(own):
+            first = _find_first_time(run)
+            since = (
+                min(max(find_logged(store, run.node, first).since, previous_end), first) if run.began is None else first
+            )
+            until = (
+                coalesce(run.ended, run.last, first)
+                if run.how != "running"
+                else _find_open_end(store, run, own[place + 1 : place + 2])
+            )
+            lives.append(_Life(run, first if run.how == "refused" else since, max(until, since)))
+            previous_end = previous_end if run.how == "refused" else until
+    return SpanIndex(lives, lambda life: (life.run.node, life.since, life.until))
+
+
+def _find_first_time(run: DaemonRunRow) -> float:
+    return coalesce(run.began, run.ready, run.stopping, run.last, run.ended)  # type: ignore[no-any-return]
+
+
+def _find_open_end(store: Store, run: DaemonRunRow, following: Sequence[DaemonRunRow]) -> float:
+    """Return until when a daemon ran whose end is not logged.  If another run follows, its end is missing."""
+    last: float = coalesce(run.last, _find_first_time(run))
+    if any(other.how != "refused" for other in following):
+        return last
+    return find_logged(store, run.node, last).until
+
+
+def _stack_lives(store: Store, node: str, lives: Sequence[_Life], frame: Frame) -> list[Period]:
+    phases = (period for life in lives for period in _list_phases(life))
+    return stack_periods(frame, _list_running(store, node, lives), phases, _list_ends(lives))
+
+
+def _list_running(store: Store, node: str, lives: Iterable[_Life]) -> Iterator[Period]:
+    for run, since, until in lives:
+        if run.how != "refused":
+            proof = coalesce(run.began_event, run.last_event, run.ended_event)
+            period = Period("running", since, until, label("Running"), proof, node)
+            yield from intersect_periods([period], list_logged(store, node))
+
+
+def _list_phases(life: _Life) -> Iterator[Period]:
+    """Yield the start and the stop of a daemon."""
+    run = life.run
+    if run.began is not None and run.how != "refused":
+        kind = "event" if run.ready is None else "operation"
+        labels = label("Started" if run.ready is None else "Start")
+        yield Period(kind, run.began, max(coalesce(run.ready, run.began), run.began), labels, run.began_event, run.node)
+    if run.how == "stopped":
+        began = min(coalesce(run.stopping, life.until), life.until)
+        kind, labels = ("event", label("Stopped")) if run.stopping is None else ("operation", label("Stop"))
+        yield Period(
+            kind, began, life.until, labels, coalesce(run.stopping_event, run.ended_event, run.last_event), run.node
+        )
+    elif run.stopping is not None:
+        yield Period(
+            "waiting", run.stopping, life.until, label("Asked to stop", "Stopping"), run.stopping_event, run.node
+        )
+
+
+def _list_ends(lives: Iterable[_Life]) -> Iterator[Period]:
+    for run, _, until in lives:
+        if run.how in FAULTS:
+            proof = coalesce(run.refused_event, run.ended_event, run.last_event)
+            yield Period("event", until, until, label(*_word_end(run)), proof, run.node, is_fault=True)
+
+
+def _word_end(run: DaemonRunRow) -> tuple[str, ...]:
+    if run.how == "killed":
+        return (f"Killed by signal {run.signal}", "Killed") if run.signal else ("Terminated unexpectedly", "Terminated")
+    if run.how == "exited":
+        return (f"Exited with status {run.status}", "Exited") if run.status else ("Exited",)
+    return ("Start refused", "Refused") if run.how == "refused" else ("Start failed", "Failed")
+
+
+def _build_tree(store: Store, node: str, lives: Sequence[_Life], frame: Frame) -> list[Track]:
+    """Return a row for each daemon, below that of the daemon that forked it."""
+    names = {life.run.id: life.run.daemon for life in lives}
+    by_name: dict[str, list[_Life]] = {}
+    for life in lives:
+        by_name.setdefault(life.run.daemon, []).append(life)
+    children: dict[str, list[str]] = {}
+    for name, own in by_name.items():
+        parents = (names[life.run.parent] for life in own if life.run.parent in names)
+        children.setdefault(next((parent for parent in parents if parent != name), ""), []).append(name)
+
+    def descend(parent: str, depth: int) -> Iterator[Track]:
+        for name in children.get(parent, ()) if depth <= MAX_DEPTH else ():
+            if periods := _stack_lives(store, node, by_name[name], frame):
+                yield Track("daemon", name_all([name]), periods, (name,), depth=depth)
+            yield from descend(name, depth + 1)
+
+    return [*descend("", 0)]
+
+
+def _select_unusual(tree: Sequence[Track], frame: Frame, *, has_parent: bool) -> list[Track]:
+    """Return the rows of the daemons that failed.  The row of Pacemaker shows a failure of their parent."""
+    failed = (track for track in tree if any(period.shows_fault for period in track.periods))
+    shown = (replace(track, depth=0) for track in failed if not (has_parent and track.names == ("pacemakerd",)))
+    groups = sorted(group_alike(shown), key=lambda group: min(one.began for one in group[0].periods if one.shows_fault))
+    merged = [merge_tracks(group, frame) for group in groups[:MAX_ROWS]]
+    for track in (track for track in merged if track.names[1:]):
+        track.title = name_all([name.removeprefix("pacemaker-") for name in track.names])
+    return merged
+
+
+def _draw_pacemaker(store: Store, node: str, lives: Sequence[_Life], frame: Frame) -> list[Period]:
+    own = [life for life in lives if get_family(life.run.daemon) == "pacemaker"]
+    main = [life for life in own if life.run.role in MAIN_ROLES] or own
+    running = stack_periods(frame, _list_running(store, node, main))
+    sequences = (one for one in index_sequences(store).select(node, frame) if one.has_pacemaker)
+    phases = (_draw_startup(one) if one.kind == "startup" else _draw_shutdown(one) for one in sequences)
+    ends = _list_ends(life for life in own if life.run.role == MCP)
+    return stack_periods(frame, running, phases, ends)
+
+
+def _draw_startup(startup: SequenceRecord) -> Period:
+    own = [step for step in startup.steps if get_family(step.daemon) == "pacemaker"]
+    first = next(iter(own or startup.steps), None)
+    began, joined = first.ts if first else startup.began, startup.find_step(JOINED)
+    period = Period("operation", began, max(startup.ended, began), label("Start"), first and first.event, startup.node)
+    if joined and joined.ts >= began:
+        return period._replace(ended=joined.ts, labels=label("Start and join", "Start"))
+    if startup.outcome == "incomplete" and period.ended - began > SLACK_S:
+        texts = f"Did not join for {abbreviate(period.ended - began)}", "Did not join"
+        return period._replace(kind="waiting", labels=label(*texts), is_fault=True)
+    return period if startup.outcome == "complete" else period._replace(labels=label("Starting"))
+
+
+def _draw_shutdown(shutdown: SequenceRecord) -> Period:
+    own = [step for step in shutdown.steps if get_family(step.daemon) == "pacemaker"]
+    first = next(iter(own or shutdown.steps), None)
+    began = min(first.ts, shutdown.ended) if first else shutdown.began
+    period = Period("operation", began, shutdown.ended, label("Stop"), first and first.event, shutdown.node)
+    if stopped := shutdown.find_step(STOPPED):
+        return period._replace(ended=max(stopped.ts, began))
+    if shutdown.outcome == "complete":
+        return period
+    return period._replace(kind="waiting", labels=label("Shutdown not finished", "Stopping"))

@@ -1,0 +1,107 @@
+"""Add the findings of an incident to the rows that do not show them yet, by the entries of `faults.toml`."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+from functools import cache
+from typing import NamedTuple, cast
+
+from pcmklog import packaged
+from pcmklog.model import GRAVE, Finding
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.report.chart.content.lengths import abbreviate
+from pcmklog.report.chart.content.tracks import Anchor, Frame, LaneDraft, Period, Track, label, stack_periods
+from pcmklog.report.chart.types import RowKind
+from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.findings import word_row
+from pcmklog.report.narrative.lengths import count_seconds
+from pcmklog.report.narrative.prose import drop_full_stop, locate
+
+MAX_FINDINGS = 12
+SAME_FAULT_S = 1.5
+TITLES: dict[RowKind, str] = {"host": "Host", "corosync": "Corosync", "pacemaker": "Pacemaker"}
+ORDER = ("membership", "host", "corosync", "pacemaker", "daemon", "unit", "resource", "fencing")
+"""The order of the rows of a node."""
+
+
+class Placement(NamedTuple):
+    """An entry of `faults.toml`."""
+
+    row: str
+    label: str = ""
+    lasts: bool = False
+    is_reset: bool = False
+
+
+@cache
+def _find_placement(code: str) -> Placement:
+    table = packaged.table("pcmklog.report.chart.content", "faults.toml")
+    if code in table["code"]:
+        return Placement(**table["code"][code])
+    return Placement(table["family"].get(code[:3], "host"))
+
+
+def list_resets(case: IncidentContext, node: str) -> Iterator[Period]:
+    """Yield the times from the last message of a host that went down uncleanly to its boot."""
+    for finding in case.report.findings:
+        if finding.node == node and _find_placement(finding.code).is_reset and finding.at and finding.until:
+            yield Period("silent", finding.at, finding.until, label("No log messages"), None, node)
+
+
+def add_findings(
+    case: IncidentContext, lanes: Mapping[str, LaneDraft], failed: Collection[str], frame: Frame
+) -> dict[str, Anchor]:
+    """Add the findings to the lanes of their nodes, and return where each is shown, by its id."""
+    report = case.report
+    causes = {name for finding in report.findings for name in finding.caused_by}
+    others = (one for one in report.findings if one.node in failed and (one.severity in GRAVE or one.id in causes))
+    chosen = {finding.id: finding for finding in (*case.path, *report.main_facts, *others) if finding.at is not None}
+    anchors = {}
+    for finding in [*chosen.values()][:MAX_FINDINGS]:
+        placement = _find_placement(finding.code)
+        is_implied = placement.is_reset and finding.node in case.fenced and finding not in case.path
+        if placement.row != "none" and not is_implied and (anchor := _add_finding(case, finding, lanes, frame)):
+            anchors[finding.id] = anchor
+    return anchors
+
+
+def _add_finding(
+    case: IncidentContext, finding: Finding, lanes: Mapping[str, LaneDraft], frame: Frame
+) -> Anchor | None:
+    at, line = case.locate_event(finding)
+    node = finding.node or (line.node if line else None) or next(iter(finding.nodes), "")
+    placement = _find_placement(finding.code)
+    lasts = placement.lasts and finding.at is not None and finding.until is not None and finding.until > finding.at
+    began, ended = (finding.at, finding.until) if lasts else (at, at)
+    if node not in lanes or began is None or ended is None or not frame.overlaps(began, ended):
+        return None
+    track = _choose_track(lanes[node], finding, cast("RowKind", placement.row), began)
+    if track is None:
+        return None
+    if not lasts and (shown := track.find_fault(began, SAME_FAULT_S)) and (finding.operation or _is_near(shown, began)):
+        return Anchor(track, min(max(began, shown.began), shown.ended))
+    labels = [drop_full_stop(word_row(finding, node)), *([[placement.label]] if placement.label else [])]
+    if lasts:
+        labels[0] = [f"{placement.label} for {abbreviate(count_seconds(began, ended))}"]
+    period = Period(
+        "waiting" if lasts else "event", began, ended, labels, locate(line) if line else None, node, is_fault=True
+    )
+    track.periods = stack_periods(frame, track.periods, [period])
+    return Anchor(track, max(began, frame.since))
+
+
+def _is_near(period: Period, at: float) -> bool:
+    return min(abs(period.began - at), abs(period.ended - at)) <= SAME_FAULT_S
+
+
+def _choose_track(lane: LaneDraft, finding: Finding, kind: RowKind, at: float) -> Track | None:
+    """Return the row of the finding's resource or daemon, or else that of a kind, which is added if necessary."""
+    names = [*map(strip_instance, finding.resources)] or [finding.daemon]
+    if own := next((track for track in lane.tracks[1:] if not set(names).isdisjoint(track.names)), None):
+        return own
+    if finding.daemon and any(one.kind == "daemon" and one.find_fault(at, SAME_FAULT_S) for one in lane.tracks):
+        return None
+    if (track := lane.find_track(kind)) is None:
+        lane.tracks.append(track := Track(kind, [TITLES[kind]], []))
+        lane.tracks.sort(key=lambda one: ORDER.index(one.kind))
+    return track

@@ -1,0 +1,188 @@
+"""Choose the time range, the nodes and the services that the chart of an incident shows."""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections.abc import Iterable, Iterator, Sequence
+from datetime import datetime
+from typing import NamedTuple
+
+from pcmklog.database.rows import coalesce, group_rows
+from pcmklog.incidents.impact import get_time_of_effect
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.report.chart.content.history import find_extent, index_sequences
+from pcmklog.report.chart.content.resources import Subject, index_outages, list_running
+from pcmklog.report.chart.content.services import find_begin
+from pcmklog.report.chart.content.tracks import Frame
+from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.types import EventLine
+from pcmklog.report.postmortem.types import Waterfall
+from pcmklog.rules.engine.causes import is_mismatch
+from pcmklog.state.resources.tables import NO_SERVICES, index_services, list_runs
+from pcmklog.state.sequences.record import list_sequences
+from pcmklog.store import Store, once
+
+NEAR_S = 120.0  # an event so near to the incident is always drawn
+MAX_CHANGES_BETWEEN = 6  # of the cluster's state; with more, a distant event would squash the incident
+MARGIN, MIN_MARGIN_S, MAX_MARGIN_S = 0.07, 3.0, 600.0
+MAX_FAILED_NODES = 2  # that show their host and their daemons
+MAX_RESOURCES = 8
+MAX_BYSTANDERS = 6  # services that are drawn although the incident does not name them
+MAX_SEARCHED = 200  # services among which those are sought
+
+
+class Focus(NamedTuple):
+    """What a chart is about.  The `nodes` are those involved, the most important first, and begin with the `failed`."""
+
+    frame: Frame
+    failed: list[str]
+    nodes: list[str]
+    services: list[Subject]
+    resources: list[Subject]
+
+
+def parse_time(iso: str) -> float:
+    """Return a time of the report in seconds."""
+    return datetime.fromisoformat(iso).timestamp()
+
+
+def choose_focus(case: IncidentContext, events: Sequence[EventLine], waterfall: Waterfall | None) -> Focus | None:
+    """Return what the chart shows; None if the incident has no time."""
+    failed = _list_failed_nodes(case, waterfall)
+    if (frame := _choose_frame(case, events, waterfall, failed)) is None:
+        return None
+    outages = [claim.outage for claim in case.report.outages]
+    named = (
+        *failed,
+        *(node for outage in outages for node in (outage.source, outage.destination)),
+        *(event["node"] for event in events),
+        *case.report.incident.nodes,
+    )
+    services = _list_services(case, frame, failed)
+    return Focus(frame, failed[:MAX_FAILED_NODES], _drop_repeats(named), services, _list_resources(case, services))
+
+
+def _drop_repeats(names: Iterable[str | None]) -> list[str]:
+    return [*dict.fromkeys(name for name in names if name)]
+
+
+def _list_failed_nodes(case: IncidentContext, waterfall: Waterfall | None) -> list[str]:
+    report = case.report
+    mismatched = (node for finding in report.findings if is_mismatch(finding) for node in finding.nodes)
+    lost = (absence.node for absence in report.incident.absences if not absence.is_planned)
+    failing = waterfall["failing"]["node"] if waterfall else None
+    failed = _drop_repeats((failing, *mismatched, *(finding.node for finding in case.path), *case.fenced, *lost))
+    return failed or _drop_repeats((*report.root.nodes, *report.incident.nodes))[:1]
+
+
+def _choose_frame(
+    case: IncidentContext, events: Sequence[EventLine], waterfall: Waterfall | None, failed: Sequence[str]
+) -> Frame | None:
+    further = [*(parse_time(event["at"]) for event in events), *_list_sequence_times(case, waterfall)]
+    times = [*_list_core_times(case)] or further or _list_last_startup(case.store, failed)
+    if not times:
+        return None
+    frame = Frame(min(times), max(times))
+    for at in sorted(further, key=lambda at: max(frame.since - at, at - frame.until)):
+        frame = _extend(case.store, frame, at)
+    for node in failed[:MAX_FAILED_NODES]:  # a startup or shutdown is not cut in half
+        for sequence in index_sequences(case.store).select(node, Frame(frame.since, frame.since)):
+            frame = _extend(case.store, frame, sequence.began)
+    margin = min(max((frame.until - frame.since) * MARGIN, MIN_MARGIN_S), MAX_MARGIN_S)
+    extent = find_extent(case.store)
+    since = max(frame.since - margin, min(extent.since, frame.since) - MIN_MARGIN_S / 3)
+    return Frame(since, min(frame.until + margin, max(extent.until, frame.until) + MIN_MARGIN_S / 3))
+
+
+def _list_core_times(case: IncidentContext) -> Iterator[float]:
+    """Yield the times that the chart has to include."""
+    report = case.report
+    headline = report.headline.finding
+    yield from filter(None, (headline.at, get_time_of_effect(headline)))
+    for outage in (claim.outage for claim in report.outages):
+        yield from (find_begin(outage), coalesce(outage.ended, outage.latest))
+
+
+def _list_sequence_times(case: IncidentContext, waterfall: Waterfall | None) -> Iterator[float]:
+    """Yield further times that the chart includes if they are not far away."""
+    report = case.report
+    yield from filter(None, (report.incident.began, report.incident.ended, report.headline.finding.until))
+    if any(case.is_still_down(claim.outage) for claim in report.outages) and case.logs_end:
+        yield case.logs_end
+    if waterfall:
+        broken = {name for order in waterfall["broken"] for name in (order["first"], order["then"])}
+        steps = (step for step in waterfall["failing"]["steps"] if step["step"] in broken or step["failed"])
+        yield from map(parse_time, (waterfall["failing"]["began"], *(step["at"] for step in steps)))
+    for finding in (one for one in report.findings if is_mismatch(one) and one.at is not None):
+        for node in finding.nodes[:MAX_FAILED_NODES]:
+            yield from _list_last_startup(case.store, [node], finding.at)
+
+
+def _list_last_startup(store: Store, nodes: Sequence[str], before: float | None = None) -> list[float]:
+    """Return when the last startup of some nodes began and ended."""
+    startups = (one for one in reversed(list_sequences(store)) if one.kind == "startup" and one.node in nodes)
+    startup = next((one for one in startups if before is None or one.began <= before), None)
+    return [startup.began, startup.ended] if startup else []
+
+
+def _extend(store: Store, frame: Frame, at: float) -> Frame:
+    """Return a frame that includes a time, unless much has happened in between."""
+    since, until = (at, frame.since) if at < frame.since else (frame.until, at)
+    changes = _list_changes(store)
+    between = bisect_left(changes, until - NEAR_S / 2) - bisect_right(changes, since + NEAR_S / 2)
+    if until - since > NEAR_S and between > MAX_CHANGES_BETWEEN:
+        return frame
+    return Frame(min(frame.since, at), max(frame.until, at))
+
+
+@once
+def _list_changes(store: Store) -> list[int]:
+    """Return the seconds in which a resource started or stopped, or a node did."""
+    times = [
+        *(at for run in list_runs(store) for at in (run.since, run.until)),
+        *(one.began for one in list_sequences(store)),
+    ]
+    return sorted({int(at) for at in times if at is not None})
+
+
+@once
+def _map_services(store: Store) -> dict[str, Subject]:
+    """Return the service of each resource: its group, or else itself."""
+    rows = [row for row in index_services(store).values() if row.form not in NO_SERVICES]
+    groups = {parent: tuple(row.resource for row in own) for parent, own in group_rows(rows, "parent").items()}
+    return {
+        row.resource: Subject(row.parent, groups[row.parent])
+        if row.parent and groups[row.parent][1:]
+        else Subject(row.resource, (row.resource,))
+        for row in rows
+    }
+
+
+def _list_failed_resources(case: IncidentContext) -> list[str]:
+    findings = (*case.path, *(one for one in case.report.findings if one.operation and one.severity != "info"))
+    return _drop_repeats(strip_instance(name) for finding in findings for name in finding.resources)
+
+
+def _list_services(case: IncidentContext, frame: Frame, failed: Sequence[str]) -> list[Subject]:
+    """Return the services that were down.  Without any, others show whether the incident affected them."""
+    known = _map_services(case.store)
+    claims = (*case.main_outages, *case.report.outages)
+    names = [name for claim in claims for name in claim.outage.resources] or _list_failed_resources(case)
+    if services := [*dict.fromkeys(known[name] for name in names if name in known)]:
+        return services
+    every = [*dict.fromkeys(known.values())][:MAX_SEARCHED]
+
+    def rank(service: Subject) -> tuple[bool, bool]:
+        was_down = any(index_outages(case.store).select(name, frame) for name in service.resources)
+        return not was_down, not any(
+            list_running(case.store, node, service.resources[:1], frame) for node in failed[:1]
+        )
+
+    return sorted(every, key=rank)[:MAX_BYSTANDERS]
+
+
+def _list_resources(case: IncidentContext, services: Sequence[Subject]) -> list[Subject]:
+    """Return the resources that failed, and the other services that were down."""
+    failed = _list_failed_resources(case)
+    others = [one for one in services if case.report.outages and set(failed).isdisjoint(one.resources)]
+    return [*(Subject(name, (name,)) for name in failed), *others][:MAX_RESOURCES]

@@ -1,0 +1,66 @@
+"""Look up the parts of the state that lie in a time range, so that a chart costs no more than what it shows."""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections import defaultdict
+from collections.abc import Callable, Hashable, Iterable
+from itertools import accumulate
+from math import inf
+from typing import Generic, TypeVar
+
+from pcmklog.report.chart.content.tracks import Frame
+from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.sequences.record import SequenceRecord, list_sequences
+from pcmklog.store import Store, once
+
+Item = TypeVar("Item")
+
+
+class SpanIndex(Generic[Item]):
+    """Items by a key and by the time range that they last."""
+
+    def __init__(self, items: Iterable[Item], locate: Callable[[Item], tuple[Hashable, float, float]]) -> None:
+        self._spans: dict[Hashable, list[tuple[float, float, Item]]] = defaultdict(list)
+        for item in items:
+            key, began, ended = locate(item)
+            self._spans[key].append((began, ended, item))
+        for spans in self._spans.values():
+            spans.sort(key=lambda span: span[0])
+        self._reach = {key: [*accumulate((span[1] for span in spans), max)] for key, spans in self._spans.items()}
+
+    def select(self, key: Hashable, frame: Frame) -> list[Item]:
+        """Return the items of a key that reach into a frame, in the order of their beginnings."""
+        if key not in self._reach:
+            return []
+        spans = self._spans[key]
+        first, end = (
+            bisect_left(self._reach[key], frame.since),
+            bisect_right(spans, frame.until, key=lambda one: one[0]),
+        )
+        return [item for _, ended, item in spans[first:end] if ended >= frame.since]
+
+
+@once
+def index_sequences(store: Store) -> SpanIndex[SequenceRecord]:
+    """Return the startups and shutdowns by node."""
+    return SpanIndex(list_sequences(store), lambda one: (one.node, one.began, one.ended))
+
+
+def list_logged(store: Store, node: str) -> list[Frame]:
+    """Return the time ranges that the logs of a node cover."""
+    return [Frame(*span) for span in find_coverage(store).spans.get(node, ())]
+
+
+def find_logged(store: Store, node: str, at: float) -> Frame:
+    """Return the time range around a moment that the logs of a node cover; without any, only that moment."""
+    return next((span for span in list_logged(store, node) if span.overlaps(at, at)), Frame(at, at))
+
+
+@once
+def find_extent(store: Store) -> Frame:
+    """Return the time from the first line of all logs to the last."""
+    coverage = find_coverage(store)
+    spans = [span for own in coverage.spans.values() for span in own]
+    end = coverage.find_end()
+    return Frame(min((span[0] for span in spans), default=-inf), inf if end is None else end)

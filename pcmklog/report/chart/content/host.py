@@ -1,0 +1,124 @@
+"""The row of a host: its shutdowns and boots, and the times without log messages."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from math import inf
+from typing import NamedTuple
+
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import make_row
+from pcmklog.database.stamps import load_event_times
+from pcmklog.report.chart.content.history import find_extent, index_sequences, list_logged
+from pcmklog.report.chart.content.tracks import Frame, Period, Proof, Track, label, stack_periods
+from pcmklog.state.host.boots.boot_spans import SLACK_S, list_boot_spans
+from pcmklog.state.host.boots.shutdowns import MAX_SHUTDOWN_S, HostShutdown, list_host_shutdowns
+from pcmklog.store import Store, once
+
+LONGEST_BOOT_S = 900.0
+SAME_BOOT_S = 30.0  # by which two signs of one boot may differ
+LAST_EVENT = "select max(id) as id from event where node = ? and ts = ?"
+
+
+class _Boot(NamedTuple):
+    """A boot; `ended` is None unless systemd logged that it had finished."""
+
+    began: float
+    ended: float | None
+    proof: Proof
+
+
+def build_host_track(store: Store, node: str, frame: Frame, resets: list[Period]) -> Track:
+    """Return the row of a host.  `resets` are the times from its last message to a boot that findings show."""
+    boots = _list_boots(store, node, frame)
+    shutdowns = [one for one in list_host_shutdowns(store, node) if frame.overlaps(one.began, one.until)]
+    running = (Period("running", *span, label("Running"), None, node) for span in list_logged(store, node))
+    silences = [*(_find_silence(store, node, boot.began) for boot in boots)]
+    periods = stack_periods(
+        frame,
+        [_make_silence(node, *find_extent(store))],
+        running,
+        (
+            one
+            for one in silences
+            if one and not any(reset.began <= one.ended <= reset.ended + SAME_BOOT_S for reset in resets)
+        ),
+        resets,
+        (period for shutdown in shutdowns for period in _draw_shutdown(store, shutdown, boots)),
+        (_draw_boot(node, boot) for boot in boots),
+    )
+    return Track("host", ["Host"], [_add_proof(store, node, period) for period in periods])
+
+
+def _make_silence(node: str, began: float, ended: float) -> Period:
+    return Period("silent", began, ended, label("No log messages"), None, node)
+
+
+def _add_proof(store: Store, node: str, period: Period) -> Period:
+    """Return a period that cites the last line in or before it, if it has no other line."""
+    if period.proof is not None:
+        return period
+    times = load_event_times(store)[node]
+    at = times.last(before=(period.ended if period.kind == "running" else period.began) + 0.0005) or times.first()
+    row = store.one(LAST_EVENT, node, at) if at is not None else None
+    return period._replace(proof=row.id if row else None)
+
+
+@once
+def _index_boots(store: Store) -> TimeIndex:
+    return TimeIndex(make_row(id=row.event, node=row.node, ts=row.ts) for row in store.table("boot"))
+
+
+def _list_boots(store: Store, node: str, frame: Frame) -> list[_Boot]:
+    """Return the boots in a frame and the next one, each once although the kernel and systemd may both log it."""
+    rows = _index_boots(store).between([node], frame.since - LONGEST_BOOT_S, frame.until)
+    rows += filter(None, [_index_boots(store).after(node, frame.until)])
+    signs = [_Boot(row.ts, None, row.id) for row in rows]
+    signs += (
+        _Boot(span.began + SLACK_S, span.ended, span.event) if span.is_exact else _Boot(span.began, None, span.event)
+        for span in list_boot_spans(store, node, frame.since - LONGEST_BOOT_S, frame.until + LONGEST_BOOT_S)
+    )
+    boots: list[_Boot] = []
+    for sign in sorted(signs, key=lambda one: one.began):
+        if boots and _is_same_boot(store, node, boots[-1], sign):
+            boots[-1] = boots[-1]._replace(ended=boots[-1].ended or sign.ended)
+        else:
+            boots.append(sign)
+    return [boot for boot in boots if not _spans_shutdown(store, node, boot)]
+
+
+def _is_same_boot(store: Store, node: str, boot: _Boot, sign: _Boot) -> bool:
+    if boot.ended is not None:
+        return sign.began <= boot.ended
+    has_run_since = bool(index_sequences(store).select(node, Frame(boot.began + SLACK_S, sign.began - SLACK_S)))
+    return sign.began - boot.began <= SAME_BOOT_S and not has_run_since
+
+
+def _spans_shutdown(store: Store, node: str, boot: _Boot) -> bool:
+    """Return whether the duration that systemd logged cannot be that of this boot, as in a container."""
+    if boot.ended is None:
+        return False
+    return any(
+        one.began < boot.began + SLACK_S < one.until - SAME_BOOT_S < boot.ended
+        for one in list_host_shutdowns(store, node)
+    )
+
+
+def _find_silence(store: Store, node: str, booted: float) -> Period | None:
+    last = load_event_times(store)[node].last(before=booted - SLACK_S)
+    return None if last is None else _make_silence(node, last, booted)
+
+
+def _draw_shutdown(store: Store, shutdown: HostShutdown, boots: list[_Boot]) -> Iterator[Period]:
+    """Yield a shutdown up to its last message, and the time until the next sign of a boot."""
+    booted = min([shutdown.until, *(boot.began for boot in boots if boot.began > shutdown.began)])
+    last = max(load_event_times(store)[shutdown.node].last(before=booted - SLACK_S) or -inf, shutdown.began)
+    yield Period("operation", shutdown.began, last, label("Shutdown", "Stop"), shutdown.proof, shutdown.node)
+    if booted < shutdown.began + MAX_SHUTDOWN_S:
+        yield _make_silence(shutdown.node, last, booted)._replace(labels=label("Reboot, no log messages", "Reboot"))
+
+
+def _draw_boot(node: str, boot: _Boot) -> Period:
+    if boot.ended is None:
+        return Period("event", boot.began, boot.began, label("Booted"), boot.proof, node)
+    return Period("operation", boot.began, boot.ended, label("Boot"), boot.proof, node)

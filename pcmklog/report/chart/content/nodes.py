@@ -1,0 +1,112 @@
+"""The lanes of the nodes: a few involved nodes in detail, and the others merged by their history."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from pcmklog.report.chart.content.daemons import build_daemon_tracks
+from pcmklog.report.chart.content.faults import list_resets
+from pcmklog.report.chart.content.fencing import build_fencing_track, find_actor, select_fencings
+from pcmklog.report.chart.content.focus import Focus
+from pcmklog.report.chart.content.host import build_host_track
+from pcmklog.report.chart.content.membership import build_membership_track
+from pcmklog.report.chart.content.orders import list_units
+from pcmklog.report.chart.content.resources import build_resource_tracks
+from pcmklog.report.chart.content.tracks import Frame, LaneDraft, Track, group_alike, merge_tracks
+from pcmklog.report.chart.content.units import build_unit_track
+from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.rules.engine.causes import is_mismatch
+from pcmklog.state.fencing.requests import FencingRow
+from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, read_runs
+from pcmklog.words import natural
+
+MAX_EXPANDED = 3
+MAX_MERGED_LANES = 2
+MAX_OTHERS = 64  # nodes whose history is drawn
+PLUGIN_VERSIONS = {"plugin-v0": "ver: 0", "plugin-v1": "ver: 1"}
+
+
+def build_node_lanes(case: IncidentContext, focus: Focus) -> list[LaneDraft]:
+    """Return the lanes of the involved nodes by name, and then those of the others."""
+    store, frame = case.store, focus.frame
+    fencings: dict[str, list[FencingRow]] = {}
+    for row in select_fencings(store, frame):
+        fencings.setdefault(find_actor(store, row), []).append(row)
+    expanded = [*dict.fromkeys((*focus.failed, *[*fencings][:1], *focus.nodes, *fencings))][:MAX_EXPANDED]
+    for actor in [actor for actor in fencings if actor not in expanded]:  # their operations are not left out
+        for row in fencings.pop(actor):
+            fencings.setdefault(row.target if row.target in expanded else expanded[-1], []).append(row)
+    lanes = [_expand(case, focus, node, fencings.get(node, ())) for node in expanded]
+    _add_versions(case, lanes, frame)
+    others = sorted({row.name for row in store.table("node")} - {*expanded}, key=natural)
+    lanes += _merge_others(case, others[:MAX_OTHERS], frame)
+    return sorted(lanes, key=lambda lane: (lane.node is None, natural(lane.node or "")))
+
+
+def _find_time_of_fault(case: IncidentContext) -> float | None:
+    return case.first_failure.at or case.report.headline.finding.at
+
+
+def _expand(case: IncidentContext, focus: Focus, node: str, fencings: Sequence[FencingRow]) -> LaneDraft:
+    store, frame = case.store, focus.frame
+    tracks = [build_membership_track(store, node, frame, _find_time_of_fault(case))]
+    if node in focus.failed:
+        tracks += _list_stack_tracks(case, node, frame)
+    tracks += build_resource_tracks(store, node, focus.resources, frame)
+    if fencings:
+        tracks.append(build_fencing_track(node, fencings, frame))
+    return LaneDraft("node", node, tracks)
+
+
+def _list_stack_tracks(case: IncidentContext, node: str, frame: Frame) -> Iterator[Track]:
+    host = build_host_track(case.store, node, frame, [*list_resets(case, node)])
+    if case.is_excerpt:  # somebody chose its lines, so their absence means nothing
+        host.periods = [period for period in host.periods if period.kind not in ("running", "silent")]
+    if host.periods:
+        yield host
+    yield from build_daemon_tracks(case.store, node, frame)
+    off = [period for period in host.periods if period.kind == "silent"]
+    units = (build_unit_track(case.store, node, names, frame, off) for names in list_units(case, node))
+    yield from (track for track in units if track.periods)
+
+
+def _add_versions(case: IncidentContext, lanes: Sequence[LaneDraft], frame: Frame) -> None:
+    """Name the versions in the rows of Corosync and Pacemaker, if the incident is about their difference."""
+    if not any(map(is_mismatch, case.report.findings)):
+        return
+    runs = [run for run in read_runs(case.store) if (run.began or 0.0) <= frame.until]
+    stacks = {run.node: PLUGIN_VERSIONS.get(run.stack or "", run.stack) for run in runs if run.role == MESSAGING}
+    corosync, pacemaker = ({run.node: run.version for run in runs if run.role == role} for role in (MESSAGING, MCP))
+    for kind, values in (("corosync", corosync), ("corosync", stacks), ("pacemaker", pacemaker)):
+        tracks = [(track, values.get(lane.node or "")) for lane in lanes for track in lane.tracks if track.kind == kind]
+        if len({value for _, value in tracks if value}) > 1:
+            for track, value in tracks:
+                track.remark = value or ""
+
+
+def _merge_others(case: IncidentContext, nodes: Sequence[str], frame: Frame) -> list[LaneDraft]:
+    """Return a lane for each group of nodes with the same history.  If there are many groups, the last has the rest."""
+    tracks = [build_membership_track(case.store, node, frame, _find_time_of_fault(case)) for node in nodes]
+    by_name = {track.names: track for track in tracks}
+    groups = group_alike(replace(track, remark="") for track in tracks if track.periods)
+    groups.sort(key=lambda group: not any(period.shows_fault for period in group[0].periods))
+    if len(groups) > MAX_MERGED_LANES + 1:
+        groups[MAX_MERGED_LANES:] = [[track for group in groups[MAX_MERGED_LANES:] for track in group]]
+    lanes = []
+    for group in groups:
+        details = [by_name[track.names] for track in group]
+        if len(group) == 1:
+            lanes.append(LaneDraft("node", group[0].names[0], details))
+            continue
+        is_alike = len(group_alike(group)) == 1
+        periods = [one._replace(node=None) for one in merge_tracks(group, frame).periods] if is_alike else []
+        remark = "" if is_alike else "different histories"
+        lanes.append(
+            LaneDraft(
+                "others",
+                None,
+                [Track("membership", [f"{len(group)} other nodes"], periods, (), remark, details=details)],
+            )
+        )
+    return lanes
