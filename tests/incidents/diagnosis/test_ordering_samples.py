@@ -21,7 +21,7 @@ def test_the_only_incident_names_the_unit_and_its_drop_in(name):
     role, unit, folder = FAULTS[name]
     (incident,) = sample_report(SAMPLES / f"{name}.tar.xz")["incidents"]
     statements = incident["diagnosis"]["statements"]
-    orders = [one for one in statements if "in the same boot" in one["text"] or "during the shutdown" in one["text"]]
+    orders = [one for one in statements if "too late for" in one["text"] or "during the shutdown" in one["text"]]
     assert [(one["role"], unit in one["text"]) for one in orders] == [(role, True)]
     assert f"/etc/systemd/system/{folder}/{unit}.conf" in incident["diagnosis"]["fix"]
 

@@ -133,7 +133,7 @@ def test_an_anti_colocation_is_fixed_also_when_the_standby_is_over(tmp_path):
 def test_a_planned_reboot_under_a_shutdown_lock_says_why_no_node_took_over():
     report = sample_report(ROOT / "sample_logs/outages/reboot-under-shutdown-lock.tar.bz2")
     (entry,) = report["postmortem"]["planned"]
-    assert entry["text"].count("No other node took over: shutdown-lock=true keeps what ran on oly-1") == 1
+    assert entry["text"].count("took over because shutdown-lock=true keeps the resources of oly-1") == 1
 
 
 @pytest.mark.slow

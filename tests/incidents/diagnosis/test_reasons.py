@@ -70,7 +70,7 @@ def test_a_lock_is_not_to_be_removed_before_every_node_was_checked(tmp_path):
     report = report_of(tmp_path, *start(2000, "error", "widgetd[7]: ERROR: lock file /srv/shop/a.lock exists"))
     step = report["verdict"]["next"]
     assert "only if none does on any node" in step
-    assert "On each node:\n`fuser -v /srv/shop/a.lock`" in step
+    assert "on each node:\n`fuser -v /srv/shop/a.lock`" in step
     assert "`rm" not in step
 
 

@@ -135,7 +135,7 @@ def test_pacemaker_1_and_3_need_a_release_between_them(tmp_path: Path) -> None:
     files = log("n1", pacemaker("1.1.23"), "cron[1]: a", "cron[1]: b") | log("n2", pacemaker("3.0.0"), "cron[1]: c")
     told = read_report(analyze_files(tmp_path, files))
     assert "no rolling upgrade from Pacemaker 1.1.23 to 3.0.0" in told.steps
-    assert "to 2.1, then to 3.0.0" in told.steps
+    assert "first to 2.1 and then to 3.0.0" in told.steps
 
 
 def test_a_rolling_upgrade_in_a_supported_order_is_no_fault(tmp_path: Path) -> None:

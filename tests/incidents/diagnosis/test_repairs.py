@@ -117,7 +117,7 @@ def test_an_edit_is_still_to_be_reverted_where_a_later_one_is_not_its_inverse(tm
         ran(1100, f"sed -i s/remote// {path}"),
     )
     assert (
-        f"the edit of {path} on {place}:"
+        f'{path} on {place}, change "remote" back to "local"'
         in tell(tmp_path, *lines, resources=primitive("shop", "systemd:widgetd")).steps
     )
 

@@ -31,7 +31,7 @@ def altered(tmp_path, sample, old, new):
 def test_a_unit_that_is_enabled_at_boot_is_the_cause_and_is_to_be_disabled():
     report = sample_report(SAMPLES / BOOT)
     assert said(report, "cause")[0].startswith("nginx was started by systemd, not by the cluster")
-    assert report["verdict"]["next"].endswith("On node2:\n`systemctl disable nginx`")
+    assert report["verdict"]["next"].endswith("on node2:\n`systemctl disable nginx`")
 
 
 @pytest.mark.slow
@@ -97,4 +97,4 @@ def test_a_pid_file_is_not_to_be_restored(message):
 @pytest.mark.slow
 def test_a_shell_that_refuses_logins_closes_the_account_also_where_it_is_not_installed():
     (incident,) = sample_report(ROOT / "sample_logs/outages/fenced-in-turn.tar.xz")["postmortem"]["incidents"]
-    assert "because the account postgres is disabled" in incident["title"]["text"]
+    assert "because the account postgres was disabled" in incident["title"]["text"]

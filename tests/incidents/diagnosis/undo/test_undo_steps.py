@@ -27,7 +27,7 @@ def test_a_lost_mount_is_saved_with_the_own_disk_and_not_simply_repeated(tmp_pat
     }
     steps = advise(tmp_path, ran(50, MOUNT), *BOOT, files=files)
     assert '"/dev/vg1/shop /opt/shop auto defaults,nofail 0 0"' in steps
-    assert "only if no other node has it mounted" in steps
+    assert "Make sure that no other node has the file system mounted" in steps
     assert "vg7" not in steps
     assert "`mount" not in steps
 
@@ -35,8 +35,8 @@ def test_a_lost_mount_is_saved_with_the_own_disk_and_not_simply_repeated(tmp_pat
 @pytest.mark.parametrize(
     ("command", "error", "warning"),
     [
-        (MOUNT, MISSING, "Do not mount /dev/vg1/shop on n2 yet: n1"),
-        ("ip addr add 192.0.2.77/24 dev eth0", "bind 192.0.2.77: Cannot assign requested address", "while n1 has it"),
+        (MOUNT, MISSING, "Do not mount /dev/vg1/shop on n2 yet. n1"),
+        ("ip addr add 192.0.2.77/24 dev eth0", "bind 192.0.2.77: Cannot assign requested address", "while n1 has that address"),
     ],
 )
 def test_what_the_peer_has_taken_since_is_not_repeated(tmp_path, command, error, warning):
@@ -48,15 +48,15 @@ def test_what_the_peer_has_taken_since_is_not_repeated(tmp_path, command, error,
 @pytest.mark.parametrize(
     ("command", "error", "step"),
     [
-        ("mv /opt/shop/data /opt/shop/old", MISSING, "/opt/shop/old/data if /opt/shop/old was already a directory"),
+        ("mv /opt/shop/data /opt/shop/old", MISSING, "already a directory, the item is now at /opt/shop/old/data"),
         (
             r"mv /opt/Al\'s#040shop /var/backups",
             MISSING.replace("shop", "Al's shop"),
             """mv -nT '/var/backups/Al'"'"'s shop' """,
         ),
-        ("umount /opt/shop", MISSING, "only if no other node has it mounted"),
+        ("umount /opt/shop", MISSING, "Make sure that no other node has the file system mounted"),
         ("sed -i s/10/0/ /etc/widgetd/a.conf", 'invalid value "0" in /etc/widgetd/a.conf:3', "'3s|0|10|'"),
-        ("usermod -u 990 widgetd", "cannot open /opt/shop/x.db: Permission denied", "Compare the ids of widgetd"),
+        ("usermod -u 990 widgetd", "cannot open /opt/shop/x.db: Permission denied", "Compare the IDs of widgetd"),
         ("dpkg -P widgetd", "widgetd is not installed", "`apt-get install widgetd=2:1.4-1+b1`"),
     ],
 )
@@ -87,7 +87,7 @@ def test_a_hidden_value_is_not_put_back_by_a_command(tmp_path):
 @pytest.mark.parametrize(
     ("command", "step"),
     [
-        ("umount /srv/shop", "belongs to the resource volume, so do not mount it by hand"),
+        ("umount /srv/shop", "belongs to the resource volume, so do not mount it manually"),
         ("mv /srv/shop/data /srv/shop/data.old", "back on the node that has volume mounted (last: n2):\n`mv -nT"),
     ],
 )
@@ -98,5 +98,5 @@ def test_a_file_system_of_the_cluster_is_left_to_it(tmp_path, command, step):
 
 def test_a_command_with_a_password_is_not_offered_for_pasting(tmp_path):
     steps = advise(tmp_path, ran(50, "mount -t cifs -o user=a,pass=marzipan //nas/shop /opt/shop"), *BOOT)
-    assert "Make the change that the boot undid again" in steps
+    assert "repeat the change" in steps
     assert "`mount" not in steps
