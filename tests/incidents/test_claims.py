@@ -19,6 +19,7 @@ from pcmklog.state.config import changes
 from pcmklog.state.config.changes import Change, Difference
 from pcmklog.state.config.edit_wording import describe_edit
 from tests.support.diagnosis import line, start
+from tests.support.documents import fold
 from tests.support.paths import ROOT
 from tests.support.reports import examine_once, render_details, sample_report
 
@@ -54,7 +55,7 @@ def read_view(report, fmt):
         text = html.unescape(
             re.sub(r"<[^>]*>", "", text.partition('<section id="verdict"')[2].partition("</section")[0])
         )
-    return " ".join(text.replace("\\", "").replace("\u200b", "").split())
+    return fold(text.replace("\u200b", ""))
 
 
 @pytest.mark.slow
@@ -69,7 +70,11 @@ def test_other_titles_and_printed_advice_change_no_claim(bundle):
     for incident in after["incidents"][:1]:
         title = titles[incident["headline"]].removesuffix(".")
         assert title in after["verdict"]["summary"]
-        assert [fmt for fmt in ("text", "postmortem", "html") if title not in read_view(after, fmt)] == []
+        assert title in read_view(after, "md")
+        # These views prefer the rule's own sentence for an event, but a title that they print must be whole.
+        views = {fmt: read_view(after, fmt) for fmt in ("text", "postmortem", "html")}
+        opening = title.partition(":")[0]
+        assert [fmt for fmt, text in views.items() if len(re.findall(rf"{opening}\b", text)) != text.count(title)] == []
 
 
 @pytest.mark.slow
@@ -170,7 +175,7 @@ def test_saved_steps_have_their_command_lines_and_load_without_them(log):
     assert load_saved_findings(done.store)[0].steps == steps
     done.store.execute("update finding set steps = ?", json.dumps([step[:4] for step in steps]))
     assert load_saved_findings(done.store)[0].steps == tuple(
-        step._replace(command_lines=(), effect="", changes=(), goals=(), template="") for step in steps
+        step._replace(command_lines=(), effect="", changes=(), goals=(), template="", additions=()) for step in steps
     )
 
 

@@ -154,7 +154,9 @@ def test_only_a_request_of_a_later_release_shows_a_newer_sender(
     rejected = f"pacemaker-controld[5]:  error: Unexpected request ({request_name}) sent to non-DC node"
     report = analyze_files(tmp_path, log("n1", rejected))
     assert any(one["code"] == "VER305" for one in report["findings"]) == is_newer
-    assert not is_newer or "introduced in Pacemaker 2.0.5, so its sender is newer" in read_report(report).cause
+    assert (
+        not is_newer or "introduced in Pacemaker 2.0.5, so its sender runs a newer version" in read_report(report).cause
+    )
 
 
 @pytest.mark.slow

@@ -151,7 +151,9 @@ def test_nothing_is_undone_once_the_link_is_up_again_under_the_change(tmp_path, 
     told = tell(tmp_path, *lose_link(*commands), *shutdown, files=write_corosync_conf())
     assert f"ops ran: {commands[0]}" in told.said("cause")
     assert "The link was up again at 10:33:4" in told.steps
-    assert not any(text in told.steps for text in ("`ip addr del", "`ip route del", "`iptables -D", 'Revert the change'))
+    assert not any(
+        text in told.steps for text in ("`ip addr del", "`ip route del", "`iptables -D", "Revert the change")
+    )
 
 
 def test_a_node_is_never_to_remove_its_own_ring_address(tmp_path):

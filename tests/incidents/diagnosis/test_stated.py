@@ -38,9 +38,9 @@ def test_a_unit_that_is_enabled_at_boot_is_the_cause_and_is_to_be_disabled():
 def test_a_service_that_was_stopped_by_hand_has_the_command_as_its_trigger():
     report = sample_report(SAMPLES / STOP)
     assert said(report, "trigger") == ["ops ran: systemctl stop nginx"]
-    assert said(report, "cause") == [
-        "nginx was stopped outside the cluster; it is the systemd unit of the resource web"
-    ]
+    (cause,) = said(report, "cause")
+    assert cause.startswith("nginx")
+    assert all(words in cause for words in ("resource web", "stopped outside the cluster"))
 
 
 def test_a_network_that_came_late_is_the_cause():

@@ -33,7 +33,11 @@ def test_only_a_tie_that_does_not_order_the_stops_is_loose(order, gaps):
     ("bundle", "claim", "step"),
     [
         ("shutdown/order_not_symmetrical/dms", "docs-then-archive has symmetrical=false", 'symmetrical="true"'),
-        ("placement/exporter_in_group/orders", "only because it starts after metrics", "to the end of the group orders"),
+        (
+            "placement/exporter_in_group/orders",
+            "only because it starts after metrics",
+            "to the end of the group orders",
+        ),
     ],
 )
 def test_the_structure_is_named_and_changed(bundle, claim, step):

@@ -269,7 +269,9 @@ def test_the_report_names_the_interfaces_unless_the_cluster_creates_some(tmp_pat
     resources = primitive("shop", "ocf:heartbeat:IPaddr2", {"nic": "bond7"}) + vlan
     unfilled = [] if vlan else ["value"]
     told = tell(tmp_path, *lines, resources=resources, files={"n2/sysstats.txt": links}, unfilled=unfilled)
-    assert any(re.search("nic=bond7.* no such interface on n2.* bond0", one) for one in told.said("cause")) != bool(vlan)
+    assert any(re.search("nic=bond7.* no such interface on n2.* bond0", one) for one in told.said("cause")) != bool(
+        vlan
+    )
     assert ("a value that is valid on every node" in told.steps) != bool(vlan)
 
 

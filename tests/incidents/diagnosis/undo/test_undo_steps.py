@@ -36,7 +36,11 @@ def test_a_lost_mount_is_saved_with_the_own_disk_and_not_simply_repeated(tmp_pat
     ("command", "error", "warning"),
     [
         (MOUNT, MISSING, "Do not mount /dev/vg1/shop on n2 yet. n1"),
-        ("ip addr add 192.0.2.77/24 dev eth0", "bind 192.0.2.77: Cannot assign requested address", "while n1 has that address"),
+        (
+            "ip addr add 192.0.2.77/24 dev eth0",
+            "bind 192.0.2.77: Cannot assign requested address",
+            "while n1 has that address",
+        ),
     ],
 )
 def test_what_the_peer_has_taken_since_is_not_repeated(tmp_path, command, error, warning):
