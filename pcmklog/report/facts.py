@@ -128,30 +128,20 @@ def join_names(names: Iterable[str]) -> str:
     return join_first([*names], NAMED)
 
 
-def describe_time_range(report: Report, *, is_brief: bool = False) -> str:
-    """Describe the requested time range and how much lies outside it; return "" for the whole bundle.
-
-    The brief form stands below the date and zone of the logs, and does not repeat them.
-    """
+def describe_time_range(report: Report) -> str:
+    """Describe the requested part of the bundle and how much lies outside it; return "" for the whole bundle."""
     asked = get_section(report, "window")
     if not asked:
         return ""
-    outside = [
-        wording.format_count(number, key[:-1]) for key, number in get_section(asked, "outside").items() if number
-    ]
-    rest = f"; outside of it: {', '.join(outside)}" if outside else ""
-    if is_brief:
-        count = get_section(asked, "outside").get("incidents")
-        others = wording.format_count(count, "other incident") if count else f"{', '.join(outside)} at other times"
-        rest = f" (the logs have {others})" if outside else ""
-    same_day = get_section(report, "bundle")["span"][0] if is_brief and wording.find_single_date(report) else None
-    times = wording.format_short_range(asked.get("since"), asked.get("until"), same_day)
-    times += "" if is_brief else f" {wording.get_zone_name()}"
+    times = f"{wording.format_short_range(asked.get('since'), asked.get('until'), None)} {wording.get_zone_name()}"
+    service = f"the service {asked['service']}" if asked.get("service") else ""
+    scope = " and ".join(filter(None, (asked.get("since") and f"the time range {times}", service)))
     if asked.get("incident"):
-        return f"Only incident {asked['incident']}{rest}"
-    service = f"only the service {asked['service']}" if asked.get("service") else ""
-    scope = ", ".join(filter(None, (asked.get("since") and f"{'only the ' * is_brief}time range {times}", service)))
-    return f"{scope[:1].upper()}{scope[1:]}{rest}"
+        scope = f"incident {asked['incident']}"
+    counts = get_section(asked, "outside")
+    outside = [wording.format_count(number, key[:-1]) for key, number in counts.items() if number]
+    rest = f". It leaves out {' and '.join(outside)}" if outside else ""
+    return f"This report covers only {scope}{rest}"
 
 
 def is_fencing(finding: Row) -> bool:

@@ -135,7 +135,7 @@ def test_all_views_agree(done):
 
 def test_a_healthy_summary_says_what_went_well():
     screen = summary.render(sample_report(SAMPLES / "bundles" / "corosync3-healthy.tar.gz"))
-    assert "Started well: alpha, beta, gamma; stopped well: alpha, beta, gamma." in fold(screen)
+    assert re.search(r"3 startups \(.*?\) and 3 shutdowns \(.*?\) that completed normally", fold(screen))
 
 
 def test_steps_of_one_second_are_in_the_order_of_their_lines():

@@ -7,13 +7,13 @@ from copy import deepcopy
 import pytest
 from markdown_it import MarkdownIt
 
-from tests.support.documents import fold, read_narrative, read_postmortem, read_summary
 from pcmklog.model import PcmklogError
 from pcmklog.pipeline import assemble_report
 from pcmklog.query.choice import choose_window
 from pcmklog.query.notes.parse import parse_notes
 from pcmklog.query.timeline import Wanted
 from pcmklog.report import render
+from tests.support.documents import fold, read_narrative, read_postmortem, read_summary
 from tests.support.outage_invariants import list_outage_disagreements
 from tests.support.page import driven
 from tests.support.paths import SAMPLES
@@ -169,7 +169,7 @@ def test_the_post_mortem_of_a_time_only_counts_the_incidents_outside_it(trio, wh
     report = choose(trio, Wanted(around=MASKED, within="6min"))
     text, inside = render(report, "postmortem"), len(report["incidents"])
     assert text.count("\n## Incident ") == inside
-    assert f"outside of it: {len(whole['incidents']) - inside} incidents" in text
+    assert f"leaves out {len(whole['incidents']) - inside} incidents" in text
 
 
 def test_the_overview_has_whole_causes_and_the_figures_of_the_headlines(whole):

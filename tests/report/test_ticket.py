@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.support.documents import fold
 from pcmklog.report.markdown import key_events, ticket
 from pcmklog.report.text import summary
+from tests.support.documents import fold
 from tests.support.report_large import vast
 from tests.support.report_samples import Report, evil, finding, healthy, minimal, rich
 from tests.support.report_shape import finish
@@ -194,4 +194,4 @@ def test_ticket_says_who_changed_the_configuration_and_leaves_out_what_daemons_d
 def test_ticket_says_which_time_range_was_asked_for() -> None:
     asked = {"since": "2026-11-22T06:46:00.000Z", "until": "2026-11-22T06:50:00.000Z", "outside": {"findings": 2}}
     said = ticket.render(rich() | {"window": asked})
-    assert "## Summary\n\nTime range 2026-11-22 06:46:00 – 06:50:00 UTC; outside of it: 2 findings.\n" in said  # noqa: RUF001 - meant
+    assert "only the time range 2026-11-22 06:46:00 – 06:50:00 UTC. It leaves out 2 findings.\n" in said  # noqa: RUF001 - meant

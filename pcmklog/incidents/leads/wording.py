@@ -86,13 +86,13 @@ def describe_subject(subject: object) -> str:  # noqa: C901, PLR0911, PLR0912 - 
                 f"the failed {subject.task} of {subject.resource} ran {duration(subject.failed)}; good ones took {good}"
             )
         case Decision():
-            return f"rare setting: {describe_settings(subject)}"
+            return f"an unusual setting is in effect: {describe_settings(subject)}"
         case Finding():
             return f"{subject.id} {subject.code}: {subject.title}"
         case Claim():
             return f"at the end: {describe_claim(subject)}"  # type: ignore[arg-type]
         case _:
-            return f"check: {subject.text}"  # type: ignore[attr-defined]
+            return f"a configuration check found that {subject.text}"  # type: ignore[attr-defined]
 
 
 def describe_remarks(lead: leads.Lead) -> str:

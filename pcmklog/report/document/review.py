@@ -14,7 +14,6 @@ from pcmklog.report.postmortem.build import suggest_reading
 from pcmklog.report.postmortem.scope import list_usual_limits
 
 IF_FAILED_ANYWAY = "If a service failed anyway, run `pcmklog evidence`."
-LINE_WIDTH = 80  # for the sentence on good startups, which counts the nodes if their names need more
 
 
 def write_opening(writer: Writer) -> Iterator[Block]:
@@ -25,7 +24,7 @@ def write_opening(writer: Writer) -> Iterator[Block]:
     if facts.get_rows(report, "sequences") and not facts.get_section(report, "window"):
         from pcmklog.report.sequences.timing import describe_good_sequences  # noqa: PLC0415 - few reports need it
 
-        yield from make_paragraphs(writer.mark(describe_good_sequences(report, LINE_WIDTH)))
+        yield from make_paragraphs(writer.mark(describe_good_sequences(report)))
 
 
 def write_review(writer: Writer, *, is_complete: bool) -> Iterator[Block]:

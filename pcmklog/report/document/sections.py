@@ -87,32 +87,42 @@ def write_nearby(account: Account) -> list[Block]:
     """Return the faults and log messages of that time that have no known link to the incident."""
     writer, incident = account.writer, account.incident
     items = [writer.write_entry(entry) for entry in incident["nearby"] if entry["text"] or entry["quote"]]
-    if not account.is_overruled:
-        items += (make_paragraphs(_write_key_line(writer, entry)) for entry in _select_key_lines(account))
+    related, undated, unlinked = ([], [], []) if account.is_overruled else _sort_key_lines(account)
+    items += (make_paragraphs(_write_key_line(writer, entry)) for entry in unlinked)
     listed = make_list(items)
     closing = make_paragraphs(plain(UNLINKED[len(items) > 1]))
-    return make_section("Nearby log messages", [*listed, *closing] if listed else ())
+    return [
+        *make_section("Further messages on the failure", list_texts(_write_key_line(writer, one) for one in related)),
+        *make_section("Nearby log messages", [*listed, *closing] if listed else ()),
+        *make_section("Settings worth checking", list_texts(_write_key_line(writer, one) for one in undated)),
+    ]
 
 
-def _select_key_lines(account: Account) -> list[Entry]:
-    """Return the lines that no other section has.  A customer gets neither the routine results nor a long list."""
+def _sort_key_lines(account: Account) -> tuple[list[Entry], list[Entry], list[Entry]]:
+    """Return the lines that no other section has: those on the failure, the undated settings, and all others.
+
+    A customer gets only a few of the others.
+    """
     shown = _list_quotations(account)
     entries = [entry for entry in select_entries(account.incident, "key_lines") if not _is_shown(entry, shown)]
     if account.narrative["changes"]:
         entries = [entry for entry in entries if not entry["text"] or entry["at"] is None]
-    if account.writer.reader == "engineer":
-        return entries
     findings = (account.writer.findings.get(key, {}) for key in account.row.get("findings", ()))
     proofs = {format_message(line["text"]) for finding in findings for line in finding.get("evidence", ())}
-    unlinked = [one for one in entries if not any(_is_about_failure(line, proofs) for line in one["lines"])]
-    dated = [entry for entry in unlinked if entry["at"] or not entry["text"]]
-    return [] if account.is_established else dated[-MAX_NEARBY:]
+    related = [
+        one for one in entries if not one["text"] and any(_is_about_failure(own, proofs) for own in one["lines"])
+    ]
+    undated = [entry for entry in entries if entry["text"] and not entry["at"]]
+    unlinked = [entry for entry in entries if entry not in (*related, *undated)]
+    if account.writer.reader == "engineer":
+        return related, undated, unlinked
+    return [], [], [] if account.is_established else unlinked[-MAX_NEARBY:]
 
 
 def _is_about_failure(line: Row, proofs: Container[str]) -> bool:
-    """Return whether a line is evidence, or is how Pacemaker's own daemons report the failure."""
+    """Return whether a line is evidence, or is how the cluster's own daemons report the failure."""
     message = format_message(line["text"])
-    return message in proofs or daemons.get_role(message.partition(":")[0]) in facts.PACEMAKER
+    return message in proofs or daemons.get_role(message.partition(":")[0]) in (*facts.PACEMAKER, "messaging")
 
 
 def _list_quotations(account: Account) -> set[str]:

@@ -11,7 +11,7 @@ from pcmklog.incidents.decision_sentences import describe_decision
 from pcmklog.incidents.diagnosis.ruled_out import list_kernel_sources
 from pcmklog.incidents.grades import ACTS, is_symptom
 from pcmklog.incidents.lessons import find_lesson
-from pcmklog.incidents.main_cause import name_cause
+from pcmklog.incidents.main_cause import has_several_harms, name_cause
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.model import Evidence
 from pcmklog.report.narrative import findings
@@ -55,7 +55,9 @@ def write_cause(case: IncidentContext) -> Prose:
     if case.cause is None:
         failure = case.first_failure
         return make_sentence(findings.word_lesson(failure, "cause")) or findings.word_title(failure, has_quote=False)
-    return join_sentences(_word_cause(case, claim) for claim in list_causes(case))
+    causes = list_causes(case)
+    opening = ["There were separate causes."] if causes[1:] and has_several_harms(case.report) else []
+    return join_sentences([opening, *(_word_cause(case, claim) for claim in causes)])
 
 
 def _word_cause(case: IncidentContext, claim: AnyClaim) -> Prose:

@@ -18,6 +18,7 @@ from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.claims import name_claim, word_act, word_because, word_claim, word_mechanism
 from pcmklog.report.narrative.context import FENCING_RULES, IncidentContext
 from pcmklog.report.narrative.impact import name_nodes_out
+from pcmklog.report.narrative.outages import follows_return
 from pcmklog.report.narrative.prose import (
     be,
     compose,
@@ -31,15 +32,13 @@ from pcmklog.report.narrative.prose import (
 from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.engine.causes import is_mismatch, load_graph
 from pcmklog.state.host.actions.activity import Activity
-from pcmklog.state.resources.outage_reasons import find_return_before
 from pcmklog.state.resources.tables import IN_PLACE, MOVES, Outage
 from pcmklog.words import NOBODY, clock, times
 
 MAX_ACTS, MAX_TRIGGERS, MAX_FAILURES = 2, 2, 5
 ERROR_S = 5.0  # by which an error or a record may follow the failure that it explains
 UNKNOWN = "The logs do not show what caused the first failure."
-CONNECTORS = ("In turn", "As a result")
-SAME_MOMENT_S = 1.0
+SAME_MOMENT_S, SAME_ACT_S = 1.0, 5.0
 MOVE_S = 120.0  # from a trigger to the stop that it asks for
 
 
@@ -50,6 +49,7 @@ class _Link(NamedTuple):
     sentence: Prose
     finding: Finding | None = None
     is_cause: bool = False
+    is_result: bool = False  # the sentence begins with "As a result"
 
 
 def write_chain(case: IncidentContext) -> Prose:
@@ -57,7 +57,7 @@ def write_chain(case: IncidentContext) -> Prose:
     failures = _link_failures(case)
     links = [*_link_changes(case), *(_link_triggers(case) if case.report.trigger else _link_restart(case)), *failures]
     links = _insert_responses(_add_cause(case, sorted(links, key=_get_time)), _link_responses(case))
-    sentences = [link.sentence for link in _drop_opening(case, links)]
+    sentences = [link.sentence for link in _connect(case, _drop_opening(case, links))]
     return join_sentences([*sentences, *_describe_end(case), *_describe_doubt(case)])
 
 
@@ -67,11 +67,37 @@ def _drop_opening(case: IncidentContext, links: Sequence[_Link]) -> Sequence[_Li
     if case.main_outages or name_nodes_out(case) or not links or links[0].finding is not headline:
         return links
     if links[0].sentence == findings.word_event(headline):
-        following = [link._replace(sentence=findings.word_event(link.finding)) for link in links[1:2] if link.finding]
-        return [*following, *links[1 + len(following) :]]
+        return links[1:]
     if case.cause and (because := word_because(case.cause)):
         return [links[0]._replace(sentence=say("This happened because <cause>", cause=because)), *links[1:]]
     return links
+
+
+def _connect(case: IncidentContext, links: Sequence[_Link]) -> list[_Link]:
+    """Return the links with a connector wherever a failure directly follows the one that led to it."""
+    connected = [*links[:1]]
+    for link in links[1:]:
+        previous, finding = connected[-1], link.finding
+        event = findings.word_lesson(finding, "event") if finding else []
+        is_plain = finding is not None and link.sentence == findings.word_event(finding)
+        if event and is_plain and finding and previous.finding and _led_to(case, previous.finding, finding):
+            opening = "In turn" if previous.is_result else "As a result"
+            sentence = say("<opening>, <event>", opening=opening, event=event)
+            connected.append(link._replace(sentence=sentence, is_result=not previous.is_result))
+        else:
+            connected.append(link)
+    return connected
+
+
+def _led_to(case: IncidentContext, cause: Finding, effect: Finding) -> bool:
+    """Return whether one failure brought about another, and did not just expose it."""
+    if effect.code in load_story_table()["obstacles"] or is_mismatch(effect):
+        return False
+    if effect.operation in ("start", "promote") and cause.operation:  # it was only tried because of the first failure
+        return False
+    if cause.operation and effect.operation and set(cause.resources).isdisjoint(effect.resources):
+        return False
+    return cause.id in effect.caused_by or (effect in case.path and cause in case.path[: case.path.index(effect)])
 
 
 def _link_restart(case: IncidentContext) -> Iterator[_Link]:
@@ -110,8 +136,11 @@ def _link_changes(case: IncidentContext) -> Iterator[_Link]:
     if not isinstance(cause, concluded.EffectStands):
         yield from (_Link(coalesce(claim.at, -inf), word_claim(claim)) for claim in acts)
         return
-    commands = [word_claim(claim) for claim in acts if isinstance(claim, observed.CommandRun)]
-    sentences = [*(commands or [word_claim(cause)]), word_mechanism(cause)]
+    commands = [claim for claim in acts if isinstance(claim, observed.CommandRun)]
+    separate = [claim for claim in commands if claim.at and cause.at and abs(claim.at - cause.at) > SAME_ACT_S]
+    yield from (_Link(coalesce(claim.at, -inf), word_claim(claim)) for claim in separate)
+    own = [word_claim(claim) for claim in commands if claim not in separate]
+    sentences = [*(own or [word_claim(cause)]), word_mechanism(cause)]
     yield _Link(coalesce(cause.at, -inf) - 1, join_sentences(sentences), is_cause=True)
 
 
@@ -158,7 +187,7 @@ def find_move_target(case: IncidentContext, row: Outage) -> str | None:
 def began_with_failback(case: IncidentContext) -> bool:
     """Return whether the outage began with a move to a node that had just rejoined the cluster."""
     moves = ((claim.outage, find_move_target(case, claim.outage)) for claim in case.main_outages[:1])
-    return any(target and find_return_before(case.store, target, row.began) for row, target in moves)
+    return any(follows_return(case.store, row, target) for row, target in moves)
 
 
 def _list_failures(case: IncidentContext) -> list[Finding]:
@@ -203,14 +232,8 @@ def _link_failures(case: IncidentContext) -> list[_Link]:
         sentence = findings.word_event(finding)
         if finding is case.report.prolonging or finding.code in load_story_table()["obstacles"]:
             sentence = make_sentence(findings.word_lesson(finding, "cause")) or sentence
-        # A start that fails on the next node was only tried because of the first failure.
-        is_obstacle = finding.code in load_story_table()["obstacles"] or finding.operation in ("start", "promote")
-        is_result = bool(causes) and causes[-1] is links[-1] and not (is_obstacle or is_mismatch(finding))
         if SAYS_WHY in finding.extra:  # its title has the reason, which the short event lacks
             sentence = findings.word_title(finding, has_quote=False)
-        elif is_result and findings.word_lesson(finding, "event"):
-            opening = CONNECTORS[len(links) % 2]
-            sentence = say("<opening>, <event>", opening=opening, event=findings.word_lesson(finding, "event"))
         links.append(_Link(at, sentence, finding))
     return links
 
@@ -236,10 +259,7 @@ def _add_cause(case: IncidentContext, links: Sequence[_Link]) -> list[_Link]:
     follows_cause = place > 0 and chain[place - 1].is_cause
     if failure := chain[place].finding:
         sentence = _explain_failure(cause, failure, mechanism, follows_cause=follows_cause)
-        chain[place] = chain[place]._replace(sentence=sentence)
-    following = chain[place + 1] if (follows_cause or mechanism) and chain[place + 1 :] else None
-    if following and following.finding and following.sentence[:1] == [f"{CONNECTORS[1]}, "]:
-        chain[place + 1] = following._replace(sentence=[f"{CONNECTORS[0]}, ", *following.sentence[1:]])
+        chain[place] = chain[place]._replace(sentence=sentence, is_result=follows_cause or bool(mechanism))
     return chain
 
 
@@ -335,6 +355,7 @@ def _describe_end(case: IncidentContext) -> Iterator[Prose]:
     yield from (word_claim(claim) for claim in case.report.repairs[:1] if coalesce(claim.at, inf) <= ended)
     last = {claim.outage.resource: claim.outage for claim in sorted(case.main_outages, key=_get_begin)}
     over = [row for row in last.values() if row.ended is not None and row.target and not row.is_removed]
+    over.sort(key=lambda row: row.ended or 0.0)
     for rows in [*group_rows(over, "target", "role").values()][:2]:
         yield _describe_recovery(rows)
 
@@ -375,5 +396,5 @@ def _describe_doubt(case: IncidentContext) -> Iterator[Prose]:
 
 
 def _word_unknown(failure: Finding) -> Prose:
-    clause = findings.word_lesson(failure, "event")
+    clause = findings.word_lesson(failure, "event") or findings.word_lesson(failure, "because")
     return make_sentence(compose("The logs do not show why <event>", event=clause)) if clause else [UNKNOWN]

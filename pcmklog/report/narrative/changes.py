@@ -15,6 +15,7 @@ from pcmklog.report.narrative.prose import (
     locate,
     make_sentence,
     quote,
+    split_names,
     unmarked,
 )
 from pcmklog.report.narrative.types import ChangeList, EventLine, Prose
@@ -100,6 +101,8 @@ def _word_statement(case: IncidentContext, statement: sentences.Statement) -> Pr
 def _word_sentence(sentence: sentences.Sentence) -> Prose:
     template = sentence.template.replace(QUOTED, "<message>")
     values: dict[str, Value] = {**sentence.values}
+    if "nodes" in values:
+        values["nodes"] = split_names(sentence.values["nodes"])
     if "message" in values:
         values["message"] = quote(sentence.values["message"])
     for key in (key for key in COMMANDS if key in values):

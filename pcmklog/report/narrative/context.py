@@ -9,7 +9,7 @@ from math import inf
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import Found, ServiceDown, ServiceEndState
-from pcmklog.incidents.grades import is_symptom
+from pcmklog.incidents.grades import is_symptom, reports_reason
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import carries
@@ -27,7 +27,7 @@ from pcmklog.words import natural
 FENCING_RULES = "FEN"  # how their codes begin
 MOMENT_AFTER_S = 0.001  # puts a row below that of its cause
 SAME_TIME_S = 1.0
-PENDING = "pending"  # the variant of a fencing operation whose result the logs do not show
+NOT_DONE = ("pending", "lost-race")  # the variants of a fencing operation that is not known to have been carried out
 
 
 @dataclass(frozen=True)
@@ -68,7 +68,7 @@ class IncidentContext:
     @cached_property
     def fencing_operations(self) -> list[str]:
         """The node of each fencing operation that was carried out."""
-        done = [finding.node for finding in self.fencings if finding.node and finding.variant != PENDING]
+        done = [finding.node for finding in self.fencings if finding.node and finding.variant not in NOT_DONE]
         absent = (absence.node for absence in self.report.incident.absences if absence.fenced)
         hosts = (row.source for row in self.report.incident.outages if row.sign == "fencing")
         return [*done, *(node for node in dict.fromkeys((*absent, *hosts)) if node not in done)]
@@ -137,7 +137,8 @@ class IncidentContext:
         report = self.report
         cause = report.main_cause
         if cause is None and report.grade == "cause":
-            root = None if is_symptom(report.root) else cite_finding(report.root)
+            gives_no_reason = is_symptom(report.root) and not reports_reason(report.root)
+            root = None if gives_no_reason else cite_finding(report.root)
             cause = next(iter(report.select_graded("cause")), root)
         is_unexplained = isinstance(cause, Found) and cause.finding.variant in load_story_table()["unexplained"]
         return None if is_unexplained else cause

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import PurePosixPath
@@ -23,9 +24,12 @@ from pcmklog.report.postmortem.types import Waterfall, WaterfallSequence, Waterf
 from pcmklog.words import NOBODY, clock
 
 MAX_FACTS = 5
+BOOT = "system.booted"  # the kind of event
 SAME_END = 32  # characters with which a message ends in each of the logs that have it
 CONFIRMATIONS = ("first use", "peer", "repaired", "worked without", "corrected")  # grounds that compare with a good run
 PACEMAKER_START, UNIT_START = "pacemakerd started", "start of {}"  # steps of a waterfall
+
+SECTION_HEADER = re.compile(r"\[\w+\]")
 
 
 def list_evidence(case: IncidentContext, waterfall: Waterfall | None) -> list[Prose]:
@@ -69,12 +73,24 @@ def _word_proofs(case: IncidentContext, claim: AnyClaim) -> Iterator[tuple[Evide
         return
     if isinstance(claim, concluded.EffectStands) and line.line <= 1:  # only the time of the file shows the change
         return
-    yield line, _quote_proof(case, line)
+    if line.text.rstrip().endswith("{") or SECTION_HEADER.fullmatch(line.text.strip()):  # such a line shows no value
+        return
+    yield line, _describe_boot(case, claim, line) or _quote_proof(case, line)
     proofs = claim.finding.evidence if isinstance(claim, observed.Found) else claim.evidence
     for proof in proofs[1:2]:
         is_comparison = isinstance(proof, Line) and (other := case.report.read_line(proof)) and other.node != line.node
         if is_comparison and other:
             yield other, _quote_proof(case, other)
+
+
+def _describe_boot(case: IncidentContext, claim: AnyClaim, line: Evidence) -> Prose:
+    """Return that a line is the first of a boot, which its text rarely says; nothing for any other line."""
+    ids = [proof for proof in claim.evidence[:1] if isinstance(proof, int) and case.report.read_line(proof) == line]
+    for event in case.store.known(set(ids)).values():
+        if event.kind == BOOT and line.node not in (None, NOBODY):
+            boot = compose("The log of `<node>` shows a new boot at <time>", node=line.node or "", time=clock(event.ts))
+            return add_citation(boot, line)
+    return []
 
 
 def _quote_proof(case: IncidentContext, line: Evidence) -> Prose:

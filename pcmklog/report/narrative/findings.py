@@ -71,7 +71,7 @@ def word_lesson(finding: Finding, key: LessonText) -> Prose:
 
 def name_event(finding: Finding, *, has_node: bool = True) -> Prose:
     """Return what happened as a short clause without its time.  Without `has_node`, the sentence already names it."""
-    template = find_template(finding, "event")
+    template = find_template(finding, "event") or find_template(finding, "because")
     if clause := fill_template(template if has_node else template.removesuffix(ON_NODE), finding):
         return clause
     if get_impact(finding.code).text and not (finding.resources or finding.is_of_line):
@@ -92,7 +92,7 @@ def word_event(finding: Finding) -> Prose:
 
 def word_row(finding: Finding, node: str | None) -> Prose:
     """Return what happened for a table that has columns for the time and the node."""
-    template = find_template(finding, "event")
+    template = find_template(finding, "event") or find_template(finding, "because")
     if node and node == finding.node:
         template = template.removesuffix(ON_NODE)
     return make_sentence(fill_template(template, finding)) or word_title(finding, has_time=False, has_quote=False)

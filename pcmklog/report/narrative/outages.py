@@ -24,7 +24,7 @@ from pcmklog.state.config.changes import Change
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.planned import Order
-from pcmklog.state.resources.outage_reasons import JOIN_S, find_return_before
+from pcmklog.state.resources.outage_reasons import JOIN_S, find_return_before, was_asked_for
 from pcmklog.state.resources.tables import MOVES, NO_WRITES, Outage
 from pcmklog.store import Store
 from pcmklog.words import clock, times
@@ -147,6 +147,13 @@ def _explain_stop(case: IncidentContext, row: Outage) -> Prose:
     return []
 
 
+def follows_return(store: Store, row: Outage, target: str | None) -> bool:
+    """Return whether nothing but the return of a node explains why a service was moved to it."""
+    if target is None or find_return_before(store, target, row.began) is None:
+        return False
+    return not was_asked_for(store, row.source, row.began, row.began)
+
+
 def _describe_orderly(store: Store, row: Outage, order: Order | None) -> Prose:
     """Return why a service was stopped or moved in an orderly way."""
     values = {"source": row.source, "node": row.destination or ""}
@@ -156,9 +163,7 @@ def _describe_orderly(store: Store, row: Outage, order: Order | None) -> Prose:
     if find_shutdown(store, row.source, row.began):
         verb = "moved" if is_move else "stopped"
         return say("The service <verb> because Pacemaker was shutting down on `<source>`", values, verb=verb)
-    if is_move and (
-        row.reason == "failback" or (order is None and find_return_before(store, row.destination, row.began))
-    ):
+    if is_move and (row.reason == "failback" or (order is None and follows_return(store, row, row.destination))):
         return say("The service moved back to `<node>` after that node had rejoined the cluster", values)
     what = "The service moved to `<node>`" if is_move else "The service was stopped on `<source>`"
     if isinstance(order, Activity) and order.kind == "command" and not order.is_equivalent:

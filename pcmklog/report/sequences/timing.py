@@ -13,7 +13,7 @@ from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.types import BrokenOrder, StepFault
 from pcmklog.state.sequences.model import StepModel, load_stack_model
 from pcmklog.state.sequences.record import SLACK_S
-from pcmklog.words import format_node, natural
+from pcmklog.words import format_node
 
 Pace = tuple[object, object, str, str]
 
@@ -142,23 +142,17 @@ def find_longest_wait(walk: TimedSequence) -> StepWait | None:
     return max(waits, key=lambda wait: wait.seconds, default=None)
 
 
-def describe_good_sequences(report: Report, width: int) -> str:
-    """Return one line on what started and stopped well, with the nodes if they fit; "" if nothing did."""
+def describe_good_sequences(report: Report) -> str:
+    """Return a sentence on the startups and shutdowns that completed normally; "" if none did."""
     walks = map(build_timed_sequence, list_marked_sequences(report))
     good = [walk for walk in walks if walk.well and walk.sequence.get("outcome") == "complete"]
     good = [walk for walk in good if not facts.has_open_error(report, walk.sequence)]
-    named, counted = [], []
-    for kind, verb in (("startup", "started"), ("shutdown", "stopped")):
+    counted = []
+    for kind in ("startup", "shutdown"):
         if own := [walk for walk in good if walk.sequence.get("kind") == kind]:
-            nodes = sorted({format_node(walk.sequence.get("node")) for walk in own}, key=natural)
             took = f"{'up to ' if own[1:] else ''}{format_seconds(max(walk.length or 0.0 for walk in own))}"
-            named.append(f"{verb} well: {', '.join(nodes)}")
             counted.append(f"{wording.format_count(len(own), kind)} ({took})")
-    if not named:
-        return ""
-    line = f"{facts.capitalize_sentence('; '.join(named))}."
-    is_all = len(good) == len(report["sequences"])
-    return line if is_all and len(line) <= width else f"{' and '.join(counted)} went well."
+    return f"The logs show {' and '.join(counted)} that completed normally." if counted else ""
 
 
 def add_faults(sequence: Row, faults: Sequence[StepFault]) -> dict[str, Any]:

@@ -184,9 +184,8 @@ def _under_way(store: Store, episode: FencingEpisode) -> Iterator[Finding]:
     note = _explain_startup(store, episode)
     if loser := find_race_loser(store, episode.target, begun[0].ts):
         title = f"{loser} tried to fence {episode.target}{when}, and was fenced by that node."
-        yield Finding(
-            episode.target, title, at=begun[0].ts, evidence=(*episode.events[:MAX_COURSE_LINES],), severity="warning"
-        )
+        lines = (*episode.events[:MAX_COURSE_LINES],)
+        yield Finding(episode.target, title, at=begun[0].ts, evidence=lines, severity="warning", variant="lost-race")
         return
     yield Finding(
         episode.target,

@@ -67,7 +67,7 @@ def partition(store: Store) -> Iterator[Finding]:
         )
         yield Finding(
             None,
-            f"{what} at {clock(first)}, and {' and '.join(_set(side) for side in sides)} kept running separately.",
+            f"{what} at {clock(first)}, and {_name_sides(sides)} kept running separately.",
             at=first,
             until=last if last - first > 1 else None,
             evidence=tuple(dict.fromkeys(event for loss in group for event in loss.events)),
@@ -177,8 +177,10 @@ def _expelled(store: Store) -> Iterator[Finding]:
             )
 
 
-def _set(side: list[str]) -> str:
-    return side[0] if len(side) == 1 else f"the partition of {listing(side)}"
+def _name_sides(sides: list[list[str]]) -> str:
+    if all(len(side) == 1 for side in sides):
+        return listing(side[0] for side in sides)
+    return " and ".join(f"partition {{{', '.join(side)}}}" for side in sides)
 
 
 def _sides(group: list[MemberLoss], nodes: tuple[str, ...]) -> list[list[str]]:

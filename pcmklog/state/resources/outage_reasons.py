@@ -43,9 +43,13 @@ def assign_reasons(store: Store, outages: Sequence[Outage]) -> list[Outage]:
 
 
 def find_return_before(store: Store, node: str | None, at: float) -> Absence | None:
-    """Return the absence from which a node had come back just before a time."""
-    own = (absence for absence in read_absences(store) if absence.node == node)
-    return next((absence for absence in own if -SLACK_S <= at - coalesce(absence.rejoined, inf) <= JOIN_S), None)
+    """Return the absence from which a node had come back just before a time, unless a node has left since."""
+    absences = read_absences(store)
+    own = (absence for absence in absences if absence.node == node)
+    ended = next((absence for absence in own if -SLACK_S <= at - coalesce(absence.rejoined, inf) <= JOIN_S), None)
+    if ended and any(coalesce(ended.rejoined, inf) < other.left <= at + SLACK_S for other in absences):
+        return None
+    return ended
 
 
 def was_asked_for(store: Store, node: str, since: float, until: float) -> bool:

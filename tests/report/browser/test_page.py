@@ -361,7 +361,7 @@ def test_causes_from_before_the_time_range_are_marked():
     asked = {"since": "2026-11-22T06:46:38.000Z", "until": "2026-11-22T06:50:00.000Z", "causes": ["f1"], "outside": {}}
     page = html.render(rich() | {"window": asked})
     assert page.count(" · before the time range") == 1
-    assert "Time range 2026-11-22 06:46:38" in page
+    assert "time range 2026-11-22 06:46:38" in page
 
 
 @pytest.mark.parametrize("view", [html.render, markdown.render])
