@@ -24,7 +24,7 @@ from pcmklog.report.document.model import (
 from pcmklog.report.document.postmortem import describe_final_state, list_interruptions, summarize_interruptions
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
-from pcmklog.report.postmortem.scope import describe_unread_items, list_log_limits
+from pcmklog.report.postmortem.scope import list_log_limits
 from pcmklog.report.postmortem.types import make_entry
 from pcmklog.words import join_first
 
@@ -160,8 +160,7 @@ def _write_background(writer: Writer, accounts: Sequence[Account], *, details: b
     gaps = {key for key, finding in writer.findings.items() if facts.is_log_gap(finding)}
     notes = [note for note in postmortem["notes"] if details or note["severity"] != "info" or note["finding"] in gaps]
     yield from background.write_notes(writer, "Also noted", notes)
-    unread = describe_unread_items(report) if "paste" in postmortem else []  # each file of a small input matters
-    limits = postmortem["not_covered"] if details else [*map(make_entry, (*list_log_limits(report), *unread))]
+    limits = postmortem["not_covered"] if details else [*map(make_entry, list_log_limits(report))]
     yield from background.write_limits(writer, limits)
     yield from background.write_node_remarks(writer) if details else ()
     yield from background.mention_risks(writer) if details else ()

@@ -133,19 +133,16 @@ def _describe_gaps(report: Report) -> Iterator[str]:
         yield f"There is no system log from {listing(without)}: kernel and service messages are missing."
     errors = facts.list_internal_errors(report)
     yield from (full_stop(f"{row['path']}: {row['text']}") for row in errors[:MAX_LISTED])
-    yield from describe_unread_items(report)
+    if unread := [row for row in facts.get_rows(report, "unread") if row not in errors]:
+        only = f"{unread[0].get('path')}: {unread[0].get('text')}"
+        yield (
+            full_stop(only)
+            if len(unread) == 1
+            else f"{len(unread):,} items of the bundle were not read completely; the HTML report lists them."
+        )
     if not (facts.get_rows(report, "lacks") or facts.is_excerpt(report)):
         unknown = facts.get_section(report, "verdict").get("unknown") or ()
         yield from (full_stop(f"Not known: {text}") for text in unknown[:MAX_LISTED])
-
-
-def describe_unread_items(report: Report) -> list[str]:
-    """Return a sentence on the parts of the input that could not be read, if there are any."""
-    errors = facts.list_internal_errors(report)
-    unread = [row for row in facts.get_rows(report, "unread") if row not in errors]
-    if unread[1:]:
-        return [f"{len(unread):,} items of the bundle were not read completely; the HTML report lists them."]
-    return [full_stop(f"{row.get('path')}: {row.get('text')}") for row in unread]
 
 
 def _second(iso: str, after: str | None = None) -> str:
