@@ -39,7 +39,7 @@ def test_what_was_disabled_is_planned_and_what_it_dragged_down_is_not(silent):
     assert "report-then-cache" in said(diagnosis, "cause")
     assert said(diagnosis, "trigger") == "ops ran: pcs resource disable report-ip"
     assert "maintenance-mode=false" in diagnosis["fix"]  # it was set later, and nothing starts while it lasts
-    assert ", enable report-ip" in str([told["actions"] for told in silent["postmortem"]["incidents"]])
+    assert "pcs resource enable report-ip" in str([told["actions"] for told in silent["postmortem"]["incidents"]])
 
 
 def test_an_outage_that_has_ended_is_explained_by_the_input_of_its_time(silent):
@@ -133,7 +133,7 @@ def test_an_anti_colocation_is_fixed_also_when_the_standby_is_over(tmp_path):
 def test_a_planned_reboot_under_a_shutdown_lock_says_why_no_node_took_over():
     report = sample_report(ROOT / "sample_logs/outages/reboot-under-shutdown-lock.tar.bz2")
     (entry,) = report["postmortem"]["planned"]
-    assert entry["text"].count("No other node took over: shutdown-lock=true keeps what ran on oly-1") == 1
+    assert entry["text"].count("took over because shutdown-lock=true keeps the resources of oly-1") == 1
 
 
 @pytest.mark.slow
