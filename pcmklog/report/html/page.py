@@ -64,6 +64,7 @@ STYLES = (
     "durations.css",
     "pane.css",
     "story.css",
+    "chart.css",
 )
 WORDS = (
     accounts,

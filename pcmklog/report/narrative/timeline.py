@@ -181,6 +181,7 @@ def _write_row(case: IncidentContext, entry: StoryEntry) -> EventLine | None:
         "is_milestone": is_fencing or isinstance(subject, WentDown | CameBack),
         "is_cause": entry.kind in ("cause", "repair") and not entry.findings,
         "is_estimate": isinstance(subject, WentDown) and subject.is_estimate,
+        "is_fault": isinstance(subject, observed.Found) and subject.finding.severity in ("error", "critical"),
     }
 
 

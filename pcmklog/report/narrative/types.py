@@ -45,6 +45,8 @@ class EventLine(TypedDict):
     is_milestone: bool
     is_cause: bool
     is_estimate: bool
+    is_fault: NotRequired[bool]  # an error or a critical finding
+    is_noted: NotRequired[bool]  # an author has added it
 
 
 class ChangeList(TypedDict):

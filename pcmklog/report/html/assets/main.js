@@ -1,5 +1,6 @@
 /* Start the page: first the story, then the lines, and last the drawn timeline. */
 import { connectAxes } from "./axes.js";
+import { connectCharts } from "./chart.js";
 import { connectCitations } from "./citations.js";
 import { connectSearchField } from "./controls.js";
 import { byId } from "./dom.js";
@@ -32,6 +33,7 @@ connectStory();
 connectPane();
 connectSearchField();
 connectAxes();
+connectCharts();
 const unpacked = loadLines();
 connectCitations(unpacked);
 const sections = connectSections();

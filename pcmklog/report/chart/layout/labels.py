@@ -1,0 +1,210 @@
+"""Place the marks and texts of a row for one width, so that none covers another.  A text without room is omitted."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from typing import NamedTuple
+
+from pcmklog.report.chart.layout.measure import (
+    FAULT_LABEL,
+    LABEL,
+    LANE_NAME,
+    ROW_NAME,
+    SMALL,
+    Font,
+    measure_text,
+    shorten_text,
+)
+from pcmklog.report.chart.layout.model import (
+    CALLOUT_PADDING,
+    MARK_RADIUS,
+    Alignment,
+    Callout,
+    ChartPlan,
+    Elbow,
+    Label,
+    Mark,
+    PlacedBar,
+    PlacedRow,
+)
+from pcmklog.report.chart.layout.scale import ChartScale
+from pcmklog.report.chart.layout.space import Extent, list_gaps, locate_bar, span, surround
+from pcmklog.report.document.model import Text, plain
+
+PADDING, END_PADDING = 6, 3  # pixels before and after a label
+MARK_DISTANCE = 22
+STROKE_RADIUS = 3
+CALLOUT_MARGIN = 8
+MAX_DISTANCE = 3 * MARK_DISTANCE  # from a bar to a label beside it
+BACKGROUNDS = ("running", "state", "silent")  # bars over which the label of another bar may lie
+NAME_INDENT, DEPTH_INDENT, MAX_DEPTH = 34, 12, 3
+NAME_GAP, TOGGLE_WIDTH = 7, 14
+MIN_NAMES_WIDTH = 132
+
+
+class RowName(NamedTuple):
+    """The title and the remark of a row, as far as they fit."""
+
+    title: Text
+    remark: str
+
+
+class FittedRow(NamedTuple):
+    """The marks of a row, moved apart where necessary, and the labels that fit."""
+
+    marks: list[Mark]
+    labels: list[Label]
+
+
+def get_name_font(row: PlacedRow) -> Font:
+    """Return the font of a row's title."""
+    return LANE_NAME if row.is_head else ROW_NAME
+
+
+def measure_indent(row: PlacedRow) -> int:
+    """Return the distance of a row's title from the left edge of the chart."""
+    return NAME_INDENT + DEPTH_INDENT * min(row.depth, MAX_DEPTH)
+
+
+def _measure_name(row: PlacedRow, title: Text, remark: str) -> float:
+    remark_width = NAME_GAP + measure_text(plain(remark), SMALL) if remark else 0
+    text_width = measure_text(title, get_name_font(row)) + remark_width
+    return measure_indent(row) + text_width + TOGGLE_WIDTH * bool(row.details) + NAME_GAP
+
+
+def measure_names(plan: ChartPlan, limit: int) -> int:
+    """Return the width in pixels of the column with the rows' names."""
+    needed = (_measure_name(row, row.title, row.remark) for top in plan.list_rows() for row in top.walk())
+    return min(max(int(max(needed, default=0)) + 1, MIN_NAMES_WIDTH), limit)
+
+
+def fit_name(row: PlacedRow, width: float) -> RowName:
+    """Return the name of a row for a column of the given width.  The remark is the first to be omitted."""
+    if _measure_name(row, row.title, row.remark) <= width:
+        return RowName(row.title, row.remark)
+    return RowName(shorten_text(row.title, get_name_font(row), width - _measure_name(row, (), "")), "")
+
+
+def spread_marks(marks: Iterable[Mark], width: float) -> list[Mark]:
+    """Return the marks of a row in order of time, each group of overlapping marks spread around its middle."""
+    ordered = sorted(marks, key=lambda mark: (mark.x, mark.number))
+    distance, margin = 100 * MARK_DISTANCE / width, 100 * (MARK_RADIUS - 1) / width
+    groups: list[list[float]] = []  # the positions at which the marks of each group belong
+
+    def find_first(group: Sequence[float]) -> float:
+        length = (len(group) - 1) * distance
+        return min(max(sum(group) / len(group) - length / 2, margin), 100 - length)
+
+    for mark in ordered:
+        groups.append([mark.x])
+        while len(groups) > 1 and find_first(groups[-2]) + len(groups[-2]) * distance > find_first(groups[-1]):
+            groups[-2:] = [groups[-2] + groups[-1]]
+    positions = (find_first(group) + place * distance for group in groups for place in range(len(group)))
+    return [mark._replace(x=round(x, 2)) for mark, x in zip(ordered, positions, strict=True)]
+
+
+def fit_row(row: PlacedRow, scale: ChartScale, width: float) -> FittedRow:
+    """Return the marks and labels of a row on an axis of the given width in pixels."""
+    marks = spread_marks(row.marks, width)
+    labeller = _Labeller(row, marks, scale, width)
+    for callout in row.callouts:
+        labeller.add(labeller.propose_callouts(callout))
+    labeller.reserve_arrows()
+    if row.note:
+        labeller.add(labeller.propose_notes())
+    labelled = [place for place, bar in enumerate(row.bars) if bar.labels and bar.kind != "running"]
+    for place in sorted(labelled, key=lambda place: (not row.bars[place].is_fault, row.bars[place].kind != "event")):
+        labeller.add(labeller.propose_bar_labels(place))
+    return FittedRow(marks, labeller.labels)
+
+
+class _Labeller:
+    """Proposes the positions of a label, the best first, and remembers which room is taken."""
+
+    def __init__(self, row: PlacedRow, marks: Iterable[Mark], scale: ChartScale, width: float) -> None:
+        self._row, self._width = row, width
+        self._axis = span(0, 100, width)
+        self._bars = [locate_bar(bar, width) for bar in row.bars]
+        self._boxes = [extent for bar, extent in zip(row.bars, self._bars, strict=True) if bar.kind not in BACKGROUNDS]
+        self._folds = [span(fold.left, fold.right, width) for fold in scale.folds]
+        self._taken = [surround(mark.x, MARK_RADIUS - 2, width) for mark in marks]
+        self._taken += [surround(stroke.x, STROKE_RADIUS, width) for stroke in row.strokes]
+        self.labels: list[Label] = []
+
+    def add(self, proposals: Iterator[Label]) -> None:
+        """Take the first proposal, if there is one."""
+        if label := next(proposals, None):
+            self.labels.append(label)
+            self._taken.append(Extent(*label.locate(self._width), label.x, label.x))
+
+    def reserve_arrows(self) -> None:
+        """Keep further labels off the horizontal parts of the arrows."""
+        elbows = (stroke for stroke in self._row.strokes if isinstance(stroke, Elbow))
+        self._taken += [span(min(one.x, one.middle), max(one.x, one.middle), self._width) for one in elbows]
+
+    def _align(self, label: Label, gap: Extent, alignment: Alignment, padding: float = PADDING) -> Label:
+        if alignment == "middle":
+            x = round(50 * (gap.left + gap.right) / self._width, 2)
+            return label._replace(x=x, offset=0, alignment=alignment)
+        x, edge = (gap.left_x, gap.left + padding) if alignment == "start" else (gap.right_x, gap.right - padding)
+        return label._replace(x=x, offset=round(edge - x * self._width / 100), alignment=alignment)
+
+    def propose_callouts(self, callout: Callout) -> Iterator[Label]:
+        line = span(callout.left, callout.right, self._width)
+        font = FAULT_LABEL if callout.is_fault else LABEL
+        for text in callout.labels:
+            label = Label(text, 0, 0, "middle", font, "callout", callout.is_fault)
+            needed = measure_text(text, font) + 2 * (CALLOUT_PADDING + CALLOUT_MARGIN)
+            gaps = [gap for gap in list_gaps(line, self._taken) if gap.width >= needed]
+            yield from (self._align(label, gap, "middle") for gap in sorted(gaps, key=lambda gap: -gap.width))
+            yield from self._propose_beside(label._replace(style="beside"), line, self._bars)
+
+    def propose_notes(self) -> Iterator[Label]:
+        for avoided in (self._folds, []):
+            gap = max(list_gaps(self._axis, [*self._taken, *self._bars, *avoided]), key=_get_width, default=None)
+            text = shorten_text(self._row.note, LABEL, gap.width - 2 * PADDING) if gap else ()
+            if gap and text and (text == self._row.note or not avoided):
+                yield self._align(Label(text, 0, 0, "start", LABEL, "note"), gap, "start")
+
+    def propose_bar_labels(self, place: int) -> Iterator[Label]:
+        bar, extent = self._row.bars[place], self._bars[place]
+        is_solid = bar.kind == "fault"
+        in_front = [*self._bars[place + 1 :], *self._taken]
+        fold_choices = [[]] if is_solid or not self._folds else [self._folds, []]  # a fault is drawn over the folds
+        for folds in fold_choices:
+            gaps = [*list_gaps(extent, [*in_front, *folds])]
+            for text in bar.labels:
+                yield from self._propose_inside(bar, text, gaps)
+                if is_solid or bar.kind == "event":
+                    yield from self._propose_beside(_make_side_label(bar, text), extent, self._boxes)
+        for text in bar.labels if bar.is_fault else ():
+            yield from self._propose_beside(_make_side_label(bar, text), extent, self._boxes)
+
+    def _propose_inside(self, bar: PlacedBar, text: Text, gaps: Iterable[Extent]) -> Iterator[Label]:
+        is_solid = bar.kind == "fault"
+        label = Label(text, 0, 0, "start", FAULT_LABEL if is_solid else LABEL, bar.kind, bar.is_fault, bar.colour)
+        needed = measure_text(text, label.font) + PADDING + END_PADDING
+        alignment: Alignment = "middle" if is_solid and self._row.kind == "service" else "start"
+        yield from (self._align(label, gap, alignment) for gap in gaps if gap.width >= needed)
+
+    def _propose_beside(self, label: Label, extent: Extent, boxes: Sequence[Extent]) -> Iterator[Label]:
+        """Yield positions after and before a range.  A mark may lie between the two, but another box may not."""
+        needed = measure_text(label.text, label.font) + PADDING + END_PADDING
+        after = next(list_gaps(Extent(extent.right, self._width, extent.right_x, 100), boxes), None)
+        if after and after.left <= extent.right + 1:
+            for gap in list_gaps(after, self._taken):
+                if gap.width >= needed and gap.left - extent.right <= MAX_DISTANCE:
+                    yield self._align(label, gap, "start")
+        before = [*list_gaps(Extent(0, extent.left, 0, extent.left_x), boxes)]
+        if before and before[-1].right >= extent.left - 1:
+            for gap in reversed([*list_gaps(before[-1], self._taken)]):
+                if gap.width >= needed and extent.left - gap.right <= MAX_DISTANCE:
+                    yield self._align(label, gap, "end")
+
+
+def _get_width(extent: Extent) -> float:
+    return extent.width
+
+
+def _make_side_label(bar: PlacedBar, text: Text) -> Label:
+    return Label(text, 0, 0, "start", FAULT_LABEL if bar.is_fault else LABEL, "beside", bar.is_fault, bar.colour)

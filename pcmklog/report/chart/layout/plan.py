@@ -1,0 +1,192 @@
+"""Lay out all of a chart that does not depend on its width."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+
+from pcmklog.report import facts, wording
+from pcmklog.report.chart.layout.arrows import End, Route, draw_arrows
+from pcmklog.report.chart.layout.measure import LABEL, measure_text
+from pcmklog.report.chart.layout.model import (
+    HEAD_HEIGHT,
+    ChartPlan,
+    LegendEntry,
+    Mark,
+    PlacedBand,
+    PlacedBar,
+    PlacedLane,
+    PlacedRow,
+)
+from pcmklog.report.chart.layout.scale import ChartScale, Period
+from pcmklog.report.chart.layout.space import MIN_WIDTH, list_gaps, locate_bar, span
+from pcmklog.report.chart.marks import is_fault_event, number_events
+from pcmklog.report.chart.types import Arrow, Band, Bar, Chart, Lane, Row
+from pcmklog.report.document.model import Piece, Text
+from pcmklog.report.document.writer import Writer
+from pcmklog.report.narrative.types import EventLine, Place, Prose
+
+DRAWING_ORDER = ("running", "state", "silent", "planned", "waiting", "operation", "fault", "event")
+LEGEND = {
+    "running": "Running",
+    "operation": "Starting or stopping",
+    "waiting": "Waiting",
+    "planned": "Planned",
+    "event": "Event",
+    "fault": "Fault",
+    "silent": "No log messages",
+    "outside": "Outside this period",
+}
+ACTIVE_KINDS = ("operation", "waiting", "fault")
+SAME_MOMENT_MS = 1000  # a log can have whole seconds
+NOTE_PADDING = 24  # pixels
+
+
+def plan_chart(writer: Writer, chart: Chart, events: Sequence[EventLine], colours: Mapping[str, int]) -> ChartPlan:
+    """Return the plan of a chart with the marks of some events.  `colours` has the number of each node's colour."""
+    numbered = [(number, event) for number, event in zip(number_events(events), events, strict=True) if number]
+    planner = _Planner(writer, _make_scale(chart, [event for _, event in numbered]), colours)
+    lanes = [planner.place_lane(lane) for lane in chart["lanes"] if lane["rows"]]
+    for number, event in numbered if lanes else ():
+        mark = planner.place_mark(number, event)
+        _choose_mark_row(lanes, mark, event).marks.append(mark)
+    visible = {row.key: top for lane in lanes for top in lane.rows for row in top.walk()}
+    arrows = (arrow for arrow in chart["arrows"] if {arrow["source"]["row"], arrow["target"]["row"]} <= visible.keys())
+    draw_arrows(lanes, [planner.place_arrow(arrow, visible) for arrow in arrows])
+    bands = [planner.place_band(band) for band in chart["bands"] if planner.scale.includes(*_read_period(band))]
+    return ChartPlan(planner.resolve(chart["title"]), planner.scale, lanes, bands, _list_legend(lanes))
+
+
+def _read_time(iso: str) -> int:
+    return wording.parse_epoch_ms(iso) or 0
+
+
+def _read_period(part: Chart | Bar | Band) -> Period:
+    began = _read_time(part["began"])
+    return began, max(began, _read_time(part["ended"]))
+
+
+def _format_place(line: Place | None) -> str:
+    return facts.format_location(line) if line else ""
+
+
+def _list_bars(rows: Iterable[Row]) -> Iterator[Bar]:
+    for row in rows:
+        yield from row["bars"]
+        yield from _list_bars(row.get("details", ()))
+
+
+def _make_scale(chart: Chart, events: Iterable[EventLine]) -> ChartScale:
+    bars = [bar for lane in chart["lanes"] for bar in _list_bars(lane["rows"])]
+    outages = [*map(_read_period, chart["bands"])]
+    moments = [at for period in (*map(_read_period, bars), *outages) for at in period]
+    moments += [_read_time(end["at"]) for arrow in chart["arrows"] for end in (arrow["source"], arrow["target"])]
+    moments += [_read_time(event["at"]) for event in events]
+    active = [*outages, *(_read_period(bar) for bar in bars if bar["kind"] in ACTIVE_KINDS)]
+    return ChartScale(_read_period(chart), moments, active)
+
+
+class _Planner:
+    """Gives the parts of a chart their positions and colours."""
+
+    def __init__(self, writer: Writer, scale: ChartScale, colours: Mapping[str, int]) -> None:
+        self._writer, self.scale, self._colours = writer, scale, colours
+
+    def resolve(self, prose: Prose) -> Text:
+        """Return a text on one line, with all of its characters visible."""
+        pieces = []
+        for piece in self._writer.resolve(prose):
+            words = wording.escape_controls(piece.text).replace("\n", " ").replace("\t", " ")
+            pieces.append(Piece(f'"{words}"') if piece.kind == "quote" else Piece(words, piece.kind))
+        return tuple(piece for piece in pieces if piece.text)
+
+    def _resolve_labels(self, labels: Iterable[Prose]) -> list[Text]:
+        return [*filter(None, map(self.resolve, labels))]
+
+    def place_lane(self, lane: Lane) -> PlacedLane:
+        is_grey = lane["kind"] in ("comparison", "others")
+        rows = [self._place_row(row, is_grey=lane["kind"] == "comparison") for row in lane["rows"]]
+        rows[0].is_head, rows[0].height = True, HEAD_HEIGHT
+        if note := self.resolve(lane["note"]):
+            gaps = list_gaps(span(0, 100, MIN_WIDTH), (locate_bar(bar, MIN_WIDTH) for bar in rows[0].bars))
+            if any(gap.width >= measure_text(note, LABEL) + NOTE_PADDING for gap in gaps):
+                rows[0].note = note
+            else:
+                rows.append(PlacedRow(note=note))
+        return PlacedLane(lane["kind"], lane["node"], 0 if is_grey else self._colours.get(lane["node"] or "", 0), rows)
+
+    def _place_row(self, row: Row, *, is_grey: bool) -> PlacedRow:
+        bars = [self._place_bar(bar, is_grey=is_grey) for bar in row["bars"] if self.scale.includes(*_read_period(bar))]
+        return PlacedRow(
+            key=row["key"],
+            kind=row["kind"],
+            title=self.resolve(row["title"]),
+            remark=wording.flatten_text(row["remark"]),
+            is_fault=row["is_fault"],
+            depth=row.get("depth", 0),
+            bars=sorted(bars, key=lambda bar: (DRAWING_ORDER.index(bar.kind), bar.began)),
+            details=[self._place_row(detail, is_grey=is_grey) for detail in row.get("details", ())],
+        )
+
+    def _place_bar(self, bar: Bar, *, is_grey: bool) -> PlacedBar:
+        began, ended = _read_period(bar)
+        return PlacedBar(
+            kind=bar["kind"],
+            left=self.scale.place(began),
+            right=self.scale.place(began if bar["kind"] == "event" else ended),
+            began=began,
+            ended=ended,
+            labels=self._resolve_labels(bar["labels"]),
+            colour=0 if is_grey else self._colours.get(bar["node"] or "", 0),
+            place=_format_place(bar["line"]),
+            is_fault=bar["kind"] == "fault" or bar.get("is_fault", False),
+            is_estimate=bar.get("is_estimate", False),
+        )
+
+    def place_band(self, band: Band) -> PlacedBand:
+        began, ended = _read_period(band)
+        return PlacedBand(self.scale.place(began), self.scale.place(ended), band["is_estimate"])
+
+    def place_mark(self, number: int, event: EventLine) -> Mark:
+        at = _read_time(event["at"])
+        return Mark(
+            number=number,
+            x=self.scale.place(at),
+            at=at,
+            text=self.resolve(event["text"]),
+            place=_format_place(event["line"]),
+            is_fault=is_fault_event(event),
+            is_outside=not self.scale.includes(at, at),
+        )
+
+    def place_arrow(self, arrow: Arrow, rows: Mapping[str, PlacedRow]) -> Route:
+        points = (arrow["source"], arrow["target"])
+        source, target = (End(rows[point["row"]], self.scale.place(_read_time(point["at"]))) for point in points)
+        return Route(source, target, self._resolve_labels(arrow["labels"]), arrow["is_fault"])
+
+
+def _choose_mark_row(lanes: Sequence[PlacedLane], mark: Mark, event: EventLine) -> PlacedRow:
+    """Return the row with a bar that stands for the event, or else the first row of the event's node."""
+    own = [lane for lane in lanes if lane.kind == "node" and lane.node == event["node"]]
+    services = [lane for lane in lanes if lane.kind == "service"]
+    is_outage_edge = event["is_milestone"] and not mark.is_fault
+    candidates = []
+    for lane in (lane for lane in lanes if lane.kind != "comparison"):
+        is_preferred = lane.kind == "service" and is_outage_edge
+        is_own = any(lane is other for other in own)
+        for row, bar in ((row, bar) for row in lane.rows for bar in row.bars):
+            distance = min(abs(bar.began - mark.at), abs(bar.ended - mark.at))
+            has_line = bool(mark.place) and bar.place == mark.place
+            if (has_line and (is_own or not own)) or (distance < SAME_MOMENT_MS and (is_own or is_preferred)):
+                is_alike = bar.is_fault == mark.is_fault
+                candidates.append(((not is_preferred, not has_line, distance // 100, not is_alike), row))
+    if candidates:
+        return min(candidates, key=lambda candidate: candidate[0])[1]
+    others = [lane for lane in lanes if lane.kind == "others" and event["node"]]
+    return (own or others or services or lanes)[0].rows[0]
+
+
+def _list_legend(lanes: Iterable[PlacedLane]) -> list[LegendEntry]:
+    rows = [row for lane in lanes for top in lane.rows for row in top.walk()]
+    used = {"fault" if bar.is_fault and bar.kind != "waiting" else bar.kind for row in rows for bar in row.bars}
+    used |= {"outside" for row in rows for mark in row.marks if mark.is_outside}
+    return [LegendEntry(kind, text) for kind, text in LEGEND.items() if kind in used]

@@ -1,0 +1,85 @@
+"""Map the times of a chart to its axis, on which long periods without events are folded."""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from collections.abc import Iterable, Sequence
+from itertools import accumulate, pairwise
+from typing import NamedTuple
+
+Period = tuple[int, int]
+"""A beginning and an end in milliseconds since 1970."""
+
+MIN_IDLE_MS = 20_000
+IDLE_RATIO = 0.25  # to the rest of the axis: an idle period is folded if it exceeds a fifth of the whole
+ACTIVE_RATIO = 1.5  # the length of an outage or a wait is worth seeing, so it is folded only if it dwarfs the rest
+FOLD_COST_MS = 30_000  # for each fold, so that a few evenly spread events remain on a plain axis
+MAX_FOLDS = 8
+FOLD_WIDTH = 2.4  # percent
+MIN_MARGIN_MS, MAX_MARGIN_SHARE = 1000, 0.25  # of an idle period, which stay visible at each of its ends
+IDLE_MARGIN, ACTIVE_MARGIN = 0.03, 0.12  # the same, as a share of the time that is not folded
+MIN_LENGTH_MS = 1000
+
+
+class Fold(NamedTuple):
+    """A folded period, and its edges in percent.  It `is_idle` unless an outage, operation or wait continues in it."""
+
+    began: int
+    ended: int
+    is_idle: bool
+    left: float = 0.0
+    right: float = 0.0
+
+
+class ChartScale:
+    """Maps milliseconds since 1970 to percent, linearly between its `knots`.
+
+    All periods that are not folded have the same scale, so the lengths of bars can be compared.
+    """
+
+    def __init__(self, period: Period, moments: Iterable[int], active: Sequence[Period] = ()) -> None:
+        self.began, self.ended = period[0], max(period[1], period[0] + MIN_LENGTH_MS)
+        times = sorted({self.began, self.ended, *(at for at in moments if self.began < at < self.ended)})
+        folds = _choose_folds(times, active)
+        edges = [self.began, *(edge for fold in folds for edge in (fold.began, fold.ended)), self.ended]
+        self.stretches: list[Period] = [*zip(edges[::2], edges[1::2], strict=True)]
+        self.percent_per_ms = (100 - FOLD_WIDTH * len(folds)) / sum(end - begin for begin, end in self.stretches)
+        widths = [one for begin, end in self.stretches for one in ((end - begin) * self.percent_per_ms, FOLD_WIDTH)]
+        self.knots = [(at, round(x, 3)) for at, x in zip(edges, accumulate(widths[:-1], initial=0.0), strict=True)]
+        self.folds = [fold._replace(left=self.place(fold.began), right=self.place(fold.ended)) for fold in folds]
+
+    def place(self, at: int) -> float:
+        """Return the position of a time.  A time outside the chart is at its edge."""
+        after = min(max(bisect_right(self.knots, at, key=lambda knot: knot[0]), 1), len(self.knots) - 1)
+        (begin, left), (end, right) = self.knots[after - 1 : after + 1]
+        return round(min(max(left + (right - left) * (at - begin) / (end - begin), 0), 100), 2)
+
+    def includes(self, began: int, ended: int) -> bool:
+        """Return whether a moment, or more than the edge of a period, lies in the chart."""
+        if began == ended:
+            return self.began <= began <= self.ended
+        return began < self.ended and ended > self.began
+
+
+def _choose_folds(times: Sequence[int], active: Sequence[Period]) -> list[Fold]:
+    """Return the longest periods between two times, as many as are long compared with what then remains."""
+    gaps = sorted((gap for gap in pairwise(times) if gap[1] - gap[0] > MIN_IDLE_MS), key=lambda gap: gap[0] - gap[1])
+    if len(times) <= 2:  # noqa: PLR2004 - only the two ends
+        return []
+    folds: list[Fold] = []
+    rest = times[-1] - times[0]
+    passed: list[Fold] = []
+    for began, ended in gaps[:MAX_FOLDS]:
+        is_idle = not any(begin <= began and ended <= end for begin, end in active)
+        passed.append(Fold(began, ended, is_idle))
+        remaining = times[-1] - times[0] - sum(fold.ended - fold.began for fold in passed)
+        compared = remaining + FOLD_COST_MS * len(passed)
+        if all(fold.ended - fold.began > compared * (IDLE_RATIO if fold.is_idle else ACTIVE_RATIO) for fold in passed):
+            folds, rest = [*passed], remaining
+    return sorted(_leave_margins(fold, rest) for fold in folds)
+
+
+def _leave_margins(fold: Fold, rest: int) -> Fold:
+    wanted = max(rest * (IDLE_MARGIN if fold.is_idle else ACTIVE_MARGIN), MIN_MARGIN_MS)
+    margin = round(min(wanted, (fold.ended - fold.began) * MAX_MARGIN_SHARE))
+    return fold._replace(began=fold.began + margin, ended=fold.ended - margin)

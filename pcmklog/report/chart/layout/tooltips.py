@@ -1,0 +1,37 @@
+"""Word the tooltips of bars and marks.  The last line has the time, which a script can convert to another zone."""
+
+from __future__ import annotations
+
+from pcmklog.report import wording
+from pcmklog.report.chart.layout.model import Mark, PlacedBar, PlacedRow
+from pcmklog.report.chart.layout.plan import LEGEND
+from pcmklog.report.chart.layout.scale import ChartScale, Period
+from pcmklog.report.document.model import spell_plainly
+
+
+def get_shown_period(bar: PlacedBar, scale: ChartScale) -> Period | None:
+    """Return the times for a bar's tooltip.  An end at or beyond the chart's edge may be no event, so it is left out."""
+    known = [at for at in (bar.began, bar.ended) if scale.began < at < scale.ended or bar.began == bar.ended]
+    return (known[0], known[-1]) if known else None
+
+
+def describe_bar(bar: PlacedBar, row: PlacedRow, scale: ChartScale) -> str:
+    """Return the tooltip of a bar."""
+    label = spell_plainly(bar.labels[0]) if bar.labels else LEGEND.get(bar.kind, "")
+    lines = [": ".join(filter(None, (spell_plainly(row.title), label)))]
+    if bar.is_estimate:
+        lines.append("The beginning is an estimate.")
+    if period := get_shown_period(bar, scale):
+        first, last = map(wording.format_epoch_ms, period)
+        if first != last:
+            lines.append(f"Duration: {wording.format_exact_duration((period[1] - period[0]) / 1000)}")
+        name = "Time" if (bar.began, bar.ended) == period else "From" if bar.began == period[0] else "Until"
+        lines.append(f"{name}: {wording.format_time_range(first, last)}")
+    return "\n".join(lines)
+
+
+def describe_mark(mark: Mark) -> str:
+    """Return the tooltip of a mark."""
+    outside = ["This event is outside the period of the chart."] if mark.is_outside else []
+    time = f"Time: {wording.format_timestamp(wording.format_epoch_ms(mark.at))}"
+    return "\n".join([f"{mark.number}. {spell_plainly(mark.text)}", *outside, time])
