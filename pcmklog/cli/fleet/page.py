@@ -11,6 +11,7 @@ from jinja2 import Environment, PackageLoader, StrictUndefined
 from pcmklog import packaged
 from pcmklog.cli.fleet.archive import Archive, fetch_rows
 
+STYLES = ("tokens.css", "report.css", "components.css", "sections.css")
 OVERVIEW = """
 select count(*) filter (failure is null) as bundles, count(*) filter (failure is not null) as failed,
   (select count(*) from incidents) as incidents,
@@ -52,7 +53,7 @@ def render_page(archive: Archive) -> str:
         loader=PackageLoader("pcmklog.cli.fleet", "."), autoescape=True, undefined=StrictUndefined, trim_blocks=True
     )
     assets = files("pcmklog.report.html").joinpath("assets")
-    style = "\n".join(assets.joinpath(name).read_text("utf-8") for name in ("report.css", "sections.css"))
+    style = "\n".join(assets.joinpath(name).read_text("utf-8") for name in STYLES)
     template = environment.get_template("page.html.j2")
     return template.render(
         name=archive.folder.name, style=style, sections=load_sections(), found=query_statistics(archive)

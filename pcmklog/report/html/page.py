@@ -53,7 +53,9 @@ from pcmklog.report.sequences.timing import TimedSequence, list_timed_sequences
 from pcmklog.report.text import commands
 
 STYLES = (
+    "tokens.css",
     "report.css",
+    "components.css",
     "sections.css",
     "timeline.css",
     "log.css",

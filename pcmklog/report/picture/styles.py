@@ -43,7 +43,7 @@ BANDS = {
 MARKS = {
     "step": Style("step of a startup or shutdown", "--event", "#5b6570"),
     "event": Style("key event", "--event", "#5b6570"),
-    "edit": Style("configuration changed", "--link", "#1a5fb4"),
+    "edit": Style("configuration changed", "--ink", "#1a5fb4"),
     "ring": Style("membership formed", "--ring", "#5b6570"),
     "hole": Style("no log", "--hole", "#8b95a0", "/"),
     "lines": Style("lines", "--lines", "#93a1b0"),

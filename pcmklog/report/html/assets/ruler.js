@@ -3,7 +3,7 @@ import { readRange } from "./address.js";
 import { placeTime } from "./axes.js";
 import { byId, findAll, make } from "./dom.js";
 import { findStory } from "./story.js";
-import { weighLevel } from "./table.js";
+import { COLOURS, weighLevel } from "./table.js";
 import { formatTime } from "./time.js";
 
 const COLUMNS = 220;
@@ -36,7 +36,7 @@ function paintCounts(table, rows, knots) {
   const brush = Object.assign(canvas, { width: COLUMNS, height: names.length * LANE_PX }).getContext("2d");
   if (!brush) return;
   const style = getComputedStyle(canvas);
-  const [red, ...colours] = ["--critical", ...names.map((_, lane) => `--node-${lane}`)].map((name) => style.getPropertyValue(name));
+  const [red, ...colours] = ["--critical", ...names.map((_, lane) => `--node-${(lane % COLOURS) + 1}`)].map((name) => style.getPropertyValue(name));
   const most = Math.max(...counts);
   counts.forEach((count, cell) => {
     const lane = Math.floor(cell / COLUMNS);

@@ -13,7 +13,7 @@ import { byId } from "./dom.js";
  */
 
 const LEVELS = ["emerg", "alert", "crit", "error", "warning", "notice", "info", "debug", "trace"];
-const COLOURS = 6;
+export const COLOURS = 6;
 
 /** The lower, the more severe; a line without a level counts as `info`. @param {string} level */
 export const weighLevel = (level) => LEVELS.indexOf(LEVELS.includes(level) ? level : "info");
@@ -29,7 +29,7 @@ export async function unpackTable() {
   }
   const order = [...at.keys()].sort((one, other) => (at[one] || Infinity) - (at[other] || Infinity) || turn[one] - turn[other] || one - other);
   const names = [...new Set([...packed.members, ...packed.nodes])];
-  const colours = packed.nodes.map((node) => `node-${names.indexOf(node) % COLOURS}`);
+  const colours = packed.nodes.map((node) => `n${(names.indexOf(node) % COLOURS) + 1}`);
   return { ...packed, order, colours, weights: packed.levels.map(weighLevel) };
 }
 

@@ -270,7 +270,7 @@ export async function drawTimeline(sections, marked) {
         text: told(count > 1 ? `${count}× ${title}` : title, `${owner(place)}, ${lanes[place].label}, ${stamp(at)}${count > 1 ? ` to ${stamp(until)}` : ""}`, said, where),
       }));
       const tick = look === "step";
-      if (some.length) yield marks(look, some, { symbol: tick ? "line-ns" : look === "edit" ? "square" : "circle", size: some.map(({ big }) => (big ? 10 : tick ? 9 : 7)), color: colour("--sheet"), line: { width: some.map(({ big }) => (big ? 3 : 1.6)), color: tick ? colour("--step") : own(look) } });
+      if (some.length) yield marks(look, some, { symbol: tick ? "line-ns" : look === "edit" ? "square" : "circle", size: some.map(({ big }) => (big ? 10 : tick ? 9 : 7)), color: colour("--surface"), line: { width: some.map(({ big }) => (big ? 3 : 1.6)), color: tick ? colour("--step") : own(look) } });
     }
   }
 
@@ -314,7 +314,7 @@ export async function drawTimeline(sections, marked) {
   function* judged(stack, notes) {
     const y = (lane, row) => lanes[lane].top + row * ROW + ROW / 2;
     const chosen = stack.found.find(({ place }) => place === current);
-    if (chosen) yield { type: "scatter", mode: "markers", name: "", meta: "chosen", hoverinfo: "skip", x: [chosen.one.at], y: [y(chosen.one.lane, chosen.row)], marker: { symbol: "circle-open", size: 30, color: colour("--proof-edge"), line: { width: 3, color: colour("--proof-edge") } } };
+    if (chosen) yield { type: "scatter", mode: "markers", name: "", meta: "chosen", hoverinfo: "skip", x: [chosen.one.at], y: [y(chosen.one.lane, chosen.row)], marker: { symbol: "circle-open", size: 30, color: colour("--caution"), line: { width: 3, color: colour("--caution") } } };
     for (const severity of [...SEVERITIES].reverse()) {
       const long = stack.found.filter(({ one }) => one.severity === severity && one.until > one.at);
       if (long.length) {
@@ -333,9 +333,9 @@ export async function drawTimeline(sections, marked) {
         x: one.at, y: y(one.lane, row), data: ["finding", place],
         text: told(`f${one.n} ${one.severity} ${one.code}${one.rank ? `, first fault ${one.rank}` : ""}`, `${one.where}, ${stamp(one.at)}${one.until > one.at ? ` to ${stamp(one.until)}` : ""}`, one.title, one.said, one.place, "Click to open its line"),
       })), {
-        symbol, size, color: own(severity), opacity: 1, line: { width: some.map(({ one }) => (one.rank ? 2.5 : 1)), color: some.map(({ one }) => colour(one.rank ? "--ink" : "--sheet")) },
+        symbol, size, color: own(severity), opacity: 1, line: { width: some.map(({ one }) => (one.rank ? 2.5 : 1)), color: some.map(({ one }) => colour(one.rank ? "--ink" : "--surface")) },
       }, {
-        mode: "markers+text", text: some.map(({ one }) => `<b>f${one.n}</b>`), textposition: "middle center", textfont: { color: colour("--badge-ink"), size: some.map(({ one }) => (one.n > 99 ? 7 : one.n > 9 ? 8 : 10)) },
+        mode: "markers+text", text: some.map(({ one }) => `<b>f${one.n}</b>`), textposition: "middle center", textfont: { color: colour("--on-solid"), size: some.map(({ one }) => (one.n > 99 ? 7 : one.n > 9 ? 8 : 10)) },
       });
     }
     const more = stack.more.filter(({ lane }) => lanes[lane].shown);
@@ -344,10 +344,10 @@ export async function drawTimeline(sections, marked) {
         const every = hidden.map((place) => figure.findings[place]);
         return { x: every[0].at, y: y(lane, MOST_ROWS), data: ["more", hidden], label: `+${hidden.length}`, text: told(`${hidden.length} more findings`, every.map((one) => one.n).sort((a, b) => a - b).slice(0, 60).map((n) => `f${n}`).join(", "), "Click to zoom in") };
       });
-      yield { ...marks("event", spots, { symbol: "square", size: 20, color: colour("--soft"), line: { width: 1, color: colour("--quiet") } }), name: "", mode: "markers+text", text: spots.map(({ label }) => label), textposition: "middle center", textfont: { size: 9, color: colour("--ink") } };
+      yield { ...marks("event", spots, { symbol: "square", size: 20, color: colour("--sunken"), line: { width: 1, color: colour("--ink-3") } }), name: "", mode: "markers+text", text: spots.map(({ label }) => label), textposition: "middle center", textfont: { size: 9, color: colour("--ink") } };
     }
     stack.found.filter(({ one, row, x }) => one.rank && x > 96 && [40, 62, 84].every((left) => stack.free(one.lane, row, x - left))).forEach(({ one, row }) => {
-      notes.push({ x: one.at, y: y(one.lane, row), xanchor: "right", xshift: -13, text: `first fault ${one.rank}`, showarrow: false, bgcolor: colour("--sheet"), borderpad: 1, font: { size: 11, color: colour("--ink") } });
+      notes.push({ x: one.at, y: y(one.lane, row), xanchor: "right", xshift: -13, text: `first fault ${one.rank}`, showarrow: false, bgcolor: colour("--surface"), borderpad: 1, font: { size: 11, color: colour("--ink") } });
     });
   }
 
@@ -369,16 +369,16 @@ export async function drawTimeline(sections, marked) {
   }
 
   function layout(total, notes) {
-    const ink = colour("--ink"), rule = colour("--rule"), left = margin(), small = narrow() ? 10 : 11;
+    const ink = colour("--ink"), rule = colour("--line"), left = margin(), small = narrow() ? 10 : 11;
     const labelled = lanes.filter((lane) => lane.shown && lane.kind !== "name");
     const most = Math.floor((plot.clientWidth - 16) / 7);
     const names = lanes.filter((lane) => lane.shown && lane.kind === "name").map((lane) => {
       const node = figure.nodes[lane.node], name = cut(lane.label, most);
-      const note = node && node.note && name.length + node.note.length < most - 2 ? `  <span style="font-size:${small}px;color:${colour("--quiet")}">${safe(node.note)}</span>` : "";
-      return { xref: "paper", x: 0, xanchor: "left", xshift: 4 - left, y: lane.middle + 2, text: `<b>${safe(name)}</b>${note}`, showarrow: false, bgcolor: colour("--sheet"), borderpad: 0, font: { size: 13, color: ink } };
+      const note = node && node.note && name.length + node.note.length < most - 2 ? `  <span style="font-size:${small}px;color:${colour("--ink-3")}">${safe(node.note)}</span>` : "";
+      return { xref: "paper", x: 0, xanchor: "left", xshift: 4 - left, y: lane.middle + 2, text: `<b>${safe(name)}</b>${note}`, showarrow: false, bgcolor: colour("--surface"), borderpad: 0, font: { size: 13, color: ink } };
     });
     const days = [...new Set(view.map((end) => stamp(end).slice(0, 10)))];
-    names.push({ xref: "paper", x: 0, xanchor: "left", xshift: 4 - left, yref: "paper", y: 1, yanchor: "bottom", yshift: 4, text: `${days.join(" –<br>")} ${safe(root.dataset.zone)}`, align: "left", showarrow: false, font: { size: small, color: colour("--quiet") } });
+    names.push({ xref: "paper", x: 0, xanchor: "left", xshift: 4 - left, yref: "paper", y: 1, yanchor: "bottom", yshift: 4, text: `${days.join(" –<br>")} ${safe(root.dataset.zone)}`, align: "left", showarrow: false, font: { size: small, color: colour("--ink-3") } });
     const axis = {
       type: "date", range: view.slice(), zeroline: false, tickmode: "array", ...ticks(Math.max(2, Math.floor((plot.clientWidth - left) / (narrow() ? 74 : 96)))),
       tickfont: { size: small, color: ink }, gridcolor: rule, linecolor: rule, tickcolor: rule,
@@ -387,11 +387,11 @@ export async function drawTimeline(sections, marked) {
       width: plot.clientWidth, height: total + 66, margin: { l: left, r: 12, t: 36, b: 30 }, barmode: "overlay", hovermode: "closest", hoverdistance: 14, showlegend: false,
       dragmode: matchMedia("(pointer: coarse)").matches ? false : "zoom", paper_bgcolor: "rgba(0,0,0,0)", plot_bgcolor: "rgba(0,0,0,0)",
       font: { size: small, color: ink, family: getComputedStyle(document.body).fontFamily },
-      hoverlabel: { bgcolor: colour("--sheet"), bordercolor: colour("--quiet"), align: "left", font: { color: ink, size: 12 } },
+      hoverlabel: { bgcolor: colour("--surface"), bordercolor: colour("--ink-3"), align: "left", font: { color: ink, size: 12 } },
       xaxis: { ...axis, side: "top" }, xaxis2: { ...axis, side: "bottom", overlaying: "x", matches: "x", showgrid: false },
-      yaxis: { range: [total, 0], tickvals: labelled.map((lane) => lane.middle), ticktext: labelled.map((lane) => `${safe(fitting(short(lane.label), left - 12, small))} `), fixedrange: true, zeroline: false, showgrid: false, tickfont: { size: small, color: colour("--quiet") } },
+      yaxis: { range: [total, 0], tickvals: labelled.map((lane) => lane.middle), ticktext: labelled.map((lane) => `${safe(fitting(short(lane.label), left - 12, small))} `), fixedrange: true, zeroline: false, showgrid: false, tickfont: { size: small, color: colour("--ink-3") } },
       shapes: lanes.filter((lane) => lane.shown && lane.kind === "name" && lane.top).map((lane) => ({ type: "line", xref: "paper", x0: -left / Math.max(plot.clientWidth - left - 12, 100), x1: 1, y0: lane.top - GAP / 2, y1: lane.top - GAP / 2, line: { width: 1, color: rule } }))
-        .concat(moment ? [{ type: "line", name: "moment", yref: "paper", x0: moment, x1: moment, y0: 0, y1: 1, line: { width: 2, color: colour("--link") } }] : []),
+        .concat(moment ? [{ type: "line", name: "moment", yref: "paper", x0: moment, x1: moment, y0: 0, y1: 1, line: { width: 2, color: colour("--ink") } }] : []),
       annotations: [...names, ...notes],
     };
   }
