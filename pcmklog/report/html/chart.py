@@ -93,7 +93,9 @@ def _span(left: float, right: float) -> str:
 
 
 def _list_looks(*, colour: int = 0, **flags: bool) -> str:
-    return " ".join([f"n{colour}" * bool(colour), *(name.replace("_", "-") for name, is_set in flags.items() if is_set)])
+    return " ".join(
+        [f"n{colour}" * bool(colour), *(name.replace("_", "-") for name, is_set in flags.items() if is_set)]
+    )
 
 
 class _ChartWriter:

@@ -18,7 +18,7 @@ from pcmklog.incidents.story.entry import (
     load_story_table,
 )
 from pcmklog.incidents.story.links import cite_finding
-from pcmklog.model import Evidence, Finding
+from pcmklog.model import GRAVE, Evidence, Finding
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.chain import find_move_target
 from pcmklog.report.narrative.claims import name_claim, word_act, word_entry
@@ -181,7 +181,7 @@ def _write_row(case: IncidentContext, entry: StoryEntry) -> EventLine | None:
         "is_milestone": is_fencing or isinstance(subject, WentDown | CameBack),
         "is_cause": entry.kind in ("cause", "repair") and not entry.findings,
         "is_estimate": isinstance(subject, WentDown) and subject.is_estimate,
-        "is_fault": isinstance(subject, observed.Found) and subject.finding.severity in ("error", "critical"),
+        "is_fault": isinstance(subject, observed.Found) and subject.finding.severity in GRAVE,
     }
 
 

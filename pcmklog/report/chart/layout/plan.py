@@ -177,7 +177,7 @@ def _choose_mark_row(lanes: Sequence[PlacedLane], mark: Mark, event: EventLine) 
             distance = min(abs(bar.began - mark.at), abs(bar.ended - mark.at))
             has_line = bool(mark.place) and bar.place == mark.place
             if (has_line and (is_own or not own)) or (distance < SAME_MOMENT_MS and (is_own or is_preferred)):
-                is_alike = bar.is_fault == mark.is_fault
+                is_alike = (bar.is_fault or row.is_fault) == mark.is_fault
                 candidates.append(((not is_preferred, not has_line, distance // 100, not is_alike), row))
     if candidates:
         return min(candidates, key=lambda candidate: candidate[0])[1]
