@@ -37,7 +37,7 @@ RULE_TABLE = Keys(
     statement=Keys("variant role kinds text because"),
     lesson=Keys(
         "variant prevent repair impact risk phrase silent in_cause blind "
-        "event cause because mechanism explanation possible also daemon operation"
+        "event cause because mechanism explanation possible proof also daemon operation"
     ),
 )
 

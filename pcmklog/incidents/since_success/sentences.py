@@ -57,7 +57,7 @@ def _make_sentence(section: str, key: str, **values: str) -> Sentence:
     return Sentence(load_sentences()[section][key], values)
 
 
-def describe_opening(since: SinceSuccess) -> Iterator[Statement]:
+def describe_opening(since: SinceSuccess, *, is_established: bool = False) -> Iterator[Statement]:
     """Yield when the failed thing last worked, and the errors that lead back from the failure."""
     failed, success = since.failed, since.success
     daemon = load_footprints()["daemon"].get(failed.resource, {}).get("title", "")
@@ -76,12 +76,14 @@ def describe_opening(since: SinceSuccess) -> Iterator[Statement]:
             sentence = _make_sentence("opening", key, count=f"{error.times:,}", time=clock(error.at), **values)
             yield Statement((sentence,), error.proof, error.at)
     if since.changes:
-        yield Statement((_make_sentence("opening", "unproven"),))
+        yield Statement((_make_sentence("opening", "behind-cause" if is_established else "unproven"),))
 
 
 def describe_change(since: SinceSuccess, change: RankedChange) -> Statement:
     """Return what was done, and then how it is linked to the failure."""
-    sentences = [describe_act(change), describe_link(since, change)]
+    sentences = [describe_act(change)]
+    if change.is_linked or not isinstance(change.act, value.NodeRebooted):  # a reboot can bring any fault to light
+        sentences.append(describe_link(since, change))
     if change.other_nodes:
         sentences.append(_make_sentence("change", "other-nodes", nodes=listing(change.other_nodes)))
     if change.is_before_success:

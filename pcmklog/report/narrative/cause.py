@@ -27,11 +27,12 @@ from pcmklog.report.narrative.prose import (
     make_sentence,
     quote,
     say,
+    shorten_reason,
     unmarked,
 )
 from pcmklog.report.narrative.types import Prose
 from pcmklog.state.host.changes.as_activities import TOOLS
-from pcmklog.words import NOBODY, clock
+from pcmklog.words import NOBODY
 
 MAX_CAUSES, MAX_SUSPECTS = 3, 3
 DOUBTS = ("typed then", "undated", "only")  # the grounds that say how well a cause is known
@@ -57,18 +58,22 @@ def write_cause(case: IncidentContext) -> Prose:
         return make_sentence(findings.word_lesson(failure, "cause")) or findings.word_title(failure, has_quote=False)
     causes = list_causes(case)
     opening = ["There were separate causes."] if causes[1:] and has_several_harms(case.report) else []
-    return join_sentences([opening, *(_word_cause(case, claim) for claim in causes)])
+    open_names = [name for failure in case.report.open_failures for name in failure.resources]
+    limit = say("This does not explain the failure of `<names>`", names=open_names) if open_names else []
+    return join_sentences([opening, *(_word_cause(case, claim) for claim in causes), limit])
 
 
 def _word_cause(case: IncidentContext, claim: AnyClaim) -> Prose:
     line = case.report.find_line(claim)
     sentence = word_claim(claim, line)
     if isinstance(claim, observed.ProgramLogged):
-        return make_sentence(unmarked(name_cause(claim))) or sentence
+        event, reason = findings.word_lesson(case.first_failure, "event"), unmarked(name_cause(claim))
+        if event and reason and is_symptom(case.first_failure) and not case.report.open_failures:
+            return say("<event> because <reason>", event=event, reason=shorten_reason(event, reason))
+        return make_sentence(reason) or sentence
     if concluded.is_divergence(claim) and line:  # the evidence quotes its line
         because = unmarked(claim.get_value("because"), [claim.get_value("program")])
-        time = "" if claim.at is None else f"At {clock(claim.at)} on `<node>`"
-        opening = compose(time or "On `<node>`", node=claim.node or NOBODY)
+        opening = compose("On `<node>`", node=claim.node or NOBODY)
         note = make_sentence(unmarked(claim.get_value("note")))
         return join_sentences([say("<opening>, <because>", opening=opening, because=because), note])
     if isinstance(claim, concluded.EffectStands):

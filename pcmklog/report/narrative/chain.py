@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from math import inf
 from typing import NamedTuple
 
@@ -26,14 +27,14 @@ from pcmklog.report.narrative.prose import (
     join_sentences,
     make_sentence,
     say,
+    shorten_reason,
     unmarked,
-    use_pronoun,
 )
 from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.engine.causes import is_mismatch, load_graph
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.resources.tables import IN_PLACE, MOVES, Outage
-from pcmklog.words import NOBODY, clock, times
+from pcmklog.words import clock, times
 
 MAX_ACTS, MAX_TRIGGERS, MAX_FAILURES = 2, 2, 5
 ERROR_S = 5.0  # by which an error or a record may follow the failure that it explains
@@ -56,7 +57,7 @@ def write_chain(case: IncidentContext) -> Prose:
     """Return the chain of an incident."""
     failures = _link_failures(case)
     links = [*_link_changes(case), *(_link_triggers(case) if case.report.trigger else _link_restart(case)), *failures]
-    links = _insert_responses(_add_cause(case, sorted(links, key=_get_time)), _link_responses(case))
+    links = _insert_responses(_add_cause(case, sorted(links, key=_get_time)), _link_responses(case, failures))
     sentences = [link.sentence for link in _connect(case, _drop_opening(case, links))]
     return join_sentences([*sentences, *_describe_end(case), *_describe_doubt(case)])
 
@@ -80,13 +81,22 @@ def _connect(case: IncidentContext, links: Sequence[_Link]) -> list[_Link]:
         previous, finding = connected[-1], link.finding
         event = findings.word_lesson(finding, "event") if finding else []
         is_plain = finding is not None and link.sentence == findings.word_event(finding)
-        if event and is_plain and finding and previous.finding and _led_to(case, previous.finding, finding):
+        if is_plain and finding and previous.finding and _is_echo(previous.finding, finding):
+            values = {"node": finding.node or "", "time": clock(get_time_of_effect(finding))}
+            connected.append(link._replace(sentence=say("The same failure followed on `<node>` at <time>", values)))
+        elif event and is_plain and finding and previous.finding and _led_to(case, previous.finding, finding):
             opening = "In turn" if previous.is_result else "As a result"
             sentence = say("<opening>, <event>", opening=opening, event=event)
             connected.append(link._replace(sentence=sentence, is_result=not previous.is_result))
         else:
             connected.append(link)
     return connected
+
+
+def _is_echo(first: Finding, second: Finding) -> bool:
+    """Return whether an operation failed again in the same way, on another node."""
+    is_alike = (first.code, first.operation, first.resources) == (second.code, second.operation, second.resources)
+    return is_alike and bool(second.operation and second.node and second.at) and first.node != second.node
 
 
 def _led_to(case: IncidentContext, cause: Finding, effect: Finding) -> bool:
@@ -181,7 +191,8 @@ def find_move_target(case: IncidentContext, row: Outage) -> str | None:
         return None
     starts = (finding.node for finding in during if finding.operation in ("start", "promote"))
     target = next(starts, row.destination if row.reason in MOVES else None)
-    return None if target == row.source else target
+    is_own_connection = any(finding.node == target and row.source in finding.resources for finding in during)
+    return None if target == row.source or is_own_connection else target
 
 
 def began_with_failback(case: IncidentContext) -> bool:
@@ -258,9 +269,16 @@ def _add_cause(case: IncidentContext, links: Sequence[_Link]) -> list[_Link]:
         return [*chain, _Link(max(map(_get_time, chain), default=inf), join_sentences(sentences))]
     follows_cause = place > 0 and chain[place - 1].is_cause
     if failure := chain[place].finding:
-        sentence = _explain_failure(cause, failure, mechanism, follows_cause=follows_cause)
+        sentence = _explain_failure(cause, _drop_unexplained(case, failure), mechanism, follows_cause=follows_cause)
         chain[place] = chain[place]._replace(sentence=sentence, is_result=follows_cause or bool(mechanism))
     return chain
+
+
+def _drop_unexplained(case: IncidentContext, failure: Finding) -> Finding:
+    """Return a failure of several resources without those that the cause does not explain."""
+    unexplained = {name for other in case.report.open_failures for name in other.resources}
+    explained = tuple(name for name in failure.resources if name not in unexplained)
+    return replace(failure, resources=explained) if explained else failure
 
 
 def _is_same(cause: AnyClaim, failure: Finding) -> bool:
@@ -283,10 +301,8 @@ def _explain_failure(cause: AnyClaim, failure: Finding, mechanism: Prose, *, fol
     because, event = word_because(cause), findings.word_timed(failure)
     if event and (follows_cause or mechanism):
         return join_sentences([mechanism, say("As a result, <event>", event=event)])
-    if because and concluded.is_divergence(cause) and failure.daemon and not failure.operation:
-        return say("At <time> on `<node>`, <cause>", time=clock(failure.at), node=failure.node or NOBODY, cause=because)
     if event and because:
-        return say("<event> because <cause>", event=event, cause=use_pronoun(event, because))
+        return say("<event> because <cause>", event=event, cause=shorten_reason(event, because))
     sentence = findings.word_event(failure)
     if follows_cause or isinstance(cause, concluded.EffectStands):
         return sentence
@@ -321,12 +337,14 @@ def _precedes(cause: AnyClaim | None, failure: Finding) -> bool:
     return cause.at <= max(failure.at, coalesce(failure.until, -inf)) + ERROR_S
 
 
-def _link_responses(case: IncidentContext) -> Iterator[_Link]:
+def _link_responses(case: IncidentContext, failures: Sequence[_Link]) -> Iterator[_Link]:
     """Yield why the cluster reacts to such a fault as it does, and whom it fenced, each at its time."""
     report = case.report
-    decided = {told.decision.entry for told in report.decisions if told.is_shown}
+    decided = {own.decision.entry for own in report.decisions if own.is_shown}
     rules = describe_reactions(report.findings, decided, has_outage=bool(report.outages))
-    firsts = {(finding.code, finding.variant): finding for finding in reversed(report.findings)}.values()
+    firsts = [*{(finding.code, finding.variant): finding for finding in reversed(report.findings)}.values()]
+    told = {link.finding.code for link in failures if link.finding}
+    firsts = [finding for finding in firsts if finding.code in told or not finding.daemon or finding.operation]
     for finding in sorted(firsts, key=lambda own: coalesce(get_time_of_effect(own), -inf)):
         causes = [other for other in report.findings if other.id in finding.caused_by]
         before = describe_reactions(causes, set(), has_outage=True)
@@ -335,7 +353,7 @@ def _link_responses(case: IncidentContext) -> Iterator[_Link]:
                 yield _Link(coalesce(get_time_of_effect(finding), inf), unmarked(text))
     for finding in {finding.node: finding for finding in reversed(case.fencings)}.values():
         count = case.fencing_operations.count(finding.node or "")
-        repeats = say("That node was fenced <times> in all", times=times(count)) if count > 1 else []
+        repeats = say("In total, that node was fenced <times>", times=times(count)) if count > 1 else []
         yield _Link(coalesce(get_time_of_effect(finding), inf), join_sentences([findings.word_event(finding), repeats]))
 
 
@@ -391,7 +409,8 @@ def _describe_doubt(case: IncidentContext) -> Iterator[Prose]:
     elif report.open_trigger:
         yield _word_unknown(report.open_trigger.finding)
     for failure in (*report.open_failures, *report.relapses)[:MAX_TRIGGERS]:
-        event = drop_full_stop(findings.word_event(failure))
+        shares_finding = any(failure.id == other.id and failure is not other for other in report.findings)
+        event = findings.name_event(failure) if shares_finding else drop_full_stop(findings.word_event(failure))
         yield say("<event>, which may be a separate fault", event=event)
 
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from pcmklog.incidents.since_success import sentences
 from pcmklog.incidents.since_success.value import CommandRan, FileModified, JobRan, NodeRebooted, RankedChange
 from pcmklog.report.narrative.claims import word_command
@@ -34,9 +36,12 @@ def write_changes(case: IncidentContext) -> ChangeList | None:
     has_lead = since.earlier_error or since.collected_error or any(change.is_linked for change in since.changes)
     if case.cause is not None and not has_lead:
         return None
+    is_established = case.cause is not None
+    changes = [change for change in since.changes if change.is_linked or not is_established]
+    opening = sentences.describe_opening(replace(since, changes=tuple(changes)), is_established=is_established)
     return {
-        "opening": join_sentences(_word_statement(case, own) for own in sentences.describe_opening(since)),
-        "changes": [_word_statement(case, sentences.describe_change(since, change)) for change in since.changes],
+        "opening": join_sentences(_word_statement(case, own) for own in opening),
+        "changes": [_word_statement(case, sentences.describe_change(since, change)) for change in changes],
         "closing": join_sentences(_word_statement(case, own) for own in sentences.describe_closing(since)),
     }
 
@@ -64,8 +69,10 @@ def describe_leading_change(case: IncidentContext, *, has_link: bool) -> Prose:
 
 
 def list_change_events(case: IncidentContext) -> list[EventLine]:
-    """Return the row of that change for the timeline."""
-    change = find_leading_change(case)
+    """Return the row of that change for the timeline.  Beside an established cause, a weaker link is enough."""
+    since = case.report.since_success
+    linked = [change for change in since.changes[:1] if change.is_linked] if since and case.cause else []
+    change = find_leading_change(case) or next(iter(linked), None)
     if change is None or (at := format_iso(change.at)) is None:
         return []
     is_about_file = isinstance(change.act, FileModified) and not change.tool

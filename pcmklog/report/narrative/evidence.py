@@ -13,6 +13,7 @@ from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.story.links import cite_finding
 from pcmklog.model import Evidence, Line
 from pcmklog.report import wording
+from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.cause import find_error, list_causes
 from pcmklog.report.narrative.chain import list_acts
 from pcmklog.report.narrative.claims import word_claim
@@ -75,7 +76,7 @@ def _word_proofs(case: IncidentContext, claim: AnyClaim) -> Iterator[tuple[Evide
         return
     if line.text.rstrip().endswith("{") or SECTION_HEADER.fullmatch(line.text.strip()):  # such a line shows no value
         return
-    yield line, _describe_boot(case, claim, line) or _quote_proof(case, line)
+    yield line, _describe_proof(case, claim, line) or _quote_proof(case, line)
     proofs = claim.finding.evidence if isinstance(claim, observed.Found) else claim.evidence
     for proof in proofs[1:2]:
         is_comparison = isinstance(proof, Line) and (other := case.report.read_line(proof)) and other.node != line.node
@@ -83,8 +84,10 @@ def _word_proofs(case: IncidentContext, claim: AnyClaim) -> Iterator[tuple[Evide
             yield other, _quote_proof(case, other)
 
 
-def _describe_boot(case: IncidentContext, claim: AnyClaim, line: Evidence) -> Prose:
-    """Return that a line is the first of a boot, which its text rarely says; nothing for any other line."""
+def _describe_proof(case: IncidentContext, claim: AnyClaim, line: Evidence) -> Prose:
+    """Return what a line shows, if its own text would not tell the reader; otherwise nothing."""
+    if isinstance(claim, observed.Found) and (sentence := findings.word_lesson(claim.finding, "proof")):
+        return add_citation(sentence, line)
     ids = [proof for proof in claim.evidence[:1] if isinstance(proof, int) and case.report.read_line(proof) == line]
     for event in case.store.known(set(ids)).values():
         if event.kind == BOOT and line.node not in (None, NOBODY):

@@ -25,7 +25,7 @@ from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.engine.tables import Lesson, find_table
 from pcmklog.words import NOBODY, PLACEHOLDER, clock
 
-LessonText = Literal["event", "cause", "because", "mechanism", "explanation", "possible"]
+LessonText = Literal["event", "cause", "because", "mechanism", "explanation", "possible", "proof"]
 ON_NODE = " on `<node>`"
 
 

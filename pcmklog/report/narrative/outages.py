@@ -6,14 +6,15 @@ from collections.abc import Iterator, Sequence
 from math import inf
 
 from pcmklog.database.rows import coalesce
-from pcmklog.incidents.claims.observed import NoPlace, ServiceDown
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.observed import CommandRun, ConfigurationChanged, NoPlace, ServiceDown
 from pcmklog.incidents.downtime import REACTION_S, merge_outages
 from pcmklog.incidents.outage_sentences import carries, group_alike
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report.data.planned import Stops
 from pcmklog.report.narrative import findings
-from pcmklog.report.narrative.claims import name_claim, word_command
+from pcmklog.report.narrative.claims import name_claim, word_act
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.impact import name_services, spell_begin
 from pcmklog.report.narrative.lengths import count_seconds, measure_outage, spell_duration, spell_outage, spell_range
@@ -90,7 +91,7 @@ def _find_reason(case: IncidentContext, claims: Sequence[ServiceDown]) -> Prose:
     row = claims[0].outage
     if row.reason == "failback":
         return _describe_orderly(case.store, row, None)
-    failures = [make_sentence(findings.name_event(finding)) for finding in list_failures(case, claims)[:2]]
+    failures = _word_failures(list_failures(case, claims)[:2])
     if occasion := _explain_loss(row) or (_explain_stop(case, row) if row.cause == "stopped" else []):
         is_later = row.cause == "node lost" and bool(row.members) and row.members[0].cause != row.cause
         return join_sentences([*failures, occasion] if is_later else [occasion, *failures[:1]])
@@ -98,7 +99,23 @@ def _find_reason(case: IncidentContext, claims: Sequence[ServiceDown]) -> Prose:
         return join_sentences(failures)
     if row.cause in LAST_RESORTS:
         return say(LAST_RESORTS[row.cause], node=row.source)
-    return _describe_orderly(case.store, row, None)
+    return _describe_orderly(case.store, row, _find_order(case, row))
+
+
+def _word_failures(failures: Sequence[Finding]) -> list[Prose]:
+    """Return a sentence for each failure, or a single one if they differ only in their node."""
+    sentences = [make_sentence(findings.name_event(finding)) for finding in failures]
+    clauses = [findings.name_event(finding, has_node=False) for finding in failures]
+    nodes = [finding.node for finding in failures if finding.node]
+    if len(nodes) == 2 and clauses[0] == clauses[1] and sentences[0] != sentences[1]:
+        return [say("<event> on `<nodes>`", event=clauses[0], nodes=nodes)]
+    return sentences
+
+
+def _find_order(case: IncidentContext, row: Outage) -> AnyClaim | None:
+    """Return the command or change that triggered the incident, if it came just before an outage."""
+    acts = (claim for claim in case.report.trigger if isinstance(claim, CommandRun | ConfigurationChanged))
+    return next((claim for claim in acts if -1 <= row.began - coalesce(claim.at, inf) <= JOIN_S), None)
 
 
 def _explain_loss(row: Outage) -> Prose:
@@ -154,7 +171,7 @@ def follows_return(store: Store, row: Outage, target: str | None) -> bool:
     return not was_asked_for(store, row.source, row.began, row.began)
 
 
-def _describe_orderly(store: Store, row: Outage, order: Order | None) -> Prose:
+def _describe_orderly(store: Store, row: Outage, order: Order | AnyClaim | None) -> Prose:
     """Return why a service was stopped or moved in an orderly way."""
     values = {"source": row.source, "node": row.destination or ""}
     is_move = row.destination not in (None, row.source)
@@ -166,8 +183,9 @@ def _describe_orderly(store: Store, row: Outage, order: Order | None) -> Prose:
     if is_move and (row.reason == "failback" or (order is None and follows_return(store, row, row.destination))):
         return say("The service moved back to `<node>` after that node had rejoined the cluster", values)
     what = "The service moved to `<node>`" if is_move else "The service was stopped on `<source>`"
-    if isinstance(order, Activity) and order.kind == "command" and not order.is_equivalent:
-        return say(f"{what} after <act>", values, act=word_command(order.user, order.subject, order.tool))
+    is_typed = isinstance(order, Activity) and order.kind == "command" and not order.is_equivalent
+    if is_typed or isinstance(order, CommandRun | ConfigurationChanged):
+        return say(f"{what} after <act>", values, act=word_act(order))
     if isinstance(order, Change):
         return say(f"{what} after a change of the configuration", values)
     return say(f"{what} in an orderly way", values)

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from itertools import pairwise
 from typing import cast
 
 from pcmklog.incidents.sentences import capitalize_clause
@@ -210,7 +211,7 @@ def merge_text(parts: Iterable[str | Span]) -> Prose:
     return merged
 
 
-def use_pronoun(first: Prose, second: Prose) -> Prose:
+def _use_pronoun(first: Prose, second: Prose) -> Prose:
     """Return the second clause with "it" as its subject, if both clauses begin with the same single name."""
     subject = first[0] if first else ""
     if isinstance(subject, str) or subject["kind"] != "name" or not second or isinstance(second[0], str):
@@ -222,6 +223,18 @@ def use_pronoun(first: Prose, second: Prose) -> Prose:
     rest = second[0]["text"].removeprefix(f"{subject['text']} ")
     is_repeated = second[0]["kind"] == "unmarked" and rest != second[0]["text"] and not rest.startswith("and ")
     return ["it ", second[0] | {"text": rest}, *second[1:]] if is_repeated else second
+
+
+def shorten_reason(event: Prose, reason: Prose) -> Prose:
+    """Return a reason that repeats neither the subject nor the node of the event that it follows."""
+    places = [part for before, part in pairwise(event) if isinstance(before, str) and before.endswith(" on ")]
+    *rest, last = reason or [""]
+    if len(places) == 1 and not isinstance(last, str) and not isinstance(place := places[0], str):
+        if last == place and rest and isinstance(rest[-1], str) and rest[-1].endswith(" on "):
+            reason = [*rest[:-1], rest[-1].removesuffix(" on ")]
+        elif last["kind"] == "unmarked" and not last["text"].endswith(f"unlike on {place['text']}"):
+            reason = [*rest, last | {"text": last["text"].removesuffix(f" on {place['text']}")}]
+    return _use_pronoun(event, reason)
 
 
 def be(names: Sequence[object]) -> str:

@@ -8,6 +8,7 @@ from math import inf
 from pcmklog.incidents.claims import concluded, observed
 from pcmklog.incidents.first_failure import is_restated
 from pcmklog.incidents.grades import ACTS
+from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.story.entry import (
     CameBack,
     Consequences,
@@ -23,13 +24,13 @@ from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.chain import find_move_target
 from pcmklog.report.narrative.claims import name_claim, word_act, word_entry
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.report.narrative.prose import be, locate, make_sentence, say
+from pcmklog.report.narrative.prose import be, drop_full_stop, locate, make_sentence, say
 from pcmklog.report.narrative.types import EventLine, Prose
 from pcmklog.report.postmortem.types import Waterfall
 from pcmklog.rules.engine.causes import is_setting
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.resources.tables import NO_WRITES
-from pcmklog.words import NOBODY, format_iso
+from pcmklog.words import NOBODY, clock, format_iso
 
 MAX_ROWS = 12  # further rows are added only for outages, fencing operations and recoveries
 MIN_ROWS = 4  # with fewer, minor findings get rows too
@@ -172,6 +173,9 @@ def _write_row(case: IncidentContext, entry: StoryEntry) -> EventLine | None:
     is_unproven = line is None and isinstance(subject, NodeLeft | observed.NodeReturned)
     if not text or is_unproven or (stamp := format_iso(at)) is None:
         return None
+    if isinstance(subject, observed.Found) and at and (began := get_time_of_effect(subject.finding)):
+        is_late = at - began > SAME_ACT_S and not subject.finding.operation
+        text = say("<event> (since <time>)", event=drop_full_stop(text), time=clock(began)) if is_late else text
     is_fencing = isinstance(subject, observed.Found) and subject.finding in case.fencings
     return {
         "at": stamp,

@@ -16,7 +16,7 @@ from pcmklog.report.narrative.context import FENCING_RULES, IncidentContext
 from pcmklog.report.narrative.impact import name_condition
 from pcmklog.report.narrative.lengths import measure_outage, spell_outage, spell_range
 from pcmklog.report.narrative.outages import list_failures
-from pcmklog.report.narrative.prose import be, capitalize, compose, unmarked, use_pronoun
+from pcmklog.report.narrative.prose import be, capitalize, compose, shorten_reason, unmarked
 from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.words import times
@@ -40,7 +40,7 @@ def write_title(case: IncidentContext) -> tuple[Prose, Prose]:
     if not reason or reason == effect:
         return capitalize(effect), capitalize(effect)
     if not (case.fenced and case.main_outages):  # else the effect has two subjects
-        reason = use_pronoun(effect, reason)
+        reason = shorten_reason(effect, reason)
     return capitalize(compose("<effect> <word> <reason>", effect=effect, word=word, reason=reason)), capitalize(effect)
 
 

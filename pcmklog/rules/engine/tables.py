@@ -103,7 +103,7 @@ class StatementEntry(NamedTuple):
 
 LESSON_TEXTS = (
     "variant", "prevent", "repair", "impact", "risk", "phrase",
-    "event", "cause", "because", "mechanism", "explanation", "possible", "daemon", "operation",
+    "event", "cause", "because", "mechanism", "explanation", "possible", "proof", "daemon", "operation",
 )  # fmt: skip
 
 
@@ -126,6 +126,7 @@ class Lesson(NamedTuple):
     mechanism: str = ""
     explanation: str = ""
     possible: str = ""
+    proof: str = ""
     also: tuple[str, ...] = ()
     daemon: str = ""
     operation: str = ""
