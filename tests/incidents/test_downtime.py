@@ -46,10 +46,9 @@ def test_a_quiet_node_died_when_the_token_stopped_and_its_group_is_back_with_its
     (row,) = report["impact"]
     assert (row["down_basis"], row["down_latest"][11:19]) == ("assumed", "10:05:24")
     assert [tuple(part.values()) for part in row["parts"]] == [("detection", 22), ("fencing", 2), ("restart", 4)]
-    assert title(report, "ORD109") == (
-        "Node n1 stopped responding at about 10:05:00 (last log line: 10:00:13) and was then fenced: "
-        "either it went down uncleanly, or the node or only its Corosync hung."
-    )
+    lost = title(report, "ORD109")
+    assert lost.startswith("Node n1 stopped responding at about 10:05:00 (last log line: 10:00:13)")
+    assert all(words in lost for words in ("fenced", "may have crashed", "only Corosync"))
     assert "n1 booted at 10:05:40 and rejoined the cluster at 10:05:50." in report["incidents"][0]["sentences"]
     assert report["present"]["sentences"] == ["shop runs on n2.", "n1 is a member again."]
     runs = next(row["runs"] for row in report["services"] if row["resource"] == "vip")

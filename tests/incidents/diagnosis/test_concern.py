@@ -1,5 +1,7 @@
 """An error is a cause only if it concerns the resource, the node and the run that failed."""
 
+import re
+
 import pytest
 
 from tests.incidents.first_faults import QUIET, configure, first, move, read, start
@@ -194,7 +196,8 @@ def test_the_reason_on_the_next_node_is_told_as_that_nodes(tell):
     report = tell(*move(), *again, *stop(232, "n1", "db"))
     assert "body_sise" in read(report, "cause")
     assert "on n1" in read(report, "cause")
-    assert "do not show why" not in read_summary(report)
+    assert "no reason was found" not in read_summary(report)
+    assert re.search(r"Root cause [^:]*main\.conf was rejected on n1", read_summary(report))
     assert "/etc/shopd/main.conf" in " ".join(first(report)["actions"])
 
 
@@ -217,7 +220,9 @@ def test_a_second_service_has_its_own_cause_and_step(tell):
 def test_a_second_service_without_a_reason_does_not_get_that_of_the_first(tell):
     report = tell(*fail_both(), cib=APART)
     assert "because" not in first(report)["title"]["text"]
-    assert "do not show why vip" in read_summary(report)
+    sentences = read_summary(report).split(". ")
+    assert any("vip" in sentence and "separate fault" in sentence for sentence in sentences)
+    assert [sentence for sentence in sentences if re.search("vip .*because .*extra", sentence)] == []
 
 
 def test_two_services_with_one_reason_have_one_cause(tell):

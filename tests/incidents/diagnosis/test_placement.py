@@ -39,7 +39,9 @@ def test_what_was_disabled_is_planned_and_what_it_dragged_down_is_not(silent):
     assert "report-then-cache" in said(diagnosis, "cause")
     assert said(diagnosis, "trigger") == "ops ran: pcs resource disable report-ip"
     assert "maintenance-mode=false" in diagnosis["fix"]  # it was set later, and nothing starts while it lasts
-    assert "pcs resource enable report-ip" in str([told["actions"] for told in silent["postmortem"]["incidents"]])
+    assert "if report-ip should be running, enable it" in str(
+        [told["actions"] for told in silent["postmortem"]["incidents"]]
+    )
 
 
 def test_an_outage_that_has_ended_is_explained_by_the_input_of_its_time(silent):

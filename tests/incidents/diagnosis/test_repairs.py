@@ -151,9 +151,7 @@ def test_nothing_is_undone_once_the_link_is_up_again_under_the_change(tmp_path, 
     told = tell(tmp_path, *lose_link(*commands), *shutdown, files=write_corosync_conf())
     assert f"ops ran: {commands[0]}" in told.said("cause")
     assert "The link was up again at 10:33:4" in told.steps
-    assert not any(
-        text in told.steps for text in ("`ip addr del", "`ip route del", "`iptables -D", "Revert the change")
-    )
+    assert not any(text in told.steps for text in ("`ip addr del", "`ip route del", "`iptables -D", 'change that "'))
 
 
 def test_a_node_is_never_to_remove_its_own_ring_address(tmp_path):
@@ -164,7 +162,8 @@ def test_a_node_is_never_to_remove_its_own_ring_address(tmp_path):
 def test_a_rule_whose_quotes_the_log_has_lost_is_undone_in_words(tmp_path):
     lines = lose_link("iptables -I INPUT 1 -p udp -m comment --comment test of fencing -j DROP", is_back=False)
     steps = tell(tmp_path, *lines, files=write_corosync_conf()).steps
-    assert 'Revert the change that "iptables -I INPUT 1' in steps
+    assert "revert it" in steps
+    assert 'change that "iptables -I INPUT 1' in steps
     assert "iptables -D" not in steps
 
 

@@ -43,8 +43,12 @@ def make_device(name, hosts, **parameters):
             True,
             "--resource bmc1 --set-parameter pcmk_delay_base",
         ),
-        (make_device("bmc", "n1 n2", pcmk_delay_max="30"), False, "Check whether a fencing delay lets one node win"),
-        ("", False, "Check whether a fencing delay lets one node win"),
+        (
+            make_device("bmc", "n1 n2", pcmk_delay_max="30"),
+            False,
+            "Check whether a fencing delay lets one node survive",
+        ),
+        ("", False, "Check whether a fencing delay lets one node survive"),
     ],
     ids=["shared", "own", "delayed", "no CIB"],
 )

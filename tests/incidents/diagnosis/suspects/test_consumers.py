@@ -11,12 +11,13 @@ from tests.support.reports import sample_report
 pytestmark = pytest.mark.slow
 
 
-def test_two_failures_at_one_limit_are_explained_once():
+def test_two_failures_at_one_limit_get_its_steps_once():
     report = sample_report(ROOT / "sample_logs/lab/service_failure/connections_used_up/billing-logs.tar.xz")
     screen = read_summary(report)
-    assert screen.count("too many clients") == screen.count("Raise max_connections") == 1
-    assert "The same as in i1." in screen
-    assert "invoice-workers.service was started" in screen
+    assert len(report["incidents"]) == 2
+    assert "too many clients" in screen
+    assert screen.count("Raise max_connections") == screen.count("systemctl stop invoice-workers.service") == 1
+    assert "systemctl start invoice-workers" in screen
 
 
 def test_a_unit_that_runs_and_names_a_busy_mount_is_a_clue(tmp_path):

@@ -35,7 +35,8 @@ def test_the_report_undoes_the_change_and_keeps_the_command_text(tmp_path):
     state, act = told.said("cause")
     assert re.search("firewall .*changed on n2 at 10:33:17.* block .*Corosync", state)
     assert act == f"ops ran: {command}"
-    assert """Revert the change that "nft -f /etc/'id'/<node>.nft" made on n2""" in told.steps
+    assert "revert it" in told.steps
+    assert """change that "nft -f /etc/'id'/<node>.nft" made on n2""" in told.steps
     assert "UDP port 5415" in told.steps
 
 

@@ -339,7 +339,7 @@ def complain(error, *seconds):
             "Failed: Can't find port with name rack-a!",
             "cause",
             "rack-a, .*pcmk_host_map of pdu.* plug",
-            "Correct rack-a in",
+            "pcmk_host_map of pdu, replace rack-a",
         ),
         (
             "authentication failed for power",
@@ -366,7 +366,7 @@ def test_the_errors_during_a_failed_fencing_count_too(tmp_path):
     lines = *ask_for_fencing(2000, "n2", "n1"), *errors, end_fencing(2006, "n2", "n1", "Error occurred")
     told = tell(tmp_path, *lines, resources=PDU)
     assert any(one.startswith("both failed attempts mention rack-a") for one in told.said("cause"))
-    assert "Correct rack-a in" in told.steps
+    assert "pcmk_host_map of pdu, replace rack-a" in told.steps
 
 
 def test_a_move_explains_only_the_failures_between_its_plan_and_its_end():
