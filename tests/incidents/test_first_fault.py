@@ -7,6 +7,7 @@ from pcmklog.incidents.assessment import order_claims
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.model import Line
+from pcmklog.report import render
 from tests.incidents import first_faults as made
 from tests.incidents.first_faults import (
     agent,
@@ -20,6 +21,7 @@ from tests.incidents.first_faults import (
     sudo,
 )
 from tests.support.consistency import list_contradictions
+from tests.support.documents import cut_section
 from tests.support.shop import CIB, analyze_shop, start_shop, stop
 
 
@@ -146,11 +148,15 @@ def test_many_failed_containers_are_one_fault_with_what_they_share(tmp_path, eng
         "/etc/mysql/my.cnf: unknown variable 'query_cache_sise'",
     ],
 )
-def test_an_edit_of_another_key_is_ruled_out(tmp_path, error):
+def test_an_edit_of_another_key_is_not_blamed(tmp_path, error):
     edit = sudo(150, "n2", "sed -i s/log_warnings=1/log_warnings=2/ /etc/mysql/my.cnf")
     report = tell(tmp_path, edit, *move(f"mysqld[900]: [ERROR] {error}"))
-    report["postmortem"]["incidents"][0]["key_lines"] = []  # these may quote it, and claim nothing
-    assert "log_warnings" not in read_screen(report)
+    assert "my.cnf" in str(first(report)["no_link"])
+    for part in ("title", "trigger", "cause", "suspects", "evidence", "worse", "actions"):
+        assert "log_warnings" not in str(first(report)[part])
+    summary = render(report, "text")  # it may list the edit as a change that is not proven to be the cause
+    assert "log_warnings" not in cut_section(summary, "Root cause").partition("may be related")[0]
+    assert "log_warnings" not in cut_section(summary, "Recommended actions")
 
 
 @pytest.mark.parametrize("edit", ["vault_timeout=9/vault_timeout=2", "use_keyring=off/use_keyring=on"])

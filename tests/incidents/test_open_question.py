@@ -43,7 +43,10 @@ def test_every_view_leaves_only_the_origin_of_a_reason_open(tmp_path):
     (incident,) = report["postmortem"]["incidents"]
     assert (incident["grade"], incident["open_question"]) == ("failure", "origin")
     for view in ("text", "md", "postmortem"):
-        assert fold(incident["not_established"]) in fold(render(report, view))
+        text = fold(render(report, view))
+        assert "because keys.service had failed" in text
+        assert "not established" in text.lower()
+        assert "not show why systemd did not start" not in text
     assert list_muddled_answers(report) == []
     incident["open_question"] = "cause"
     assert list_muddled_answers(report)

@@ -23,7 +23,7 @@ def check_screen(path, said, unsaid):
 @pytest.mark.parametrize(
     ("name", "said", "unsaid"),
     [
-        ("quick-restart", ["job2 pacemakerd started"], ["job2 joined"]),
+        ("quick-restart", ["job2 (s4) pacemakerd started"], ["job2 joined", "✗ joined"]),
         ("one-of-two-booted", ["wait for filiale2"], ["lost Corosync", "Not shown to have", "stonith-enabled"]),
         ("pacemaker-disabled", ["because pacemaker was not enabled", "systemctl enable pacemaker"], []),
         ("corosync-by-hand", ["started outside systemd"], ["Not established", "reset-failed", "pacemakerd started"]),
@@ -31,7 +31,7 @@ def check_screen(path, said, unsaid):
         ("corosync-masked", ["corosync.service had been masked", "systemctl unmask corosync"], ["No faults"]),
         ("pacemaker-masked", ["because pacemaker was masked on n2", "unmask pacemaker"], ["systemctl enable"]),
         ("cluster-disabled", ["had disabled its units"], ["No faults"]),
-        ("only-corosync-started", ["only Corosync was started", "systemctl start pacemaker"], ["systemctl enable"]),
+        ("only-corosync-started", ["Only Corosync was started", "systemctl start pacemaker"], ["systemctl enable"]),
     ],
 )
 def test_the_screen_names_the_fault_and_its_steps_fit(name, said, unsaid):
@@ -43,8 +43,8 @@ def test_the_screen_names_the_fault_and_its_steps_fit(name, said, unsaid):
     ("case", "said", "unsaid"),
     [
         ("modern/s02b*", ["Pacemaker stopped not by then"], ["too late"]),
-        ("modern/s07b*", ["pcmk-1 went down uncleanly", "whether pcmk-2 took over"], ["g-web is down"]),
-        ("historic/opt3-wrong-nodename", ["clusternode of pcmk-2", "correct-node-name"], ["logs of pcmk-two"]),
+        ("modern/s07b*", ["pcmk-1 went down uncleanly", "whether another node took over"], ["g-web is down"]),
+        ("historic/opt3-wrong-nodename", ["clusternode entry for pcmk-2", "correct-node-name"], ["logs of pcmk-two"]),
     ],
 )
 def test_screens_of_the_corpus(case, said, unsaid):

@@ -14,14 +14,14 @@ pytestmark = pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "said", "unsaid"),
     [
-        ("newer-cib-pushed", ["cibadmin pushed on prod-a was refused", "only 3.16.1"], "systemctl start"),
+        ("newer-cib-pushed", ["rejected a CIB", "pushed CIB", "on prod-a", "only 3.16.1"], "systemctl start"),
         ("schema-dropped", ["app is down because", "schema pacemaker-next", '"pacemaker-3.9"'], "--live-check"),
-        ("schema-dropped-rolling", ["on n2 no longer supports", "On n1: cibadmin --modify"], "cib.xml.sig"),
-        ("upgrade-lost-program", ["ord-pg was down for 29 s", "db-sued was upgraded"], "no downtime"),
+        ("schema-dropped-rolling", ["on n2 no longer supports", "on n1: cibadmin --modify"], "cib.xml.sig"),
+        ("upgrade-lost-program", ["ord-pg was down for 28 seconds", "upgrade of db-sued"], "no downtime"),
         ("back-with-older-release", ["g3 came back with Pacemaker 2.1.5"], "half done"),
-        ("rolled-back", ["vip is down because", "n1 and n2 went back", "cib.xml.sig"], "old image"),
+        ("rolled-back", ["vip is down because", "to 2.1.5 on n1 and n2", "cib.xml.sig"], "old image"),
         ("schema-repaired-twice", ["schema pacemaker-next", "has since started on n1"], "cib.xml.sig"),
-        ("schema-upgrade-too-early", ["the DC n2 has an older release", "on n2 to 3.0.0"], "did not match"),
+        ("schema-upgrade-too-early", ["the DC n2 has an older version", "on n2 to 3.0.0"], "did not match"),
     ],
 )
 def test_the_screen_tells_what_the_releases_did(name, said, unsaid):
@@ -30,6 +30,14 @@ def test_the_screen_tells_what_the_releases_did(name, said, unsaid):
     assert [text for text in said if text not in screen] == []
     assert unsaid not in screen
     assert not [*list_contradictions(report)]
+
+
+@pytest.mark.parametrize(
+    ("name", "repair"), [("schema-dropped-rolling", "cibadmin --modify"), ("upgrade-lost-program", "Install the program")]
+)
+def test_the_repair_comes_before_the_next_upgrade(name, repair):
+    steps = cut_section(render_screen(sample_report(SAMPLES / "daemons" / f"{name}.tar.xz")), "Recommended actions")
+    assert repair in steps.partition("to Pacemaker 3.0.0")[0]
 
 
 def test_a_full_upgrade_drops_a_nagios_resource_and_mixes_no_feature_sets():

@@ -2,11 +2,14 @@
 
 from functools import partial
 
+import re
+
 import pytest
 
 from pcmklog.report import render
 from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.resources.tables import index_services
+from tests.support.documents import read_postmortem
 from tests.support.shop import (
     CIB,
     FAILED,
@@ -70,7 +73,7 @@ def test_the_overview_keeps_the_range_of_an_outage(analyze):
     report = analyze(*FAILED, *again)
     row, outage = report["postmortem"]["overview"][0], report["impact"][0]
     assert (row["downtime_min_s"], row["downtime_max_s"]) == (outage["min_s"], outage["max_s"]) == (10, 30)
-    assert "| 10 to 30 s |" in render(report, "postmortem")
+    assert re.search(r"\|[^|\n]*10 to 30 seconds[^|\n]*\|", render(report, "postmortem"))
 
 
 def test_the_dc_confirms_an_operation_that_the_log_of_its_node_lacks(analyze):
@@ -317,5 +320,6 @@ def test_a_member_whose_own_log_has_only_corosync_is_not_known_to_run_pacemaker(
 
 
 def test_a_node_is_not_called_a_member_while_it_is_being_fenced(analyze):
-    assert "member again" in render(analyze(*LOST, *join(400, 13), nodes=("n2",)), "postmortem")
-    assert "member again" not in render(analyze(*LOST, *join(400, 13), fence(980)[0], nodes=("n2",)), "postmortem")
+    is_back = re.compile("n1 had rejoined|both nodes were online", re.IGNORECASE).search
+    assert is_back(read_postmortem(analyze(*LOST, *join(400, 13), nodes=("n2",))))
+    assert not is_back(read_postmortem(analyze(*LOST, *join(400, 13), fence(980)[0], nodes=("n2",))))

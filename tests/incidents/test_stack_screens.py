@@ -9,7 +9,7 @@ import pytest
 from pcmklog.incidents.steps.action import drop_searches, render_step
 from pcmklog.report import render
 from pcmklog.state.nodes.presence import find_node_states
-from tests.support.documents import fold, read_summary, read_postmortem, cut_section
+from tests.support.documents import read_narrative, fold, read_summary, read_postmortem, cut_section
 from tests.support.consistency import list_contradictions
 from tests.support.paths import SAMPLES
 from tests.support.reports import analyze_briefly, examine_once, sample_report
@@ -129,21 +129,21 @@ def test_the_invariants_notice_their_breach():
 @pytest.mark.parametrize(
     ("name", "said", "unsaid"),
     [
-        ("ordering-cycle", "not started at boot on arc2 .* enabled archive-prep.* systemd-analyze", "No serious"),
+        ("ordering-cycle", "not started at boot on arc2.* enabled archive-prep.* systemd-analyze", "No serious"),
         (
             "alone-until-address",
             "stayed alone .* Possible causes .* site-network.service .*After=site-network",
             "No serious|authkey",
         ),
-        ("packaged-file-after-upgrade", "corosync.conf differs on nas2", "member again"),
+        ("packaged-file-after-upgrade", "corosync.conf differs on nas2", "nas2 had rejoined|[Bb]oth nodes were online"),
         (
             "newer-feature-set",
             "because the local cib.xml has crm_feature_set 3.21.0.* stop pacemaker .*cib.old",
-            "Node update|member again",
+            "Node update|web2 had rejoined|[Bb]oth nodes were online",
         ),
         ("file-size-limit", "SIGXFSZ.* LimitFSIZE.* systemctl start corosync", "was stopped"),
         ("nothing-started", "were not started at boot on web2 .* masked", "Planned work is unfinished"),
-        ("awaited-node-fails", "pacemaker-schedulerd could not be executed .* reinstall", "because wait_for_all"),
+        ("awaited-node-fails", "pacemaker-schedulerd could not be executed .* reinstall", "wait_for_all.* Final state"),
         (
             "needed-unit-times-out",
             "because corosync.service needs san-ready.service .* timed out",
@@ -154,8 +154,8 @@ def test_the_invariants_notice_their_breach():
         ("daemon-reaped", "Kill only pacemakerd on etl-s.* --kill-who=main", "systemctl restart"),
         ("corosync-hung", "pop1 went down uncleanly or hung", "uncleanly at"),
         ("remounted-noexec", "because /opt/lb was remounted with noexec .* remount,exec /opt/lb", "namei"),
-        ("older-program-restored", "was overwritten .* ops ran rsync .* reinstall its package", "whether the change"),
-        ("agent-package-upgraded", "site-agents was changed .* spool_dir .* from 1.4 to 2.0", "Reinstall"),
+        ("older-program-restored", "was overwritten .* ops ran rsync .* reinstall.* its package", "whether the change"),
+        ("agent-package-upgraded", "site-agents was changed .* from 1.4 to 2.0 .* spool_dir", "Reinstall"),
         ("fenced-by-unseen-peer", "Root cause Not established.*Contributing factors .*pcmk-1 [^.]*quorum", "Root cause pcmk-1"),
     ],
 )
@@ -173,8 +173,10 @@ def test_a_node_with_a_quorum_of_its_own_runs_apart():
 @pytest.mark.parametrize("view", ["text", "postmortem", "md"])
 def test_a_standby_after_a_failed_startup_is_no_trigger(view):
     report = sample_report(*SAMPLES.glob("lab/startup/log_folder_removed/*.tar.*"))
-    assert "Exposed by" in render(report, view)
-    assert "Trigger" not in render(report, view)
+    text = fold(render(report, view))
+    assert text.index("did not complete its startup") < text.index("crm node standby")
+    assert "standby" not in read_narrative(report, "cause") + text.partition("Resource group")[0]
+    assert "Trigger" not in text
     assert all(entry["is_exposure"] for entry in report["postmortem"]["incidents"][0]["trigger"])
 
 

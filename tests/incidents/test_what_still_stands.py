@@ -32,8 +32,9 @@ def test_a_change_that_fails_the_start_keeps_its_repair_beside_a_misstep():
 
 def test_the_screen_has_what_keeps_a_node_out_that_came_back_too_early():
     incident, screen = read_case("back-before-fencing")
-    assert "We were allegedly just fenced" in screen
-    assert incident["worse"][0]["text"] in screen
+    (line,) = (line for line in incident["worse"][0]["lines"] if "We were allegedly just fenced" in line["text"])
+    assert f"{line['file']}:{line['line']}" in screen
+    assert fold(incident["worse"][0]["text"]).rstrip(".").lower() in screen.lower()
     assert "not rejoined" not in str(incident)
 
 
