@@ -18,7 +18,7 @@ FAILED_MOVE = [*stop(100, "n1", "vip"), *stop(101, "n1", "db"), result(105, "n2"
 OFF = [(at, node, text.replace("(reboot)", "(off)")) for at, node, text in LOST]
 SCREENS = {
     "storage/iscsi_startup_manual": ["return to plans1", "--cleanup"],
-    "storage/drbd_split_brain": ["1. The copies of r0 may differ", "2. Back up both copies", "Repair the link"],
+    "storage/drbd_split_brain": ["1. The copies of r0 may differ", "2. Back up both copies", "Restore the replication link"],
     "storage/all_paths_lost": ["If scans1 is off", "multipath -ll", "Start the cluster"],
 }
 

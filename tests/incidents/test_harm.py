@@ -91,7 +91,7 @@ def test_it_stays_an_outage_when_somebody_has_mended_it(analyze):
 def test_a_node_that_booted_and_started_no_cluster_cannot_take_over(analyze):
     rebooted = [*stop_node(60, "n2"), (100, "n2", "kernel: Linux version 6.1.0 (gcc) #1 SMP")]
     assert [row["title"] for row in select(analyze(*rebooted), "MEM414")] == [
-        "n2 cannot take over: it booted at 10:01:40, and the cluster was not started there."
+        "n2 cannot take over because it booted at 10:01:40, and the cluster was not started there."
     ]
     report = analyze(*rebooted, *LAST_STOP, *stop_corosync(306, "n1")[::3])
     assert "the cluster was not started on n2" in select(report, "RSC810")[0]["title"]
@@ -142,7 +142,7 @@ Node List:
 def test_a_join_in_standby_is_told_without_the_lines_of_the_scheduler(analyze, later, nodes, told):
     status = {"n1/crm_mon.txt": SHOWN.format(nodes)} if nodes else {}
     report = analyze(FORCED, *later, more={"n1/corosync.conf": NODE_IDS, **status})
-    assert [row["title"].partition(":")[0] for row in select(report, "MEM414")] == told
+    assert [row["title"].partition(" because ")[0] for row in select(report, "MEM414")] == told
 
 
 @pytest.mark.slow
@@ -305,7 +305,7 @@ def test_a_fencing_clears_the_fail_count_and_is_no_end_of_its_own(analyze):
     report = analyze(*FAILED_STOP)
     (threshold,) = select(report, "RSC805")
     assert (threshold["severity"], threshold["variant"]) == ("info", "cleared")
-    assert select(report, "ORD109")[0]["title"].endswith("it was fenced during its shutdown.")
+    assert select(report, "ORD109")[0]["title"].endswith(" was fenced during its shutdown.")
 
 
 @pytest.mark.slow

@@ -10,7 +10,7 @@ from tests.support.reports import sample_report
 
 pytestmark = pytest.mark.slow
 RECOVERY = re.compile(
-    r"(?i)systemctl (?:re)?start|systemctl stop|cfgtool -R|cleanup|--refresh|maintenance-mode|power (?:it|on)\b"
+    r"(?i)systemctl (?:re)?start|systemctl stop|cfgtool -R|cleanup|--refresh|maintenance-mode|power (?:it(?! off)|on)\b"
     r"|cluster (?:start|stop)|pg_ctl|replicaof"
 )
 
@@ -29,15 +29,15 @@ def read_advice(name):
     [
         (
             "fencing-fails",
-            "Back up.*node1 may still use shared data.*no successful fencing.*Repair the fence device.*Wait until node1 is fenced or confirmed to be off",
+            "Back up.*node1 may still use shared data.*no successful fencing.*Repair fence device.*Wait until node1 is fenced or confirmed to be off",
         ),
         ("fenced-off", "Back up.*Do not let \\S+ boot into the cluster.*iptables -D.*act alone"),
-        ("removed-node-runs", "about ash.*expel a running node.*explain change-nodelist"),
-        ("address-on-one", "do not reload, start or restart.*takes it back.*explain change-nodelist"),
+        ("removed-node-runs", "for ash.*expel a running node.*explain change-nodelist"),
+        ("address-on-one", "do not reload, start or restart.*revert the change.*explain change-nodelist"),
         ("gfs2-in-maintenance", "lockspaces.*explain restart-with-dlm"),
         ("gfs2-with-lag", "lockspaces.*explain restart-with-dlm"),
         ("hold-overridden", "Back up.*Do not let node1 boot into the cluster"),
-        ("transport-on-one", "take it back.*explain restart-all-nodes"),
+        ("transport-on-one", "revert the change.*explain restart-all-nodes"),
         ("all-stopped", "Back up.*start the cluster again, begin with the node that has this copy"),
     ],
 )
@@ -70,11 +70,11 @@ def test_an_unrelated_service_does_not_wait_for_the_backup_of_a_database():
     [
         ("quorum-ignored", "keeps rh7-a from reaching the other nodes.*systemctl start", "Power on"),
         ("failed-stop-without-fencing", "fuser.*cleanup.*would fence ash", "property set stonith-enabled"),
-        ("orphan-in-maintenance", "Do not end the maintenance", "maintenance-mode=false"),
-        ("remote-in-maintenance", "start pacemaker_remote.*Do not end the maintenance", "maintenance-mode=false"),
+        ("orphan-in-maintenance", "Do not end maintenance mode", "maintenance-mode=false"),
+        ("remote-in-maintenance", "start pacemaker_remote.*Do not end maintenance mode", "maintenance-mode=false"),
         ("plug-of-two-nodes", "does not control another machine.*stonith enable.*--refresh.*systemctl start", "Wait until"),
         ("rule-on-two-nodes", "on ash and elm.*iptables -D.*If fir is off", "Wait until"),
-        ("drbd-promoted-by-hand", "files1 is the primary.*Back up.*Repair the link", "drbdadm connect"),
+        ("drbd-promoted-by-hand", "files1 is the primary.*Back up.*Restore the replication link", "drbdadm connect"),
         ("address-of-a-node", r"10\.20\.0\.12.*--set-parameter nic", "--cleanup"),
     ],
 )

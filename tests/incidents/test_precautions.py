@@ -72,7 +72,7 @@ def test_a_recorded_takeover_by_hand_is_told_and_maintenance_is_not_ended():
     assert list_takeovers(report) == [("db-frankfurt2", "yes")]
     assert_in_order(screen, "pg_dumpall", "Decide which copy", GUIDE, "Wait until", "end maintenance mode")
     assert "maintenance-mode=false" not in screen
-    assert screen.count("property maintenance-mode is true") <= 1
+    assert cut_section(render(report), "Root cause").count("property maintenance-mode is true") <= 1
     assert "Is the server running" not in screen  # that was before the replication worked
 
 
@@ -149,7 +149,7 @@ def test_every_view_has_the_backup_and_the_guide_but_no_cleanup(run, tmp_path):
     assert advice
     answers = run("why", locked, "ledger-db").stdout, run("check", locked).stdout
     for text in (*views.values(), *single, *advice, *answers):
-        assert_in_order(text, "pg_dumpall", "the guide" if text is views["postmortem"] else "rebuild-replica")
+        assert_in_order(text, "pg_dumpall", "Rebuild replicas" if text is views["postmortem"] else "rebuild-replica")
         assert not CLEANUP.search(text)
 
 
