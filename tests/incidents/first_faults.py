@@ -1,7 +1,7 @@
 """The lines of the shop and the pastes from which the tests of the first fault are made, and their readers."""
 
 from pcmklog.report.text.summary import render
-from tests.support.documents import fold, read_summary, read_postmortem, cut_section
+from tests.support.documents import fold
 from tests.support.shop import CIB, FAILED, controller, result, stop
 
 QUIET = [(at, node, f"ntpd[30]: peer 10.0.0.{at % 200} polled") for at in range(5, 500, 9) for node in ("n1", "n2")]

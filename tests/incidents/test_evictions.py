@@ -6,9 +6,8 @@ from pathlib import Path
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.report.text.summary import render
 from pcmklog.state.resources.evictions import find_evictions
-from tests.support.documents import fold, read_summary, read_postmortem, cut_section
+from tests.support.documents import read_summary
 from tests.support.logs import loaded
 from tests.support.reports import sample_report
 

@@ -2,9 +2,8 @@
 
 import pytest
 
-from pcmklog.report import render
 from pcmklog.state.nodes.roster import map_last_states
-from tests.support.documents import fold, read_summary, read_postmortem, cut_section
+from tests.support.documents import read_summary
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 from tests.support.shop import CIB, LOST, analyze_shop, boot, examine_shop, result, start_shop, stop
@@ -18,7 +17,11 @@ FAILED_MOVE = [*stop(100, "n1", "vip"), *stop(101, "n1", "db"), result(105, "n2"
 OFF = [(at, node, text.replace("(reboot)", "(off)")) for at, node, text in LOST]
 SCREENS = {
     "storage/iscsi_startup_manual": ["return to plans1", "--cleanup"],
-    "storage/drbd_split_brain": ["1. The copies of r0 may differ", "2. Back up both copies", "Restore the replication link"],
+    "storage/drbd_split_brain": [
+        "1. The copies of r0 may differ",
+        "2. Back up both copies",
+        "Restore the replication link",
+    ],
     "storage/all_paths_lost": ["If scans1 is off", "multipath -ll", "Start the cluster"],
 }
 

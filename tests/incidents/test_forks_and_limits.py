@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.incidents.failures.line_ties import load_vocabulary
 from pcmklog.incidents.failures.reasons import is_failed_launch
-from tests.support.documents import fold, read_summary, read_postmortem, cut_section
+from tests.support.documents import cut_section, fold
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 from tools.golden import render_screen

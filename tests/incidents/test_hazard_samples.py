@@ -72,7 +72,11 @@ def test_an_unrelated_service_does_not_wait_for_the_backup_of_a_database():
         ("failed-stop-without-fencing", "fuser.*cleanup.*would fence ash", "property set stonith-enabled"),
         ("orphan-in-maintenance", "Do not end maintenance mode", "maintenance-mode=false"),
         ("remote-in-maintenance", "start pacemaker_remote.*Do not end maintenance mode", "maintenance-mode=false"),
-        ("plug-of-two-nodes", "does not control another machine.*stonith enable.*--refresh.*systemctl start", "Wait until"),
+        (
+            "plug-of-two-nodes",
+            "does not control another machine.*stonith enable.*--refresh.*systemctl start",
+            "Wait until",
+        ),
         ("rule-on-two-nodes", "on ash and elm.*iptables -D.*If fir is off", "Wait until"),
         ("drbd-promoted-by-hand", "files1 is the primary.*Back up.*Restore the replication link", "drbdadm connect"),
         ("address-of-a-node", r"10\.20\.0\.12.*--set-parameter nic", "--cleanup"),

@@ -24,7 +24,7 @@ from tests.support.reports import analyze_briefly, sample_report
         ("service_failure/deployment_stops_service", "www was down", "nginx was stopped outside the cluster"),
         ("nodes/database_machine_paused", "bill was down", "the whole machine bill-db2 was paused"),
         ("placement/still_standby", "intra is down", "pollux is in standby"),
-        ("service_failure/rotated_password", "shop is down", "a login was refused (user clustercheck)"),
+        ("service_failure/rotated_password", "shop is down", "the login of user clustercheck was refused"),
         ("network/firewall_at_boot", "mq-c", "/etc/nftables.conf was changed"),
         ("quorum/alone_after_power_work", "ftp is down", "wait_for_all made ftp-north wait for ftp-south"),
     ],

@@ -3,8 +3,7 @@
 import pytest
 
 from pcmklog.incidents.failures.reasons import extract_arguments
-from pcmklog.report import render
-from tests.support.documents import fold, read_summary, read_postmortem, cut_section
+from tests.support.documents import read_summary
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 from tools.score.cases import list_bundles, load_truth

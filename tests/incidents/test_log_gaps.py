@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report import render
-from tests.support.documents import fold, read_summary, read_postmortem, cut_section
+from tests.support.documents import cut_section, fold
 from tests.support.logs import bundle
 
 CONTROLLER = "pacemaker-controld[65]: notice:"

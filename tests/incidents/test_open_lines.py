@@ -7,8 +7,8 @@ from pcmklog.report.data.result import TOO_FEW_LINES
 from pcmklog.report.text import summary
 from pcmklog.rule import rules
 from pcmklog.rules.engine.causes import load_graph
-from tests.support.documents import fold, read_summary, read_postmortem, cut_section
 from tests.support.catalog import CATALOG
+from tests.support.documents import fold
 from tests.support.reports import analyze_briefly
 
 HEALTHY = (

@@ -7,8 +7,8 @@ import pytest
 from pcmklog.incidents.grades import reports_reason
 from pcmklog.model import Finding
 from pcmklog.report import render
-from tests.support.documents import fold, read_summary, read_postmortem, cut_section
 from tests.support.consistency import list_muddled_answers
+from tests.support.documents import fold
 from tests.support.reports import analyze_briefly
 
 STOP = Finding("n1", "db could not be stopped.", code="RSC801", operation="stop", resources=("db",))

@@ -29,7 +29,7 @@ def complain(at):
 def test_a_reboot_is_planned_and_told_briefly(tmp_path):
     report = analyze_shop(tmp_path, *DOWN, complain(108), complain(131), *BACK)
     (entry,) = report["postmortem"]["planned"]
-    assert "unavailable for 5.0 s" in entry["text"]
+    assert "down for 5 seconds" in entry["text"]
     assert "n1 was rebooted cleanly" in entry["text"]
     assert report["postmortem"]["result"] == "No faults found"
     assert "What was checked" not in render(report, "text")

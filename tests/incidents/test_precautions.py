@@ -9,8 +9,8 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report.text.summary import render
-from tests.support.documents import fold, read_summary, read_postmortem, cut_section
 from tests.properties.variations import read_files, write_files
+from tests.support.documents import cut_section, fold
 from tests.support.paths import SAMPLES, corpus_folder
 from tests.support.replicas import (
     DISCONNECTED,

@@ -2,8 +2,8 @@
 
 import pytest
 
-from tests.support.documents import fold, read_summary, read_postmortem, cut_section
 from tests.support.consistency import list_contradictions
+from tests.support.documents import cut_section, fold
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 from tools.golden import render_screen
@@ -33,7 +33,8 @@ def test_the_screen_tells_what_the_releases_did(name, said, unsaid):
 
 
 @pytest.mark.parametrize(
-    ("name", "repair"), [("schema-dropped-rolling", "cibadmin --modify"), ("upgrade-lost-program", "Install the program")]
+    ("name", "repair"),
+    [("schema-dropped-rolling", "cibadmin --modify"), ("upgrade-lost-program", "Install the program")],
 )
 def test_the_repair_comes_before_the_next_upgrade(name, repair):
     steps = cut_section(render_screen(sample_report(SAMPLES / "daemons" / f"{name}.tar.xz")), "Recommended actions")

@@ -4,7 +4,7 @@ import bz2
 
 import pytest
 
-from tests.support.documents import fold, read_summary, read_postmortem, cut_section
+from tests.support.documents import fold
 from tests.support.paths import RULE_SAMPLES, unpack_sample
 
 pytestmark = pytest.mark.slow

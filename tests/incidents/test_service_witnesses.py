@@ -1,8 +1,7 @@
 """A service's runs and outages take all their witnesses, and what the logs leave open stays open."""
 
-from functools import partial
-
 import re
+from functools import partial
 
 import pytest
 

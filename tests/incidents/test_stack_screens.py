@@ -9,8 +9,8 @@ import pytest
 from pcmklog.incidents.steps.action import drop_searches, render_step
 from pcmklog.report import render
 from pcmklog.state.nodes.presence import find_node_states
-from tests.support.documents import read_narrative, fold, read_summary, read_postmortem, cut_section
 from tests.support.consistency import list_contradictions
+from tests.support.documents import fold, read_narrative
 from tests.support.paths import SAMPLES
 from tests.support.reports import analyze_briefly, examine_once, sample_report
 from tests.support.stories import CHILDREN_117
@@ -156,7 +156,11 @@ def test_the_invariants_notice_their_breach():
         ("remounted-noexec", "because /opt/lb was remounted with noexec .* remount,exec /opt/lb", "namei"),
         ("older-program-restored", "was overwritten .* ops ran rsync .* reinstall.* its package", "whether the change"),
         ("agent-package-upgraded", "site-agents was changed .* from 1.4 to 2.0 .* spool_dir", "Reinstall"),
-        ("fenced-by-unseen-peer", "Root cause Not established.*Contributing factors .*pcmk-1 [^.]*quorum", "Root cause pcmk-1"),
+        (
+            "fenced-by-unseen-peer",
+            "Root cause Not established.*Contributing factors .*pcmk-1 [^.]*quorum",
+            "Root cause pcmk-1",
+        ),
     ],
 )
 def test_the_screen_says_what_the_logs_show_and_no_more(name, said, unsaid):

@@ -6,7 +6,7 @@ from functools import partial
 import pytest
 
 from pcmklog.report.text.summary import render
-from tests.support.documents import fold, read_summary, read_postmortem, cut_section
+from tests.support.documents import fold
 from tests.support.replicas import (
     CRASH,
     DISCONNECTED,

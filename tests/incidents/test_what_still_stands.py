@@ -2,8 +2,7 @@
 
 import pytest
 
-from pcmklog.report import render
-from tests.support.documents import fold, read_summary, read_postmortem, cut_section
+from tests.support.documents import fold, read_summary
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 
