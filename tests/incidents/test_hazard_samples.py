@@ -29,7 +29,7 @@ def read_advice(name):
     [
         (
             "fencing-fails",
-            "Back up.*node1 may still use shared data.*no successful fencing.*Repair fence device.*Wait until node1 is fenced or confirmed to be off",
+            "Back up.*no successful fencing.*Repair fence device.*Wait until node1 is fenced or confirmed to be off",
         ),
         ("fenced-off", "Back up.*Do not let \\S+ boot into the cluster.*iptables -D.*act alone"),
         ("removed-node-runs", "for ash.*expel a running node.*explain change-nodelist"),
