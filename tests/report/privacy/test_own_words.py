@@ -22,6 +22,7 @@ HEADLINE = "billing is down because the parameter password of fence-pdu was chan
         "the parameter passwd of ilo was removed (it had a value) at 10:00:00",
         "token_retransmits_before_loss_const: Sets how often the token is sent again within one token timeout.",
         "If yes, the token is never held while messages wait to be sent again.",
+        "/etc/passwd was last modified (node1, 10:00:00).",
         "Rename passwd to password; that restarts ilo, if it runs.",
     ],
 )
@@ -32,7 +33,7 @@ def test_a_sentence_about_a_password_keeps_its_words(sentence):
 @pytest.mark.slow
 def test_no_wording_loses_a_word_to_a_parameter_that_is_called_password():
     hide = Masker().hide_in_sentence
-    for wording in {*list_wordings()} - {"the <detail> of <target> was shortened"}:  # which is said of timeouts
+    for wording in {*list_wordings()} - {"the <detail> of `<target>` was shortened"}:  # which is said of timeouts
         sentence = re.sub(r"<\w+>", "x1", re.sub("<(?:name|detail)>", "password", wording))
         words = (re.findall(r"\b[a-z]+\b", text.replace(HIDDEN, "")) for text in (sentence, hide(sentence)))
         assert next(words) == next(words)
@@ -74,6 +75,11 @@ def test_no_known_place_of_a_secret_passes_for_a_sentence(word):
 @pytest.mark.parametrize(("resource", "is_ours"), [("auth-token", True), ("web", False)])
 def test_a_state_is_ours_only_behind_a_resource_of_the_bundle(resource, is_ours):
     assert is_own_word("auth-token was stopped", (15, 22), lambda: {resource}) == is_ours
+
+
+@pytest.mark.parametrize(("resource", "is_ours"), [("ilo", True), ("web", False)])
+def test_only_the_password_of_a_resource_of_the_bundle_is_said_to_have_changed(resource, is_ours):
+    assert is_own_word("password of ilo was changed", (20, 27), lambda: {resource}) == is_ours
 
 
 @pytest.mark.slow

@@ -41,7 +41,10 @@ COVERED = "*" * len(HIDDEN)
 CONTINUED = re.compile(r"(?s) ?\\\n(?!```)[ \t]*|(.)")  # a character of a command whose lines are joined
 FENCE = re.compile(r"(?m)\n?^`{3,}$\n?")
 ELEMENT_NAME = re.compile(r"""\sname=\\*["']([\w.-]+)""")
-RESOURCES = "select resource as name from service union select parent from service union select resource from outage"
+RESOURCES = """
+select resource as name from service union select parent from service union select resource from outage
+union select device from fencing
+"""
 
 
 class Masker:

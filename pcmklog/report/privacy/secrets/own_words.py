@@ -13,7 +13,10 @@ from functools import cache
 
 from pcmklog import packaged
 
-WORDED_KEYS = ("text", "because", "brief", "fact", "so", "sentence", "mechanism", "explanation", "event", "step", "test", "prevent")
+WORDED_KEYS = (
+    "text", "because", "brief", "fact", "so", "sentence", "mechanism", "explanation", "event", "step", "test",
+    "prevent",
+)  # fmt: skip
 MIN_FIXED_WORDS = 5  # with four, "the password of root was WORD" could pass for a clause
 REACH = 400  # characters on each side of a word
 MARKS = ".,:;()"
