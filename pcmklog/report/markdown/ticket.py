@@ -62,6 +62,10 @@ def _write_analysis(report: Report, room: int) -> list[str]:
         blocks = list_blocks(build_postmortem(report, "engineer", detailed))
         if _length(blocks) <= room:
             return blocks
+    if "paste" in report["postmortem"]:
+        blocks = list_blocks(build_postmortem(_shorten_excerpt(report), "engineer", detailed))
+        if _length(blocks) <= room:
+            return blocks
     kept = []
     for block in blocks:
         if len(block) > room:  # the first rows of a table or list are complete without the others
@@ -70,6 +74,18 @@ def _write_analysis(report: Report, room: int) -> list[str]:
         kept.append(block)
         room -= len(block) + 2
     return [*kept, "*The HTML report has the rest of this analysis.*"]
+
+
+def _shorten_excerpt(report: Report) -> Report:
+    """Return a report in which only the most severe line of a log excerpt has its full length."""
+
+    def shorten_row(row: Row) -> Row:
+        line = {**row["evidence"], "text": wording.shorten(row["evidence"]["text"] or "", LINE)}
+        return row if row["is_gravest"] else {**row, "evidence": line}
+
+    postmortem = report["postmortem"]
+    paste = postmortem["paste"] | {"quoted": [*map(shorten_row, postmortem["paste"]["quoted"])]}
+    return {**report, "postmortem": postmortem | {"paste": paste}}
 
 
 def _head(report: Report) -> Iterator[str]:
