@@ -4,7 +4,6 @@ import re
 
 import pytest
 
-from tests.support.documents import fold
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import HostRecorded, PacemakerStarted, ProgramLogged
 from pcmklog.incidents.story.entry import StoryEntry
@@ -15,6 +14,7 @@ from pcmklog.report.postmortem.timeline import is_new_event
 from pcmklog.report.postmortem.types import make_entry
 from pcmklog.rules.advice.runbook import load_guides, load_runbooks
 from tests.support.advice import SOURCES
+from tests.support.documents import fold
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 

@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from tests.support.documents import fold
 from pcmklog.parsers.options import get_option
 from tests.support.consistency import list_contradictions
+from tests.support.documents import fold
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 from tools.golden import render_screen

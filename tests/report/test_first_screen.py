@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from tests.support.documents import cut_section, fold, read_summary
 from pcmklog.report import render
 from pcmklog.report.quotations import describe_command_zone, format_message
+from tests.support.documents import cut_section, fold, read_summary
 from tests.support.paths import SAMPLES
 from tests.support.reports import render_details, sample_report
 from tests.support.shop import FAILED, analyze_shop, corosync

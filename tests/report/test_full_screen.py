@@ -2,9 +2,9 @@
 
 import pytest
 
-from tests.support.documents import cut_section, fold
 from pcmklog.report.text.summary import render
 from pcmklog.report.wording import format_log_line
+from tests.support.documents import cut_section, fold
 from tests.support.shop import FAILED, analyze_shop
 
 

@@ -6,10 +6,10 @@ from datetime import UTC, datetime
 
 import pytest
 
-from tests.support.documents import fold
 from pcmklog.analyze import analyze
 from pcmklog.report import render
 from pcmklog.report.text import summary
+from tests.support.documents import fold
 from tests.support.down_invariants import list_untold_outages, list_untold_true_outages
 from tests.support.reconfiguring import calculate, delete, shutdown, start, update
 from tests.support.shop import CIB, FAILED, analyze_shop, result, stop, write_shop

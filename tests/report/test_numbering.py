@@ -7,11 +7,11 @@ import re
 
 import pytest
 
-from tests.support.documents import fold
 from pcmklog import analyze
 from pcmklog.query.timeline import Wanted, build_timeline
 from pcmklog.query.timeline import render as laid_out
 from pcmklog.report import render
+from tests.support.documents import fold
 from tests.support.reports import examine_once, render_details
 
 ARTICLE = re.compile(r'<article [^>]*data-finding="(f\d+)".*?Finding </span>(f\d+)<.*?<h3>(.*?)</h3>', re.DOTALL)

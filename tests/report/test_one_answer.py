@@ -5,7 +5,6 @@ import re
 
 import pytest
 
-from tests.support.documents import fold, read_narrative
 from pcmklog import pipeline
 from pcmklog.analyze import analyze
 from pcmklog.cli.fleet.causes import build_tables_and_report
@@ -15,6 +14,7 @@ from pcmklog.report import facts, render, use_report_zone
 from pcmklog.report.data.result import ALL_CLEAR, TOO_FEW_LINES, WITHOUT_LOGS, decide_result
 from pcmklog.report.data.verdict import complete_verdict
 from pcmklog.report.postmortem.overview import build_overview
+from tests.support.documents import fold, read_narrative
 from tests.support.paths import SAMPLES
 from tests.support.reports import examine_once, sample_report
 

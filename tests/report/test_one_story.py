@@ -7,13 +7,13 @@ from copy import deepcopy
 import pytest
 from markdown_it import MarkdownIt
 
-from tests.support.documents import fold, read_narrative, read_postmortem, read_summary
 from pcmklog.model import PcmklogError
 from pcmklog.pipeline import assemble_report
 from pcmklog.query.choice import choose_window
 from pcmklog.query.notes.parse import parse_notes
 from pcmklog.query.timeline import Wanted
 from pcmklog.report import render
+from tests.support.documents import fold, read_narrative, read_postmortem, read_summary
 from tests.support.outage_invariants import list_outage_disagreements
 from tests.support.page import driven
 from tests.support.paths import SAMPLES

@@ -2,9 +2,9 @@
 
 import pytest
 
-from tests.support.documents import read_summary
 from pcmklog.parsers.pasted import cib
 from pcmklog.report.postmortem.paste_implications import list_implications
+from tests.support.documents import read_summary
 from tests.support.reports import analyze_briefly
 
 FAILED_START = "Result of start operation for web on n1: error"

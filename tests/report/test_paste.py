@@ -2,12 +2,12 @@
 
 import pytest
 
-from tests.support.documents import fold, read_summary
 from pcmklog.model import PcmklogError
 from pcmklog.report import render
 from pcmklog.report.markdown.ticket import LONGEST
 from pcmklog.report.postmortem.paste_implications import list_implications
 from pcmklog.report.quotations import format_message
+from tests.support.documents import fold, read_summary
 from tests.support.reports import analyze_briefly
 
 pytestmark = pytest.mark.slow

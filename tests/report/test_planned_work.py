@@ -5,12 +5,12 @@ import tarfile
 
 import pytest
 
-from tests.support.documents import fold
 from pcmklog.incidents.work_sentences import name_work
 from pcmklog.pipeline import examine
 from pcmklog.report import use_report_zone
 from pcmklog.report.markdown import postmortem
 from pcmklog.state.procedures.work import list_work
+from tests.support.documents import fold
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 from tools.golden import render_screen

@@ -2,12 +2,12 @@
 
 import pytest
 
-from tests.support.documents import fold
 from pcmklog.analyze import collect_evidence
 from pcmklog.pipeline import assemble_report, examine
 from pcmklog.query.choice import choose_window
 from pcmklog.query.timeline import Wanted
 from pcmklog.report import render
+from tests.support.documents import fold
 from tests.support.paths import SAMPLES
 
 pytestmark = pytest.mark.slow

@@ -6,6 +6,7 @@ from dataclasses import replace
 from typing import get_args
 
 import pytest
+from markdown_it import MarkdownIt
 
 from pcmklog import pipeline
 from pcmklog.analyze import analyze, build_report
@@ -75,8 +76,9 @@ def test_what_is_only_of_that_time_is_set_apart_and_the_usual_is_left_out(report
         (1, "command", False), (2, "command", False), (3, "cause", True), (4, "fault", True),
     ]  # fmt: skip
     assert all(one["node"] == "n2" and re.fullmatch(r"n2/messages:\d+", one["source"]) for one in timeline)
-    for fmt in ("html", "md"):
-        assert "do not show that they led to the incident" in render(report, fmt)
+    assert "do not show that they led to the incident" in render(report, "html")
+    (command,) = (text for text in render(report, "md").splitlines() if "dbtool" in text)
+    assert "no link to this failure" in command
 
 
 @pytest.mark.parametrize("fmt", ["html", "md", "json"])
@@ -85,8 +87,9 @@ def test_secrets_are_hidden_and_foreign_text_stays_text(report, fmt):
     assert "battery" in shown
     assert HIDDEN[:6] not in shown
     assert "\x1b" not in shown
-    assert fmt == "json" or "<b>x" not in shown
-    assert fmt != "md" or r"\<b\>x\</b\> \| \[a\](b) \`c\`" in shown
+    page = MarkdownIt().enable("table").render(shown) if fmt == "md" else shown
+    assert fmt == "json" or "<b>x" not in page
+    assert fmt != "md" or "&lt;b&gt;x&lt;/b&gt; | [a](b) `c`" in page
 
 
 def test_without_application_lines_only_the_evidence_is_left(done):
@@ -155,7 +158,7 @@ def test_the_table_of_incidents_is_in_order_of_time_with_repeats_in_one_row(repo
     assert repeated["at"] < repeated["last_at"] < other["at"]
     assert "Address already in use" in repeated["cause"]
     assert repeated["state"] != "recovered"
-    assert render(report, "md").split("\n## ")[1].startswith("3 incidents\n")
+    assert re.findall(r"(?m)^\| (i\d) \|", render(report, "md")) == ["i2", "i3", "i1"]
     assert sample_report(FENCED)["postmortem"]["overview"] == []
 
 

@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.support.documents import fold
 from pcmklog.report.markdown import key_events, ticket
 from pcmklog.report.text import summary
+from tests.support.documents import fold
 from tests.support.report_large import vast
 from tests.support.report_samples import Report, evil, finding, healthy, minimal, rich
 from tests.support.report_shape import finish
@@ -17,6 +17,7 @@ from tests.support.report_shape import finish
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+COLOURS = re.compile("\x1b\\[[0-9;]*m")
 every_report = pytest.mark.parametrize("make", [rich, healthy, minimal, evil, vast], ids=lambda maker: maker.__name__)
 
 
@@ -26,7 +27,8 @@ every_report = pytest.mark.parametrize("make", [rich, healthy, minimal, evil, va
 def test_terminal_view_fits_the_width(make: Callable[[], Report], width: int) -> None:
     lines = summary.render(make(), width=width).splitlines()
     assert max(len(line) for line in lines) <= width
-    assert summary.render(make(), colour=True, width=width).count("\n") == len(lines)
+    coloured = COLOURS.sub("", summary.render(make(), colour=True, width=width))
+    assert max(map(len, coloured.splitlines())) <= width
 
 
 def test_terminal_view_counts_wide_characters_twice() -> None:
@@ -47,7 +49,7 @@ def test_terminal_view_has_the_incidents_with_the_proof_of_the_first() -> None:
 @pytest.mark.slow
 def test_terminal_view_counts_together_what_has_no_line_of_its_own() -> None:
     assert re.search(
-        r"- critical: [^\[]* 2,999 more are like it\. \[f\d+ ORD101\]", " ".join(summary.render(vast()).split())
+        r"- Critical: [^\[]* 2,999 more are like it\. \[f\d+ ORD101\]", " ".join(summary.render(vast()).split())
     )
 
 
@@ -67,7 +69,8 @@ def test_terminal_view_has_a_line_for_each_node_that_needs_one() -> None:
 def test_colour_is_all_that_colour_adds() -> None:
     coloured = summary.render(rich(), colour=True)
     assert "\x1b[1;31m" in coloured
-    assert re.sub("\x1b\\[[0-9;]*m", "", coloured) == summary.render(rich())
+    uncoloured = COLOURS.sub("", summary.render(rich(), colour=True, width=400))
+    assert fold(uncoloured) == fold(summary.render(rich(), width=400))  # colours take the place of backticks
     assert "\x1b" not in summary.render(rich())
 
 
