@@ -299,7 +299,7 @@ def test_the_trace_of_the_oom_killer_is_no_crash(tmp_path):
 
 def test_a_title_names_no_witness_that_the_log_does_not_name(tmp_path):
     ((*_, title),) = found(tmp_path, "Nov 22 22:37:57 pengine[1827]: warning: Scheduling Node node5 for STONITH\n")
-    assert title == "node5 was to be fenced at 22:37:57."
+    assert title == "node5 was due to be fenced at 22:37:57."
 
 
 @pytest.mark.slow
