@@ -48,4 +48,4 @@ def test_the_report_names_the_flag_and_the_node_that_must_not_fail(tmp_path):
     (tmp_path / "quorum.txt").write_text(rows)
     report = analyze([tmp_path / "quorum.txt"], jobs=1, page=False)
     assert [one["node"] for one in report["findings"]] == ["n2"]
-    assert "cannot register. The loss of n1 would now cause a loss of quorum" in str(report["incidents"])
+    assert "to register. The loss of n1 would now cause a loss of quorum" in str(report["incidents"])

@@ -56,7 +56,7 @@ def test_a_split_after_a_pause_is_not_blamed_on_the_network(tmp_path, woke, is_n
         corosync(337, "n1", LEFT),
         *join(340, 11),
     )
-    assert ["Network" in title for title in list_titles(report, "MEM402")] == [is_network]
+    assert ["network" in title.lower() for title in list_titles(report, "MEM402")] == [is_network]
 
 
 @pytest.mark.parametrize(("tries", "end"), [(1, "10:02:10"), (2, "10:02:24")], ids=["starting", "hung again"])

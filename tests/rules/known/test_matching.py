@@ -11,6 +11,7 @@ from pcmklog.report.data.result import TOO_FEW_LINES
 from pcmklog.report.text.summary import render
 from pcmklog.rules.known.table import Releases
 from pcmklog.rules.known.wording import search_wording
+from tests.support.documents import fold
 from tests.support.paths import ROOT
 
 HEADER = "Nov  2 10:00:05 alpha pacemaker-controld[812]: "
@@ -62,7 +63,7 @@ def test_two_causes_of_one_line_are_candidates_with_their_checks(site):
     assert list_named(report) == {"full": False, "sealed": False}
     assert [entry["text"].split(" the ledger")[0] for entry in incident["cause"]] == ["Not proven. Either", "Or"]
     assert incident["now"][0].splitlines() == [
-        "Check whether vault-7 is full. On alpha:",
+        "Check whether vault-7 is full. Run this command on alpha:",
         "`ls /srv/vault-7`",
         "If the ledger is full, then: Undo what made it full.",
     ]
@@ -136,7 +137,7 @@ def test_each_warning_and_error_of_an_excerpt_is_answered(tmp_path):
     report = run_on(tmp_path / "site", SYMPTOM, failed.replace("notice", "error"), f"{HEADER}warning: Quux is odd")
     answers = {entry["verdict"]: entry["text"].partition(": ")[0] for entry in report["postmortem"]["lines"]}
     assert answers == {"harmless": "paste.txt:1", "incident": "paste.txt:2", "unknown": "paste.txt:3"}
-    assert "= Harmless: the ledger is fine." in " ".join(render(report).split())
+    assert 'vault-7" Harmless: the ledger is fine.' in fold(render(report))
 
 
 @pytest.mark.slow

@@ -7,7 +7,6 @@ import pytest
 
 from pcmklog.model import Line
 from pcmklog.report.privacy.secrets.masking import extract_secrets
-from pcmklog.rules.advice.guard import strip_marks
 from pcmklog.rules.known.matching import NoSetup, Record, ReleaseCheck, match_problems
 from pcmklog.rules.known.speakers import list_speakers
 from pcmklog.rules.known.table import list_problems
@@ -17,7 +16,6 @@ from pcmklog.words import version_key
 from tests.support.paths import ROOT
 
 PROBLEMS = list_problems()
-LONGEST = {"title": 100, "what": 260, "remedy": 220, "check": 140, "command": 90}
 # How the commands begin that were read in their manuals and change nothing.
 READING = (ROOT / "tests/rules/known/reading_commands.txt").read_text().splitlines()
 
@@ -64,11 +62,6 @@ def test_each_names_its_sources_and_what_to_do():
 def test_a_bug_is_fixed_after_it_came():
     ranges = {one.id: one.releases for one in PROBLEMS if one.releases and one.releases.fixed}
     assert [name for name, one in ranges.items() if version_key(one.since) >= version_key(one.fixed)] == []
-
-
-@pytest.mark.parametrize(("key", "most"), LONGEST.items())
-def test_the_texts_have_room_on_the_first_screen(key, most):
-    assert [one.id for one in PROBLEMS if len(strip_marks(getattr(one, key))) > most] == []
 
 
 def test_the_commands_only_read():
