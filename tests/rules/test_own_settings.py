@@ -35,4 +35,4 @@ def test_the_file_is_copied_only_without_a_setting_of_one_node(tmp_path, setting
         finding["advice"] for finding in analyze_briefly([tmp_path])["findings"] if finding["code"] == "CFG704"
     )
     assert ("scp " in advice) == (kept is None)
-    assert (f"with its own {kept}." in advice) == (kept is not None)
+    assert (f"own values for {kept}." in advice) == (kept is not None)

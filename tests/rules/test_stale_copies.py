@@ -79,7 +79,7 @@ def select_stale(report):
                 BACK.format("40:01 a"),
                 "40:02 a block drbd0: 0 KB (0 bits) marked out-of-sync by on disk bit-map.",
             ],
-            "was off from 10:10:00 to 10:40:01. What a wrote in that time was discarded",
+            "was off from 10:10:00 to 10:40:01. The data that a wrote during that period was discarded",
         ),
     ],
     ids=["unnoticed", "drbd-9", "split-after-connecting", "only-the-promoted", "only-the-writer", "resolved"],
@@ -123,12 +123,12 @@ def test_pacemaker_stands_in_for_the_log_of_the_peer(lines, count, tmp_path):
 def test_no_copy_is_discarded_before_drbd_reports_a_split_brain(tmp_path):
     (finding,) = select_stale(make_report(tmp_path, [*WRITER, *STALE]))
     assert "--discard-my-data" not in finding["advice"]
-    assert "discard no copy" in finding["advice"]
+    assert "do not discard either copy" in finding["advice"]
 
 
 def test_each_way_out_names_its_node_and_its_loss(tmp_path):
     (finding,) = select_stale(make_report(tmp_path, [*WRITER, *STALE, SPLIT.format("a")]))
-    losses = ("With that of b, you lose what a wrote", "With that of a, you lose all that b has written")
+    losses = ("copy on b, you lose what a wrote", "copy on a, you lose everything that b has written")
     assert all(text in finding["advice"] for text in ("Back up both copies", *losses, "explain drbd-split-brain"))
     assert "--discard-my-data" not in finding["advice"]
 
