@@ -65,7 +65,7 @@ def test_two_causes_of_one_line_are_candidates_with_their_checks(site):
     assert incident["now"][0].splitlines() == [
         "Check whether vault-7 is full. Run this command on alpha:",
         "`ls /srv/vault-7`",
-        "If the ledger is full, then: Undo what made it full.",
+        "If the ledger is full, do the following. Undo what made it full.",
     ]
 
 
