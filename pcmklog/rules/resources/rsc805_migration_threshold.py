@@ -46,8 +46,7 @@ def migration_threshold(store: Store) -> Iterator[Finding]:
         own = [one for one in find_failures(store) if one.node == row.node and one.is_time_read and one.ts is not None]
         finding = Finding(
             row.node,
-            f"{names} can no longer run on {row.node}. The migration-threshold was reached "
-            f"{_describe_time(row, own)}.",
+            f"{names} can no longer run on {row.node}. The migration-threshold was reached {_describe_time(row, own)}.",
             at=row.first,
             until=row.last if row.last is not None and row.last > row.first else None,
             evidence=tuple(row.events[:MAX_REPEATS]),
