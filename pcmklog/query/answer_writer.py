@@ -13,7 +13,7 @@ from pcmklog.report.facts import Report
 from pcmklog.report.text.document import render_document
 from pcmklog.report.wording import flatten_text
 
-KIND_FIRST = re.compile(r"(?:(?:location |ordering |colocation )?constraint|group|resources|quorum|ticket) ")
+KIND_FIRST = re.compile(r"(?:(?:location |ordering |colocation )?constraint|group|resources) ")
 """The nouns with which a reason for a placement can begin, and which are not names."""
 
 
