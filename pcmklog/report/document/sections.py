@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 
+from pcmklog.parsers import daemons
 from pcmklog.report import facts, wording
 from pcmklog.report.document.account import Account
 from pcmklog.report.document.background import list_responses
@@ -23,6 +24,7 @@ from pcmklog.report.document.model import (
     spell_plainly,
 )
 from pcmklog.report.document.writer import Writer
+from pcmklog.report.facts import Row
 from pcmklog.report.narrative.types import EventLine, OutageLine
 from pcmklog.report.postmortem.types import NOTES, Entry, select_entries
 from pcmklog.report.quotations import format_message
@@ -31,8 +33,8 @@ from pcmklog.words import NOBODY, join_first
 MAX_TIMES = 4  # in one cell
 MAX_NEARBY = 3
 UNLINKED = (
-    "The logs show no link between this and the incident.",
-    "The logs show no link between these and the incident.",
+    "The logs do not show whether this is related to the incident.",
+    "The logs do not show whether these are related to the incident.",
 )
 
 
@@ -69,7 +71,8 @@ def write_findings(account: Account, *, has_nearby: bool = True) -> list[Block]:
     factors = [] if is_rejected else [*map(account.writer.resolve, narrative["factors"])]
     if narrative["began_with_failback"] and not factors and not is_rejected:
         factors += list_responses(account.writer, has_times=False)[:1]
-    rejected = [entry for entry in account.incident["ruled_out"] if entry.get("basis") == NOTES]
+    disputed = account.incident["ruled_out"] if account.writer.reader == "engineer" else ()
+    rejected = [entry for entry in disputed if entry.get("basis") == NOTES]
     return [
         *write_changes(account),
         *make_section("Evidence", make_list(account.list_evidence())),
@@ -101,8 +104,15 @@ def _select_key_lines(account: Account) -> list[Entry]:
         return entries
     findings = (account.writer.findings.get(key, {}) for key in account.row.get("findings", ()))
     proofs = {format_message(line["text"]) for finding in findings for line in finding.get("evidence", ())}
-    unlinked = [one for one in entries if not any(format_message(line["text"]) in proofs for line in one["lines"])]
-    return [] if account.is_established else unlinked[-MAX_NEARBY:]
+    unlinked = [one for one in entries if not any(_is_about_failure(line, proofs) for line in one["lines"])]
+    dated = [entry for entry in unlinked if entry["at"] or not entry["text"]]
+    return [] if account.is_established else dated[-MAX_NEARBY:]
+
+
+def _is_about_failure(line: Row, proofs: Container[str]) -> bool:
+    """Return whether a line is evidence, or is how Pacemaker's own daemons report the failure."""
+    message = format_message(line["text"])
+    return message in proofs or daemons.get_role(message.partition(":")[0]) in facts.PACEMAKER
 
 
 def _list_quotations(account: Account) -> set[str]:

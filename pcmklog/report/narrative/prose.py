@@ -118,6 +118,12 @@ def list_names(names: Iterable[str], most: int = MAX_NAMES) -> Prose:
     return list_prose([*shown, [f"{len(ordered) - most} others"]])
 
 
+def split_names(value: str) -> str | list[str]:
+    """Return the names of a value that is an English list, because claims and findings store only texts."""
+    names = value.replace(" and ", ", ").split(", ")
+    return names if names[1:] and not any(" " in own for own in names) else value
+
+
 def list_prose(items: Iterable[Prose], last: str = " and ") -> Prose:
     """Return phrases as an English list."""
     phrases = [item for item in items if item]
@@ -202,6 +208,20 @@ def merge_text(parts: Iterable[str | Span]) -> Prose:
         elif part:
             merged.append(part)
     return merged
+
+
+def use_pronoun(first: Prose, second: Prose) -> Prose:
+    """Return the second clause with "it" as its subject, if both clauses begin with the same single name."""
+    subject = first[0] if first else ""
+    if isinstance(subject, str) or subject["kind"] != "name" or not second or isinstance(second[0], str):
+        return second
+    if any(part in (", ", " and ") for part in (*first[1:2], *second[1:2])):
+        return second
+    if second[0] == subject:
+        return merge_text(["it", *second[1:]])
+    rest = second[0]["text"].removeprefix(f"{subject['text']} ")
+    is_repeated = second[0]["kind"] == "unmarked" and rest != second[0]["text"] and not rest.startswith("and ")
+    return ["it ", second[0] | {"text": rest}, *second[1:]] if is_repeated else second
 
 
 def be(names: Sequence[object]) -> str:
