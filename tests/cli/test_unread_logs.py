@@ -6,7 +6,6 @@ The errors are real ones, which root gets too.
 import errno
 import io
 import os
-import re
 import resource
 import tarfile
 import tempfile
@@ -74,7 +73,8 @@ def test_each_view_begins_with_it(lines, tmp_path):
     found = analyze.analyze([write_with_unreadable_log(tmp_path, *lines)])
     for form in ("text", "md", "postmortem"):
         text = render_bytes(found, form).decode()
-        assert SENTENCE in fold(" ".join(re.split(r"\n\n(?:#+ .*\n\n)?", text)[:2]))  # the title and the next paragraph
+        paragraphs = [part for part in text.split("\n\n") if not part.startswith("#")]
+        assert SENTENCE in fold(" ".join(paragraphs[:2]))
         assert "No faults found" not in text
     assert SENTENCE in render_bytes(found, "html").decode().partition('id="verdict"')[2][:300]
 

@@ -152,7 +152,7 @@ class Trial:
         self.section = {"id": "i2", "title": {"text": "ash was lost."}, "cause": [], "grade": "failure"}
         self.section["not_established"] = "Not established."
         self.section["narrative"] = make_narrative("ash was lost", fenced=["ash"])
-        earlier = self.section | {"id": "i1", "narrative": make_narrative("shop failed", fenced=[])}
+        earlier = self.section | {"id": "i1", "not_established": "", "narrative": make_narrative("shop failed", [])}
         self.postmortem = {
             "result": "Faults found",
             "incidents": [self.section, earlier],
