@@ -31,22 +31,28 @@ def check_formats(case: Comparison) -> Iterator[Result]:
     summary, page = read_summary(case.output.screen), read_page_overview(case.output.page)
     table = read_markdown_overview(case.output.postmortem)
     sections = {section["id"]: section for section in case.postmortem.get("incidents", ())}
+    narratives = _get_narratives(case)
     yield from _check_summary_outline(case, summary)
     yield from _check_row_counts(case, len(page), len(table))
     incidents = sorted(case.list_rows("incidents"), key=lambda one: (not one["began"], one["began"] or ""))
     for number, incident in enumerate(incidents):
         if not (episode := case.owners[incident["id"]]) or episode not in case.episodes:
             continue
-        section, objections = sections.get(incident["id"]), list[str]()
-        if section and incident["id"] in summary:
-            objections += _compare_summary(case, incident, section["narrative"], summary[incident["id"]])
-        if section and len(table) == len(incidents):
-            objections += _compare_postmortem_cells(table[number], section["narrative"])
+        narrative, objections = narratives.get(incident["id"]), list[str]()
+        if narrative and incident["id"] in summary:
+            objections += _compare_summary(case, incident, narrative, summary[incident["id"]])
+        if narrative and len(table) == len(incidents):
+            objections += _compare_postmortem_cells(table[number], narrative)
         for place, row in enumerate(overview):
             if row["ids"][0] == incident["id"]:
-                objections += _compare_row(case, row, section)
+                objections += _compare_row(case, row, sections.get(incident["id"]))
                 objections += _compare_page_cells(page[place], row) if len(page) == len(overview) else ()
         yield judge_claim(Topic.FORMATS, episode.began, incident["id"], "; ".join(objections))
+
+
+def _get_narratives(case: Comparison) -> dict[str, Json]:
+    sections = (*case.postmortem.get("incidents", ()), *case.postmortem.get("other_incidents", ()))
+    return {section["id"]: section["narrative"] for section in sections}
 
 
 def _check_summary_outline(case: Comparison, summary: dict[str, dict[str, str]]) -> Iterator[Result]:
@@ -65,7 +71,7 @@ def _check_row_counts(case: Comparison, page_rows: int, postmortem_rows: int) ->
     if len(case.list_rows("incidents")) > 1 and not rows:
         yield Result(Topic.FORMATS, Verdict.MISSING, at, "the JSON has no overview")
     counts = {"page": (page_rows, rows)}
-    sections = len(case.postmortem.get("incidents", ()))
+    sections = len(_get_narratives(case))
     has_one_main_incident = "\n## Other incidents\n" in case.output.postmortem
     if 1 < sections <= MAX_SINGLE_ROWS and not has_one_main_incident:
         counts["post-mortem"] = postmortem_rows, sections
