@@ -72,7 +72,7 @@ def test_a_trouble_is_read_only_as_far_as_the_facts_go(troubles, facts, name):
     ("facts", "harm", "attempt"),
     [
         ((), "Pacemaker failed to start", "startup"),
-        (("parent_stays",), "Pacemaker started only in part", "startup"),
+        (("parent_stays",), "Pacemaker started only partially", "startup"),
         (("was_up",), "Pacemaker failed", "run"),
         (("was_up", "parent_stays"), "Pacemaker failed", "run"),
     ],

@@ -94,7 +94,7 @@ def test_every_view_names_the_clusters(tmp_path):
     report = analyze([bundle(tmp_path / "b", two_clusters())])
     assert 'id="clusters"' in page.render(report)
     assert "| wood | ash, beech |" in ticket.render(report)
-    assert "2 clusters" in summary.render(report)
+    assert "Clusters `iron` and `wood`" in summary.render(report)
 
 
 def test_one_cluster_is_not_split(tmp_path):
