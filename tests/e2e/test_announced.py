@@ -74,11 +74,11 @@ def test_a_stored_step_lists_its_changes():
     assert any("chkconfig pacemaker on" in str(step[6]) for step in steps)
 
 
-def test_the_count_of_faults_and_the_prevention_are_left_to_the_longer_views():
+def test_every_view_has_the_prevention_and_only_the_page_counts_the_faults():
     report = sample_report(MASKED)
     screen, markdown, page = (render(report, view) for view in ("text", "md", "html"))
     prevention = report["postmortem"]["incidents"][0]["prevention"][0][:25]
-    assert [prevention in view for view in (screen, markdown, page)] == [False, True, True]
+    assert [prevention in view for view in (screen, markdown, page)] == [True, True, True]
     assert ["Faults found" in view for view in (screen, page)] == [False, True]
 
 
@@ -98,8 +98,7 @@ def test_explain_shows_what_is_known_of_an_agent(run):
 def test_a_longer_timeout_is_advised_only_on_condition_if_nothing_shows_progress(tmp_path):
     lines = operate(2000, "start", "Timed Out after 1m", "widgetd[700]: opening the catalogue", lasts=60)
     assert (
-        "only if it is still making progress"
-        in tell(tmp_path, *lines, resources=primitive("shop", "systemd:widgetd")).steps
+        "If it is still making progress" in tell(tmp_path, *lines, resources=primitive("shop", "systemd:widgetd")).steps
     )
 
 

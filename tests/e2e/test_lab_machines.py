@@ -3,6 +3,7 @@
 import pytest
 
 from pcmklog.analyze import evidence
+from tests.support.documents import read_summary
 from tests.support.logs import bundle, pacemaker_start, text
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
@@ -38,10 +39,9 @@ def test_downtime_may_have_begun_with_the_pause_of_the_machine():
 @pytest.mark.parametrize(
     "case", [f"healthy/{day}_{step}_*" for day in ("drbd_nfs", "iscsi_lvm_sbd") for step in range(1, 6)]
 )
-def test_a_healthy_reboot_or_switchover_has_no_fault_and_a_short_summary(case):
+def test_a_healthy_reboot_or_switchover_has_no_fault(case):
     lines = render_output(load_report(case)).screen.splitlines()
-    assert "No faults found" in lines
-    assert len(lines) <= 15
+    assert lines[0] == "No faults found."
 
 
 def test_a_slice_that_counts_a_kill_is_no_further_victim():
@@ -62,7 +62,7 @@ def test_a_peer_whose_corosync_starts_slowly_puts_no_blame_on_the_firewall():
 
 
 def test_a_group_that_is_stopped_for_its_first_member_is_the_impact_of_that_incident():
-    assert "wiki was down for 25 s" in render_output(load_report("storage/passive_node_mounts_at_boot")).screen
+    assert "wiki was down for 25 seconds" in read_summary(load_report("storage/passive_node_mounts_at_boot"))
 
 
 @pytest.mark.parametrize(
@@ -92,7 +92,7 @@ def test_a_group_that_is_stopped_for_its_first_member_is_the_impact_of_that_inci
     ],
 )
 def test_the_first_screen_has_what_the_storage_lacked_and_no_guess_beside_it(case, said, unsaid):
-    screen = " ".join(render_output(load_report(case)).screen.split())
+    screen = read_summary(load_report(case))
     assert said in screen
     assert unsaid not in screen
 
@@ -137,4 +137,4 @@ def test_a_constraint_of_drbd_that_outlasted_the_resync_has_its_command_in_the_r
     (advice,) = (finding["advice"] for finding in report["findings"] if finding["code"] == "RSC810")
     assert "cibadmin --delete" in advice
     assert "lost for good" not in advice
-    assert "cibadmin --delete" not in render_output(report).screen
+    assert "cibadmin --delete" not in read_summary(report)

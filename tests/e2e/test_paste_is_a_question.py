@@ -25,21 +25,21 @@ PASTES = {
             "# crm configure commit\nWARNING: db: default timeout 20s for start is smaller than the advised 60\n"
             "ERROR: db: the moon is in the way"
         ),
-        ["i1 error: The output reports: ERROR: db: the moon"],
+        ["Result: The output reports: ERROR: db: the moon"],
     ),
     "an exit reason behind a check": (
         (
             "Operation start for db (ocf:heartbeat:mysql) returned: 'error' (1)\n >  stderr: ERROR: not up yet\n"
             " >  stderr: ocf-exit-reason:The tablespace is gone"
         ),
-        ["could not be started: The tablespace is gone"],
+        ['could not be started. The error was "The tablespace is gone"'],
     ),
     "a failed start with a zone": (
         (
             f"# pcs status\nLast updated: Mon May  4 08:05:00 2026\n"
             f"{FAILED_START}last-rc-change='2026-05-04 08:00:00 +02:00'"
         ),
-        ["at 06:00:00", "Clear the failure"],
+        ["At 06:00:00", "Clear the failure"],
     ),
     "a monitor before the start that recovers it": (
         (
@@ -58,7 +58,7 @@ PASTES = {
     ),
     "a link beside a timeout": (
         f"{AT}1 n1 kernel: eth3: link up\n{AT}2 n1 lrmd[5]: warning: nic_monitor_9000:77 - timed out after 20000ms",
-        ["link of eth3 came back"],
+        ["link on eth3 came back"],
     ),
     "a ban by an old failure": (
         (
@@ -66,7 +66,7 @@ PASTES = {
             f"n2 at May  1 07:00:00 2026\n{AT}1 n1 pacemaker-schedulerd[5]: warning: Forcing db away from n2 "
             "after 1000000 failures (max=3)"
         ),
-        ["i1 error", "db could not be started on n2", "cannot run on n2"],
+        ["Incident i1", "db could not be started on n2", "cannot run on n2"],
     ),
     "an error in a stop that the agent calls done": (
         (
@@ -81,7 +81,7 @@ PASTES = {
     ),
     "HANA without a role": (
         f"Node Attributes:\n  * Node: n1 (1):\n    * hana_p01_roles : 1:N:master1::worker:\n\n{FAILED_START}",
-        ["saphana-replication-not-configured"],
+        ["known problem: HANA on this node is neither primary nor secondary"],
     ),
     "a harmless warning of debug-start": (
         (
@@ -140,4 +140,4 @@ def test_a_label_that_the_agent_measures_without_iflabel_is_to_be_removed(tmp_pa
 def test_a_link_is_no_suspect_for_a_monitor_that_did_not_wait(tmp_path):
     result = "n1 pacemaker-controld[6]: notice: Result of monitor operation for web on n1: 7 (not running)"
     (path := tmp_path / "paste.txt").write_text(f"{AT}1 n1 kernel: eth3: link up\n{AT}2 {result}\n")
-    assert "link of eth3" not in read_summary(analyze([path], jobs=1, page=False))
+    assert "link on eth3" not in read_summary(analyze([path], jobs=1, page=False))

@@ -7,6 +7,7 @@ import pytest
 from pcmklog.analyze import analyze
 from pcmklog.report import render_bytes
 from tests.state.placement.cibs import cib, primitive
+from tests.support.documents import cut_section, fold, read_postmortem
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 from tests.support.shop import FAILED, write_shop
@@ -16,23 +17,23 @@ RESET = "lab/nodes/sudden_reset/cache-report.tar.gz"
 
 
 def write_postmortem(sample):
-    return render_bytes(sample_report(SAMPLES / sample), "postmortem").decode()
+    return read_postmortem(sample_report(SAMPLES / sample))
 
 
 def test_services_that_planned_work_left_down_are_the_impact():
     text = write_postmortem("procedures/next-node-too-early.tar.xz")
     assert "cache and portal had been stopped cleanly, starting at 14:04:54, and stayed down" in text
-    assert "no outage" not in text
+    assert "no service outage" not in text
     assert "lost redundancy" not in text
-    assert "prd7b was taken out with prd7a still stopped" in text
+    assert "prd7b was taken out of service with prd7a still stopped" in text
     assert text.count("--name standby --update off") == text.count("systemctl start corosync pacemaker") == 1
 
 
 def test_a_service_that_could_not_be_stopped_is_nowhere_said_to_be_down():
     text = write_postmortem("daemons/agent-fork-fails.tar.gz")
-    assert "vip is blocked, and may still run on kvm-2." in text
+    assert "vip was blocked and possibly still running on kvm-2." in text
     assert "vip may have gone down" in text
-    assert "vip is not running" not in text
+    assert "vip was not running" not in text
 
 
 def test_notes_replace_the_impact(tmp_path):
@@ -40,18 +41,23 @@ def test_notes_replace_the_impact(tmp_path):
     report = analyze([SAMPLES / "rules/FEN601/bad"], notes=notes)
     assert report["case_notes"]["warnings"] == []
     assert report["postmortem"]["incidents"][0]["automatic"]["impact"]
-    assert "## Impact\n\nNo orders could be placed for a minute.\n\n##" in render_bytes(report, "postmortem").decode()
+    assert "## Summary\n\nNo orders could be placed for a minute.\n\n" in render_bytes(report, "postmortem").decode()
+    assert "## Impact" not in read_postmortem(report)
     assert all(b"No orders could be placed" in render_bytes(report, form) for form in ("text", "md", "html"))
 
 
-def list_rows(text):
-    return [line.split(" | ")[-1] for line in text.splitlines() if line.startswith("| ")][2:]
+def list_events(sample):
+    """Return the time and the event of each row of the timeline."""
+    text = render_bytes(sample_report(SAMPLES / sample), "postmortem").decode()
+    lines = text.partition("## Timeline")[2].partition("##")[0].strip().splitlines()[2:]
+    return [(cells[0], cells[2]) for cells in (fold(line).strip("| ").split(" | ") for line in lines)]
 
 
 def test_the_timeline_has_the_step_that_broke_the_order_and_the_move_back():
-    rows = list_rows(write_postmortem("ordering/mount-gone.tar.xz"))
-    assert rows[1].startswith("During the shutdown systemd stopped srv-spool.mount")
-    assert rows[-1].startswith("mail moved back from mq1 to mq2, which interrupted it for 2.9 s.")
+    events = list_events("ordering/mount-gone.tar.xz")
+    assert events[1] == ("10:48:44", "systemd stopped srv-spool.mount.")
+    assert (events[-1][0], "move back" in events[-1][1]) == ("10:49:21", True)
+    assert re.search(r"\| 10:49:21[^|]*\| 3 seconds", write_postmortem("ordering/mount-gone.tar.xz"))
 
 
 def test_a_shutdown_is_compared_with_one_that_stopped_the_same_resource():
@@ -60,19 +66,19 @@ def test_a_shutdown_is_compared_with_one_that_stopped_the_same_resource():
 
 
 def test_the_timeline_has_every_failure_that_the_text_names():
-    rows = list_rows(write_postmortem("daemons/agent-fork-fails.tar.gz"))
-    assert rows[-1].startswith("pacemakerd on kvm-2 could not create a process and aborted")
+    events = list_events("daemons/agent-fork-fails.tar.gz")
+    assert [time for time, event in events if "could not create a process" in event] == ["20:08:08", "20:08:23"]
 
 
-def test_an_event_that_two_rules_find_is_told_with_its_line_and_makes_no_timeline():
-    text = write_postmortem("old_stacks/pacemakerd-beside-v0.tar.gz")
-    assert "already runs Pacemaker (messages of ha-1, line 109)." in text
-    assert "## Timeline" not in text
+def test_an_event_that_two_rules_find_is_reported_once_with_its_line():
+    sample = "old_stacks/pacemakerd-beside-v0.tar.gz"
+    assert "(ha-1/messages:109)" in write_postmortem(sample).partition("## Evidence")[2].partition("##")[0]
+    assert len(list_events(sample)) == 1
 
 
 def test_the_remark_on_any_node_goes_with_the_steps_that_it_is_about(tmp_path):
-    sample, remark = "procedures/next-node-too-early.tar.xz", 'Where a step says "any node"'
-    assert remark in write_postmortem(sample).partition("## What to do")[2]
+    sample, remark = "procedures/next-node-too-early.tar.xz", 'If a step says "one node"'
+    assert remark in write_postmortem(sample).partition("## Recommended actions")[2]
     assert "pcmklog" not in write_postmortem(sample)
     (notes := tmp_path / "notes.md").write_text("Cause: The second node was stopped too early.\nNow: Start prd7a.\n")
     assert remark not in render_bytes(analyze([SAMPLES / sample], notes=notes), "postmortem").decode()
@@ -83,7 +89,10 @@ def test_a_node_that_left_before_it_was_fenced_is_out_since_it_left():
 
 
 def test_the_move_for_an_earlier_reboot_is_no_impact_of_the_next():
-    assert "orderly move" not in write_postmortem("ordering/late-address.tar.xz")
+    postmortem = sample_report(SAMPLES / "ordering/late-address.tar.xz")["postmortem"]
+    assert postmortem["incidents"][0]["narrative"]["outages"] == []
+    assert [row["times"] for row in postmortem["narrative"]["interruptions"]] == [["10:38:31"]]
+    assert "no service outage from this fault" in write_postmortem("ordering/late-address.tar.xz")
 
 
 def test_a_boot_is_compared_with_one_that_logged_the_late_unit():
@@ -93,9 +102,10 @@ def test_a_boot_is_compared_with_one_that_logged_the_late_unit():
 
 def test_notes_that_find_no_cause_either_keep_the_headline_and_the_reaction(tmp_path, read_once):
     (notes := tmp_path / "notes.md").write_text("Cause: Not established. It may have lost power.\n")
-    text = render_bytes(analyze([SAMPLES / RESET], notes=notes, cache=read_once), "postmortem").decode()
-    assert text.split("\n\n")[1] == write_postmortem(RESET).split("\n\n")[1]
-    assert "It may have lost power.\n\n**Why the cluster reacted so:**" in text
+    text = read_postmortem(analyze([SAMPLES / RESET], notes=notes, cache=read_once))
+    assert text.startswith("# Post-mortem: tky-kv01 was fenced and kv was down")
+    assert "It may have lost power." in text.partition("## Root cause: not established")[2]
+    assert "had to fence that node" in text
 
 
 @pytest.mark.usefixtures("read_once")
@@ -106,8 +116,8 @@ def test_the_undated_mark_of_a_later_boot_is_no_evidence(run):
 
 
 def test_a_shutdown_that_still_hangs_gets_a_step_before_the_repair_of_its_cause():
-    steps = write_postmortem("bundles/plugin-v0-with-v1.tar.bz2").partition("## What to do")[2]
-    assert "\n1. The shutdown of Pacemaker on node2 had not finished" in steps
+    steps = write_postmortem("bundles/plugin-v0-with-v1.tar.bz2").partition("## Recommended actions")[2]
+    assert " 1. Pacemaker was still shutting down on node2" in steps
 
 
 def test_a_clock_that_is_a_millisecond_ahead_moves_no_line_into_the_second_before():
@@ -116,9 +126,7 @@ def test_a_clock_that_is_a_millisecond_ahead_moves_no_line_into_the_second_befor
 
 @pytest.mark.parametrize("sample", ["late-address", "late-database"])
 def test_the_step_allows_for_a_repair_if_a_later_boot_had_the_right_order(sample):
-    assert "Unless it is repaired already (a later boot had the right order), let" in write_postmortem(
-        f"ordering/{sample}.tar.xz"
-    )
+    assert "may already be fixed, because a later boot" in write_postmortem(f"ordering/{sample}.tar.xz")
 
 
 @pytest.mark.parametrize("is_enabled", [True, False])
@@ -132,7 +140,7 @@ def test_no_caution_warns_of_a_failed_stop_that_the_input_does_not_show(tmp_path
 
 def test_the_summary_has_the_longest_downtime_of_other_work():
     text = render_bytes(sample_report(SAMPLES / "procedures/maintenance-ended-early.tar.xz"), "text").decode()
-    assert "to 3.0.0; portal was down for 8.0 s." in " ".join(text.split())
+    assert "portal 06:29:37 8 seconds" in cut_section(text, "Outages")
 
 
 @pytest.mark.usefixtures("read_once")

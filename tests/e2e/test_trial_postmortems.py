@@ -48,7 +48,9 @@ def test_a_node_without_pacemaker_is_told_before_the_finished_outage_of_another_
     assert "kyiv was running Corosync but not Pacemaker" in cut(text, "Summary")
     assert "A separate outage of books belongs to another incident" in text
     assert "no service can fail over to kyiv" in text
-    assert re.search(r"shop \| 13:15:53 \| 11 seconds.*books \| 13:15:53 \| 5 seconds", cut(text, "Other interruptions"))
+    assert re.search(
+        r"shop \| 13:15:53 \| 11 seconds.*books \| 13:15:53 \| 5 seconds", cut(text, "Other interruptions")
+    )
 
 
 def test_a_node_that_stopped_itself_is_started_after_the_repair(read):
@@ -86,7 +88,9 @@ def test_a_stale_health_attribute_is_deleted_on_every_node(read):
     assert text.count("'#health-backup' --delete") == 3
     assert text.count("Repair what the health attribute reports") == 1
     assert text.index("node-health-strategy=none") < text.index("--delete")
-    assert re.search(r"At 13:38:38, [^.]*node-health-strategy", cut(text, "Summary"))  # the attributes did nothing before
+    assert re.search(
+        r"At 13:38:38, [^.]*node-health-strategy", cut(text, "Summary")
+    )  # the attributes did nothing before
 
 
 def test_no_service_is_sent_back_to_a_node_with_the_same_fault(read):
@@ -180,7 +184,9 @@ def test_a_node_that_had_a_newer_release_may_have_booted_an_old_image(read):
 
 
 def test_a_recovery_that_waited_for_another_service_says_so(read):
-    assert "The recovery of cache-kv was delayed until the start operation of portal-httpd timed out" in read("pair9113", 19)
+    assert "The recovery of cache-kv was delayed until the start operation of portal-httpd timed out" in read(
+        "pair9113", 19
+    )
 
 
 def test_of_two_edits_only_that_of_the_login_rules_explains_a_refused_login(read):
@@ -240,7 +246,7 @@ def test_a_file_that_came_without_a_logged_command_is_reverted_on_all_nodes_that
 def test_a_last_command_without_a_time_is_the_cause_of_its_own_error(read, trial, number, command):
     cause = cut(read(trial, number), "Root cause")
     assert command in cause
-    assert "The time of the command is not proven" in cause
+    assert "The time of the command is not certain" in cause
 
 
 def test_a_last_route_without_a_time_is_a_suspect_for_a_fencing(read):
