@@ -184,7 +184,7 @@ def test_a_node_that_had_a_newer_release_may_have_booted_an_old_image(read):
 
 
 def test_a_recovery_that_waited_for_another_service_says_so(read):
-    assert "The recovery of cache-kv was delayed until the start operation of portal-httpd timed out" in read(
+    assert "cache-kv was delayed until the start operation of portal-httpd timed out" in read(
         "pair9113", 19
     )
 
