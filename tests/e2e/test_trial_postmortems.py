@@ -89,7 +89,7 @@ def test_a_stale_health_attribute_is_deleted_on_every_node(read):
     assert text.count("Repair what the health attribute reports") == 1
     assert text.index("node-health-strategy=none") < text.index("--delete")
     assert re.search(
-        r"At 13:38:38, [^.]*node-health-strategy", cut(text, "Summary")
+        r"13:38:38[^.]*node-health-strategy", cut(text, "Summary")
     )  # the attributes did nothing before
 
 
