@@ -81,7 +81,7 @@ def test_a_group_that_is_stopped_for_its_first_member_is_the_impact_of_that_inci
             "was too short for the stop of cedar-app",
             "root was logged in",
         ),
-        ("service_start/strict_overcommit", "because elm2 does not overcommit memory", "Possible causes"),
+        ("service_start/strict_overcommit", "because memory overcommit is disabled on elm2", "Possible causes"),
         ("storage/file_system_left_frozen", "volume-copy.service", "Not established"),
         ("storage/file_system_left_frozen", "because a failed job left /srv/larch frozen", "Check load"),
         ("startup/sbd_startmode_clean", "sbd -d /dev/ubdb message maple1 clear", "systemctl enable"),
