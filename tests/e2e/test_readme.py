@@ -15,13 +15,13 @@ BUNDLES = ROOT / "sample_logs/bundles"
 TABLE = (ROOT / "docs/use/usage.md").read_text("utf-8").split("\n## Commands\n")[1].split("\n## ")[0]
 # The exit status of each example and what it prints, for the sample in which Corosync died on pcmk-3.
 EXPECTED = {
-    "customer.tar.gz": (1, r"pcmk-3 was fenced \(reboot\) by pcmk-1"),
+    "customer.tar.gz": (1, r"\A`pcmk-3` was fenced"),
     "evidence": (0, r"# Unusual .*\n1\. "),
     "notes": (0, r"## f\d+ \[FEN601 on pcmk-3 at "),
     "ask": (0, r"The question: Why was node\d fenced\?"),
     "serve": (0, r"\A\Z"),  # without a client it ends silently; tests/cli/test_serve.py has one
     "sequences": (0, r"pcmk-3 +shutdown +07:00:00 +missing"),
-    "timeline": (0, r"time \(UTC\) +pcmk-1 +pcmk-2 +pcmk-3"),
+    "timeline": (0, r"┌ pcmk-3\n.* pcmk-2\ntime \(UTC\) .* pcmk-1\n"),
     "lines": (0, r"07:00:00\S* pcmk-3 \S+/pacemaker\.log:689: "),
     "show": (0, r"> +689  .*07:00:00"),
     "whois": (0, r"Addresses +10\.20\.0\.23"),
