@@ -34,7 +34,7 @@ from pcmklog.report.narrative.types import Prose
 from pcmklog.state.host.changes.as_activities import TOOLS
 from pcmklog.words import NOBODY
 
-MAX_CAUSES, MAX_SUSPECTS = 3, 3
+MAX_CAUSES, MAX_SUSPECTS, MAX_MESSAGES = 3, 3, 2
 DOUBTS = ("typed then", "undated", "only")  # the grounds that say how well a cause is known
 SUSPECT_ROLES = ("cause", "candidate", "before", "clue")
 NO_KERNEL_LOG = "[no kernel log] "  # opens a possible cause that a kernel log would have shown
@@ -183,7 +183,9 @@ def list_factors(case: IncidentContext) -> list[Prose]:
     """Return what exposed or prolonged the fault, with the settings that decided how the cluster reacted."""
     report = case.report
     in_chain = [*select_barriers(case), *(one for one in report.worse if one.finding is report.headline.finding)]
-    sentences = [_word_factor(claim, report.find_line(claim)) for claim in report.worse if claim not in in_chain]
+    messages = [claim for claim in report.worse if isinstance(claim, observed.ProgramLogged)]
+    factors = [claim for claim in report.worse if claim not in (*in_chain, *messages[MAX_MESSAGES:])]
+    sentences = [_word_factor(claim, report.find_line(claim)) for claim in factors]
     for told in report.decisions:
         if told.is_shown:
             proofs = (setting.proof for setting in told.decision.settings if setting.proof)

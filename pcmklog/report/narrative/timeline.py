@@ -175,7 +175,7 @@ def _write_row(case: IncidentContext, entry: StoryEntry) -> EventLine | None:
         return None
     if isinstance(subject, observed.Found) and at and (began := get_time_of_effect(subject.finding)):
         is_late = at - began > SAME_ACT_S and not subject.finding.operation
-        text = say("<event> (since <time>)", event=drop_full_stop(text), time=clock(began)) if is_late else text
+        text = say("<event> (onset at <time>)", event=drop_full_stop(text), time=clock(began)) if is_late else text
     is_fencing = isinstance(subject, observed.Found) and subject.finding in case.fencings
     return {
         "at": stamp,

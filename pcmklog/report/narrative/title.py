@@ -19,6 +19,7 @@ from pcmklog.report.narrative.outages import list_failures
 from pcmklog.report.narrative.prose import be, capitalize, compose, shorten_reason, unmarked
 from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.engine.causes import load_graph
+from pcmklog.state.resources.tables import MOVES
 from pcmklog.words import times
 
 MAX_SEARCHED = 10  # outages, for the one that a failure belongs to
@@ -66,6 +67,8 @@ def _name_harm(case: IncidentContext) -> Prose:
         return []
     outage = _name_outage(case)
     cause = case.cause.finding if case.cause else None
+    if cause and not case.fenced and _follows_moves(case, cause):
+        return []
     if not case.fenced or (outage and cause and cause.code.startswith(FENCING_RULES) and cause in case.path):
         return outage
     fencing = compose("`<nodes>` <was> fenced", nodes=case.fenced, was=be(case.fenced))
@@ -77,6 +80,12 @@ def _name_harm(case: IncidentContext) -> Prose:
     if any(row.ended is None for row in rows):
         return outage
     return compose("<fencing> and <outage>", fencing=fencing, outage=outage)
+
+
+def _follows_moves(case: IncidentContext, fault: Finding) -> bool:
+    """Return whether all outages were completed orderly moves that began before a fault, which cannot explain them."""
+    rows = [claim.outage for claim in case.main_outages]
+    return all(row.reason in MOVES and row.ended and row.began < (fault.at or 0.0) for row in rows)
 
 
 def _name_outage(case: IncidentContext) -> Prose:
