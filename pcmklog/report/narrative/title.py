@@ -65,10 +65,8 @@ def _name_harm(case: IncidentContext) -> Prose:
         return compose("Pacemaker could not log in to `<name>` and treated it as failed", name=report.locked_out)
     if report.headline.finding.code in load_graph().of_data or (report.outages and is_fault_in_move(report)):
         return []
-    outage = _name_outage(case)
     cause = case.cause.finding if case.cause else None
-    if cause and not case.fenced and _follows_moves(case, cause):
-        return []
+    outage = [] if cause and not case.fenced and _follows_moves(case, cause) else _name_outage(case)
     if not case.fenced or (outage and cause and cause.code.startswith(FENCING_RULES) and cause in case.path):
         return outage
     fencing = compose("`<nodes>` <was> fenced", nodes=case.fenced, was=be(case.fenced))
