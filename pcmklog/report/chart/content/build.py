@@ -9,17 +9,17 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.report.chart.content.faults import SAME_FAULT_S, add_findings
 from pcmklog.report.chart.content.fencing import select_fencings
 from pcmklog.report.chart.content.focus import Focus, choose_focus, parse_time
-from pcmklog.report.chart.content.history import index_sequences
 from pcmklog.report.chart.content.lengths import abbreviate
 from pcmklog.report.chart.content.nodes import build_node_lanes
 from pcmklog.report.chart.content.orders import draw_broken_order, draw_comparison
 from pcmklog.report.chart.content.serialize import list_tracks, serialize_chart
 from pcmklog.report.chart.content.services import build_service_lanes, list_bands
+from pcmklog.report.chart.content.title import write_title
 from pcmklog.report.chart.content.tracks import Anchor, ArrowDraft, Frame, LaneDraft, Period, Track, label
 from pcmklog.report.chart.types import Chart
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.report.narrative.prose import compose, drop_full_stop
-from pcmklog.report.narrative.types import EventLine, Prose
+from pcmklog.report.narrative.prose import drop_full_stop
+from pcmklog.report.narrative.types import EventLine
 from pcmklog.report.postmortem.types import Postmortem, Waterfall
 from pcmklog.rules.engine.causes import is_mismatch, list_ancestors, load_graph
 from pcmklog.store import Store
@@ -44,7 +44,7 @@ def build_chart(case: IncidentContext, events: Sequence[EventLine], waterfall: W
     if (focus := choose_focus(case, events, waterfall)) is None:
         return None
     lanes = _build_lanes(case, focus)
-    title = _write_title(case, focus, waterfall)
+    title = write_title(case, focus, waterfall)
     if (until := _find_cut(lanes)) is not None and until > focus.frame.since:
         focus, title = focus._replace(frame=Frame(focus.frame.since, until)), [*title, " (first part)"]
         lanes = _build_lanes(case, focus)
@@ -52,7 +52,10 @@ def build_chart(case: IncidentContext, events: Sequence[EventLine], waterfall: W
     anchors = add_findings(case, by_node, focus.failed, frame)
     failing = by_node.get(waterfall["failing"]["node"]) if waterfall else None
     broken = draw_broken_order(case, waterfall, failing, frame) if waterfall and failing else None
-    arrows = [broken or _draw_effect(case, anchors), *_draw_fencing(case, by_node, frame)]
+    arrows = [
+        broken or _draw_refusal(case, anchors, by_node) or _draw_effect(case, anchors),
+        *_draw_fencing(case, by_node, frame),
+    ]
     shown = [*filter(None, arrows)][:MAX_RED_ARROWS]
     if waterfall and failing and (comparison := _compare(case, waterfall, failing, frame)):
         lanes.append(comparison[0])
@@ -106,6 +109,17 @@ def _compare(
     return draw_comparison(case, waterfall, failing, frame)
 
 
+def _draw_refusal(
+    case: IncidentContext, anchors: Mapping[str, Anchor], lanes: Mapping[str, LaneDraft]
+) -> ArrowDraft | None:
+    """Return an arrow to the node that its peers did not let join because of its version."""
+    for finding in (one for one in case.path if is_mismatch(one) and one.id in anchors):
+        source, lane = anchors[finding.id], lanes.get(finding.extra.get("refused node", ""))
+        if lane and source.track not in lane.tracks:
+            return ArrowDraft(source, Anchor(lane.tracks[0], source.at))
+    return None
+
+
 def _draw_effect(case: IncidentContext, anchors: Mapping[str, Anchor]) -> ArrowDraft | None:
     """Return an arrow from the first fault to the loss of a node that it led to, or else to the gravest finding."""
     first = next((finding for finding in case.path if finding.id in anchors), None)
@@ -136,25 +150,3 @@ def _draw_fencing(case: IncidentContext, lanes: Mapping[str, LaneDraft], frame: 
             hits = (one for one in tracks if one and any(period.ended == row.ended for period in one.periods))
             if source := next(hits, None):
                 yield ArrowDraft(Anchor(source, row.ended), Anchor(target.tracks[0], row.ended))
-
-
-def _write_title(case: IncidentContext, focus: Focus, waterfall: Waterfall | None) -> Prose:
-    mismatch = next((finding for finding in case.report.findings if is_mismatch(finding)), None)
-    startups = [
-        node
-        for node in focus.failed
-        if any(one.kind == "startup" for one in index_sequences(case.store).select(node, focus.frame))
-    ]
-    if mismatch and startups[1:]:
-        return compose("Startups of `<nodes>`", nodes=startups)
-    if case.fenced:
-        is_failure = case.first_failure not in case.fencings and case.first_failure.node in case.fenced
-        return compose(f"{'Failure and fencing' if is_failure else 'Fencing'} of `<nodes>`", nodes=case.fenced)
-    if waterfall:
-        failing = waterfall["failing"]
-        kinds = [*dict.fromkeys(one.kind for one in index_sequences(case.store).select(failing["node"], focus.frame))]
-        return compose(f"{' and '.join(kinds or [failing['kind']]).capitalize()} of `<node>`", node=failing["node"])
-    first = case.first_failure
-    if first.operation and first.resources and first.node:
-        return compose("Failure of `<names>` on `<node>`", names=first.resources, node=first.node)
-    return ["Services and nodes during the incident" if focus.services else "Nodes during the incident"]

@@ -29,7 +29,7 @@ from pcmklog.store import Store, once
 MEMBERSHIP_ROLES = {MESSAGING: "Corosync", "heartbeat": "Heartbeat"}
 MAIN_ROLES = (MCP, "controller", "remote")  # Pacemaker runs while one of these does
 FAULTS = ("killed", "exited", "failed", "refused")
-MAX_ROWS = 3  # of daemons that ended in an unusual way
+MAX_ROWS = 4  # of daemons that ended in an unusual way
 MAX_DEPTH = 4
 JOINED, STOPPED = "joined", "Pacemaker stopped"  # steps
 
@@ -113,15 +113,12 @@ def _list_phases(life: _Life) -> Iterator[Period]:
     """Yield the start and the stop of a daemon."""
     run = life.run
     if run.began is not None and run.how != "refused":
-        kind = "event" if run.ready is None else "operation"
-        labels = label("Started" if run.ready is None else "Start")
-        yield Period(kind, run.began, max(coalesce(run.ready, run.began), run.began), labels, run.began_event, run.node)
+        ready = min(max(coalesce(run.ready, run.began), run.began), life.until)
+        yield Period("operation", run.began, ready, label("Start"), run.began_event, run.node)
     if run.how == "stopped":
         began = min(coalesce(run.stopping, life.until), life.until)
-        kind, labels = ("event", label("Stopped")) if run.stopping is None else ("operation", label("Stop"))
-        yield Period(
-            kind, began, life.until, labels, coalesce(run.stopping_event, run.ended_event, run.last_event), run.node
-        )
+        proof = coalesce(run.stopping_event, run.ended_event, run.last_event)
+        yield Period("operation", began, life.until, label("Stop"), proof, run.node)
     elif run.stopping is not None:
         yield Period(
             "waiting", run.stopping, life.until, label("Asked to stop", "Stopping"), run.stopping_event, run.node

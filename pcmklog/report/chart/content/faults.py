@@ -10,7 +10,16 @@ from pcmklog import packaged
 from pcmklog.model import GRAVE, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report.chart.content.lengths import abbreviate
-from pcmklog.report.chart.content.tracks import Anchor, Frame, LaneDraft, Period, Track, label, stack_periods
+from pcmklog.report.chart.content.tracks import (
+    SAME_MOMENT_S,
+    Anchor,
+    Frame,
+    LaneDraft,
+    Period,
+    Track,
+    label,
+    stack_periods,
+)
 from pcmklog.report.chart.types import RowKind
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.findings import word_row
@@ -72,14 +81,18 @@ def _add_finding(
     node = finding.node or (line.node if line else None) or next(iter(finding.nodes), "")
     placement = _find_placement(finding.code)
     lasts = placement.lasts and finding.at is not None and finding.until is not None and finding.until > finding.at
+    at = finding.at if placement.is_reset else at
     began, ended = (finding.at, finding.until) if lasts else (at, at)
     if node not in lanes or began is None or ended is None or not frame.overlaps(began, ended):
         return None
     track = _choose_track(lanes[node], finding, cast("RowKind", placement.row), began)
     if track is None:
         return None
-    if not lasts and (shown := track.find_fault(began, SAME_FAULT_S)) and (finding.operation or _is_near(shown, began)):
+    shown = None if lasts else track.find_fault(began, SAME_FAULT_S)
+    if shown and _shows_finding(track, shown, finding, began):
         return Anchor(track, min(max(began, shown.began), shown.ended))
+    if shown and shown.kind == "event" and abs(shown.began - began) <= SAME_MOMENT_S:
+        track.periods.remove(shown)  # the finding says more
     labels = [drop_full_stop(word_row(finding, node)), *([[placement.label]] if placement.label else [])]
     if lasts:
         labels[0] = [f"{placement.label} for {abbreviate(count_seconds(began, ended))}"]
@@ -90,8 +103,14 @@ def _add_finding(
     return Anchor(track, max(began, frame.since))
 
 
-def _is_near(period: Period, at: float) -> bool:
-    return min(abs(period.began - at), abs(period.ended - at)) <= SAME_FAULT_S
+def _shows_finding(track: Track, period: Period, finding: Finding, at: float) -> bool:
+    """Return whether a red period says what a finding does, or belongs to a more important finding of that moment."""
+    if finding.operation or track.kind == "membership":
+        return True
+    distance = min(abs(period.began - at), abs(period.ended - at))
+    if isinstance(period.proof, dict):
+        return distance <= SAME_MOMENT_S
+    return distance <= SAME_FAULT_S and not _find_placement(finding.code).label
 
 
 def _choose_track(lane: LaneDraft, finding: Finding, kind: RowKind, at: float) -> Track | None:

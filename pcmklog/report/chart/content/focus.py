@@ -5,6 +5,7 @@ from __future__ import annotations
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime
+from itertools import pairwise
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
@@ -24,7 +25,10 @@ from pcmklog.store import Store, once
 
 NEAR_S = 120.0  # an event so near to the incident is always drawn
 MAX_CHANGES_BETWEEN = 6  # of the cluster's state; with more, a distant event would squash the incident
-MARGIN, MIN_MARGIN_S, MAX_MARGIN_S = 0.07, 3.0, 600.0
+MARGIN, MIN_MARGIN_S = 0.08, 3.0
+MIN_LENGTH_S = 20.0
+IDLE_S = 60.0  # a longer pause is likely to be folded, so it counts no more for the margins
+BEYOND_LOGS_S = 1.0
 MAX_FAILED_NODES = 2  # that show their host and their daemons
 MAX_RESOURCES = 8
 MAX_BYSTANDERS = 6  # services that are drawn although the incident does not name them
@@ -88,10 +92,17 @@ def _choose_frame(
     for node in failed[:MAX_FAILED_NODES]:  # a startup or shutdown is not cut in half
         for sequence in index_sequences(case.store).select(node, Frame(frame.since, frame.since)):
             frame = _extend(case.store, frame, sequence.began)
-    margin = min(max((frame.until - frame.since) * MARGIN, MIN_MARGIN_S), MAX_MARGIN_S)
-    extent = find_extent(case.store)
-    since = max(frame.since - margin, min(extent.since, frame.since) - MIN_MARGIN_S / 3)
-    return Frame(since, min(frame.until + margin, max(extent.until, frame.until) + MIN_MARGIN_S / 3))
+    return _add_margins(case.store, frame, [*times, *further])
+
+
+def _add_margins(store: Store, frame: Frame, times: Iterable[float]) -> Frame:
+    """Return a frame that also shows the state before and after some times, as far as the logs reach."""
+    inside = sorted({*frame, *(at for at in times if frame.overlaps(at, at))})
+    length = sum(min(later - at, IDLE_S) for at, later in pairwise(inside))
+    margin = max(length * MARGIN, MIN_MARGIN_S, (MIN_LENGTH_S - length) / 2)
+    extent = find_extent(store)
+    since = max(frame.since - margin, min(extent.since, frame.since) - BEYOND_LOGS_S)
+    return Frame(since, min(frame.until + margin, max(extent.until, frame.until) + BEYOND_LOGS_S))
 
 
 def _list_core_times(case: IncidentContext) -> Iterator[float]:

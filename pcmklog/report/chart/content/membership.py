@@ -12,6 +12,7 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row
 from pcmklog.report.chart.content.history import SpanIndex, find_extent
 from pcmklog.report.chart.content.lengths import abbreviate
+from pcmklog.report.chart.content.resources import list_running
 from pcmklog.report.chart.content.tracks import Frame, Period, Track, intersect_periods, label, name_all, stack_periods
 from pcmklog.report.narrative.types import Prose
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
@@ -19,6 +20,7 @@ from pcmklog.state.membership.tenures import date_additions, date_removals
 from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.nodes.conditions import MESSAGING_ASPECTS, NodeView, track_node_views
 from pcmklog.state.nodes.departures import list_departures
+from pcmklog.state.resources.tables import index_services
 from pcmklog.store import Row, Store, once
 from pcmklog.words import NOBODY
 
@@ -46,7 +48,13 @@ def build_membership_track(store: Store, node: str, frame: Frame, at: float | No
     absences = _index_absences(store).select(node, frame)
     gone = (Period(None, one.left if one.is_planned else one.noticed, coalesce(one.rejoined, inf)) for one in absences)
     has_own_view = len(own) == len(views) and bool(own) and own[0].began <= frame.since and frame.until <= own[-1].ended
-    member = stack_periods(frame, () if has_own_view else _list_seen_by_peers(store, node, frame), gone, own)
+    member = stack_periods(
+        frame,
+        () if has_own_view else _list_seen_by_peers(store, node, frame),
+        gone,
+        _list_connected(store, node, frame),
+        own,
+    )
     members = [one for one in member if one.kind == "state"]
     periods = stack_periods(
         frame,
@@ -134,6 +142,15 @@ def _list_seen_by_peers(store: Store, node: str, frame: Frame) -> Iterator[Perio
         for view in _index_views(store).select(peer, frame):
             if node in view.view.members:
                 yield Period("state", view.since, view.until, labels, _cite_view(store, view), node)
+
+
+def _list_connected(store: Store, node: str, frame: Frame) -> Iterator[Period]:
+    """Yield when a remote node was connected.  Its connection is a resource with the name of the node."""
+    service = index_services(store).get(node)
+    for host in store.table("node") if service and service.form == "connection" else ():
+        for period in list_running(store, host.name, [node], frame):
+            labels = label("Connected to `<host>`", "Connected", host=host.name)
+            yield period._replace(kind="state", labels=labels, node=node)
 
 
 def _list_modes(store: Store, node: str, members: Sequence[Period], frame: Frame) -> Iterator[Period]:

@@ -54,10 +54,13 @@ def draw_broken_order(case: IncidentContext, waterfall: Waterfall, lane: LaneDra
         ends = _locate_order(case, waterfall["failing"], order, lane, frame)
         if ends and ends[0].at >= ends[1].at:
             late, early = ends
-            verb = "ready" if waterfall["failing"]["kind"] == "startup" else "stopped"
             _mark_late(waterfall["failing"], late, frame)
             length = abbreviate(late.at - early.at)
-            return ArrowDraft(late, early, label(f"Broken order: {verb} {length} too late", "Broken order"))
+            is_startup = waterfall["failing"]["kind"] == "startup"
+            what = "ready <length> too late" if is_startup else "<name> stopped <length> too early"
+            return ArrowDraft(
+                late, early, label(f"Broken order: {what}", "Broken order", length=length, name=early.track.title)
+            )
     return None
 
 
@@ -128,7 +131,7 @@ def draw_comparison(
     lane.tracks += _list_counterparts(case, good.node, failing, own, is_order=bool(waterfall["broken"]))
     orders = (_locate_order(case, column, order, lane, own) for order in waterfall["broken"][:1])
     arrows = [_draw_correct_order(good, *ends, shift) for ends in orders if ends and ends[0].at <= ends[1].at]
-    if not lane.tracks[1:]:
+    if not lane.tracks[1:] or (good.kind == "shutdown" and not arrows):
         return None
     is_last = good.node == bad.node and good.began < bad.began
     lane.tracks[0].title = [f"{'Last good' if is_last else 'A good'} {good.kind}"]

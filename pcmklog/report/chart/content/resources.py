@@ -28,7 +28,6 @@ from pcmklog.store import Store, once
 MAX_ROWS = 3  # for each node
 ROUTINE_TASKS = ("probe", "notify", "monitor")  # they are drawn only if they fail
 TASK_NAMES = {"migrate_to": "Migration", "migrate_from": "Migration", "run": "Unit"}
-RESULT_NAMES = {"start": "Started", "stop": "Stopped", "promote": "Promoted", "demote": "Demoted"}
 
 
 class Subject(NamedTuple):
@@ -166,7 +165,5 @@ def draw_operation(span: OperationSpan, until: float) -> Period:
             kind="waiting", ended=until, labels=label("<task> without a result", "<task>", task=task)
         )
     if span.ended is None:
-        return period._replace(kind="event", labels=label("<task> requested", task=task))
-    if span.began is None:
-        return period._replace(kind="event", labels=[[RESULT_NAMES.get(span.task, task)]])
+        return period._replace(labels=label("<task> requested", task=task))
     return period

@@ -23,7 +23,10 @@ def build_unit_track(store: Store, node: str, names: Sequence[str], frame: Frame
     ends = [
         min([end, *(one.began for one in off if one.began >= span.last)]) for span, end in zip(spans, ends, strict=True)
     ]
-    operations = (draw_operation(span, end) for span, end in zip(spans, ends, strict=True))
+    # The system log often ends during a shutdown, so a stop without a result does not show a wait.
+    operations = (
+        draw_operation(span, span.last if span.task == "stop" else end) for span, end in zip(spans, ends, strict=True)
+    )
     periods = stack_periods(frame, _list_active(store, spans, ends, off), operations)
     return Track("unit", name_all(names[:1]), periods, tuple(names))
 

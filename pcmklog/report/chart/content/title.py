@@ -1,0 +1,44 @@
+"""The title of a chart, which says what it shows.  The headline of the incident says what happened."""
+
+from __future__ import annotations
+
+from pcmklog.report.chart.content.focus import Focus
+from pcmklog.report.chart.content.history import index_sequences
+from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.prose import compose
+from pcmklog.report.narrative.types import Prose
+from pcmklog.report.postmortem.types import Waterfall
+from pcmklog.rules.engine.causes import is_mismatch, load_graph
+
+MEMBERSHIP_RULES = ("MEM", "QRM")  # how their codes begin
+
+
+def write_title(case: IncidentContext, focus: Focus, waterfall: Waterfall | None) -> Prose:
+    """Return the title of the chart of an incident."""
+    first = case.first_failure
+    started = [node for node in focus.failed if "startup" in _list_sequence_kinds(case, focus, node)]
+    if started[1:] and any(map(is_mismatch, case.report.findings)):
+        return compose("Startups of `<nodes>`", nodes=started)
+    if case.fenced:
+        is_failure = first not in case.fencings and first.node in case.fenced
+        return compose(f"{'Failure and fencing' if is_failure else 'Fencing'} of `<nodes>`", nodes=case.fenced)
+    if waterfall:
+        node = waterfall["failing"]["node"]
+        kinds = _list_sequence_kinds(case, focus, node) or [waterfall["failing"]["kind"]]
+        return compose(f"{' and '.join(kinds).capitalize()} of `<node>`", node=node)
+    return _name_subject(case, focus)
+
+
+def _list_sequence_kinds(case: IncidentContext, focus: Focus, node: str) -> list[str]:
+    return [*dict.fromkeys(one.kind for one in index_sequences(case.store).select(node, focus.frame))]
+
+
+def _name_subject(case: IncidentContext, focus: Focus) -> Prose:
+    first = case.first_failure
+    if first.operation and first.resources and first.node:
+        return compose("Failure of `<names>` on `<node>`", names=first.resources, node=first.node)
+    if first.code.startswith(load_graph().of_stack) and first.node:
+        return compose("Cluster software on `<node>`", node=first.node)
+    if first.code.startswith(MEMBERSHIP_RULES):
+        return ["Membership and quorum"]
+    return ["Services and nodes" if focus.services else "Nodes"]
