@@ -69,11 +69,22 @@ def render_scene(scene: Scene, fmt: str) -> bytes:
     return picture.encode("utf-8") if isinstance(picture, str) else picture
 
 
+def _render_file(report: Mapping[str, Any], fmt: str, image: str | None) -> bytes:
+    """Render one of several files.  The post-mortem links to the `image` that is written next to it."""
+    if fmt != "postmortem" or image is None:
+        return render_bytes(report, fmt)
+    with use_report_zone(report):
+        text: str = import_module(RENDERERS[fmt]).render(report, image)
+    return text.encode("utf-8")
+
+
 def write_reports(
     report: Mapping[str, Any], formats: Iterable[str], directory: Path, stem: str, mode: int | None = None
 ) -> list[Path]:
     """Write `directory/stem.<suffix>` atomically for each format, and return the paths in that order."""
-    rendered = [(directory / f"{stem}.{SUFFIXES.get(fmt, fmt)}", render_bytes(report, fmt)) for fmt in formats]
+    names = [(fmt, f"{stem}.{SUFFIXES.get(fmt, fmt)}") for fmt in formats]
+    image = dict(names).get("png") or dict(names).get("svg")
+    rendered = [(directory / name, _render_file(report, fmt, image)) for fmt, name in names]
     try:
         directory.mkdir(parents=True, exist_ok=True)
     except OSError as error:

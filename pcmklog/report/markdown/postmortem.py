@@ -2,11 +2,33 @@
 
 from __future__ import annotations
 
+import os
+from urllib.parse import quote
+
+from pcmklog.report.document.model import spell_plainly
 from pcmklog.report.document.postmortem import build_postmortem
 from pcmklog.report.facts import Report
-from pcmklog.report.markdown.document import render_document
+from pcmklog.report.markdown.document import list_blocks, render_document
+from pcmklog.report.markdown.markup import escape_markdown
 
 
-def render(report: Report) -> str:
-    """Render the post-mortem as Markdown; logs without an incident get a review."""
-    return render_document(build_postmortem(report))
+def render(report: Report, image: str | None = None) -> str:
+    """Render the post-mortem as Markdown; logs without an incident get a review.
+
+    `image` is the name of a file with the report's main picture.  If that is a chart, it follows the summary.
+    """
+    document = build_postmortem(report)
+    link = _link_chart(report, image) if image else None
+    if link is None:
+        return render_document(document)
+    blocks = list_blocks(document)
+    blocks.insert(len(list_blocks(document._replace(blocks=document.blocks[:1]))), link)
+    return "\n\n".join(blocks) + "\n"
+
+
+def _link_chart(report: Report, image: str) -> str | None:
+    from pcmklog.report.picture.chart import find_charted_incident  # noqa: PLC0415 - only with an image
+
+    if account := find_charted_incident(report):
+        return f"![Chart: {escape_markdown(spell_plainly(account.title))}]({quote(os.fsencode(image))})"
+    return None

@@ -1,1 +1,1 @@
-"""The timeline as a picture: its content, and its drawing as SVG, PNG or plotly figure."""
+"""Pictures: the timeline as SVG, PNG or plotly figure, and the chart of an incident as SVG or PNG."""

@@ -38,6 +38,10 @@ class Box(NamedTuple):
     hatch: str = ""
     ink: str = PAPER
     told: str = ""
+    radius: float = 0.0
+    outline: str = ""
+    dash: bool = False
+    opacity: float = 1.0
 
 
 class Polyline(NamedTuple):
@@ -63,6 +67,13 @@ class Circle(NamedTuple):
     told: str = ""
 
 
+class TextRun(NamedTuple):
+    """A part of a text.  A name is monospaced where such a font is available."""
+
+    text: str
+    is_name: bool
+
+
 class TextLabel(NamedTuple):
     """One line of text in a drawing; `anchor` is start, middle or end, and `y` is its vertical centre."""
 
@@ -73,6 +84,7 @@ class TextLabel(NamedTuple):
     colour: str = INK
     anchor: str = "start"
     bold: bool = False
+    runs: tuple[TextRun, ...] = ()  # the same text in parts
 
 
 Shape = Box | Polyline | Circle | TextLabel

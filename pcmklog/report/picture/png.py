@@ -1,4 +1,4 @@
-"""The timeline as a PNG file, without a browser and without fonts of the system: `render(report)`.
+"""The chart of an incident, or the timeline, as a PNG file without a browser or system fonts: `render(report)`.
 
 The drawing is that of `svg`, in twice its size, so that it stays sharp on any screen.
 """
@@ -13,7 +13,7 @@ from PIL import Image, ImageDraw, ImageFont
 
 from pcmklog.report.facts import Report
 from pcmklog.report.picture.drawing import Box, Circle, Polyline, Scene, Shape, TextLabel
-from pcmklog.report.picture.svg import build_report_scene
+from pcmklog.report.picture.svg import build_main_scene
 
 SCALE = 2
 HIGHEST = 16_000
@@ -27,8 +27,8 @@ Font = ImageFont.FreeTypeFont | ImageFont.ImageFont
 
 
 def render(report: Report) -> bytes:
-    """Render the timeline of a report as PNG."""
-    return draw(build_report_scene(report))
+    """Render the main picture of a report as PNG."""
+    return draw(build_main_scene(report))
 
 
 def draw(drawn: Scene) -> bytes:
@@ -46,6 +46,8 @@ def draw(drawn: Scene) -> bytes:
 def _paint(image: Image.Image, brush: ImageDraw.ImageDraw, shape: Shape, scale: int) -> None:
     if isinstance(shape, Box):
         _box(image, brush, shape, scale)
+        if shape.outline:
+            _outline_box(brush, shape, scale)
     elif isinstance(shape, Circle):
         x, y, radius = shape.x * scale, shape.y * scale, shape.radius * scale
         ends = (x - radius, y - radius, x + radius, y + radius)
@@ -63,7 +65,9 @@ def _paint(image: Image.Image, brush: ImageDraw.ImageDraw, shape: Shape, scale: 
 def _box(image: Image.Image, brush: ImageDraw.ImageDraw, box: Box, scale: int) -> None:
     left, top = round(box.x * scale), round(box.y * scale)
     right, bottom = max(round((box.x + box.width) * scale), left + 1), max(round((box.y + box.height) * scale), top + 1)
-    brush.rectangle((left, top, right - 1, bottom - 1), box.fill)
+    fill = f"{box.fill}{round(255 * box.opacity):02x}"
+    radius = round(min(box.radius, box.width / 2) * scale)
+    ImageDraw.Draw(image, "RGBA").rounded_rectangle((left, top, right - 1, bottom - 1), radius, fill)
     if not box.hatch:
         return
     tile = Image.new("RGB", (right - left, bottom - top), box.fill)
@@ -85,6 +89,16 @@ def _box(image: Image.Image, brush: ImageDraw.ImageDraw, box: Box, scale: int) -
         for x in range(step // 2, wide if box.hatch == "." else 0, step):
             inner.rectangle((x, y, x + thick, y + thick), box.ink)
     image.paste(tile, (left, top))
+
+
+def _outline_box(brush: ImageDraw.ImageDraw, box: Box, scale: int) -> None:
+    left, top, right, bottom = (round(at * scale) for at in (box.x, box.y, box.x + box.width, box.y + box.height))
+    if box.dash:
+        corners: list[tuple[float, float]] = [(left, top), (right, top), (right, bottom), (left, bottom), (left, top)]
+        _line(brush, corners, Polyline((), box.outline, dash=True), scale)
+    else:
+        radius = round(min(box.radius, box.width / 2) * scale)
+        brush.rounded_rectangle((left, top, right - 1, bottom - 1), radius, None, box.outline, scale)
 
 
 def _line(brush: ImageDraw.ImageDraw, points: list[tuple[float, float]], path: Polyline, scale: int) -> None:

@@ -1,4 +1,4 @@
-"""The timeline as an SVG file, without a browser: `render(report)`; the page holds the same drawing for paper."""
+"""The chart of an incident, or the timeline, as an SVG file without a browser: `render(report)`."""
 
 from __future__ import annotations
 
@@ -6,11 +6,14 @@ from collections.abc import Iterator, Sequence
 from html import escape
 
 from pcmklog.report import facts, use_report_zone, wording
+from pcmklog.report.chart.layout.measure import CODE_SCALE
 from pcmklog.report.facts import Report
+from pcmklog.report.picture.chart import build_incident_scene, find_charted_incident
 from pcmklog.report.picture.drawing import WIDTH, Box, Circle, Polyline, Scene, Shape, TextLabel, build_scene
 from pcmklog.report.picture.timeline import build_timeline_data
 
 FONTS = "system-ui, -apple-system, 'Segoe UI', Roboto, 'Noto Sans', 'DejaVu Sans', Arial, sans-serif"
+NAME_FONTS = "ui-monospace, Menlo, Consolas, 'Liberation Mono', monospace"
 HATCHES = {
     "/": "M-1 1L1 -1M0 6L6 0M5 7L7 5",
     "\\": "M-1 5L1 7M0 0L6 6M5 -1L7 1",
@@ -21,8 +24,15 @@ HATCHES = {
 
 
 def render(report: Report) -> str:
-    """Render the timeline of a report as SVG, zoomed to the findings if there are any."""
-    return draw(build_report_scene(report))
+    """Render the main picture of a report as SVG."""
+    return draw(build_main_scene(report))
+
+
+def build_main_scene(report: Report) -> Scene:
+    """Draw the chart of the most urgent incident, or the timeline if no incident has a chart."""
+    with use_report_zone(report):
+        account = find_charted_incident(report)
+        return build_incident_scene(account) if account else build_report_scene(report)
 
 
 def build_report_scene(
@@ -80,12 +90,12 @@ def _shape(shape: Shape, names: dict[tuple[str, str], str]) -> Iterator[str]:
     if isinstance(shape, TextLabel):
         style = f'font-size="{shape.size:g}" fill="{shape.colour}"' + (' font-weight="700"' if shape.bold else "")
         place = f'x="{shape.x:.1f}" y="{shape.y + shape.size * 0.35:.1f}" text-anchor="{shape.anchor}"'
-        yield f"<text {place} {style}>{_text(shape.text)}</text>\n"
+        yield f"<text {place} {style}>{_format_runs(shape)}</text>\n"
         return
     told = f"<title>{_text(shape.told)}</title>" if shape.told else ""
     if isinstance(shape, Box):
         place = f'x="{shape.x:.1f}" y="{shape.y:.1f}" width="{shape.width:.1f}" height="{shape.height:.1f}"'
-        yield f'<rect {place} fill="{shape.fill}">{told}</rect>\n'
+        yield f'<rect {place} fill="{shape.fill}"{_format_box_style(shape)}>{told}</rect>\n'
         if shape.hatch:
             yield f'<rect {place} fill="url(#{names[shape.hatch, shape.ink]})" pointer-events="none"/>\n'
     elif isinstance(shape, Circle):
@@ -97,6 +107,22 @@ def _shape(shape: Shape, names: dict[tuple[str, str], str]) -> Iterator[str]:
         dash = ' stroke-dasharray="4 3"' if shape.dash else ""
         style = f'fill="{shape.fill or "none"}" stroke="{shape.stroke}" stroke-width="{shape.thick:g}"{dash}'
         yield f'<path d="M{points}{"Z" if shape.fill else ""}" {style}>{told}</path>\n'
+
+
+def _format_runs(label: TextLabel) -> str:
+    name = f'<tspan font-family="{NAME_FONTS}" font-size="{label.size * CODE_SCALE:.1f}">{{}}</tspan>'
+    parts = (name.format(_text(run.text)) if run.is_name else _text(run.text) for run in label.runs)
+    return "".join(parts) or _text(label.text)
+
+
+def _format_box_style(box: Box) -> str:
+    attributes = {
+        "rx": f"{min(box.radius, box.width / 2):.1f}" if box.radius else "",
+        "stroke": box.outline,
+        "stroke-dasharray": "3 2" if box.dash else "",
+        "opacity": f"{box.opacity:g}" if box.opacity < 1 else "",
+    }
+    return "".join(f' {name}="{value}"' for name, value in attributes.items() if value)
 
 
 def _text(text: str) -> str:

@@ -134,8 +134,11 @@ class _Labeller:
     def add(self, proposals: Iterator[Label]) -> None:
         """Take the first proposal, if there is one."""
         if label := next(proposals, None):
-            self.labels.append(label)
-            self._taken.append(Extent(*label.locate(self._width), label.x, label.x))
+            left, right = label.locate(self._width)
+            pairs = zip(self._row.bars, self._bars, strict=True)
+            behind = [bar.kind for bar, extent in pairs if extent.left < right and extent.right > left]
+            self.labels.append(label._replace(has_backdrop=bool(behind) and behind[-1] in ("running", "silent")))
+            self._taken.append(Extent(left, right, label.x, label.x))
 
     def reserve_arrows(self) -> None:
         """Keep further labels off the horizontal parts of the arrows."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from functools import lru_cache
 from typing import NamedTuple
 
@@ -27,6 +28,7 @@ OTHER_WIDTH, CODE_WIDTH = 1.05, 0.605
 CODE_SCALE = 0.95  # names are a little smaller than the text around them
 BOLD_SCALE = 1.16
 SLACK = 1.03  # a browser can round the width of each character
+WRAP_RESERVE = 2  # em, for the punctuation after a name at the end of a line
 ELLIPSIS = "…"
 MAX_CHARACTERS = 200  # no more of a text fits into a chart
 
@@ -68,6 +70,20 @@ def shorten_text(text: Text, font: Font, room: float) -> Text:
         if measure_text(shorter := cut(text, count), font) <= room:
             return shorter
     return []
+
+
+def wrap_text(text: Text, font: Font, room: float, max_lines: int) -> list[Text]:
+    """Return a text in lines that fit.  The last line is shortened if the text needs more lines."""
+    lines: list[list[Piece]] = []
+    left = 0.0
+    for word in (Piece(word, piece.kind) for piece in text for word in re.findall(r"\S+ *| +", piece.text)):
+        width = measure_text([word], font)
+        if not lines or (width > left and len(lines) < max_lines and lines[-1][-1].text.endswith(" ")):
+            lines.append([])
+            left = room - WRAP_RESERVE * font.size
+        lines[-1].append(word)
+        left -= width
+    return [shorten_text(line, font, room) for line in lines]
 
 
 def _cut_middle(text: Text, count: int) -> Text:

@@ -102,6 +102,7 @@ class Label(NamedTuple):
     style: str  # the kind of the bar that it is in, or "beside", "callout" or "note"
     is_fault: bool = False
     colour: int = 0
+    has_backdrop: bool = False  # it lies on a line or on hatching
 
     def locate(self, width: float) -> tuple[float, float]:
         """Return its edges in pixels, on an axis of the given width."""

@@ -56,6 +56,15 @@ def plan_chart(writer: Writer, chart: Chart, events: Sequence[EventLine], colour
     return ChartPlan(planner.resolve(chart["title"]), planner.scale, lanes, bands, _list_legend(lanes))
 
 
+def flatten_pieces(text: Text) -> Text:
+    """Return a text on one line, with all of its characters visible."""
+    pieces = []
+    for piece in text:
+        words = wording.escape_controls(piece.text).replace("\n", " ").replace("\t", " ")
+        pieces.append(Piece(f'"{words}"') if piece.kind == "quote" else Piece(words, piece.kind))
+    return tuple(piece for piece in pieces if piece.text)
+
+
 def _read_time(iso: str) -> int:
     return wording.parse_epoch_ms(iso) or 0
 
@@ -92,12 +101,7 @@ class _Planner:
         self._writer, self.scale, self._colours = writer, scale, colours
 
     def resolve(self, prose: Prose) -> Text:
-        """Return a text on one line, with all of its characters visible."""
-        pieces = []
-        for piece in self._writer.resolve(prose):
-            words = wording.escape_controls(piece.text).replace("\n", " ").replace("\t", " ")
-            pieces.append(Piece(f'"{words}"') if piece.kind == "quote" else Piece(words, piece.kind))
-        return tuple(piece for piece in pieces if piece.text)
+        return flatten_pieces(self._writer.resolve(prose))
 
     def _resolve_labels(self, labels: Iterable[Prose]) -> list[Text]:
         return [*filter(None, map(self.resolve, labels))]

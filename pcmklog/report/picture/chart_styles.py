@@ -1,0 +1,94 @@
+"""The colours of a chart in an image.  They follow the light theme of html/assets/tokens.css and chart.css."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from pcmklog.report.chart.layout.model import Label
+from pcmklog.report.picture.drawing import Box
+
+COLOURS = {
+    "page": "#f8f9fb",
+    "surface": "#ffffff",
+    "line": "#e4e7ec",
+    "grid": "#f0f2f5",
+    "edge": "#858d9b",
+    "ink": "#14171f",
+    "ink-2": "#424957",
+    "ink-3": "#5f6776",
+    "fault": "#cf2440",
+    "fault-ink": "#b31a34",
+    "fault-soft": "#fef1f3",
+    "on-solid": "#ffffff",
+    "node-1": "#2860cf",
+    "node-2": "#08746c",
+    "node-3": "#7048cc",
+    "node-4": "#8a5c00",
+    "node-5": "#0b6c8f",
+    "node-6": "#526f0f",
+    "fill-1": "#cfe0ff",
+    "fill-2": "#c2eee6",
+    "fill-3": "#e1d7fd",
+    "fill-4": "#f9e6b4",
+    "fill-5": "#c8eafa",
+    "fill-6": "#dfefb9",
+}
+
+
+class BarStyle(NamedTuple):
+    """The look of one kind of bar."""
+
+    fill: str
+    outline: str = ""
+    is_dashed: bool = False
+    is_hatched: bool = False
+    is_line: bool = False
+
+    def draw(self, left: float, middle: float, width: float, height: float) -> Box:
+        """Return a bar in this style."""
+        if self.is_line:
+            return Box(left, middle - 1, width, 2, self.fill)
+        box = Box(left, middle - height / 2, width, height, self.fill, outline=self.outline, dash=self.is_dashed)
+        return box._replace(hatch="/", ink=COLOURS["line"]) if self.is_hatched else box._replace(radius=4)
+
+
+def mix(first: str, share: float, second: str) -> str:
+    """Return a share of one named colour mixed with the rest of another."""
+    channels = zip(*(bytes.fromhex(COLOURS[name][1:]) for name in (first, second)), strict=True)
+    return "#" + bytes(round(one * share + other * (1 - share)) for one, other in channels).hex()
+
+
+def _name_colours(colour: int, *, is_fault: bool = False) -> tuple[str, str]:
+    """Return the names of a node's strong and pale colours."""
+    if is_fault:
+        return "fault", "fault-soft"
+    return (f"node-{colour}", f"fill-{colour}") if colour else ("ink-3", "line")
+
+
+def get_node_colour(colour: int) -> str:
+    """Return the strong colour with a number, or grey for 0."""
+    return COLOURS[_name_colours(colour)[0]]
+
+
+def choose_bar_style(kind: str, colour: int, *, is_fault: bool) -> BarStyle:
+    """Return the style of a kind of bar in a node's colour."""
+    strong, pale = _name_colours(colour, is_fault=is_fault)
+    outline = mix(strong, 0.78, "surface")
+    styles = {
+        "running": BarStyle(outline, is_line=True),
+        "state": BarStyle(mix(strong, 0.14, "surface") if is_fault else mix(pale, 0.45, "surface")),
+        "operation": BarStyle(COLOURS[pale], outline),
+        "waiting": BarStyle(COLOURS["surface"], COLOURS[strong], is_dashed=True),
+        "planned": BarStyle(COLOURS["line"]),
+        "silent": BarStyle(COLOURS["surface"], COLOURS["line"], is_hatched=True),
+    }
+    return styles.get(kind, BarStyle(COLOURS[strong]))
+
+
+def choose_label_colour(label: Label) -> str:
+    """Return the colour of a text, which depends on what is behind it."""
+    if label.is_fault:
+        return COLOURS["on-solid" if label.style == "fault" else "fault-ink"]
+    if label.style in ("state", "waiting", "operation"):
+        return mix(_name_colours(label.colour)[0], 0.45 if label.style == "operation" else 0.88, "ink")
+    return COLOURS["ink-3" if label.style in ("note", "callout") else "ink-2"]
