@@ -7,8 +7,8 @@ import pytest
 from pcmklog.incidents.grades import reports_reason
 from pcmklog.model import Finding
 from pcmklog.report import render
-from tests.support.documents import fold, read_summary, read_postmortem, cut_section
 from tests.support.consistency import list_muddled_answers
+from tests.support.documents import fold
 from tests.support.reports import analyze_briefly
 
 STOP = Finding("n1", "db could not be stopped.", code="RSC801", operation="stop", resources=("db",))
@@ -43,7 +43,10 @@ def test_every_view_leaves_only_the_origin_of_a_reason_open(tmp_path):
     (incident,) = report["postmortem"]["incidents"]
     assert (incident["grade"], incident["open_question"]) == ("failure", "origin")
     for view in ("text", "md", "postmortem"):
-        assert fold(incident["not_established"]) in fold(render(report, view))
+        text = fold(render(report, view))
+        assert "because keys.service had failed" in text
+        assert "not established" in text.lower()
+        assert "not show why systemd did not start" not in text
     assert list_muddled_answers(report) == []
     incident["open_question"] = "cause"
     assert list_muddled_answers(report)

@@ -16,9 +16,10 @@ from pcmklog.report.narrative.context import FENCING_RULES, IncidentContext
 from pcmklog.report.narrative.impact import name_condition
 from pcmklog.report.narrative.lengths import measure_outage, spell_outage, spell_range
 from pcmklog.report.narrative.outages import list_failures
-from pcmklog.report.narrative.prose import be, capitalize, compose, unmarked, use_pronoun
+from pcmklog.report.narrative.prose import be, capitalize, compose, shorten_reason, unmarked
 from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.engine.causes import load_graph
+from pcmklog.state.resources.tables import MOVES
 from pcmklog.words import times
 
 MAX_SEARCHED = 10  # outages, for the one that a failure belongs to
@@ -40,7 +41,7 @@ def write_title(case: IncidentContext) -> tuple[Prose, Prose]:
     if not reason or reason == effect:
         return capitalize(effect), capitalize(effect)
     if not (case.fenced and case.main_outages):  # else the effect has two subjects
-        reason = use_pronoun(effect, reason)
+        reason = shorten_reason(effect, reason)
     return capitalize(compose("<effect> <word> <reason>", effect=effect, word=word, reason=reason)), capitalize(effect)
 
 
@@ -64,8 +65,8 @@ def _name_harm(case: IncidentContext) -> Prose:
         return compose("Pacemaker could not log in to `<name>` and treated it as failed", name=report.locked_out)
     if report.headline.finding.code in load_graph().of_data or (report.outages and is_fault_in_move(report)):
         return []
-    outage = _name_outage(case)
     cause = case.cause.finding if case.cause else None
+    outage = [] if cause and not case.fenced and _follows_moves(case, cause) else _name_outage(case)
     if not case.fenced or (outage and cause and cause.code.startswith(FENCING_RULES) and cause in case.path):
         return outage
     fencing = compose("`<nodes>` <was> fenced", nodes=case.fenced, was=be(case.fenced))
@@ -77,6 +78,12 @@ def _name_harm(case: IncidentContext) -> Prose:
     if any(row.ended is None for row in rows):
         return outage
     return compose("<fencing> and <outage>", fencing=fencing, outage=outage)
+
+
+def _follows_moves(case: IncidentContext, fault: Finding) -> bool:
+    """Return whether all outages were completed orderly moves that began before a fault, which cannot explain them."""
+    rows = [claim.outage for claim in case.main_outages]
+    return all(row.reason in MOVES and row.ended and row.began < (fault.at or 0.0) for row in rows)
 
 
 def _name_outage(case: IncidentContext) -> Prose:
