@@ -102,7 +102,8 @@ class _Painter:
         self._paint_events()
         height = round(self._y) + 10
         paper = Box(0, 0, WIDTH, height, COLOURS["surface"])
-        return Scene(WIDTH, height, spell_plainly(headline), [paper, *ground, *self._back, *folds, *self._front])
+        shapes = [paper, *ground, *self._back, *folds, *self._front]
+        return Scene(WIDTH, height, spell_plainly(headline), shapes, has_pale_colours=True)
 
     def _advance(self, height: float) -> float:
         """Reserve some height, and return its middle."""

@@ -112,6 +112,7 @@ class Scene:
     height: int
     title: str
     shapes: list[Shape] = field(default_factory=list)
+    has_pale_colours: bool = False  # which a palette of 256 colours would merge
 
 
 def build_scene(

@@ -39,7 +39,10 @@ def draw(drawn: Scene) -> bytes:
     for shape in drawn.shapes:
         _paint(image, brush, shape, scale)
     out = io.BytesIO()
-    image.quantize(256, dither=Image.Dither.NONE).save(out, "PNG", optimize=True)
+    if drawn.has_pale_colours:
+        image.save(out, "PNG")
+    else:
+        image.quantize(256, dither=Image.Dither.NONE).save(out, "PNG", optimize=True)
     return out.getvalue()
 
 

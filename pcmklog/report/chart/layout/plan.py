@@ -75,7 +75,7 @@ def _read_period(part: Chart | Bar | Band) -> Period:
 
 
 def _format_place(line: Place | None) -> str:
-    return facts.format_location(line) if line else ""
+    return wording.escape_controls(facts.format_location(line)) if line else ""
 
 
 def _list_bars(rows: Iterable[Row]) -> Iterator[Bar]:
