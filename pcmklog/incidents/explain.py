@@ -39,15 +39,19 @@ from pcmklog.state.resources.tables import FAULTS, NO_SERVICES, Outage, list_out
 from pcmklog.state.resources.waits import split_outages
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.state.status.pasted import map_pasted_states
-from pcmklog.store import Store
+from pcmklog.store import Store, once
 from pcmklog.words import clock, listing
 
 PLAN_S = 10.0  # from the last finding of an incident to a plan that reacts to it
 FEW_FINDINGS = 10  # their lines are read one by one, as far as they are needed
 MIN_DIAGNOSED, MAX_DIAGNOSED = 10, 250
-MAX_WITH_LINES = 4  # a summary tells no more incidents
 DIAGNOSIS_BUDGET_BYTES = 4e9
 """The first incidents are diagnosed, as many as this divided by the size of the bundle: each one reads its logs."""
+MAX_DETAILED = 50
+"""So many of the diagnosed incidents also get leads and settings, and all that the HTML report shows of an incident."""
+MIN_WITH_LINES = 4  # a summary reports no more incidents
+LINES_BUDGET_BYTES = 1e9
+"""Key lines and changes since the last success need further passes over the logs, so large bundles get fewer."""
 
 
 def explain_incidents(
@@ -63,7 +67,7 @@ def explain_incidents(
 
     Where the incidents are only some, they are `among` those of the bundle, whose `findings` these are.
     """
-    size = sum(row.bytes or 0 for row in store.sources) if len(incidents) > MIN_DIAGNOSED else 0
+    size = _measure_bundle(store) if len(incidents) > MIN_DIAGNOSED else 0
     affordable = max(MIN_DIAGNOSED, int(DIAGNOSIS_BUDGET_BYTES / (size or 1)))
     diagnosed = {incident.id for incident in incidents[: min(max_diagnosed, affordable)]}
     groups: list[tuple[str | None, Store, Sequence[Finding]]]
@@ -74,6 +78,11 @@ def explain_incidents(
         for report in _explain_cluster(own_store, among or incidents, own_findings, diagnosed, incidents)
     }
     return [reports[incident.id] for incident in incidents]
+
+
+@once
+def _measure_bundle(store: Store) -> int:
+    return sum(row.bytes or 0 for row in store.sources)
 
 
 def explain_incident(
@@ -106,7 +115,8 @@ def _explain_cluster(
     services = [row for row in store.table("service") if row.form not in NO_SERVICES]
     are_services_logged = any(row.nodes is not None for row in services)
     for place, incident in enumerate(one for one in wanted if one.root in by_id):
-        has_leads = place < MIN_DIAGNOSED and not is_excerpt(store)
+        is_detailed = place < MAX_DETAILED and incident.id in diagnosed
+        has_leads = is_detailed and not is_excerpt(store)
         diagnosis = diagnoses.find(incident, by_id, has_leads=has_leads) if incident.id in diagnosed else None
         others = () if incident.outages else list_outages(store)
         moves = []
@@ -165,10 +175,15 @@ def _explain_cluster(
         if is_excerpt(store) and not (down or incident.outages):
             with contain_errors(store, "the search for planned stops"):
                 report = _add_open_stops(store, report)
-        if diagnosis and has_leads and place < MAX_WITH_LINES:
+        if has_leads and (place < MIN_WITH_LINES or place * _measure_bundle(store) < LINES_BUDGET_BYTES):
             report = _add_key_lines(store, report, findings, own)
             report = _add_changes_since_success(store, report, findings, own)
-        yield _add_advice(store, report, own, has_settings=diagnosis is not None and place < MIN_DIAGNOSED)
+        yield _add_advice(store, report, own, has_settings=is_detailed)
+
+
+def select_detailed(reports: Sequence[IncidentReport]) -> list[IncidentReport]:
+    """Return the incidents of which a report shows everything."""
+    return [report for report in reports[:MAX_DETAILED] if report.diagnosis is not None]
 
 
 def _add_durations(store: Store, report: IncidentReport) -> IncidentReport:

@@ -66,7 +66,7 @@ def build_missing_rows(store: Store, of_clusters: Sequence[Store], findings: Seq
 def add_diagnosed_faults(rows: Sequence[Section], findings: Iterable[Finding], postmortem: Postmortem) -> None:
     """Mark the sequences in which only the diagnosis found a failed step: a resource may fail after the node joined."""
     by_id, codes = {row["id"]: row for row in rows}, {finding.id: finding.code for finding in findings}
-    for incident in postmortem["incidents"]:
+    for incident in (*postmortem["incidents"], *postmortem["other_incidents"]):
         chart, finding = incident.get("waterfall"), incident["title"].get("finding")
         if not (chart and chart.get("is_first_fault") and finding and finding in codes):
             continue

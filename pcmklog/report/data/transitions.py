@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from functools import cache
 
+from pcmklog.incidents.explain import MAX_DETAILED
 from pcmklog.incidents.diagnosis.plans import FAILED, Plan, Step, add_placement_reasons, list_plans
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.grouping import Incident
@@ -12,7 +13,7 @@ from pcmklog.model import GRAVE, Finding, Section
 from pcmklog.store import Store
 from pcmklog.words import format_iso
 
-MAX_INCIDENTS, MAX_PLANS, MAX_STEPS = 10, 20, 12
+MAX_PLANS, MAX_STEPS = 20, 12
 MAX_INPUT_BYTES = 1_000_000  # of scheduler inputs that are parsed for the page
 REACTION_S = 15.0  # after the end of an incident in which a plan still belongs to it
 LOOK_BACK_S, LOOK_AHEAD_S = 1800.0, 4500.0  # for a plan that was under way, and for the results of slow actions
@@ -26,7 +27,7 @@ def collect_transitions(
     """Return the report key `transitions`: what the scheduler planned during the most severe incidents."""
     sizes, budget, rows = {row.id: row.bytes for row in store.sources}, MAX_INPUT_BYTES, []
     spans = []
-    for incident in incidents[:MAX_INCIDENTS]:
+    for incident in incidents[:MAX_DETAILED]:
         own = next((part.store for part in parts if any(one.id == incident.root for one in part.findings)), store)
         if span := _find_span(incident, [one for one in findings if one.id in incident.findings]):
             spans.append((incident, own, span))

@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.database.rows import group_rows
+from pcmklog.incidents.explain import MAX_DETAILED
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.report.data.planned import Stops
 from pcmklog.report.narrative.cause import (
@@ -36,8 +37,6 @@ from pcmklog.report.postmortem.types import Postmortem, Waterfall
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.store import Store
 
-MAX_WITH_TIMELINE = 30  # incidents; each timeline needs several queries
-
 
 def add_narratives(
     postmortem: Postmortem,
@@ -49,7 +48,7 @@ def add_narratives(
     by_id = {report.incident.id: report for report in reports}
     for place, incident in enumerate((*postmortem["incidents"], *postmortem["other_incidents"])):
         report = by_id[incident["id"]]
-        case = IncidentContext(stores[report.cluster], report, has_links=place < MAX_WITH_TIMELINE)
+        case = IncidentContext(stores[report.cluster], report, has_links=place < MAX_DETAILED)
         with contain_errors(case.store, "the wording of an incident"), report.bind_day():
             incident["narrative"] = write_narrative(case, incident["waterfall"])
     with contain_errors(stores[reports[0].cluster], "the wording of the final state"), reports[0].bind_day():

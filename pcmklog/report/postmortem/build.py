@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
 
 from pcmklog.incidents.claims.observed import NoPlace
-from pcmklog.incidents.explain import MAX_DIAGNOSED
+from pcmklog.incidents.explain import MAX_DIAGNOSED, select_detailed
 from pcmklog.incidents.headline import write_headline
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import describe_harm
@@ -73,8 +73,10 @@ def build_postmortem(  # noqa: PLR0913 - all but three have a default
     }
     in_full = [one for one in reports if one.incident.id in ids]
     incidents = [*_write_incidents(report, in_full, build_story, repeats=bool(noted))]
-    for incident, one in zip(incidents, in_full, strict=False):
-        incident["waterfall"] = build_waterfall(one) if build_waterfall else None
+    others = [*_write_others(reports, in_full)]
+    detailed = {one.incident.id: one for one in (*in_full, *select_detailed(reports))}
+    for incident in (one for one in (*incidents, *others) if one["id"] in detailed):
+        incident["waterfall"] = build_waterfall(detailed[incident["id"]]) if build_waterfall else None
     entries = [entry for incident in incidents for entry in list_entries(incident)]
     claims = (claim for one in in_full for claim in (*one.cause, *one.nearby, *one.worse))
     named = {name for claim in claims if isinstance(claim, NoPlace) for name in claim.reason.ids}
@@ -92,7 +94,7 @@ def build_postmortem(  # noqa: PLR0913 - all but three have a default
         "overview": build_overview(reports),
         "incidents": incidents,
         "further_incidents": _list_further(report, reports, {one["id"] for one in incidents}),
-        "other_incidents": [*_write_others(reports, in_full)],
+        "other_incidents": others,
         "planned": [*planned],
         "other_stops": [],
         "lines": [*lines],

@@ -130,7 +130,8 @@ def _draw_effect(case: IncidentContext, anchors: Mapping[str, Anchor]) -> ArrowD
     effects = (*case.select_findings(load_graph().node_losses), *reversed(case.path))
     for effect in (one for one in effects if one.id in anchors and first in list_ancestors(one, by_id)):
         target = anchors[effect.id]
-        if target.track is not source.track and target.at - source.at > SAME_FAULT_S:
+        is_by_fencing = any(finding in case.fencings for finding in list_ancestors(effect, by_id))
+        if target.track is not source.track and target.at - source.at > SAME_FAULT_S and not is_by_fencing:
             return ArrowDraft(source, target, label(f"{abbreviate(target.at - source.at)} later"))
     return None
 

@@ -116,7 +116,9 @@ def _shows_finding(track: Track, period: Period, finding: Finding, at: float) ->
 def _choose_track(lane: LaneDraft, finding: Finding, kind: RowKind, at: float) -> Track | None:
     """Return the row of the finding's resource or daemon, or else that of a kind, which is added if necessary."""
     names = [*map(strip_instance, finding.resources)] or [finding.daemon]
-    if own := next((track for track in lane.tracks[1:] if not set(names).isdisjoint(track.names)), None):
+    if own := next(
+        (track for track in lane.tracks[1:] if not set(names).isdisjoint((*track.names, *track.members))), None
+    ):
         return own
     if finding.daemon and any(one.kind == "daemon" and one.find_fault(at, SAME_FAULT_S) for one in lane.tracks):
         return None

@@ -26,6 +26,7 @@ from pcmklog.store import Store, once
 NEAR_S = 120.0  # an event so near to the incident is always drawn
 MAX_CHANGES_BETWEEN = 6  # of the cluster's state; with more, a distant event would squash the incident
 MARGIN, MIN_MARGIN_S = 0.08, 3.0
+END_MARGINS = 1.5  # the label of a recovery needs room
 MIN_LENGTH_S = 20.0
 IDLE_S = 60.0  # a longer pause is likely to be folded, so it counts no more for the margins
 BEYOND_LOGS_S = 1.0
@@ -102,7 +103,7 @@ def _add_margins(store: Store, frame: Frame, times: Iterable[float]) -> Frame:
     margin = max(length * MARGIN, MIN_MARGIN_S, (MIN_LENGTH_S - length) / 2)
     extent = find_extent(store)
     since = max(frame.since - margin, min(extent.since, frame.since) - BEYOND_LOGS_S)
-    return Frame(since, min(frame.until + margin, max(extent.until, frame.until) + BEYOND_LOGS_S))
+    return Frame(since, min(frame.until + margin * END_MARGINS, max(extent.until, frame.until) + BEYOND_LOGS_S))
 
 
 def _list_core_times(case: IncidentContext) -> Iterator[float]:
@@ -194,6 +195,7 @@ def _list_services(case: IncidentContext, frame: Frame, failed: Sequence[str]) -
 
 def _list_resources(case: IncidentContext, services: Sequence[Subject]) -> list[Subject]:
     """Return the resources that failed, and the other services that were down."""
-    failed = _list_failed_resources(case)
+    operations = {strip_instance(name) for one in case.report.findings if one.operation for name in one.resources}
+    failed = [name for name in _list_failed_resources(case) if name in operations or not case.report.outages]
     others = [one for one in services if case.report.outages and set(failed).isdisjoint(one.resources)]
     return [*(Subject(name, (name,)) for name in failed), *others][:MAX_RESOURCES]

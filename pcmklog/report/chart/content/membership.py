@@ -211,6 +211,8 @@ def _draw_absence(store: Store, absence: Absence) -> Iterator[Period]:
         if fencing.outcome == "confirmed":
             labels = label("Confirmed as fenced")
         yield period._replace(began=absence.fenced, labels=labels, proof=fencing.events[0])
+    if absence.booted is not None and absence.rejoined is not None and not absence.is_planned:
+        yield period._replace(began=max(absence.booted, began), labels=label("Not rejoined yet"), is_fault=False)
 
 
 def _list_unresponsive(store: Store, absence: Absence) -> Iterator[Period]:

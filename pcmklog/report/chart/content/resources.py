@@ -21,12 +21,12 @@ from pcmklog.report.chart.content.tracks import (
 )
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.resources.operation_spans import list_operation_spans
+from pcmklog.state.resources.operations import CHANGING_TASKS
 from pcmklog.state.resources.tables import Outage, Run, list_outages, list_runs
 from pcmklog.state.spans import OperationSpan
 from pcmklog.store import Store, once
 
 MAX_ROWS = 3  # for each node
-ROUTINE_TASKS = ("probe", "notify", "monitor")  # they are drawn only if they fail
 TASK_NAMES = {"migrate_to": "Migration", "migrate_from": "Migration", "run": "Unit"}
 
 
@@ -66,7 +66,7 @@ def _build_track(store: Store, node: str, subject: Subject, frame: Frame) -> Tra
     operations.sort(key=lambda one: (one.shows_fault, one.kind != "waiting"))
     unknown = (one for resource in subject.resources for one in _list_unknown(store, node, resource, frame))
     periods = stack_periods(frame, list_running(store, node, subject.resources, frame), promoted, unknown, operations)
-    return Track("resource", name_all([subject.name]), periods, (subject.name,))
+    return Track("resource", name_all([subject.name]), periods, (subject.name,), members=subject.resources)
 
 
 def list_running(
@@ -126,7 +126,7 @@ def _list_unknown(store: Store, node: str, resource: str, frame: Frame) -> Itera
 @once
 def _index_operations(store: Store) -> SpanIndex[tuple[OperationSpan, float]]:
     """Return the operations by resource and node, each with the time until which a missing result is known to lack."""
-    shown = (one for one in list_operation_spans(store) if one.task not in ROUTINE_TASKS or one.outcome == "failed")
+    shown = (one for one in list_operation_spans(store) if one.task in CHANGING_TASKS or one.outcome == "failed")
     following: dict[tuple[str, str], float] = {}
     found = []
     for span in sorted(shown, key=lambda one: -one.first):

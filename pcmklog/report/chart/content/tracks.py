@@ -64,6 +64,7 @@ class Track:
     names: tuple[str, ...] = ()
     remark: str = ""
     depth: int = 0
+    members: tuple[str, ...] = ()  # the resources of a group
     details: list[Track] = field(default_factory=list)
 
     def find_fault(self, at: float, slack: float) -> Period | None:
@@ -197,4 +198,5 @@ def merge_tracks(group: Sequence[Track], frame: Frame) -> Track:
         periods.append(alike[0] if alike[0].kind == "event" else alike[0]._replace(began=began, ended=ended))
     periods.sort(key=lambda one: (one.shows_fault, one.kind not in ("running", "state")))
     names = tuple(name for track in group for name in track.names)
-    return replace(group[0], title=name_all(names), names=names, periods=stack_periods(frame, periods))
+    members = tuple(name for track in group for name in track.members)
+    return replace(group[0], title=name_all(names), names=names, members=members, periods=stack_periods(frame, periods))

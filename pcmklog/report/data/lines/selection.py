@@ -13,6 +13,7 @@ from typing import NamedTuple
 
 import numpy as np
 
+from pcmklog.incidents.explain import MAX_DETAILED
 from pcmklog.incidents.failures.ranking import is_foreign
 from pcmklog.incidents.failures.tied_lines import reports_trouble
 from pcmklog.incidents.grouping import Incident
@@ -49,7 +50,6 @@ MAX_SCANNED_DETAIL = 60_000  # the same for the detail logs of the cluster's dae
 EXAMPLES = 20  # lines of each shape that are preferred to merely near ones
 MARKED = 3  # lines of one shape and node that are marked
 RARE_BEFORE_S = 60.0  # before the begin of an incident
-MAX_ACTIVITY_RANGES = 10  # incidents, the gravest first, before which logins and commands are looked for
 PLAIN, RARE, TROUBLE, ACTIVITY = range(4)
 QUIET_LEVELS = ("info", "debug", "trace")
 
@@ -239,7 +239,7 @@ def _measure_blocks(blocks: Sequence[Block], moments: np.ndarray) -> np.ndarray:
 def _list_activities(store: Store, incidents: Sequence[Incident]) -> Iterator[Place]:
     """Yield the lines of logins, commands and package changes around the begin of each incident."""
     sources = {row.id: row for row in store.sources}
-    for incident in incidents[:MAX_ACTIVITY_RANGES]:
+    for incident in incidents[:MAX_DETAILED]:
         if incident.began is not None:
             until = min(incident.ended or incident.began, incident.began + AFTER_S)
             for one in read_activities(store, incident.began - RARE_BEFORE_S, until):
