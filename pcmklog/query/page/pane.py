@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from pcmklog.database.internal_errors import contain_errors
+from pcmklog.incidents.explain import MAX_DETAILED
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Section
@@ -22,11 +23,11 @@ from pcmklog.report.privacy.redactor import Redactor
 def collect_incident_keys(
     done: Examined, report: Section, reports: Sequence[IncidentReport], *, application_lines: bool
 ) -> Section:
-    """Return the keys `leads` and `durations` for the incidents that are told in full, and `run_lines`; unmasked."""
+    """Return the keys `leads` and `durations` for the detailed incidents, and `run_lines`; unmasked."""
     by_id = {one.incident.id: one for one in reports}
     plans = {row["incident"]: row["plans"] for row in report["transitions"]}
     leads, durations = [], []
-    for incident in report["postmortem"]["incidents"]:
+    for incident in _list_detailed(report):
         told = by_id[incident["id"]]
         store, _ = done.find_cluster(told.incident.root)
         with contain_errors(store, "the chart of durations"):
@@ -42,6 +43,13 @@ def collect_incident_keys(
     }
 
 
+def _list_detailed(report: Section) -> list[Section]:
+    """Return the incidents of the post-mortem for which the page has more than their text."""
+    diagnosed = {row["id"] for row in report["incidents"][:MAX_DETAILED] if row["diagnosis"]}
+    others = (one for one in report["postmortem"]["other_incidents"] if one["id"] in diagnosed)
+    return [*report["postmortem"]["incidents"], *others]
+
+
 def collect_documents(
     done: Examined, report: Section, raw: Section | None, clean: Redactor | None, evidence: Sequence[Place] | None
 ) -> tuple[list[Section], list[int]]:
@@ -49,7 +57,7 @@ def collect_documents(
 
     `evidence` are the only lines of applications that may be shown; None allows all.
     """
-    told = [incident["id"] for incident in report["postmortem"]["incidents"]]
+    told = [incident["id"] for incident in _list_detailed(report)]
     documents: list[Section] = []
     with contain_errors(done.store, "the listing of the configuration"):
         documents += list_configurations(done, told, secrets=clean is None)

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from functools import cache
 
-from pcmklog.incidents.explain import MAX_DETAILED
 from pcmklog.incidents.diagnosis.plans import FAILED, Plan, Step, add_placement_reasons, list_plans
+from pcmklog.incidents.explain import MAX_DETAILED
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import GRAVE, Finding, Section

@@ -72,11 +72,8 @@ def build_postmortem(  # noqa: PLR0913 - all but three have a default
         one.incident.id for at, one in enumerate(reports[:MAX_INCIDENTS]) if not at or one.incident.severity in GRAVE
     }
     in_full = [one for one in reports if one.incident.id in ids]
-    incidents = [*_write_incidents(report, in_full, build_story, repeats=bool(noted))]
-    others = [*_write_others(reports, in_full)]
-    detailed = {one.incident.id: one for one in (*in_full, *select_detailed(reports))}
-    for incident in (one for one in (*incidents, *others) if one["id"] in detailed):
-        incident["waterfall"] = build_waterfall(detailed[incident["id"]]) if build_waterfall else None
+    incidents, others = [*_write_incidents(report, in_full, repeats=bool(noted))], [*_write_others(reports, in_full)]
+    _add_details(report, (*incidents, *others), (*in_full, *select_detailed(reports)), build_story, build_waterfall)
     entries = [entry for incident in incidents for entry in list_entries(incident)]
     claims = (claim for one in in_full for claim in (*one.cause, *one.nearby, *one.worse))
     named = {name for claim in claims if isinstance(claim, NoPlace) for name in claim.reason.ids}
@@ -138,17 +135,14 @@ def add_planned_work(report: Report, postmortem: Postmortem, work: Sequence[Work
         postmortem["actions"] = [*dict.fromkeys(filter(None, (*left, next_step)))]
 
 
-def _write_incidents(
-    report: Report, reports: Sequence[IncidentReport], build_story: BuildStory | None, *, repeats: bool
-) -> Iterator[Incident]:
+def _write_incidents(report: Report, reports: Sequence[IncidentReport], *, repeats: bool) -> Iterator[Incident]:
     """Yield the incidents; a state or a further step that an earlier one has named is not repeated."""
-    painter = PictureBuilder(report) if reports else None
     local_times = {finding["id"]: finding["local"] for finding in report["findings"]}
     is_alone = len(report["incidents"]) == 1
     said: set[object] = set()
-    rows = {row["id"]: (number, row) for number, row in enumerate(report["incidents"], 1)}
+    numbers = {row["id"]: number for number, row in enumerate(report["incidents"], 1)}
     for whole in reports:
-        number, row = rows[whole.incident.id]
+        number = numbers[whole.incident.id]
         new = replace(
             whole,
             state=tuple(claim for claim in whole.state if claim not in said),
@@ -161,13 +155,30 @@ def _write_incidents(
         )
         if whole is not reports[0] and whole.cluster == reports[0].cluster and reports[0].plan.covers(whole.plan):
             incident["same_steps_as"] = reports[0].incident.id
+        yield incident
+
+
+def _add_details(
+    report: Report,
+    incidents: Sequence[Incident],
+    detailed: Sequence[IncidentReport],
+    build_story: BuildStory | None,
+    build_waterfall: BuildWaterfall | None,
+) -> None:
+    """Add the timeline, the leads, the picture and the waterfall to those incidents that are `detailed`."""
+    if not detailed:
+        return
+    painter, by_id = PictureBuilder(report), {one.incident.id: one for one in detailed}
+    rows = {row["id"]: row for row in report["incidents"]}
+    for incident in (one for one in incidents if one["id"] in by_id):
+        whole = by_id[incident["id"]]
         if build_story:
             story = build_story(whole)
             with whole.bind_day():
                 add_leads(incident, story)
             add_timeline(incident, story)
-        incident["picture"] = painter.draw(row, incident) if painter else None
-        yield incident
+        incident["picture"] = painter.draw(rows[incident["id"]], incident)
+        incident["waterfall"] = build_waterfall(whole) if build_waterfall else None
 
 
 def _write_others(reports: Sequence[IncidentReport], in_full: Sequence[IncidentReport]) -> Iterator[Incident]:

@@ -7,6 +7,7 @@ from copy import deepcopy
 from typing import Literal
 
 from pcmklog.report import facts, wording
+from pcmklog.report.chart.inferences import drop_inferences
 from pcmklog.report.code_blocks import join_texts, omit_code
 from pcmklog.report.facts import Report
 from pcmklog.report.postmortem import model_notes
@@ -169,6 +170,8 @@ def _replace_cause(incident: Incident, conclusion: Conclusion, cited: Sequence[E
             make_entry(join_texts(f"{proposed}Rejected in the notes:", conclusion["rejected"]), basis=NOTES)
         )
         incident["waterfall"] = incident["steps_of"] = None
+        if chart := incident.get("chart"):
+            incident["chart"] = drop_inferences(chart)
     if conclusion["is_established"] and incident["grade"] != "cause":  # ours was about the symptom
         incident["prevention"] = []
     grade = "cause" if conclusion["is_established"] else "failure"

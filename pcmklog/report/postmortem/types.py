@@ -445,7 +445,7 @@ class Postmortem(TypedDict):
     overview: list[OverviewRow]  # of a report with several incidents
     incidents: list[Incident]
     further_incidents: list[Note]
-    other_incidents: NotRequired[list[Incident]]  # those after `incidents`, without pictures and timelines
+    other_incidents: NotRequired[list[Incident]]  # those after `incidents`; up to the 50th with all details
     span: NotRequired[Span | None]
     planned_work: NotRequired[list[WorkEntry]]
     planned: list[Entry]  # interruptions that somebody asked for, and that are over
