@@ -28,6 +28,7 @@ def pair_requests(rows: Iterable[ResourceOperation]) -> Iterator[OperationSpan]:
     """
     requests: dict[tuple[str, str, str], ResourceOperation] = {}
     answered: dict[tuple[str, str, str], float] = {}
+    unrequested: dict[tuple[str, str, str], float] = {}  # results that their request may still follow
     for row in rows:
         key = row.resource, row.task, row.node
         if row.result == "pending":
@@ -36,11 +37,14 @@ def pair_requests(rows: Iterable[ResourceOperation]) -> Iterator[OperationSpan]:
             earlier = requests.get(key)
             if row.task == "monitor" or (earlier and row.ts - earlier.ts <= SAME_S):  # the DC and the node both log it
                 continue
+            if row.ts - unrequested.pop(key, -inf) <= ROUNDING_S:
+                continue
             if earlier and earlier.observer == row.observer and _lacks_result(earlier, answered):
                 yield _make_unfinished(earlier)
             requests[key] = row
         elif row.task != "monitor" or _judge_result(row) == "failed":
             request, answered[key] = requests.pop(key, None), row.ts
+            unrequested[key] = -inf if request else row.ts
             yield OperationSpan(
                 "resource", *key, request.ts if request else None, row.ts, _judge_result(row), _cite(row)
             )

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
+from itertools import groupby
 from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.parsers.daemons import get_family
 from pcmklog.report.chart.content.history import SpanIndex, find_logged, index_sequences, list_logged
-from pcmklog.report.chart.content.lengths import abbreviate
 from pcmklog.report.chart.content.tracks import (
     Frame,
     Period,
@@ -31,6 +31,7 @@ MAIN_ROLES = (MCP, "controller", "remote")  # Pacemaker runs while one of these 
 FAULTS = ("killed", "exited", "failed", "refused")
 MAX_ROWS = 4  # of daemons that ended in an unusual way
 MAX_DEPTH = 4
+MIN_LOOP, SHORT_RUN_S = 5, 30.0  # so many runs that failed within this time share a bar
 JOINED, STOPPED = "joined", "Pacemaker stopped"  # steps
 
 
@@ -97,8 +98,23 @@ def _find_open_end(store: Store, run: DaemonRunRow, following: Sequence[DaemonRu
 
 
 def _stack_lives(store: Store, node: str, lives: Sequence[_Life], frame: Frame) -> list[Period]:
-    phases = (period for life in lives for period in _list_phases(life))
-    return stack_periods(frame, _list_running(store, node, lives), phases, _list_ends(lives))
+    series = [[*own] for _, own in groupby(lives, _is_short_failure)]
+    loops = [own for own in series if len(own) >= MIN_LOOP and _is_short_failure(own[0])]
+    single = [life for own in series if own not in loops for life in own]
+    phases = (period for life in single for period in _list_phases(life))
+    return stack_periods(frame, _list_running(store, node, single), phases, _list_ends(single), map(_draw_loop, loops))
+
+
+def _is_short_failure(life: _Life) -> bool:
+    return life.run.how in FAULTS and life.until - life.since <= SHORT_RUN_S
+
+
+def _draw_loop(lives: Sequence[_Life]) -> Period:
+    """Return one bar for the runs of a daemon that failed each time it was started."""
+    first = lives[0].run
+    labels = label(f"Started and failed {len(lives)} times", f"Failed {len(lives)} times")
+    proof = coalesce(first.refused_event, first.ended_event, first.last_event)
+    return Period("fault", lives[0].since, max(life.until for life in lives), labels, proof, first.node)
 
 
 def _list_running(store: Store, node: str, lives: Iterable[_Life]) -> Iterator[Period]:
@@ -175,7 +191,7 @@ def _draw_pacemaker(store: Store, node: str, lives: Sequence[_Life], frame: Fram
     own = [life for life in lives if get_family(life.run.daemon) == "pacemaker"]
     main = [life for life in own if life.run.role in MAIN_ROLES] or own
     running = stack_periods(frame, _list_running(store, node, main))
-    sequences = (one for one in index_sequences(store).select(node, frame) if one.has_pacemaker)
+    sequences = (one for one in index_sequences(store).select(node, frame) if one.has_pacemaker and one.steps)
     phases = (_draw_startup(one) if one.kind == "startup" else _draw_shutdown(one) for one in sequences)
     ends = _list_ends(life for life in own if life.run.role == MCP)
     return stack_periods(frame, running, phases, ends)
@@ -183,22 +199,21 @@ def _draw_pacemaker(store: Store, node: str, lives: Sequence[_Life], frame: Fram
 
 def _draw_startup(startup: SequenceRecord) -> Period:
     own = [step for step in startup.steps if get_family(step.daemon) == "pacemaker"]
-    first = next(iter(own or startup.steps), None)
-    began, joined = first.ts if first else startup.began, startup.find_step(JOINED)
-    period = Period("operation", began, max(startup.ended, began), label("Start"), first and first.event, startup.node)
+    first = (own or startup.steps)[0]
+    began, joined = first.ts, startup.find_step(JOINED)
+    period = Period("operation", began, max(startup.ended, began), label("Start"), first.event, startup.node)
     if joined and joined.ts >= began:
         return period._replace(ended=joined.ts, labels=label("Start and join", "Start"))
     if startup.outcome == "incomplete" and period.ended - began > SLACK_S:
-        texts = f"Did not join for {abbreviate(period.ended - began)}", "Did not join"
-        return period._replace(kind="waiting", labels=label(*texts), is_fault=True)
+        return period._replace(kind="waiting", labels=label("Started, but not joined", "Not joined"))
     return period if startup.outcome == "complete" else period._replace(labels=label("Starting"))
 
 
 def _draw_shutdown(shutdown: SequenceRecord) -> Period:
     own = [step for step in shutdown.steps if get_family(step.daemon) == "pacemaker"]
-    first = next(iter(own or shutdown.steps), None)
-    began = min(first.ts, shutdown.ended) if first else shutdown.began
-    period = Period("operation", began, shutdown.ended, label("Stop"), first and first.event, shutdown.node)
+    first = (own or shutdown.steps)[0]
+    began = min(first.ts, shutdown.ended)
+    period = Period("operation", began, shutdown.ended, label("Stop"), first.event, shutdown.node)
     if stopped := shutdown.find_step(STOPPED):
         return period._replace(ended=max(stopped.ts, began))
     if shutdown.outcome == "complete":

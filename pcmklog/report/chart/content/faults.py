@@ -18,6 +18,7 @@ from pcmklog.report.chart.content.tracks import (
     Period,
     Track,
     label,
+    name_all,
     stack_periods,
 )
 from pcmklog.report.chart.types import RowKind
@@ -29,8 +30,6 @@ from pcmklog.report.narrative.prose import drop_full_stop, locate
 MAX_FINDINGS = 12
 SAME_FAULT_S = 1.5
 TITLES: dict[RowKind, str] = {"host": "Host", "corosync": "Corosync", "pacemaker": "Pacemaker"}
-ORDER = ("membership", "host", "corosync", "pacemaker", "daemon", "unit", "resource", "fencing")
-"""The order of the rows of a node."""
 
 
 class Placement(NamedTuple):
@@ -93,7 +92,7 @@ def _add_finding(
         return Anchor(track, min(max(began, shown.began), shown.ended))
     if shown and shown.kind == "event" and abs(shown.began - began) <= SAME_MOMENT_S:
         track.periods.remove(shown)  # the finding says more
-    labels = [drop_full_stop(word_row(finding, node)), *([[placement.label]] if placement.label else [])]
+    labels = [drop_full_stop(word_row(finding, node)), [placement.label or finding.name.replace("-", " ").capitalize()]]
     if lasts:
         labels[0] = [f"{placement.label} for {abbreviate(count_seconds(began, ended))}"]
     period = Period(
@@ -116,13 +115,14 @@ def _shows_finding(track: Track, period: Period, finding: Finding, at: float) ->
 def _choose_track(lane: LaneDraft, finding: Finding, kind: RowKind, at: float) -> Track | None:
     """Return the row of the finding's resource or daemon, or else that of a kind, which is added if necessary."""
     names = [*map(strip_instance, finding.resources)] or [finding.daemon]
-    if own := next(
-        (track for track in lane.tracks[1:] if not set(names).isdisjoint((*track.names, *track.members))), None
+    if not _find_placement(finding.code).lasts and (
+        own := next(
+            (track for track in lane.tracks[1:] if not set(names).isdisjoint((*track.names, *track.members))), None
+        )
     ):
         return own
     if finding.daemon and any(one.kind == "daemon" and one.find_fault(at, SAME_FAULT_S) for one in lane.tracks):
         return None
-    if (track := lane.find_track(kind)) is None:
-        lane.tracks.append(track := Track(kind, [TITLES[kind]], []))
-        lane.tracks.sort(key=lambda one: ORDER.index(one.kind))
-    return track
+    if finding.operation and finding.resources:
+        return lane.add_track(Track("resource", name_all(names), [], tuple(names)))
+    return lane.find_track(kind) or lane.add_track(Track(kind, [TITLES[kind]], []))

@@ -6,6 +6,7 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime
 from itertools import pairwise
+from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
@@ -77,14 +78,15 @@ def _list_failed_nodes(case: IncidentContext, waterfall: Waterfall | None) -> li
     lost = (absence.node for absence in report.incident.absences if not absence.is_planned)
     failing = waterfall["failing"]["node"] if waterfall else None
     failed = _drop_repeats((failing, *mismatched, *(finding.node for finding in case.path), *case.fenced, *lost))
-    return failed or _drop_repeats((*report.root.nodes, *report.incident.nodes))[:1]
+    started = (sequence.node for sequence in list_sequences(case.store)[-1:] if report.incident.began is None)
+    return failed or _drop_repeats((*report.root.nodes, *report.incident.nodes, *started))[:1]
 
 
 def _choose_frame(
     case: IncidentContext, events: Sequence[EventLine], waterfall: Waterfall | None, failed: Sequence[str]
 ) -> Frame | None:
     further = [*(parse_time(event["at"]) for event in events), *_list_sequence_times(case, waterfall)]
-    times = [*_list_core_times(case)] or further or _list_last_startup(case.store, failed)
+    times = [*_list_core_times(case)] or further or _list_fallback_times(case.store, failed)
     if not times:
         return None
     frame = Frame(min(times), max(times))
@@ -128,6 +130,13 @@ def _list_sequence_times(case: IncidentContext, waterfall: Waterfall | None) -> 
     for finding in (one for one in report.findings if is_mismatch(one) and one.at is not None):
         for node in finding.nodes[:MAX_FAILED_NODES]:
             yield from _list_last_startup(case.store, [node], finding.at)
+
+
+def _list_fallback_times(store: Store, failed: Sequence[str]) -> list[float]:
+    """Return a startup, or else the end of the logs, for a fault without a time such as a wrong setting."""
+    nodes, end = [row.name for row in store.table("node")], find_extent(store).until
+    last_minute = [max(end - IDLE_S, find_extent(store).since), end] if end < inf else []
+    return _list_last_startup(store, failed) or _list_last_startup(store, nodes) or last_minute
 
 
 def _list_last_startup(store: Store, nodes: Sequence[str], before: float | None = None) -> list[float]:

@@ -47,7 +47,8 @@ def build_host_track(store: Store, node: str, frame: Frame, resets: list[Period]
         (period for shutdown in shutdowns for period in _draw_shutdown(store, shutdown, boots)),
         (_draw_boot(node, boot) for boot in boots),
     )
-    return Track("host", ["Host"], [_add_proof(store, node, period) for period in periods])
+    cited = (_add_proof(store, node, period) for period in periods)
+    return Track("host", ["Host"], [period for period in cited if period.proof is not None])
 
 
 def _make_silence(node: str, began: float, ended: float) -> Period:

@@ -10,16 +10,18 @@ from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row
-from pcmklog.report.chart.content.history import SpanIndex, find_extent
+from pcmklog.report.chart.content.history import SpanIndex, find_extent, list_logged
 from pcmklog.report.chart.content.lengths import abbreviate
 from pcmklog.report.chart.content.resources import list_running
 from pcmklog.report.chart.content.tracks import Frame, Period, Track, intersect_periods, label, name_all, stack_periods
 from pcmklog.report.narrative.types import Prose
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
+from pcmklog.state.membership.missing_members import find_node_aliases
 from pcmklog.state.membership.tenures import date_additions, date_removals
 from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.nodes.conditions import MESSAGING_ASPECTS, NodeView, track_node_views
 from pcmklog.state.nodes.departures import list_departures
+from pcmklog.state.nodes.misnamed import list_misnamed_runs
 from pcmklog.state.resources.tables import index_services
 from pcmklog.store import Row, Store, once
 from pcmklog.words import NOBODY
@@ -65,7 +67,8 @@ def build_membership_track(store: Store, node: str, frame: Frame, at: float | No
         (period for absence in absences for period in _list_unresponsive(store, absence)),
     )
     is_dc = at is not None and any(view.since < at <= view.until and view.view.dc == node for view in views)
-    return Track("membership", name_node(node), _absorb_flickers(periods), (node,), "DC" * is_dc)
+    remark = "DC" if is_dc else "no logs" * (not list_logged(store, node) and find_extent(store).until < inf)
+    return Track("membership", name_node(node), _absorb_flickers(periods), (node,), remark)
 
 
 def _absorb_flickers(periods: Sequence[Period]) -> list[Period]:
@@ -116,8 +119,15 @@ def _cite_view(store: Store, view: _View) -> int | None:
 
 def _count_nodes(store: Store, at: float) -> int:
     added, removed = date_additions(store), date_removals(store)
-    names = (row.name for row in store.table("node") if row.stack != "remote")
-    return sum(added.get(name, -inf) <= at < removed.get(name, inf) for name in names)
+    return sum(added.get(name, -inf) <= at < removed.get(name, inf) for name in _list_voters(store))
+
+
+@once
+def _list_voters(store: Store) -> list[str]:
+    """Return the nodes that can be members, each under one name."""
+    others = {*find_node_aliases(store), *(run.node for run in list_misnamed_runs(store))}
+    members = {name for row in store.table("state") if row.aspect == "members" for name in row.value.split(", ")}
+    return [row.name for row in store.table("node") if row.stack != "remote" and row.name not in others - members]
 
 
 def _draw_view(store: Store, own: _View) -> Period | None:

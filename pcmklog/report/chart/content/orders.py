@@ -8,7 +8,6 @@ from dataclasses import replace
 from pcmklog.parsers.daemons import get_family
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report.chart.content.daemons import build_daemon_tracks
-from pcmklog.report.chart.content.faults import ORDER
 from pcmklog.report.chart.content.focus import parse_time
 from pcmklog.report.chart.content.lengths import abbreviate
 from pcmklog.report.chart.content.membership import build_membership_track
@@ -25,7 +24,7 @@ from pcmklog.report.chart.content.tracks import (
 )
 from pcmklog.report.chart.content.units import build_unit_track
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.report.narrative.prose import compose
+from pcmklog.report.narrative.prose import capitalize, compose
 from pcmklog.report.postmortem.types import BrokenOrder, Waterfall, WaterfallSequence, WaterfallStep
 from pcmklog.report.postmortem.waterfall import list_needs, list_unit_names, name_step
 from pcmklog.state.host.boots.sequence_steps import find_span
@@ -102,9 +101,7 @@ def _find_step_track(sequence: SequenceRecord, step: WaterfallStep, lane: LaneDr
     if (own := sequence.find_step(step["step"])) is not None:
         track = lane.find_track("pacemaker" if get_family(own.daemon) == "pacemaker" else "corosync")
     if track is None:
-        track = Track("unit", [step["step"][0].upper() + step["step"][1:]], [], (step["step"],))
-        lane.tracks.append(track)
-        lane.tracks.sort(key=lambda one: ORDER.index(one.kind))
+        track = lane.add_track(Track("unit", capitalize([step["step"]]), [], (step["step"],)))
     at = parse_time(step["at"])
     if not any(one.began - ROUNDING_S <= at <= one.ended + ROUNDING_S for one in track.periods) and (
         line := step["evidence"]
@@ -122,7 +119,7 @@ def draw_comparison(
     if (column := waterfall["good"]) is None:
         return None
     bad, good = (_map_sequences(case.store)[one["id"]] for one in (waterfall["failing"], column))
-    shift = bad.began - good.began
+    shift = bad.began - _find_start(good, is_of_pacemaker=bad.layers == "pacemaker")
     span = find_span(case.store, good)
     own = Frame(max(frame.since - shift, span.since), min(frame.until - shift, span.until - ROUNDING_S))
     if own.since >= own.until or not frame.overlaps(bad.began, bad.began):
@@ -139,6 +136,12 @@ def draw_comparison(
     for track in lane.tracks:
         track.periods = [_shift(period, shift) for period in track.periods if period.kind != "planned"]
     return lane, arrows
+
+
+def _find_start(sequence: SequenceRecord, *, is_of_pacemaker: bool) -> float:
+    """Return when a sequence began, or its part of Pacemaker, for a comparison with a restart of only that."""
+    steps = (step for step in sequence.steps if is_of_pacemaker and get_family(step.daemon) == "pacemaker")
+    return next((step.ts for step in steps), sequence.began)
 
 
 def _list_counterparts(

@@ -76,13 +76,13 @@ def list_running(
     common: list[Period] | None = None
     for resource in resources:
         stays = _index_stays(store).select((resource, node, role), frame)
-        own = stack_periods(frame, (_draw_stay(stay) for stay in stays))
+        own = stack_periods(frame, (period for period in map(_draw_stay, stays) if period.proof is not None))
         common = own if common is None else [*intersect_periods(own, [Frame(one.began, one.ended) for one in common])]
     return common or []
 
 
 def _draw_stay(stay: _Stay) -> Period:
-    proof = coalesce(stay.run.since_event, stay.run.until_event)
+    proof = coalesce(stay.run.since_event, stay.run.until_event, stay.run.stopped_event)
     return Period("running", stay.since, stay.until, label("Running"), proof, stay.run.node)
 
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 
-from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims.observed import ServiceDown
 from pcmklog.incidents.downtime import merge_outages
 from pcmklog.report.chart.content.history import find_extent
@@ -15,6 +14,7 @@ from pcmklog.report.chart.content.tracks import (
     Frame,
     LaneDraft,
     Period,
+    Proof,
     Track,
     group_alike,
     label,
@@ -71,13 +71,20 @@ def list_bands(case: IncidentContext, outages: Iterable[Outage], frame: Frame) -
         if bands and began <= bands[-1].ended:
             bands[-1] = bands[-1]._replace(ended=max(ended, bands[-1].ended))
         else:
-            bands.append(Period("fault", began, ended, (), outage.began_event, is_estimate=not has_exact_begin(outage)))
+            bands.append(
+                Period("fault", began, ended, (), _cite(case, outage), is_estimate=not has_exact_begin(outage))
+            )
     return bands
+
+
+def _cite(case: IncidentContext, outage: Outage) -> Proof:
+    """Return the line of an outage.  One that is only inferred has that of the finding."""
+    return next(filter(None, (outage.began_event, outage.ended_event, *case.report.headline.evidence)), None)
 
 
 def find_begin(outage: Outage) -> float:
     """Return when an outage began, or else the earliest time at which it can have begun."""
-    return outage.began if has_exact_begin(outage) else coalesce(outage.earliest, outage.began)  # type: ignore[no-any-return]
+    return outage.began if outage.earliest is None or has_exact_begin(outage) else outage.earliest
 
 
 def _find_end(case: IncidentContext, outage: Outage) -> float:
@@ -154,13 +161,13 @@ def _draw_outage(case: IncidentContext, claim: ServiceDown) -> Iterator[Period]:
     is_range = not has_exact_begin(outage) and (outage.ended is None or measure_outage(outage)[0] >= 1)
     if is_range and began < outage.latest < ended:
         labels = label("Went down in this period", "Possibly down")
-        yield Period("waiting", began, outage.latest, labels, outage.began_event, is_fault=True, is_estimate=True)
+        yield Period("waiting", began, outage.latest, labels, _cite(case, outage), is_fault=True, is_estimate=True)
         began = outage.latest
     is_estimate = not has_exact_begin(outage) and began != outage.latest
-    yield Period("fault", began, ended, _word_outage(case, claim), outage.began_event, is_estimate=is_estimate)
+    yield Period("fault", began, ended, _word_outage(case, claim), _cite(case, outage), is_estimate=is_estimate)
     if outage.ended is None and not outage.is_removed:
         labels = label("The logs do not show a recovery", "Unknown")
-        yield Period("silent", ended, find_extent(case.store).until, labels, outage.began_event)
+        yield Period("silent", ended, find_extent(case.store).until, labels, _cite(case, outage))
 
 
 def _word_outage(case: IncidentContext, claim: ServiceDown) -> list[Prose]:
@@ -183,10 +190,10 @@ def _draw_other(case: IncidentContext, outage: Outage) -> Period:
     ended = find_extent(case.store).until if is_stopped else _find_end(case, outage)
     if outage.reason in FAULTS:
         labels = label(f"{_name_loss(outage)}, but not in this incident", _name_loss(outage))
-        return Period("planned", began, ended, labels, outage.began_event, is_estimate=not has_exact_begin(outage))
+        return Period("planned", began, ended, labels, _cite(case, outage), is_estimate=not has_exact_begin(outage))
     long, short = ("Orderly move", "Move") if outage.reason in MOVES else ("Orderly stop", "Stopped")
     if outage.is_removed:
         long, short = "Removed from the configuration", "Removed"
     return Period(
-        "planned", began, ended, label(*[f"{long}, {length}"] * bool(length), long, short), outage.began_event
+        "planned", began, ended, label(*[f"{long}, {length}"] * bool(length), long, short), _cite(case, outage)
     )

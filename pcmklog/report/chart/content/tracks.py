@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from heapq import heappop, heappush
 from itertools import pairwise
-from typing import NamedTuple
+from typing import NamedTuple, get_args
 
 from pcmklog.model import Line
 from pcmklog.report.chart.types import BarKind, LaneKind, RowKind
@@ -81,6 +81,11 @@ class LaneDraft:
     node: str | None
     tracks: list[Track]
     note: Prose = field(default_factory=list)
+
+    def add_track(self, track: Track) -> Track:
+        """Insert a track at the place of its kind, and return it."""
+        self.tracks = sorted((*self.tracks, track), key=lambda one: get_args(RowKind).index(one.kind))
+        return track
 
     def find_track(self, kind: RowKind, name: str = "") -> Track | None:
         """Return the first track of a kind, or the one that stands for a name."""
