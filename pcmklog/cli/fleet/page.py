@@ -11,7 +11,7 @@ from jinja2 import Environment, PackageLoader, StrictUndefined
 from pcmklog import packaged
 from pcmklog.cli.fleet.archive import Archive, fetch_rows
 
-STYLES = ("tokens.css", "report.css", "components.css", "sections.css")
+STYLES = ("tokens.css", "report.css", "components.css", "topbar.css", "sections.css")
 OVERVIEW = """
 select count(*) filter (failure is null) as bundles, count(*) filter (failure is not null) as failed,
   (select count(*) from incidents) as incidents,

@@ -6,7 +6,7 @@ from which assets/customer.js makes the customer's copy.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from markupsafe import Markup
@@ -20,8 +20,6 @@ from pcmklog.report.document.model import (
     Block,
     Paragraph,
     Section,
-    Table,
-    Text,
     join_texts,
     make_list,
     make_paragraphs,
@@ -30,7 +28,10 @@ from pcmklog.report.document.model import (
 )
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
+from pcmklog.report.html.answers import Answer, list_answers
+from pcmklog.report.html.chart import render_chart
 from pcmklog.report.html.document import Classes, format_blocks, format_text
+from pcmklog.report.html.timeline_table import render_timeline
 from pcmklog.report.postmortem.plan_parts import PREVENT, RESTORE
 from pcmklog.report.postmortem.types import Entry
 
@@ -67,9 +68,29 @@ class PageAccounts:
         }
         self._rows: dict[str, list[PageRow]] = {}  # a large page is rendered several times
 
-    def get_title(self, incident: str) -> Text:
-        """Return the headline of an incident."""
-        return self._accounts[self._engineer][incident].title
+    @property
+    def writer(self) -> Writer:
+        """The writer of the texts that the page shows."""
+        return self._engineer
+
+    @property
+    def accounts(self) -> Mapping[str, Account]:
+        """The incidents that the report describes by their ids, the most urgent first."""
+        return self._accounts[self._engineer]
+
+    def list_answers(self, incident: str) -> list[Answer]:
+        """Return the three short answers about an incident."""
+        own, other = (list_answers(accounts[incident]) for accounts in self._accounts.values())
+        return [
+            answer._replace(content=_add_customer_version(answer.content, for_customer.content))
+            for answer, for_customer in zip(own, other, strict=True)
+        ]
+
+    def render_chart(self, incident: str) -> Markup:
+        """Return the chart of an incident; nothing if the report has none."""
+        account = self.accounts[incident]
+        chart = account.incident.get("chart")
+        return render_chart(self._engineer, chart, account.list_events(), key=incident) if chart else Markup("")
 
     def list_incident_rows(self, incident: str) -> list[PageRow]:
         """Return the sections about an incident."""
@@ -107,7 +128,8 @@ def _write_account(account: Account, *, is_only: bool) -> list[PageRow]:
         *sections.write_notes_on(account),
     ]
     classes = [(Paragraph(impact), "impact"), *_list_replaceable(account, blocks), *_list_unverified(account)]
-    return _format_sections(blocks, classes)
+    rows = _format_sections(blocks, classes)
+    return [row._replace(content=render_timeline(account)) if row.css_class == "of-timeline" else row for row in rows]
 
 
 def _list_replaceable(account: Account, blocks: Sequence[Block]) -> Iterator[tuple[object, str]]:
@@ -115,10 +137,6 @@ def _list_replaceable(account: Account, blocks: Sequence[Block]) -> Iterator[tup
     yield Paragraph(account.chain), "is-cause"
     yield from ((account.writer.write_step(step), "prevention") for step in account.incident["prevention"])
     for section in _select_sections(blocks):
-        first = section.blocks[0]
-        if isinstance(first, Table) and _find_row_class(section) == "of-timeline":
-            rows = zip(first.rows, account.list_events(), strict=True)
-            yield from ((row, "is-cause") for row, event in rows if event["is_cause"])
         for part in _select_sections(section.blocks):
             yield part, ACTION_CLASSES.get(spell_plainly(part.heading), "")
 

@@ -6,9 +6,14 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 from typing import NamedTuple
 
+from markupsafe import Markup
+
 from pcmklog.report import facts, order, wording
+from pcmklog.report.document.model import join_texts, plain
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.html import repeats
+from pcmklog.report.html.accounts import PageAccounts
+from pcmklog.report.html.document import format_text
 from pcmklog.report.html.repeats import FoldedChain, RepeatedFinding
 from pcmklog.report.order import CausalChain
 from pcmklog.words import natural
@@ -54,18 +59,21 @@ def _part(known: tuple[int, Row] | None, stories: Sequence[CausalChain], *, many
     return IncidentSection(incident, number, anchor, tuple(repeats.fold_repeats(stories, anywhere=many)), rows)
 
 
-def format_title(report: Report, part: IncidentSection) -> str:
+def format_title(document: PageAccounts, part: IncidentSection) -> Markup | str:
     """Return the heading of an incident's section."""
     if part.incident:
-        return name_incident(report, part.incident)
+        return name_incident(document, part.incident)
     return "Other findings" if part.findings else ""
 
 
-def name_incident(report: Report, incident: Row) -> str:
+def name_incident(document: PageAccounts, incident: Row) -> Markup | str:
     """Return the headline of an incident, behind its date if the logs are of several days."""
-    return wording.flatten_text(
-        facts.get_incident_title(report, incident, has_date=not wording.find_single_date(report))
-    )
+    report, account = document.writer.report, document.accounts.get(incident["id"])
+    has_date = not wording.find_single_date(report)
+    if account is None:  # only so many incidents have a narrative
+        return wording.flatten_text(facts.get_incident_title(report, incident, has_date=has_date))
+    date = account.incident["date"] if has_date else ""
+    return format_text(join_texts(plain(date), account.title, separator=": "))
 
 
 def describe_repeats(fold: RepeatedFinding) -> str:

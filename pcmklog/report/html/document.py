@@ -12,6 +12,7 @@ from pcmklog.report.document.model import Block, Code, Fields, Items, Paragraph,
 from pcmklog.report.html.prose import format_citation, format_command
 
 DEEPEST_HEADING = 6
+MAX_SHORT_COMMAND = 80  # characters
 Classes = Sequence[tuple[object, str]]
 """Paragraphs, sections, list items and table rows that scripts or styles have to find, each with its class."""
 
@@ -42,7 +43,7 @@ def _format_block(block: Block, level: int, classes: Classes) -> Markup:
         case Paragraph():
             return _make_element("p", format_text(block.text), block.tone, _find_class(block, classes))
         case Code():
-            return _join(map(format_command, block.lines if block.are_commands else ["\n".join(block.lines)]))
+            return _format_code(block)
         case Items():
             return _format_items(block, level, classes)
         case Table():
@@ -56,6 +57,22 @@ def _format_block(block: Block, level: int, classes: Classes) -> Markup:
             return _make_element("div", content, "subsection", _find_class(block, classes))
         case _:
             assert_never(block)
+
+
+def _format_code(code: Code) -> Markup:
+    """Return commands, which scripts fold if they are long.  The paragraphs around them, with any warning, stay."""
+    if not code.are_commands:
+        return format_command("\n".join(code.lines))
+    commands = _join(map(format_command, code.lines))
+    if is_short_command(code):
+        return commands
+    label = f"{len(code.lines)} commands" if code.lines[1:] else "the command"
+    return Markup('<div class="commands" data-folded="{}"><div data-minor>{}</div></div>\n').format(label, commands)
+
+
+def is_short_command(code: Code) -> bool:
+    """Return whether some code is a single command that fits into a narrow column."""
+    return code.are_commands and len(code.lines) == 1 and len(code.lines[0]) <= MAX_SHORT_COMMAND
 
 
 def _format_items(items: Items, level: int, classes: Classes) -> Markup:

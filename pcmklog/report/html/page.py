@@ -31,13 +31,24 @@ from pcmklog.report.document import background, review
 from pcmklog.report.document.model import spell_plainly
 from pcmklog.report.excerpts import EVIDENCE, Excerpt, estimate_html_bytes, list_excerpts
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.html import accounts, chapters, durations, embedded_lines, node_cards, settings, span
+from pcmklog.report.html import (
+    accounts,
+    chapters,
+    durations,
+    embedded_lines,
+    headline,
+    incident_list,
+    node_cards,
+    settings,
+    span,
+)
 from pcmklog.report.html.added_rows import list_marked_events
+from pcmklog.report.html.chart import get_node_colours
 from pcmklog.report.html.document import format_text
 from pcmklog.report.html.environment import make_environment
-from pcmklog.report.html.layout import BAR, lay_out_picture
 from pcmklog.report.html.moments import list_intervals
 from pcmklog.report.html.notes_form import build_notes_form
+from pcmklog.report.html.packed_accounts import AccountPacker
 from pcmklog.report.html.prose import (
     format_line_link,
     format_time,
@@ -56,11 +67,13 @@ STYLES = (
     "tokens.css",
     "report.css",
     "components.css",
+    "topbar.css",
     "sections.css",
     "timeline.css",
     "log.css",
     "incidents.css",
     "postmortem.css",
+    "incident-list.css",
     "span.css",
     "notes.css",
     "durations.css",
@@ -70,6 +83,8 @@ STYLES = (
 )
 WORDS = (
     accounts,
+    headline,
+    incident_list,
     background,
     review,
     tables,
@@ -128,7 +143,7 @@ class PageLimits(NamedTuple):
     marks: int = 1500
     cases: int = 60
     context: int = 900_000
-    incidents: int = 5000  # so many that the sections of a month stay when the rest is cut
+    unpacked: int = 24  # incidents whose account is plain HTML; a script unpacks the others
 
     def divided(self, by: int) -> PageLimits:
         """Give limits that are so many times smaller; lists and marks give way twice as fast as what explains."""
@@ -169,7 +184,9 @@ def render(report: Report) -> str:
             break
         by *= max(2, -(-(size - FIXED_BYTES) // (MOST_BYTES - FIXED_BYTES)))
     has_shared_marks = figure is not None and any(times > 1 for _, _, _, times, *_ in figure["marks"])
+    document = fragments.once("document", caller=partial(accounts.PageAccounts, report))
     more = {
+        "node_colours": [*get_node_colours(document.writer).items()],
         "intervals": list_intervals(report),
         "members": [wording.flatten_text(str(row.get("name"))) for row in facts.get_rows(report, "nodes")],
         "marked": list_marked_events(report) if has_shared_marks else [],
@@ -192,16 +209,16 @@ def _page(report: Report, limits: PageLimits, figure: timeline.Figure | None, fr
     }
     sources = fragments.once("sources", caller=partial(BarSources, report))
     parts = chapters.group_by_incident(report, shown)
-    others = report["postmortem"].get("other_incidents", [])[: limits.incidents]
+    document = fragments.once("document", caller=partial(accounts.PageAccounts, report))
     anchors = {part.incident["id"]: part.anchor for part in parts if part.incident}
-    anchors |= {one["id"]: f"postmortem-{one['number']}" for one in (*report["postmortem"]["incidents"], *others)}
+    anchors |= {key: f"postmortem-{account.incident['number']}" for key, account in document.accounts.items()}
     return (
         make_jinja_environment()
         .get_template("report.html.j2")
         .render(
             report=report,
             postmortem=report["postmortem"],
-            document=fragments.once("document", caller=partial(accounts.PageAccounts, report)),
+            document=document,
             policy=fragments.once("policy", caller=partial(build_security_policy, [*scripts.values()])),
             style=Markup("".join(map(read_asset, STYLES))),  # noqa: S704 - our own files
             scripts={name: Markup(script) for name, script in scripts.items()},  # noqa: S704 - our own files
@@ -212,7 +229,7 @@ def _page(report: Report, limits: PageLimits, figure: timeline.Figure | None, fr
             stories=told,
             shown=shown,
             parts=parts,
-            others=others,
+            packer=AccountPacker(),
             anchors=anchors,
             told_incidents={part.number for part in parts},
             events=facts.get_section(report, "events").get("rows"),
@@ -243,11 +260,9 @@ def make_jinja_environment() -> Environment:
     env.globals |= {module.__name__.rpartition(".")[2]: module for module in WORDS}
     env.globals |= {
         "EVIDENCE": EVIDENCE,
-        "BAR": BAR,
         "LINES_HEADING": LINES_HEADING,
         "format_text": format_text,
         "spell_plainly": spell_plainly,
-        "lay_out_picture": lay_out_picture,
         "opens": format_line_link,
         "time": format_time,
         "PLACES": PLACES,

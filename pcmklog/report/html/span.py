@@ -8,7 +8,7 @@ from typing import NamedTuple, get_args
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report
 from pcmklog.report.html.time_scale import TimeScale, make_scale
-from pcmklog.report.postmortem.types import Incident, PeriodKind, Span, SpanLane
+from pcmklog.report.postmortem.types import PeriodKind, Span, SpanLane
 
 NAMES: dict[PeriodKind, str] = {
     "outage": "down",
@@ -49,13 +49,6 @@ def scale_report(report: Report) -> TimeScale:
     periods = (one for lane in whole["lanes"] for one in lane["periods"] if one["kind"] != "gap")
     moments += (one[end] for one in periods for end in ("since", "until"))
     return make_scale(whole["since"], whole["until"], moments)
-
-
-def list_incidents(report: Report) -> list[Incident]:
-    """Return the incidents that the page tells, in order of time."""
-    postmortem = report["postmortem"]
-    every = (*postmortem["incidents"], *postmortem.get("other_incidents", ()))
-    return sorted(every, key=lambda one: one["title"]["at"] or "")
 
 
 def place_periods(scale: TimeScale, lane: SpanLane) -> Iterator[Box]:

@@ -8,6 +8,7 @@ from pcmklog.database.internal_errors import contain_errors
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.report.data.planned import Stops
+from pcmklog.report.narrative.brief import write_brief
 from pcmklog.report.narrative.cause import (
     list_factors,
     list_possible_causes,
@@ -82,6 +83,7 @@ def write_narrative(case: IncidentContext, waterfall: Waterfall | None = None) -
         "began_with_failback": began_with_failback(case),
         "timeline": list_event_lines(case, further) if case.has_links else [],
         "final_state": write_final_state(case.store, [case.report]),
+        "brief": write_brief(case),
     }
 
 

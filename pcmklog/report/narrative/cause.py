@@ -60,10 +60,11 @@ def write_cause(case: IncidentContext) -> Prose:
     opening = ["There were separate causes."] if causes[1:] and has_several_harms(case.report) else []
     open_names = [name for failure in case.report.open_failures for name in failure.resources]
     limit = say("This does not explain the failure of `<names>`", names=open_names) if open_names else []
-    return join_sentences([opening, *(_word_cause(case, claim) for claim in causes), limit])
+    return join_sentences([opening, *(word_cause(case, claim) for claim in causes), limit])
 
 
-def _word_cause(case: IncidentContext, claim: AnyClaim) -> Prose:
+def word_cause(case: IncidentContext, claim: AnyClaim) -> Prose:
+    """Return the sentences on one cause."""
     line = case.report.find_line(claim)
     sentence = word_claim(claim, line)
     if isinstance(claim, observed.ProgramLogged):

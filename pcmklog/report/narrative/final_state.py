@@ -10,7 +10,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE
 from pcmklog.report.narrative.prose import be, compose, join_sentences, list_names, list_prose, make_sentence, say
-from pcmklog.report.narrative.types import Prose
+from pcmklog.report.narrative.types import Outcome, Prose
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.causes import is_setting
 from pcmklog.state.resources.left_down import list_down_services
@@ -44,7 +44,7 @@ def write_final_state(store: Store, reports: Sequence[IncidentReport]) -> Prose:
         *_describe_online(store, nodes, may_be_whole=all(map(_leaves_stack_working, reports))),
     ]
     return join_sentences(
-        [_judge_outcome(store, reports), *_join_clauses(clauses), *_list_remarks(store, reports, nodes)]
+        [judge_outcome(store, reports)[1], *_join_clauses(clauses), *_list_remarks(store, reports, nodes)]
     )
 
 
@@ -66,21 +66,22 @@ def is_restored(store: Store, reports: Sequence[IncidentReport]) -> bool:
     return has_recovered and is_complete and all_members and all(state.is_well for state in states)
 
 
-def _judge_outcome(store: Store, reports: Sequence[IncidentReport]) -> Prose:
+def judge_outcome(store: Store, reports: Sequence[IncidentReport]) -> tuple[Outcome, Prose]:
+    """Return whether some incidents are over, as a value and as a sentence."""
     rows = [claim.outage for report in reports for claim in report.outages]
     if rows:
         return _judge_outages(store, reports, rows)
     if any(report.incident.is_open for report in reports):
-        return ["The problem is not resolved."]
+        return "open", ["The problem is not resolved."]
     if any(is_setting(report.root) and report.root.at is None for report in reports):
-        return ["The problem is not resolved, because the collected configuration still has this fault."]
+        return "open", ["The problem is not resolved, because the collected configuration still has this fault."]
     recovered = [report.incident.recovered for report in reports if _is_seen_recovered(report)]
     if len(recovered) == len(reports):
-        return [f"The cluster had recovered by {clock(max(filter(None, recovered)))}."]
-    return [] if is_excerpt(store) else ["The logs do not show whether the problem is resolved."]
+        return "recovered", [f"The cluster had recovered by {clock(max(filter(None, recovered)))}."]
+    return "unknown", [] if is_excerpt(store) else ["The logs do not show whether the problem is resolved."]
 
 
-def _judge_outages(store: Store, reports: Sequence[IncidentReport], rows: Sequence[Outage]) -> Prose:
+def _judge_outages(store: Store, reports: Sequence[IncidentReport], rows: Sequence[Outage]) -> tuple[Outcome, Prose]:
     services = [state for report in reports for state in report.state if isinstance(state, ServiceEndState)]
     down = {name for state in services if state.place.state in ("down", "unpromoted") for name in state.resources}
     running = {name for state in services if state.is_well for name in state.resources}
@@ -88,14 +89,16 @@ def _judge_outages(store: Store, reports: Sequence[IncidentReport], rows: Sequen
     is_several = sum(bool(report.outages) for report in reports) > 1
     outage = "the outage of `<names>`" if is_several else "the outage"
     if lasting := [row.resource for row in unfinished if down.intersection(row.resources)]:
-        return say(f"{outage} is not over", names=lasting)
+        return "down", say(f"{outage} is not over", names=lasting)
     if unknown := [row.resource for row in unfinished if not running.issuperset(row.resources)]:
-        return say(f"The logs do not show whether {outage} is over", names=unknown)
+        return "unknown", say(f"The logs do not show whether {outage} is over", names=unknown)
     if down or list_down_services(store):
-        return [f"The {'outages' if is_several else 'outage'} ended, but not all services were running afterwards."]
+        noun = "outages" if is_several else "outage"
+        return "ended", [f"The {noun} ended, but not all services were running afterwards."]
     verdict = "All outages are over" if is_several else "The outage is over"
-    is_whole = all(state.is_well for report in reports for state in report.state)
-    return [f"{verdict}." if is_whole else f"{verdict}, but the cluster has not fully recovered."]
+    if all(state.is_well for report in reports for state in report.state):
+        return "recovered", [f"{verdict}."]
+    return "partial", [f"{verdict}, but the cluster has not fully recovered."]
 
 
 def _is_seen_recovered(report: IncidentReport) -> bool:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any, Literal, NotRequired, TypedDict
 
+Outcome = Literal["down", "open", "partial", "ended", "recovered", "unknown"]
 SpanKind = Literal["name", "command", "quote", "citation", "unmarked", "date"]
 
 
@@ -57,6 +58,15 @@ class ChangeList(TypedDict):
     closing: Prose
 
 
+class Brief(TypedDict):
+    """The short answers with which the HTML report opens.  A heading has no full stop, and is empty if not known."""
+
+    outcome: Outcome
+    impact_heading: Prose
+    cause_heading: Prose
+    cause: Prose  # only the main cause or else the first failure, with its citation
+
+
 class Narrative(TypedDict):
     """The account of one incident.  A part that is not known is empty."""
 
@@ -81,6 +91,7 @@ class Narrative(TypedDict):
     began_with_failback: bool  # so the settings behind other failbacks contributed to it too
     timeline: list[EventLine]
     final_state: Prose
+    brief: NotRequired[Brief]
 
 
 class Fencing(TypedDict):

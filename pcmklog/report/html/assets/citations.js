@@ -46,6 +46,7 @@ async function openClicked(event) {
 
 /** Give the focus back to what opened the line. */
 export function returnToStory() {
+  opener?.classList.remove("opened");
   (opener?.matches("main :is(a, button)") ? opener : byId("verdict")).focus({ preventScroll: true });
 }
 

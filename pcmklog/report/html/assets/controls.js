@@ -7,7 +7,7 @@ import { formatTime, parseTime } from "./time.js";
 /** @typedef {import("./table.js").Table} Table */
 
 const CHOICES = ["node", "program", "level"];
-const BOXES = { unusual: "1", detail: "1", evidence: "1", view: "events", "as-logged": "1" };
+const BOXES = { unusual: "1", detail: "1", evidence: "1", view: "events", "as-logged": "1", wrap: "1" };
 
 /** @param {string} name @param {string} all @param {string[]} values */
 function fillChoices(name, all, values) {

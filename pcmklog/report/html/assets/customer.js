@@ -4,7 +4,7 @@ import { findSection } from "./draft.js";
 import { findStory } from "./story.js";
 import { findRow } from "./table.js";
 
-const INTERNAL = "#chooser, .onward, .durations, .unlinked, .course > .meta, .noted-rejected, [data-internal], li:empty, button";
+const INTERNAL = ".onward, .noted-rejected, [data-internal], li:empty, button";
 /** What the author's words replace, as with `--notes`. */
 const OUR_CAUSE = ".of-cause, .is-cause";
 const REPLACED = {

@@ -3,7 +3,7 @@ import { followAddress, navigate, readParameter, readParameters, readRange } fro
 import { chooseRange, findTime, markMoment } from "./axes.js";
 import { writeSearchCommand } from "./command.js";
 import { connectFilters, showStatus } from "./controls.js";
-import { byId, findTarget } from "./dom.js";
+import { byId, findAll, findTarget } from "./dom.js";
 import { followDraft } from "./draft.js";
 import { NO_FILTERS, selectRows } from "./filter.js";
 import { listActions, showLine } from "./line.js";
@@ -16,7 +16,8 @@ import { findStory } from "./story.js";
 import { findRow, formatPlace } from "./table.js";
 import { formatTime, parseTime } from "./time.js";
 
-const REDRAWING = [...Object.keys(NO_FILTERS), "like", "detail", "as-logged", "at", "incident"];
+const REDRAWING = [...Object.keys(NO_FILTERS), "like", "detail", "as-logged", "wrap", "at", "incident"];
+const MAX_NODE_LETTERS = 14;
 const MOVES = new Map(Object.entries({ ArrowDown: 1, j: 1, ArrowUp: -1, k: -1, PageDown: 15, PageUp: -15, End: Infinity, Home: -Infinity }));
 
 export class LogView {
@@ -31,16 +32,36 @@ export class LogView {
   #picked = -1;
   #clicked = -1; // in the list, which then stays where it is
   #turn = 0;
+  /** The numbers that the timeline of the chosen incident gives to lines. @type {Map<string | undefined, string | null>} */
+  #marks = new Map();
 
   /** @param {import("./table.js").Table} table */
   constructor(table) {
     this.#table = table;
-    this.#list = new RowList(byId("log-rows"), (row, above) => drawRow(table, row, above, listHits(table.texts[row], row, this.#query.terms, this.#matches)));
+    this.#list = new RowList(byId("log-rows"), (row, above) => this.#drawRow(row, above));
+  }
+
+  /** @param {number} row @param {number | undefined} above */
+  #drawRow(row, above) {
+    const table = this.#table;
+    const element = drawRow(table, row, above, listHits(table.texts[row], row, this.#query.terms, this.#matches));
+    const mark = this.#marks.get(formatPlace(table, row));
+    if (mark) element.dataset.mark = mark;
+    return element;
+  }
+
+  /** Make the columns of the times and the nodes as wide as their contents. */
+  #sizeColumns() {
+    const { nodes, at, coarse } = this.#table;
+    const { style } = byId("log-rows");
+    style.setProperty("--node-width", `${Math.min(Math.max(1, ...nodes.map((name) => name.length)), MAX_NODE_LETTERS)}ch`);
+    style.setProperty("--time-width", at.some((time, row) => time && !coarse[row]) ? "12ch" : "8ch");
   }
 
   connect() {
     byId("log-covered").textContent = this.#table.scope;
     connectFilters(this.#table);
+    this.#sizeColumns();
     byId("log-rows").addEventListener("click", (event) => {
       const element = findTarget(event, "[data-row]");
       if (element && !String(getSelection())) this.#pick(Number(element.dataset.row), false);
@@ -120,6 +141,8 @@ export class LogView {
       showStatus(table, rows, filtered);
       byId("log-command").textContent = writeSearchCommand(this.#query);
       drawRuler(table, rows);
+      this.#marks = new Map(findAll(".chosen .of-timeline .mark").map((mark) => [mark.dataset.place, mark.textContent]));
+      byId("log-rows").classList.toggle("wrapped", Boolean(readParameter("wrap")));
       this.#list.show(rows, this.#findPlace(rows));
     }
     this.#list.pick(picked);

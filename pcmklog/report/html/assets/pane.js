@@ -1,39 +1,53 @@
 /* The tabs and the size of the pane, and the keys that lead into and out of it. */
 import { followAddress, navigate, readParameter } from "./address.js";
 import { returnToStory } from "./citations.js";
+import { connectDivider } from "./divider.js";
 import { byId, findAll, findTarget, getField } from "./dom.js";
 import { NO_FILTERS } from "./filter.js";
 import { chooseNeighbour, findStory } from "./story.js";
 
-const TABS = ["log", "leads", "files", "notes"];
+const TABS = ["log", "files", "leads", "notes"];
 
-/** Unless the address says otherwise, an incident without a cause opens with its leads. */
-function showTab() {
-  const story = findStory();
-  const lists = findAll("#leads [data-of]");
-  for (const list of lists) list.hidden = list.dataset.of !== story?.dataset.story;
-  const hasLeads = lists.some((list) => !list.hidden);
-  byId("leads-none").hidden = hasLeads;
+/** Return the open tab; nothing if the pane is closed, as it is unless the address asks for a tab or for lines. */
+function findTab() {
   const asked = readParameter("tab");
-  const asksForLog = location.hash === "#log" || [...Object.keys(NO_FILTERS), "line", "at"].some(readParameter);
-  const usual = hasLeads && story?.hasAttribute("data-open-cause") && !asksForLog ? "leads" : "log";
-  const tab = TABS.includes(asked) ? asked : usual;
+  if (asked) return TABS.includes(asked) ? asked : "";
+  return location.hash === "#log" || asksForLines() ? "log" : "";
+}
+
+const asksForLines = () => [...Object.keys(NO_FILTERS), "line", "at"].some(readParameter);
+
+function showTab() {
+  const lists = findAll("#leads [data-of]");
+  for (const list of lists) list.hidden = list.dataset.of !== findStory()?.dataset.story;
+  byId("leads-none").hidden = lists.some((list) => !list.hidden);
+  const tab = findTab();
   for (const name of TABS) {
     byId(name).hidden = name !== tab;
     byId(`${name}-open`).setAttribute("aria-selected", String(name === tab));
-    byId(`${name}-open`).tabIndex = name === tab ? 0 : -1;
+    byId(`${name}-open`).tabIndex = name === tab || !tab ? 0 : -1;
   }
-  document.body.classList.toggle("pane-open", asked ? TABS.includes(asked) : asksForLog);
+  document.body.classList.toggle("pane-open", Boolean(tab));
   document.body.classList.toggle("pane-wide", Boolean(readParameter("wide")));
   byId("pane-wide").setAttribute("aria-pressed", String(Boolean(readParameter("wide"))));
+}
+
+/** Unless other lines were asked for, the log opens on the main line of the incident. @param {string} tab */
+function openTab(tab) {
+  navigate(tab === "log" && !asksForLines() ? { tab, line: findStory()?.dataset.line ?? "" } : { tab });
+}
+
+function closePane() {
+  navigate({ tab: "none", wide: "" });
+  returnToStory();
 }
 
 /** @param {KeyboardEvent} event */
 function pressKey(event) {
   const tab = TABS.findIndex((name) => event.target === byId(`${name}-open`));
   if (event.metaKey || event.ctrlKey !== event.altKey) return; // both together are AltGr, which some keyboards need for [
-  if (event.key === "Escape" && findTarget(event, "#pane")) {
-    returnToStory();
+  if (event.key === "Escape" && findTab() && !findTarget(event, "dialog, main :is(input, textarea, select)")) {
+    closePane();
   } else if (event.target === byId("log-text") && ["Enter", "ArrowDown"].includes(event.key)) {
     byId("log-rows").focus();
   } else if (findTarget(event, "input:not([type=checkbox]), textarea, select")) {
@@ -43,6 +57,7 @@ function pressKey(event) {
     next.click();
     next.focus();
   } else if (event.key === "/") {
+    if (!findTab()) openTab("log");
     getField("log-text").focus();
     getField("log-text").select();
   } else if (["[", "]"].includes(event.key)) {
@@ -54,9 +69,14 @@ function pressKey(event) {
 }
 
 export function connectPane() {
-  for (const tab of TABS) byId(`${tab}-open`).addEventListener("click", () => navigate({ tab }));
+  for (const tab of TABS) byId(`${tab}-open`).addEventListener("click", () => openTab(tab));
+  document.addEventListener("click", (event) => {
+    const tab = findTarget(event, "[data-tab]")?.dataset.tab;
+    if (tab) openTab(tab);
+  });
   byId("pane-wide").addEventListener("click", () => navigate({ wide: readParameter("wide") ? "" : "1" }));
-  byId("pane-close").addEventListener("click", () => navigate({ tab: "none", wide: "" }));
+  byId("pane-close").addEventListener("click", closePane);
+  connectDivider();
   document.addEventListener("keydown", pressKey);
   followAddress(showTab);
 }

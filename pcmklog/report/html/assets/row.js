@@ -63,9 +63,11 @@ export function drawRow(table, row, above, hits) {
   element.append(make("span", "words", ...markHits(text, hits, isSplit ? start : 0)));
   const finding = findFinding(table, row);
   const mark = MARKS[table.mark[row]];
-  if (finding) element.append(" ", make("span", "flag", finding));
-  if (mark) element.append(" ", Object.assign(make("span", "flag", mark[0]), { title: mark[1] }));
-  if (table.times[row]) element.append(" ", make("span", "flag", formatCount(table.times[row], "time")));
+  const flags = make("span", "flags");
+  if (finding) flags.append(" ", make("span", "flag", finding));
+  if (mark) flags.append(" ", Object.assign(make("span", "flag", mark[0]), { title: mark[1] }));
+  if (table.times[row]) flags.append(" ", make("span", "flag", formatCount(table.times[row], "time")));
+  if (flags.childElementCount) element.append(flags);
   element.classList.toggle("proof", Boolean(finding));
   element.classList.toggle("severe", table.weights[table.level[row]] <= weighLevel("error"));
   const group = !table.at[row] && table.documents.find((one) => one.name === table.files[table.file[row]])?.group;

@@ -3,7 +3,7 @@ import { readRange } from "./address.js";
 import { placeTime } from "./axes.js";
 import { byId, findAll, make } from "./dom.js";
 import { findStory } from "./story.js";
-import { COLOURS, weighLevel } from "./table.js";
+import { weighLevel } from "./table.js";
 import { formatTime } from "./time.js";
 
 const COLUMNS = 220;
@@ -35,8 +35,11 @@ function paintCounts(table, rows, knots) {
   const canvas = /** @type {HTMLCanvasElement} */ (byId("ruler").firstElementChild);
   const brush = Object.assign(canvas, { width: COLUMNS, height: names.length * LANE_PX }).getContext("2d");
   if (!brush) return;
-  const style = getComputedStyle(canvas);
-  const [red, ...colours] = ["--critical", ...names.map((_, lane) => `--node-${(lane % COLOURS) + 1}`)].map((name) => style.getPropertyValue(name));
+  const labels = names.map((name) => make("div", `on ${table.colours[table.nodes.indexOf(name)] ?? ""}`, name || "all nodes"));
+  byId("ruler-names").replaceChildren(...labels);
+  canvas.style.setProperty("--lanes", String(names.length));
+  const red = getComputedStyle(canvas).getPropertyValue("--fault");
+  const colours = labels.map((label) => getComputedStyle(label).color);
   const most = Math.max(...counts);
   counts.forEach((count, cell) => {
     const lane = Math.floor(cell / COLUMNS);

@@ -7,13 +7,12 @@ import { byId } from "./dom.js";
  * @typedef {Record<"file" | "node" | "daemon" | "level" | "at" | "turn" | "coarse" | "line" | "header" | "meaning" | "mark" | "like" | "routine" | "original", number[]>
  *   & Record<"files" | "nodes" | "daemons" | "levels" | "texts" | "meanings" | "members", string[]>
  *   & {times: Record<number, number>, evidence: Record<string, Record<number, string>>, documents: FileInfo[], scope: string,
- *     isComplete: boolean, intervals: [number, number, string, string, string][], marked: object[]}} Packed
+ *     isComplete: boolean, intervals: [number, number, string, string, string][], marked: object[], node_colours: [string, number][]}} Packed
  * @typedef {Packed & {order: number[], weights: number[], colours: string[]}} Table
  *   `order` has the rows by time, and those without one (`at` is 0) last.
  */
 
 const LEVELS = ["emerg", "alert", "crit", "error", "warning", "notice", "info", "debug", "trace"];
-export const COLOURS = 6;
 
 /** The lower, the more severe; a line without a level counts as `info`. @param {string} level */
 export const weighLevel = (level) => LEVELS.indexOf(LEVELS.includes(level) ? level : "info");
@@ -28,13 +27,13 @@ export async function unpackTable() {
     line[row] += line[row - 1];
   }
   const order = [...at.keys()].sort((one, other) => (at[one] || Infinity) - (at[other] || Infinity) || turn[one] - turn[other] || one - other);
-  const names = [...new Set([...packed.members, ...packed.nodes])];
-  const colours = packed.nodes.map((node) => `n${(names.indexOf(node) % COLOURS) + 1}`);
+  const numbers = new Map(packed.node_colours);
+  const colours = packed.nodes.map((node) => (numbers.has(node) ? `n${numbers.get(node)}` : ""));
   return { ...packed, order, colours, weights: packed.levels.map(weighLevel) };
 }
 
 /** @param {string} base64 */
-async function inflate(base64) {
+export async function inflate(base64) {
   const letters = atob(base64);
   const bytes = new Uint8Array(letters.length);
   for (let at = 0; at < bytes.length; at += 1) bytes[at] = letters.charCodeAt(at);

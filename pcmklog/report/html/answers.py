@@ -1,0 +1,106 @@
+"""The three short answers below the headline of an incident: Impact, Root cause and Recommended action."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from markupsafe import Markup
+
+from pcmklog.report.document.account import Account
+from pcmklog.report.document.actions import NO_ACTION, write_actions
+from pcmklog.report.document.model import (
+    Block,
+    Code,
+    Items,
+    Paragraph,
+    Section,
+    Text,
+    drop_full_stop,
+    join_texts,
+    make_paragraphs,
+    plain,
+    spell_plainly,
+)
+from pcmklog.report.html.document import format_blocks, format_text, is_short_command
+from pcmklog.report.postmortem.plan_parts import PREVENT
+
+NOT_ESTABLISHED = "Not established"
+AUTHORS_CAUSE = "According to the notes"
+NO_STEP = "No specific step is known"
+FIND_CAUSE = "Find the cause"
+READ_WARNING = "Read this warning first"
+USUAL_LENGTH, MAX_WEIGHT = 170, 2.2  # characters that need no wider column; the widest column against the narrowest
+
+
+class Answer(NamedTuple):
+    """An answer as HTML.  `weight` is its share of the width, so that a long text does not push the chart down."""
+
+    label: str
+    css_class: str
+    content: Markup
+    weight: float
+
+
+def list_answers(account: Account) -> list[Answer]:
+    """Return the three answers about an incident."""
+    return [_answer_impact(account), _answer_cause(account), _answer_action(account)]
+
+
+def make_answer(label: str, css_class: str, heading: Text, blocks: Sequence[Block]) -> Answer:
+    """Return an answer with a heading, which may be empty, above its blocks."""
+    length = sum(len(spell_plainly(block.text)) for block in blocks if isinstance(block, Paragraph))
+    shown = Markup('<p class="heading">{}</p>').format(format_text(heading)) if heading else Markup("")
+    weight = round(min(max(length / USUAL_LENGTH, 1), MAX_WEIGHT), 2)
+    return Answer(label, css_class, shown + format_blocks(blocks), weight)
+
+
+def _answer_impact(account: Account) -> Answer:
+    brief = account.narrative.get("brief")
+    heading = account.writer.resolve(brief["impact_heading"]) if brief and not account.has_noted_impact else []
+    return make_answer("Impact", "of-impact", heading, make_paragraphs(account.impact))
+
+
+def _answer_cause(account: Account) -> Answer:
+    narrative, writer = account.narrative, account.writer
+    brief = narrative.get("brief")
+    heading: Text = []
+    if account.is_overruled or not brief:
+        blocks = account.cause[:1]
+        heading = plain(AUTHORS_CAUSE if account.is_concluded else "")
+    else:
+        clue = narrative["leading_change"] or narrative["error"]
+        blocks = make_paragraphs(join_texts(*map(writer.resolve, (brief["cause"], clue))))
+        heading = writer.resolve(brief["cause_heading"])
+    return make_answer("Root cause", "of-cause", heading if account.is_established else plain(NOT_ESTABLISHED), blocks)
+
+
+def _answer_action(account: Account) -> Answer:
+    parts = [*_list_plan_parts(account)]
+    heading, blocks = plain(NO_STEP), []
+    if first := next(((part, one) for part in parts for one in part.blocks if isinstance(one, Items)), None):
+        part, steps = first
+        heading, blocks = _name_first_step(account, part), _shorten_step(steps.items[0])
+    elif any(Paragraph(plain(NO_ACTION)) in part.blocks for part in parts):
+        heading = drop_full_stop(plain(NO_ACTION))
+    return make_answer("Recommended action", "of-action", heading, blocks)
+
+
+def _list_plan_parts(account: Account) -> Iterator[Section]:
+    for section in write_actions(account.writer, [account]):
+        if isinstance(section, Section):
+            yield from (part for part in section.blocks if isinstance(part, Section))
+
+
+def _name_first_step(account: Account, part: Section) -> Text:
+    incident = account.incident
+    if incident["now"][:1] and incident["now"][0] in incident.get("precautions", ()):
+        return plain(READ_WARNING)
+    is_search = spell_plainly(part.heading) == PREVENT and not (account.is_established or account.is_overruled)
+    return plain(FIND_CAUSE) if is_search else part.heading
+
+
+def _shorten_step(step: Sequence[Block]) -> Sequence[Block]:
+    """Return the first paragraph of a step, and its command only if no warning can follow that."""
+    is_whole = len(step) == 2 and isinstance(step[1], Code) and is_short_command(step[1])
+    return step if is_whole else [block for block in step[:1] if isinstance(block, Paragraph)]

@@ -1,0 +1,103 @@
+"""The list with which a page on several incidents opens."""
+
+from __future__ import annotations
+
+from collections import Counter
+from typing import NamedTuple
+
+from markupsafe import Markup
+
+from pcmklog.report import facts, wording
+from pcmklog.report.document import overview
+from pcmklog.report.document.account import Account
+from pcmklog.report.document.model import Text, end_sentence, join_texts, make_paragraphs, plain
+from pcmklog.report.document.postmortem import describe_final_state
+from pcmklog.report.html.accounts import PageAccounts
+from pcmklog.report.html.answers import NOT_ESTABLISHED, Answer, make_answer
+from pcmklog.report.html.document import format_text
+from pcmklog.report.html.headline import OUTCOMES, Tag, find_outcome
+from pcmklog.report.html.time_scale import TimeScale
+
+
+class ListedIncident(NamedTuple):
+    """A row of the list.  `left` and `width` place the incident on the whole time, in percent."""
+
+    account: Account
+    when: str
+    details: Markup
+    left: float | None
+    width: float
+
+
+class Neighbours(NamedTuple):
+    """The place of an incident in order of time, counted from 1, and the incidents before and after it."""
+
+    place: int
+    earlier: Account | None
+    later: Account | None
+
+
+def find_neighbours(document: PageAccounts) -> dict[str, Neighbours]:
+    """Return the neighbours of each incident by its id."""
+    ordered = overview.sort_by_time([*document.accounts.values()])
+    padded = [None, *ordered, None]
+    return {one.incident["id"]: Neighbours(at + 1, padded[at], padded[at + 2]) for at, one in enumerate(ordered)}
+
+
+def list_incidents(document: PageAccounts, scale: TimeScale) -> list[ListedIncident]:
+    """Return the rows in order of time."""
+    return [_write_row(account, scale) for account in overview.sort_by_time([*document.accounts.values()])]
+
+
+def _write_row(account: Account, scale: TimeScale) -> ListedIncident:
+    began = account.row.get("began")
+    details = format_text(_describe(account))
+    if not began:
+        return ListedIncident(account, wording.UNKNOWN, details, None, 0)
+    left, right = (
+        min(max(scale.place(wording.parse_epoch_ms(at) or 0), 0), 100)
+        for at in (began, account.row.get("ended") or began)
+    )
+    if find_outcome(account) == "down":
+        right = 100
+    when = wording.format_short_time(account.writer.report, began)
+    return ListedIncident(account, when, details, round(left, 2), round(max(right - left, 0), 2))
+
+
+def _describe(account: Account) -> Text:
+    """Return the downtime, and a warning if the title has only the first failure."""
+    downtime = [] if account.has_noted_impact else account.writer.resolve(account.narrative["downtime"])
+    cluster = account.incident["cluster"]
+    return join_texts(
+        plain(f"Cluster {cluster}." if cluster else ""),
+        end_sentence([*plain("Down: "), *downtime]) if downtime else [],
+        plain("" if account.is_established else f"Root cause: {NOT_ESTABLISHED.lower()}."),
+    )
+
+
+def count_unresolved(document: PageAccounts) -> list[Tag]:
+    """Return a badge for each outcome that needs attention, with the number of such incidents."""
+    counts = Counter(map(find_outcome, document.accounts.values()))
+    tags = ((counts[outcome], tag) for outcome, tag in OUTCOMES.items() if tag.css_class in ("fault", "caution"))
+    return [tag._replace(label=f"{count} {tag.label.lower()}") for count, tag in tags if count]
+
+
+def format_title(document: PageAccounts) -> Markup:
+    """Return the headline of the list."""
+    return format_text(overview.name_incidents(document.writer))
+
+
+def list_answers(document: PageAccounts) -> list[Answer]:
+    """Return the totals, the final state, and the most urgent incident."""
+    writer, accounts = document.writer, [*document.accounts.values()]
+    totals, state = overview.summarize_incidents(writer, accounts), describe_final_state(writer, accounts)
+    return [
+        make_answer("Impact", "of-totals", [], make_paragraphs(totals)),
+        make_answer("Final state", "of-state", [], make_paragraphs(state)),
+        make_answer("Most urgent incident", "of-urgent", accounts[0].title, []),
+    ]
+
+
+def count_unlisted(document: PageAccounts) -> int:
+    """Return how many incidents have no account, because there are too many."""
+    return len(facts.get_rows(document.writer.report, "incidents")) - len(document.accounts)
