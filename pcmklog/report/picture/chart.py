@@ -203,7 +203,7 @@ class _Painter:
             outline = COLOURS["fault"] if label.is_fault else ""
             yield Box(left, y - 10, right - left, 20, ground, radius=10, outline=outline)
         elif label.has_backdrop:
-            yield Box(left - 2, y - 7, right - left + 4, 14, ground, radius=2)
+            yield Box(left - 3, y - 7, right - left + 6, 14, ground, radius=3)
         x = self._place(label.x) + label.offset
         yield _write(x, y, label.text, label.font, choose_label_colour(label), label.alignment)
 

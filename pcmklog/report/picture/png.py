@@ -48,7 +48,7 @@ def draw(drawn: Scene) -> bytes:
 
 def _paint(image: Image.Image, brush: ImageDraw.ImageDraw, shape: Shape, scale: int) -> None:
     if isinstance(shape, Box):
-        _box(image, brush, shape, scale)
+        _box(image, shape, scale)
         if shape.outline:
             _outline_box(brush, shape, scale)
     elif isinstance(shape, Circle):
@@ -65,7 +65,7 @@ def _paint(image: Image.Image, brush: ImageDraw.ImageDraw, shape: Shape, scale: 
         _text(brush, shape, scale)
 
 
-def _box(image: Image.Image, brush: ImageDraw.ImageDraw, box: Box, scale: int) -> None:
+def _box(image: Image.Image, box: Box, scale: int) -> None:
     left, top = round(box.x * scale), round(box.y * scale)
     right, bottom = max(round((box.x + box.width) * scale), left + 1), max(round((box.y + box.height) * scale), top + 1)
     fill = f"{box.fill}{round(255 * box.opacity):02x}"

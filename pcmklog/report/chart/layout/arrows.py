@@ -82,7 +82,7 @@ def _has_room(row: PlacedRow, route: Route) -> bool:
     edges += [(mark.x, mark.x) for mark in row.marks]
     is_free = all(end <= left + NEAR / 2 or begin >= right - NEAR / 2 for begin, end in edges)
     is_crossed = any(bar.kind == "running" and bar.left < right - NEAR and bar.right > left + NEAR for bar in row.bars)
-    return is_free and not is_crossed and right <= 100 and not row.callouts and not row.note  # noqa: PLR2004 - percent
+    return is_free and not is_crossed and right <= 100 and not row.callouts and not row.note
 
 
 def _insert_row(lanes: Sequence[PlacedLane], route: Route) -> PlacedRow:
@@ -130,10 +130,8 @@ def _make_tip(route: Route, y: float, sign: int) -> Tip:
 
 def _reach(lanes: Sequence[PlacedLane], row: PlacedRow, sign: int) -> float:
     """Return the top of a row for a negative sign and its bottom for a positive one, with the padding of its lane."""
-    if sign < 0:
-        is_outer = row.is_head
-    else:
-        is_outer = any(row is last for lane in lanes for last in lane.rows[-1].walk())
+    is_last = any(row is last for lane in lanes for last in lane.rows[-1].walk())
+    is_outer = row.is_head if sign < 0 else is_last
     return sign * (row.height / 2 + LANE_PADDING * is_outer)
 
 

@@ -18,7 +18,8 @@ STEPS = (
     *(count * HOUR for count in (1, 2, 3, 6, 12)),
     *(count * DAY for count in (1, 2, 7, 14, 28, 91, 364)),
 )
-TICK_DISTANCE = 76  # pixels
+TICK_DISTANCE = 70  # pixels
+MAX_FINE_LENGTH = 3 * SECOND  # of an axis with tenths of a second
 LABEL_GAP = 10
 OVERHANG = 12  # pixels by which a label may extend beyond the end of the axis
 MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
@@ -59,7 +60,7 @@ def list_axis_labels(scale: ChartScale, width: float) -> list[AxisLabel]:
         is_roomy = len(scale.folds) * TICK_DISTANCE * 4 <= width
         if not (is_roomy and add(AxisLabel(middle, describe_fold(fold)))):
             add(AxisLabel(middle, length))
-    step = next((step for step in STEPS if step * scale.percent_per_ms * width / 100 >= TICK_DISTANCE), STEPS[-1])
+    step = _choose_step(scale, width)
     has_dates = _localize(scale.began).date() != _localize(scale.ended).date()
     day = None
     for stretch in scale.stretches:
@@ -72,6 +73,13 @@ def list_axis_labels(scale: ChartScale, width: float) -> list[AxisLabel]:
             if len(labels) > count:  # otherwise the stretch is too short for this step
                 break
     return sorted(labels, key=lambda label: label.x)
+
+
+def _choose_step(scale: ChartScale, width: float) -> int:
+    """Return the time between two ticks.  The axis is never more precise than the logs."""
+    shortest = TICK_DISTANCE * 100 / width / scale.percent_per_ms
+    is_fine = scale.has_fractions and scale.ended - scale.began < MAX_FINE_LENGTH
+    return next((step for step in STEPS if step >= shortest and (is_fine or step >= SECOND)), STEPS[-1])
 
 
 def _localize(at: int) -> datetime:

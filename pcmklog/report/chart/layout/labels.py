@@ -127,7 +127,8 @@ class _Labeller:
         self._bars = [locate_bar(bar, width) for bar in row.bars]
         self._boxes = [extent for bar, extent in zip(row.bars, self._bars, strict=True) if bar.kind not in BACKGROUNDS]
         self._folds = [span(fold.left, fold.right, width) for fold in scale.folds]
-        self._taken = [surround(mark.x, MARK_RADIUS - 2, width) for mark in marks]
+        self._marks = [mark.x for mark in marks]
+        self._taken = [surround(x, MARK_RADIUS - 2, width) for x in self._marks]
         self._taken += [surround(stroke.x, STROKE_RADIUS, width) for stroke in row.strokes]
         self.labels: list[Label] = []
 
@@ -137,7 +138,7 @@ class _Labeller:
             left, right = label.locate(self._width)
             pairs = zip(self._row.bars, self._bars, strict=True)
             behind = [bar.kind for bar, extent in pairs if extent.left < right and extent.right > left]
-            self.labels.append(label._replace(has_backdrop=bool(behind) and behind[-1] in ("running", "silent")))
+            self.labels.append(label._replace(has_backdrop=bool(behind) and behind[-1] in _list_unsuitable(label)))
             self._taken.append(Extent(left, right, label.x, label.x))
 
     def reserve_arrows(self) -> None:
@@ -180,29 +181,48 @@ class _Labeller:
                 yield from self._propose_inside(bar, text, gaps)
                 if is_solid or bar.kind == "event":
                     yield from self._propose_beside(_make_side_label(bar, text), extent, self._boxes)
-        for text in bar.labels if bar.is_fault else ():
-            yield from self._propose_beside(_make_side_label(bar, text), extent, self._boxes)
+        if bar.is_fault:
+            yield from self._propose_last_resorts(bar, extent)
+
+    def _propose_last_resorts(self, bar: PlacedBar, extent: Extent) -> Iterator[Label]:
+        """Yield further positions for the label of a fault, which matters more than any other."""
+        boxes = [own for other, own in zip(self._row.bars, self._bars, strict=True) if other.kind != "running"]
+        for label in (_make_side_label(bar, text) for text in bar.labels):
+            yield from self._propose_beside(label, extent, boxes)
+            if bar.kind in ("fault", "event"):
+                yield from self._propose_beside(label, extent, [], skipped=self._boxes)
 
     def _propose_inside(self, bar: PlacedBar, text: Text, gaps: Iterable[Extent]) -> Iterator[Label]:
         is_solid = bar.kind == "fault"
         label = Label(text, 0, 0, "start", FAULT_LABEL if is_solid else LABEL, bar.kind, bar.is_fault, bar.colour)
         needed = measure_text(text, label.font) + PADDING + END_PADDING
-        alignment: Alignment = "middle" if is_solid and self._row.kind == "service" else "start"
-        yield from (self._align(label, gap, alignment) for gap in gaps if gap.width >= needed)
+        for gap in (gap for gap in gaps if gap.width >= needed):
+            is_outage = is_solid and self._row.kind == "service"
+            # Directly after the mark of another event, the label would seem to explain that mark.
+            follows_mark = gap.left_x in self._marks and (gap.left_x - bar.left) * self._width / 100 > MAX_DISTANCE / 2
+            yield self._align(label, gap, "middle" if is_outage or follows_mark else "start")
 
-    def _propose_beside(self, label: Label, extent: Extent, boxes: Sequence[Extent]) -> Iterator[Label]:
-        """Yield positions after and before a range.  A mark may lie between the two, but another box may not."""
+    def _propose_beside(
+        self, label: Label, extent: Extent, boxes: Sequence[Extent], skipped: Sequence[Extent] = ()
+    ) -> Iterator[Label]:
+        """Yield positions after and before a range.  Marks and `skipped` may lie in between, but `boxes` may not."""
+        taken = [*self._taken, *skipped]
         needed = measure_text(label.text, label.font) + PADDING + END_PADDING
         after = next(list_gaps(Extent(extent.right, self._width, extent.right_x, 100), boxes), None)
         if after and after.left <= extent.right + 1:
-            for gap in list_gaps(after, self._taken):
+            for gap in list_gaps(after, taken):
                 if gap.width >= needed and gap.left - extent.right <= MAX_DISTANCE:
                     yield self._align(label, gap, "start")
         before = [*list_gaps(Extent(0, extent.left, 0, extent.left_x), boxes)]
         if before and before[-1].right >= extent.left - 1:
-            for gap in reversed([*list_gaps(before[-1], self._taken)]):
+            for gap in reversed([*list_gaps(before[-1], taken)]):
                 if gap.width >= needed and extent.left - gap.right <= MAX_DISTANCE:
                     yield self._align(label, gap, "end")
+
+
+def _list_unsuitable(label: Label) -> Sequence[str]:
+    """Return the kinds of bars on which a label would be hard to read, or would seem to be their own."""
+    return BACKGROUNDS if label.style == "beside" else ("running", "silent")
 
 
 def _get_width(extent: Extent) -> float:

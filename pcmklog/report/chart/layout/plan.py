@@ -173,20 +173,26 @@ def _choose_mark_row(lanes: Sequence[PlacedLane], mark: Mark, event: EventLine) 
     own = [lane for lane in lanes if lane.kind == "node" and lane.node == event["node"]]
     services = [lane for lane in lanes if lane.kind == "service"]
     is_outage_edge = event["is_milestone"] and not mark.is_fault
+    row = _find_matching_row(services, mark) if is_outage_edge else None
+    row = row or _find_matching_row(own, mark)
+    if row is None and not own:
+        row = _find_matching_row([lane for lane in lanes if lane.kind != "comparison"], mark, needs_line=True)
+    others = [lane for lane in lanes if lane.kind == "others" and event["node"]]
+    return row or (own or others or services or lanes)[0].rows[0]
+
+
+def _find_matching_row(lanes: Iterable[PlacedLane], mark: Mark, *, needs_line: bool = False) -> PlacedRow | None:
+    """Return the row of the bar that has the log line of a mark, or else begins or ends at its time."""
     candidates = []
-    for lane in (lane for lane in lanes if lane.kind != "comparison"):
-        is_preferred = lane.kind == "service" and is_outage_edge
-        is_own = any(lane is other for other in own)
-        for row, bar in ((row, bar) for row in lane.rows for bar in row.bars):
+    for row in (row for lane in lanes for row in lane.rows):
+        for bar in row.bars:
             distance = min(abs(bar.began - mark.at), abs(bar.ended - mark.at))
             has_line = bool(mark.place) and bar.place == mark.place
-            if (has_line and (is_own or not own)) or (distance < SAME_MOMENT_MS and (is_own or is_preferred)):
+            if has_line or (distance < SAME_MOMENT_MS and not needs_line):
                 is_alike = (bar.is_fault or row.is_fault) == mark.is_fault
-                candidates.append(((not is_preferred, not has_line, distance // 100, not is_alike), row))
-    if candidates:
-        return min(candidates, key=lambda candidate: candidate[0])[1]
-    others = [lane for lane in lanes if lane.kind == "others" and event["node"]]
-    return (own or others or services or lanes)[0].rows[0]
+                rank = (not has_line, distance // 100, not is_alike, -DRAWING_ORDER.index(bar.kind))
+                candidates.append((rank, row))
+    return min(candidates, key=lambda candidate: candidate[0])[1] if candidates else None
 
 
 def _list_legend(lanes: Iterable[PlacedLane]) -> list[LegendEntry]:

@@ -40,6 +40,7 @@ class ChartScale:
     def __init__(self, period: Period, moments: Iterable[int], active: Sequence[Period] = ()) -> None:
         self.began, self.ended = period[0], max(period[1], period[0] + MIN_LENGTH_MS)
         times = sorted({self.began, self.ended, *(at for at in moments if self.began < at < self.ended)})
+        self.has_fractions = any(at % 1000 for at in times[1:-1])  # of a second
         folds = _choose_folds(times, active)
         edges = [self.began, *(edge for fold in folds for edge in (fold.began, fold.ended)), self.ended]
         self.stretches: list[Period] = [*zip(edges[::2], edges[1::2], strict=True)]
@@ -64,7 +65,7 @@ class ChartScale:
 def _choose_folds(times: Sequence[int], active: Sequence[Period]) -> list[Fold]:
     """Return the longest periods between two times, as many as are long compared with what then remains."""
     gaps = sorted((gap for gap in pairwise(times) if gap[1] - gap[0] > MIN_IDLE_MS), key=lambda gap: gap[0] - gap[1])
-    if len(times) <= 2:  # noqa: PLR2004 - only the two ends
+    if len(times) <= 2:
         return []
     folds: list[Fold] = []
     rest = times[-1] - times[0]

@@ -10,7 +10,7 @@ from pcmklog.report.document.model import spell_plainly
 
 
 def get_shown_period(bar: PlacedBar, scale: ChartScale) -> Period | None:
-    """Return the times for a bar's tooltip.  An end at or beyond the chart's edge may be no event, so it is left out."""
+    """Return the times for a bar's tooltip.  An end at or beyond the chart's edge may be no event, and is omitted."""
     known = [at for at in (bar.began, bar.ended) if scale.began < at < scale.ended or bar.began == bar.ended]
     return (known[0], known[-1]) if known else None
 
