@@ -5,6 +5,7 @@ blocks.py     its Markdown as lines and code, without comments
 labels.py     which lines are labels and headings
 phrases.py    what is a command, an open cause or a denial, by its words
 times.py      the time and zone of an entry for the timeline
+entry_keys.py the entry of a timeline that is hidden or reworded
 citations.py  whether a cited line has its quotation
 conclude.py   all of that as the report's key `case_notes`
 draft.py      notes to fill in, and the instructions for a language model

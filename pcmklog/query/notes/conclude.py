@@ -9,7 +9,8 @@ from dataclasses import replace
 from pcmklog.model import PcmklogError
 from pcmklog.query.examined import Examined
 from pcmklog.query.notes.citations import CitationChecker, Quotation
-from pcmklog.query.notes.labels import HEADER, MODEL_AUTHOR
+from pcmklog.query.notes.entry_keys import resolve_entry
+from pcmklog.query.notes.labels import HEADER, MODEL_AUTHOR, TIMELINE_EDITS
 from pcmklog.query.notes.parse import UNKNOWN, Field, Section
 from pcmklog.query.notes.phrases import is_agreement, is_denial, is_open
 from pcmklog.query.notes.times import read_event
@@ -19,6 +20,7 @@ from pcmklog.report.code_blocks import join_texts
 from pcmklog.report.facts import Report
 from pcmklog.report.postmortem.anchors import has_title, is_reference, resolve_heading
 from pcmklog.report.postmortem.note_types import CaseNotes, CheckedCitation, Conclusion, NotedEvent, NoteWarning
+from pcmklog.report.postmortem.timeline_edits import list_event_keys, list_own_events, list_pinned_events
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.wording import parse_epoch_ms
 from pcmklog.rules.advice.final_state import read_final_state
@@ -121,11 +123,39 @@ class _Writer:
             "actions": list_texts("actions"),
             "remarks": [*list_texts("remarks"), *(field.text for field in unread)],
         }
+        self._add_timeline_edits(conclusion, section)
         return conclusion | {"impact": impact} if (impact := join_texts(*list_texts("impact"))) else conclusion
+
+    def _add_timeline_edits(self, conclusion: Conclusion, section: Section) -> None:
+        fields = [field for label in TIMELINE_EDITS for field in section.select(label)]
+        nodes = self._index_entries(conclusion) if fields else {}
+        for field in fields:
+            try:
+                key, text = resolve_entry(field.text, nodes)
+            except PcmklogError as error:
+                self.warn(field.line, f"{error} The line is ignored.")
+                continue
+            if field.label == "hidden_entries":
+                conclusion.setdefault("hidden_entries", []).append(key)
+            elif text:
+                conclusion.setdefault("reworded_entries", []).append({"entry": key, "text": text})
+            else:
+                self.warn(field.line, f"The new text is missing after {key}. The line is ignored.")
+
+    def _index_entries(self, conclusion: Conclusion) -> dict[str, str | None]:
+        """Return the keys of the entries that notes can change, each with the node of its line."""
+        nodes = {}
+        for incident in self._report["postmortem"]["incidents"]:
+            if incident["id"] == conclusion["incident"]:
+                for events in (list_own_events(incident), list_pinned_events(conclusion["evidence"])):
+                    for key, event in zip(list_event_keys(events), events, strict=True):
+                        nodes[key] = event["line"]["node"] if event["line"] else None
+        return nodes
 
     def write_for_model(self, name: str | None, section: Section) -> Conclusion:
         """Return a conclusion with the safeguards for data; without a verified quotation it overrules nothing."""
-        fields = [replace(one, label="remarks") if one.label in (UNKNOWN, "impact") else one for one in section.fields]
+        reserved = (UNKNOWN, "impact", *TIMELINE_EDITS)
+        fields = [replace(one, label="remarks") if one.label in reserved else one for one in section.fields]
         conclusion = self.write(name, replace(section, fields=fields))  # without a warning for each line of chatter
         quotations = (Quotation(cited["quote"]) for cited in conclusion["evidence"] if cited["verified"])
         if not any(len(part) >= MIN_QUOTATION for quotation in quotations for part in quotation.parts):

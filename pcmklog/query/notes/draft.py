@@ -19,6 +19,7 @@ HELP = (
     "Author and Case (the number of the support case) appear in the Environment section of the post-mortem.",
     'Evidence: a1/messages:88213 "released bond slave ens1"',
     "Timeline: 14:20 the customer called",
+    'To change a timeline entry, cite its source: "Hide entry: FILE:LINE" or "Reword entry: FILE:LINE new text".',
     "Rejected: why the cause that pcmklog reports is wrong. The customer's post-mortem does not show this field.",
     'Summary, Impact and Cause replace the text from pcmklog. Begin an unconfirmed cause with "Not established".',
     "Now restores the service, Fix removes the cause, and Prevent avoids a recurrence. Action is what was done.",

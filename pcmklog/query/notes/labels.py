@@ -11,10 +11,12 @@ LABELS = {
     "now": "now", "fix": "fix", "action": "actions", "actions": "actions", "prevent": "prevention",
     "prevention": "prevention", "timeline": "timeline", "reject": "rejected", "rejected": "rejected",
     "remark": "remarks", "remarks": "remarks", "note": "remarks", "impact": "impact",
+    "hide entry": "hidden_entries", "reword entry": "reworded_entries",
 }  # fmt: skip
 HEADER = ("author", "case")  # the fields that are about the notes, and not part of a conclusion
 CASE_LABELS = ("case", "case number")  # these are labels only in the header, and ordinary words elsewhere
-ONE_LINE, STEPS = ("author", "evidence", "timeline"), ("now", "fix", "prevention", "actions")
+TIMELINE_EDITS = ("hidden_entries", "reworded_entries")
+ONE_LINE, STEPS = ("author", "evidence", "timeline", *TIMELINE_EDITS), ("now", "fix", "prevention", "actions")
 BULLET = re.compile(r"(?:[-*+•·◦▪\uf0b7\uf0a7]|\d{1,3}[.)]|[o§](?=\t))\s+")
 LABEL = re.compile(
     r"(?P<bold>[*_]{0,3})(?P<name>[A-Za-z]{2,20}(?: [A-Za-z]{2,20})?)(?P<closed>[*_]{0,3}) ?[:\uff1a](?!//)"

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from pcmklog.bundle.encodings import MARKS
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
-from pcmklog.query.notes.labels import BULLET, CASE_LABELS, HEADER, ONE_LINE, split_label
+from pcmklog.query.notes.labels import BULLET, CASE_LABELS, HEADER, ONE_LINE, STEPS, split_label
 from pcmklog.report.code_blocks import fence_code
 from pcmklog.report.postmortem.anchors import is_reference
 from pcmklog.words import COMMAND, WESTERN
@@ -106,7 +106,8 @@ class _Parser:
                 self._add_heading(block)
             case "label":
                 self._label = block
-                self._open(block.label, block.line, block.text)
+                bullet = BULLET.match(block.text) if block.label in STEPS else None  # the report numbers the steps
+                self._open(block.label, block.line, block.text[bullet.end() :] if bullet else block.text)
             case "code":
                 self._add_code(block.line, block.text)
             case _ if self._is_case_number(block.text):

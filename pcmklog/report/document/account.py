@@ -2,19 +2,29 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from functools import cached_property
+from typing import NamedTuple
 
 from pcmklog.report import facts, wording
 from pcmklog.report.document.model import Block, Text, drop_full_stop, join_texts, make_paragraphs, plain
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Row
 from pcmklog.report.narrative.types import EventLine, Narrative, Prose
+from pcmklog.report.postmortem.timeline_edits import QUOTATION_OPENING, list_event_keys
 from pcmklog.report.postmortem.types import NOTES, Entry, Incident, TimelineEntry, is_concluded, select_entries
 
 NOTED_KINDS = ("noted", "cited")
 SMALL_OUTAGE_S = 60.0
 MAX_SMALL_OUTAGES = 3  # more incidents with an outage need a table
+
+
+class KeyedEvent(NamedTuple):
+    """An event with the key by which notes refer to it.  An entry that the author has written needs none."""
+
+    key: str
+    event: EventLine
 
 
 class Account:
@@ -108,15 +118,38 @@ class Account:
         return [] if self.is_overruled else [*map(self.writer.resolve, sentences)]
 
     def list_events(self) -> list[EventLine]:
-        """Return the timeline with an author's entries, and without a cause that the author has rejected."""
-        rows = self.narrative["timeline"]
+        """Return the timeline with an author's changes, and without a cause that the author has rejected."""
+        return [apply_wording(one.event) for one in self.list_keyed_events() if not one.event.get("is_hidden")]
+
+    def list_keyed_events(self) -> list[KeyedEvent]:
+        """Return the same with the hidden entries and with our wording, for a reader who wants to edit it."""
+        events = self.narrative["timeline"]
+        rows = [*map(KeyedEvent, list_event_keys(events), events)]
         if self.is_overruled:
             kept = {row["source"] for row in self.incident["timeline"] if row["kind"] in ("cause", "repair")}
-            rows = [row for row in rows if not row["is_cause"] or facts.format_location(row["line"] or {}) in kept]
-        cited = {facts.format_location(row["line"]) for row in rows if row["line"]}
-        noted = (row for row in self.incident["timeline"] if row["kind"] in NOTED_KINDS and row["at"])
-        added = [_read_row(row) for row in noted if row["source"] not in cited]
-        return sorted((*rows, *added), key=lambda row: row["at"])
+            rows = [row for row in rows if not row.event["is_cause"] or _locate(row.event) in kept]
+        cited = {_locate(row.event) for row in rows} - {""}
+        added = (KeyedEvent(_locate(event), event) for event in self._list_noted_events())
+        return sorted((*rows, *(row for row in added if row.key not in cited)), key=lambda row: row.event["at"])
+
+    def _list_noted_events(self) -> list[EventLine]:
+        if "noted_events" in self.incident:
+            return self.incident["noted_events"]
+        stored = (row for row in self.incident["timeline"] if row["kind"] in NOTED_KINDS and row["at"])
+        return [_read_row(row) | {"is_noted": True} for row in stored]  # by an earlier version
+
+
+def apply_wording(event: EventLine) -> EventLine:
+    """Return an event in the author's words, if it has any.  They are split only now, after they were masked."""
+    if "noted_text" not in event:
+        return event
+    parts = enumerate(re.split(r"`([^`]+)`", wording.flatten_text(event["noted_text"])))
+    text: Prose = [{"kind": "command" if place % 2 else "unmarked", "text": part} for place, part in parts if part]
+    return event | {"text": text}
+
+
+def _locate(event: EventLine) -> str:
+    return facts.format_location(event["line"]) if event["line"] else ""
 
 
 def _is_citation(entry: Entry) -> bool:
@@ -127,7 +160,7 @@ def _read_row(row: TimelineEntry) -> EventLine:
     file, _, number = (row["source"] or "").rpartition(":")
     text: Prose = [{"kind": "unmarked", "text": row.get("for_customer", row["text"])}]
     if row["kind"] == "cited":
-        text = ["The log contains ", {"kind": "quote", "text": row["text"]}, "."]
+        text = [QUOTATION_OPENING, {"kind": "quote", "text": row["text"]}, "."]
     return {
         "at": row["at"] or "",
         "node": row["node"],

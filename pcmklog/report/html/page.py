@@ -63,6 +63,7 @@ STYLES = (
     "postmortem.css",
     "span.css",
     "notes.css",
+    "events.css",
     "durations.css",
     "pane.css",
     "story.css",

@@ -47,6 +47,8 @@ class EventLine(TypedDict):
     is_estimate: bool
     is_fault: NotRequired[bool]  # an error or a critical finding
     is_noted: NotRequired[bool]  # an author has added it
+    is_hidden: NotRequired[bool]  # an author has taken it out of the timeline
+    noted_text: NotRequired[str]  # an author's words, which replace `text`; backticks mark code
 
 
 class ChangeList(TypedDict):

@@ -24,6 +24,13 @@ class NotedEvent(TypedDict):
     text: str
 
 
+class RewordedEntry(TypedDict):
+    """An author's text for the entry of the timeline that has this key."""
+
+    entry: str
+    text: str
+
+
 class Conclusion(TypedDict):
     """What notes say about one incident, or about none."""
 
@@ -41,6 +48,8 @@ class Conclusion(TypedDict):
     actions: list[str]
     remarks: list[str]
     impact: NotRequired[str]
+    hidden_entries: NotRequired[list[str]]  # the keys of entries of the timeline
+    reworded_entries: NotRequired[list[RewordedEntry]]
     precautions: NotRequired[list[str]]  # pcmklog's steps before those of a language model
     closing_steps: NotRequired[list[str]]  # and after them
 

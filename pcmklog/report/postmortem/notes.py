@@ -14,6 +14,7 @@ from pcmklog.report.postmortem.note_types import CaseNotes, CheckedCitation, Con
 from pcmklog.report.postmortem.plan_parts import list_plan_steps
 from pcmklog.report.postmortem.scope import describe_open_errors
 from pcmklog.report.postmortem.timeline import list_marked
+from pcmklog.report.postmortem.timeline_edits import edit_timeline
 from pcmklog.report.postmortem.types import (
     NOTES,
     Entry,
@@ -30,7 +31,7 @@ from pcmklog.words import full_stop, list_first
 MAX_WHOLE_MESSAGE = 200  # characters; of a longer one, only the quotation of the notes is shown
 STEPS: dict[Literal["now", "fix", "prevention"], str] = {"now": "first steps", "fix": "fix", "prevention": "prevention"}
 NOT_FOUND_BY_RULES = "The rules did not find the fault that the notes describe"
-REPLACED = ("title", "grade", "cause", "not_established", "suspects", "timeline", "waterfall", *STEPS)
+REPLACED = ("title", "grade", "cause", "not_established", "suspects", "timeline", "waterfall", "chart", *STEPS)
 
 
 def lead_with_notes(report: Report, notes: CaseNotes) -> None:
@@ -96,6 +97,14 @@ def _withdraw_from_repeats(postmortem: Postmortem, notes: CaseNotes, events: Map
                 {"cause": [], "grounds": [], "suspects": [], "actions": [], "now": [], "fix": [], "prevention": []}
             )
             one["plan"] = []
+            _withdraw_from_chart(one)
+
+
+def _withdraw_from_chart(incident: Incident) -> None:
+    """Remove the parts of a chart that argue for our cause: the arrows, and the good run for comparison."""
+    if chart := incident.get("chart"):
+        lanes = [lane for lane in chart["lanes"] if lane["kind"] != "comparison"]
+        incident["chart"] = chart | {"lanes": lanes, "arrows": []}
 
 
 def _recount_open_errors(report: Report, notes: CaseNotes) -> None:
@@ -155,9 +164,11 @@ def _conclude(incident: Incident, conclusion: Conclusion, source: str, event: st
     parts: dict[str, object] = {"headline": title, "cause": is_overruled, "cited lines": cited and not is_overruled}
     parts |= {"impact": impact} | {noun: conclusion[key] for key, noun in STEPS.items()}
     parts |= {"actions": conclusion["actions"], "remarks": remarks, "noted times": conclusion["timeline"]}
+    parts["changes to the timeline"] = "hidden_entries" in conclusion or "reworded_entries" in conclusion
     named = list_first([noun for noun, value in parts.items() if value], len(parts))
     incident["attribution"] = f"From {source}: {named}. {_describe_check(conclusion['evidence'])}"
     _merge_timeline(incident, conclusion)
+    edit_timeline(incident, conclusion)
 
 
 def _replace_cause(incident: Incident, conclusion: Conclusion, cited: Sequence[Entry]) -> None:
@@ -175,6 +186,7 @@ def _replace_cause(incident: Incident, conclusion: Conclusion, cited: Sequence[E
     incident["cause"] = [entry | {"grade": grade} for entry in entries]
     incident["grade"], incident["not_established"] = grade, "" if conclusion["is_established"] else entries[0]["text"]
     incident["suspects"] = []
+    _withdraw_from_chart(incident)
 
 
 def _write_citation(citation: CheckedCitation) -> Entry:

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any, Literal, NotRequired, TypedDict
 
 from pcmklog.report.chart.types import Chart
-from pcmklog.report.narrative.types import ClusterNarrative, Narrative, Prose
+from pcmklog.report.narrative.types import ClusterNarrative, EventLine, Narrative, Prose
 from pcmklog.report.postmortem.plan_parts import PlanStep
 
 Part = Literal[
@@ -332,6 +332,7 @@ class Incident(Steps):
     # Only with notes on the incident:
     attribution: NotRequired[str]  # which parts are the author's, and what was checked
     automatic: NotRequired[dict[str, Any]]  # the keys that notes replace, with the values of the rules
+    noted_events: NotRequired[list[EventLine]]  # the author's entries for the timeline of the narrative
     done: NotRequired[list[Entry]]
     remarks: NotRequired[list[Entry]]
 

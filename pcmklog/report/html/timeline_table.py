@@ -1,0 +1,84 @@
+"""The timeline of an incident as HTML.  Its numbers are those of the marks in the chart.
+
+The table also has the entries that notes hide, and our words for those that notes reword, so that assets/events.js
+can restore them.
+"""
+
+from __future__ import annotations
+
+from markupsafe import Markup
+
+from pcmklog.report import facts
+from pcmklog.report.chart.marks import is_fault_event, number_events
+from pcmklog.report.document.account import Account, KeyedEvent, apply_wording
+from pcmklog.report.document.model import TableRow, end_sentence, spell_plainly
+from pcmklog.report.document.sections import write_event_table
+from pcmklog.report.html.chart import get_node_colours
+from pcmklog.report.html.document import format_text
+from pcmklog.report.html.prose import format_line_link
+from pcmklog.report.narrative.types import EventLine
+from pcmklog.report.wording import escape_controls
+
+TABLE = Markup(
+    '<div class="event-list"><table class="events"><thead><tr><th scope="col" class="event-mark">Mark</th>{}</tr>'
+    "</thead><tbody>\n{}</tbody></table></div>\n"
+)
+ROW = Markup(
+    '<tr {attributes}><td class="event-mark">{mark}</td><td class="event-time">{time}</td>'
+    '<td class="event-node">{node}</td><td class="event-text">{text}</td><td class="event-source">{source}</td></tr>\n'
+)
+FLAGS = ("is_cause", "is_fault", "is_milestone", "is_noted", "is_hidden")
+
+
+def render_timeline(account: Account) -> Markup:
+    """Return the events of an incident in order of time."""
+    events, date = account.list_events(), account.incident["date"]
+    table = write_event_table(account.writer, events, date)
+    shown = zip(table.rows, number_events(events), strict=True)
+    rows = []
+    for keyed in account.list_keyed_events():
+        if keyed.event.get("is_hidden"):
+            row, number = write_event_table(account.writer, [apply_wording(keyed.event)], date).rows[0], None
+        else:
+            row, number = next(shown)
+        rows.append(_format_row(account, keyed, row, number))
+    heads = (Markup('<th scope="col">{}</th>').format(head) for head in table.heads)
+    return TABLE.format(Markup("").join(heads), Markup("").join(rows))
+
+
+def _format_row(account: Account, keyed: KeyedEvent, row: TableRow, number: int | None) -> Markup:
+    event = keyed.event
+    when, node, text, source = row.cells
+    words = Markup('<span class="event-words">{}</span>').format(format_text(text))
+    if keyed.key and "noted_text" in event:
+        original = format_text(end_sentence(account.writer.resolve(event["text"])))
+        words += Markup('<span class="event-original" hidden>{}</span>').format(original)
+    colour = get_node_colours(account.writer).get(event["node"] or "", 0)
+    return ROW.format(
+        attributes=_format_attributes(keyed),
+        mark=_format_mark(event, number) if number else "",
+        time=_format_time(event, spell_plainly(when)),
+        node=Markup('<code class="node n{}">{}</code>').format(colour, escape_controls(spell_plainly(node))) if node else "",
+        text=words,
+        source=format_text(source),
+    )
+
+
+def _format_attributes(keyed: KeyedEvent) -> Markup:
+    event = keyed.event
+    values = {
+        "class": " ".join(flag.replace("_", "-") for flag in FLAGS if event.get(flag)),
+        "data-key": keyed.key,
+        "data-noted": event.get("noted_text"),
+    }
+    return Markup(" ").join(Markup('{}="{}"').format(name, escape_controls(value)) for name, value in values.items() if value)
+
+
+def _format_mark(event: EventLine, number: int) -> Markup:
+    link = format_line_link(facts.format_location(event["line"]) if event["line"] else None, event["at"])
+    return Markup('<a class="mark{}"{}>{}</a>').format(" fault" * is_fault_event(event), link, number)
+
+
+def _format_time(event: EventLine, when: str) -> Markup:
+    hedge, space, time = when.partition(" ") if event["is_estimate"] else ("", "", when)
+    return Markup('{}{}<time datetime="{}">{}</time>').format(hedge, space, event["at"], time)

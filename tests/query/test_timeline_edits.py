@@ -1,0 +1,115 @@
+"""Notes add, hide and reword the entries of a timeline, and an author's cause withdraws ours from the chart."""
+
+import pytest
+
+from pcmklog import analyze, pipeline
+from pcmklog.model import PcmklogError
+from pcmklog.query.notes.entry_keys import resolve_entry
+from pcmklog.query.notes.parse import parse_notes
+from pcmklog.report import render
+from pcmklog.report.document.account import list_accounts
+from pcmklog.report.document.model import spell_plainly
+from pcmklog.report.document.writer import Writer
+from pcmklog.report.postmortem.timeline_edits import list_event_keys
+from tests.support.page import LATE_DATABASE
+from tests.support.paths import SAMPLES
+
+KEYS = ["a/log/syslog:7", "a/log/syslog:7#2", "b/log/syslog:7", "b/my log:9", "2026-01-02T03:04:05Z"]
+NODES = dict(zip(KEYS, ("a", "a", "b", "b", None), strict=True))
+
+
+@pytest.fixture(scope="module")
+def done():
+    return pipeline.explain(analyze.examine([SAMPLES / LATE_DATABASE]))
+
+
+@pytest.fixture(scope="module")
+def ours(done):
+    return list_rows(conclude(done, "Remark: none"))
+
+
+def conclude(done, notes):
+    return analyze.build_report(done._replace(notes=parse_notes(notes)))
+
+
+def list_rows(report):
+    (account,) = list_accounts(Writer(report, "customer"))
+    events = account.list_events()
+    texts = (spell_plainly(account.writer.resolve(event["text"])) for event in events)
+    return [*zip(list_event_keys(events), texts, strict=True)]
+
+
+def test_entries_that_share_a_citation_or_a_second_are_counted():
+    line = {"node": "a", "file": "a/syslog", "line": 7}
+    events = [{"at": "2026-01-02T03:04:05.678Z", "line": own} for own in (line, None, line, None)]
+    assert list_event_keys(events) == ["a/syslog:7", "2026-01-02T03:04:05Z", "a/syslog:7#2", "2026-01-02T03:04:05Z#2"]
+
+
+@pytest.mark.parametrize(
+    ("value", "expected"),
+    [
+        ("a/log/syslog:7", (KEYS[0], "")),
+        ("`a/log/syslog:7#1`: At 10:20 it failed.", (KEYS[0], "At 10:20 it failed.")),
+        ("syslog:7#2 x", (KEYS[1], "x")),
+        ("b\\log\\syslog:7", (KEYS[2], "")),
+        ("b/syslog:7", (KEYS[2], "")),
+        ("my log:9 x", (KEYS[3], "x")),
+        ("2026-01-02T03:04:05Z x", (KEYS[4], "x")),
+    ],
+)
+def test_a_key_is_a_citation_or_a_time(value, expected):
+    assert resolve_entry(value, NODES) == expected
+
+
+@pytest.mark.parametrize("value", ["syslog:7", "a/log/syslog:70", "og/syslog:7#2", "the reboot"])
+def test_a_key_has_to_match_exactly_one_entry(value):
+    with pytest.raises(PcmklogError):
+        resolve_entry(value, NODES)
+
+
+def test_notes_hide_reword_and_add_entries(done, ours):
+    (first, _), (second, _), *rest = ours
+    notes = f"Hide entry: {first}\nReword entry: {second} It was <b>`late`.\nTimeline: 12:00 the customer called"
+    report = conclude(done, notes)
+    assert report["case_notes"]["warnings"] == []
+    assert list_rows(report) == [(second, "It was <b>late."), *rest, ("2026-12-26T12:00:00Z", "the customer called")]
+    assert "`late`" in render(report, "postmortem")
+
+
+def test_a_key_that_matches_nothing_gets_a_warning(done, ours):
+    report = conclude(done, f"Hide entry: syslog:999999\nReword entry: {ours[0][0]}\nHide entry: the reboot")
+    assert [warning["line"] for warning in report["case_notes"]["warnings"]] == [1, 2, 3]
+    assert list_rows(report) == ours
+
+
+def test_every_cited_line_is_in_the_timeline_and_can_be_hidden(done, ours):
+    detailed = conclude(done, "Remark: none")["postmortem"]["incidents"][0]["timeline"]
+    places = {row["source"] for row in detailed if row["source"]} - dict(ours).keys()
+    hidden, *shown = sorted(places)
+    report = conclude(done, "".join(f"Evidence: {place}\n" for place in places) + f"Hide entry: {hidden}")
+    assert dict(list_rows(report)).keys() - dict(ours).keys() == set(shown) != set()
+
+
+def test_a_language_model_cannot_change_our_entries(done, ours):
+    cited = f'Evidence: {ours[0][0]} "reboot"'
+    report = conclude(done, f"Author: a language model\nCause: A reboot.\n{cited}\nHide entry: {ours[0][0]}")
+    assert report["case_notes"]["conclusions"][0]["is_established"]
+    assert ours[0] in list_rows(report)
+
+
+def test_a_password_in_a_new_wording_is_masked(done, ours):
+    report = conclude(done, f"Reword entry: {ours[0][0]} Somebody ran `mysql --password=Winter25xyzzy`.")
+    assert all("Winter25xyzzy" not in render(report, form) for form in ("json", "postmortem", "html"))
+
+
+@pytest.mark.parametrize("field", ["Cause: The disk was slow.", "Rejected: The order was right."])
+def test_an_authors_cause_removes_our_arrows_and_comparison(done, field):
+    (incident,) = conclude(done, field)["postmortem"]["incidents"]
+    before, after = incident["automatic"]["chart"], incident["chart"]
+    assert (bool(before["arrows"]), before["lanes"][-1]["kind"]) == (True, "comparison")
+    assert (after["arrows"], after["lanes"]) == ([], before["lanes"][:-1])
+
+
+def test_a_step_does_not_keep_its_own_list_marker():
+    (section,) = parse_notes("Prevent: - one\nFix: 2. two\nNow: -5 is wrong\nCause: - stays")
+    assert [field.text for field in section.fields] == ["one", "two", "-5 is wrong", "- stays"]
