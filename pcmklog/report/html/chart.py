@@ -37,7 +37,7 @@ class Size(NamedTuple):
     max_names: int
 
 
-SIZES = (Size("s", MIN_WIDTH + 136 + RIGHT_MARGIN, 136), Size("m", 890, 180), Size("l", 1220, 220))
+SIZES = (Size("s", MIN_WIDTH + 160 + RIGHT_MARGIN, 160), Size("m", 890, 180), Size("l", 1220, 220))
 _colours: WeakKeyDictionary[Writer, dict[str, int]] = WeakKeyDictionary()
 
 

@@ -177,9 +177,10 @@ class _Labeller:
         fold_choices = [[]] if is_solid or not self._folds else [self._folds, []]  # a fault is drawn over the folds
         for folds in fold_choices:
             gaps = [*list_gaps(extent, [*in_front, *folds])]
-            for text in bar.labels:
-                yield from self._propose_inside(bar, text, gaps)
-                if is_solid or bar.kind == "event":
+            # The shortest label can be a single word, so a longer one beside the bar is better.
+            for texts in (bar.labels[:-1], bar.labels[-1:]):
+                yield from (label for text in texts for label in self._propose_inside(bar, text, gaps))
+                for text in texts if is_solid or bar.kind == "event" else ():
                     yield from self._propose_beside(_make_side_label(bar, text), extent, self._boxes)
         if bar.is_fault:
             yield from self._propose_last_resorts(bar, extent)
