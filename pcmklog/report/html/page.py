@@ -76,6 +76,7 @@ STYLES = (
     "incident-list.css",
     "span.css",
     "notes.css",
+    "events.css",
     "durations.css",
     "pane.css",
     "story.css",
