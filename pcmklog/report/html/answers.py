@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from markupsafe import Markup
 
+from pcmklog.report import wording
 from pcmklog.report.document.account import Account
 from pcmklog.report.document.actions import NO_ACTION, write_actions
 from pcmklog.report.document.model import (
@@ -58,7 +59,11 @@ def make_answer(label: str, css_class: str, heading: Text, blocks: Sequence[Bloc
 def _answer_impact(account: Account) -> Answer:
     brief = account.narrative.get("brief")
     heading = account.writer.resolve(brief["impact_heading"]) if brief and not account.has_noted_impact else []
-    return make_answer("Impact", "of-impact", heading, make_paragraphs(account.impact))
+    impact = account.impact
+    if not account.has_noted_impact and wording.find_single_date(account.writer.report):  # the badges have the date
+        parts = [part for part in account.narrative["impact"] if isinstance(part, str) or part["kind"] != "date"]
+        impact = account.writer.resolve(parts)
+    return make_answer("Impact", "of-impact", heading, make_paragraphs(impact))
 
 
 def _answer_cause(account: Account) -> Answer:
@@ -70,7 +75,10 @@ def _answer_cause(account: Account) -> Answer:
         heading = plain(AUTHORS_CAUSE if account.is_concluded else "")
     else:
         clue = narrative["leading_change"] or narrative["error"]
-        blocks = make_paragraphs(join_texts(*map(writer.resolve, (brief["cause"], clue))))
+        cause = writer.resolve(brief["cause"])
+        is_cited = any(piece.kind == "citation" for piece in cause)
+        citation = [writer.locate(brief["line"])] if brief["line"] and not is_cited else []
+        blocks = make_paragraphs(join_texts(cause, citation, writer.resolve(clue)))
         heading = writer.resolve(brief["cause_heading"])
     return make_answer("Root cause", "of-cause", heading if account.is_established else plain(NOT_ESTABLISHED), blocks)
 

@@ -13,10 +13,11 @@ from pcmklog.report.document.account import Account
 from pcmklog.report.document.model import Text, end_sentence, join_texts, make_paragraphs, plain
 from pcmklog.report.document.postmortem import describe_final_state
 from pcmklog.report.html.accounts import PageAccounts
-from pcmklog.report.html.answers import NOT_ESTABLISHED, Answer, make_answer
+from pcmklog.report.html.answers import Answer, make_answer
 from pcmklog.report.html.document import format_text
 from pcmklog.report.html.headline import OUTCOMES, Tag, find_outcome
 from pcmklog.report.html.time_scale import TimeScale
+from pcmklog.report.postmortem.types import NOTES
 
 
 class ListedIncident(NamedTuple):
@@ -24,7 +25,9 @@ class ListedIncident(NamedTuple):
 
     account: Account
     when: str
-    details: Markup
+    event: Markup
+    cause: Markup
+    downtime: Markup
     left: float | None
     width: float
 
@@ -51,28 +54,30 @@ def list_incidents(document: PageAccounts, scale: TimeScale) -> list[ListedIncid
 
 def _write_row(account: Account, scale: TimeScale) -> ListedIncident:
     began = account.row.get("began")
-    details = format_text(_describe(account))
+    event, cause = _split_title(account)
+    downtime = [] if account.has_noted_impact else account.writer.resolve(account.narrative["downtime"])
+    texts = format_text(event), format_text(cause), format_text(downtime or plain(wording.UNKNOWN))
     if not began:
-        return ListedIncident(account, wording.UNKNOWN, details, None, 0)
-    left, right = (
-        min(max(scale.place(wording.parse_epoch_ms(at) or 0), 0), 100)
-        for at in (began, account.row.get("ended") or began)
-    )
+        return ListedIncident(account, wording.UNKNOWN, *texts, None, 0)
+    left, right = (scale.place(wording.parse_epoch_ms(at) or 0) for at in (began, account.row.get("ended") or began))
     if find_outcome(account) == "down":
         right = 100
     when = wording.format_short_time(account.writer.report, began)
-    return ListedIncident(account, when, details, round(left, 2), round(max(right - left, 0), 2))
+    return ListedIncident(account, when, *texts, round(left, 2), round(max(right - left, 0), 2))
 
 
-def _describe(account: Account) -> Text:
-    """Return the downtime, and a warning if the title has only the first failure."""
-    downtime = [] if account.has_noted_impact else account.writer.resolve(account.narrative["downtime"])
+def _split_title(account: Account) -> tuple[Text, Text]:
+    """Return what happened, and the cause in few words."""
+    writer, narrative = account.writer, account.narrative
+    brief = narrative.get("brief")
+    if account.is_overruled or account.incident["title"].get("basis") == NOTES or not brief:
+        event, cause = account.title, overview.describe_cause_briefly(account, has_error=False)
+    elif account.is_established:
+        event, cause = writer.resolve(narrative["event"]), writer.resolve(brief["cause_heading"] or brief["cause"])
+    else:
+        event, cause = account.title, plain("The root cause is not established.")
     cluster = account.incident["cluster"]
-    return join_texts(
-        plain(f"Cluster {cluster}." if cluster else ""),
-        end_sentence([*plain("Down: "), *downtime]) if downtime else [],
-        plain("" if account.is_established else f"Root cause: {NOT_ESTABLISHED.lower()}."),
-    )
+    return join_texts(plain(f"Cluster {cluster}:" if cluster else ""), event), end_sentence(cause)
 
 
 def count_unresolved(document: PageAccounts) -> list[Tag]:

@@ -9,7 +9,7 @@ from pcmklog.report.narrative.cause import word_cause, write_cause
 from pcmklog.report.narrative.claims import list_names, word_because
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.final_state import judge_outcome
-from pcmklog.report.narrative.prose import add_citation, capitalize, compose, drop_full_stop, unmarked
+from pcmklog.report.narrative.prose import capitalize, compose, drop_full_stop, locate, unmarked
 from pcmklog.report.narrative.types import Brief, Prose
 
 
@@ -17,11 +17,13 @@ def write_brief(case: IncidentContext) -> Brief:
     """Return the headings and the short cause of an incident."""
     outcome, verdict = judge_outcome(case.store, [case.report])
     recovery = _name_recovery(case) if outcome == "recovered" else []
+    cause, line = _write_main_cause(case)
     return {
         "outcome": outcome,
         "impact_heading": recovery or drop_full_stop(verdict),
         "cause_heading": capitalize(_name_cause(case)),
-        "cause": _write_main_cause(case),
+        "cause": cause,
+        "line": locate(line) if line else None,
     }
 
 
@@ -44,14 +46,9 @@ def _name_cause(case: IncidentContext) -> Prose:
     return unmarked(name_main_cause(case.report), list_names(case.cause))
 
 
-def _write_main_cause(case: IncidentContext) -> Prose:
+def _write_main_cause(case: IncidentContext) -> tuple[Prose, Evidence | None]:
     if case.cause is None:
-        return _cite_once(write_cause(case), case.locate_event(case.first_failure)[1])
+        return write_cause(case), case.locate_event(case.first_failure)[1]
     if has_several_harms(case.report):
-        return write_cause(case)
-    return _cite_once(word_cause(case, case.cause), case.report.find_line(case.cause))
-
-
-def _cite_once(sentences: Prose, line: Evidence | None) -> Prose:
-    is_cited = any(not isinstance(part, str) and part["kind"] == "citation" for part in sentences)
-    return sentences if is_cited else add_citation(sentences, line)
+        return write_cause(case), None
+    return word_cause(case, case.cause), case.report.find_line(case.cause)

@@ -66,7 +66,8 @@ class Brief(TypedDict):
     outcome: Outcome
     impact_heading: Prose
     cause_heading: Prose
-    cause: Prose  # only the main cause or else the first failure, with its citation
+    cause: Prose  # only the main cause, or else the first failure
+    line: Place | None  # that shows it
 
 
 class Narrative(TypedDict):
