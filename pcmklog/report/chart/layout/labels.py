@@ -175,12 +175,14 @@ class _Labeller:
         is_solid = bar.kind == "fault"
         in_front = [*self._bars[place + 1 :], *self._taken]
         fold_choices = [[]] if is_solid or not self._folds else [self._folds, []]  # a fault is drawn over the folds
+        may_lie_beside = is_solid or bar.kind == "event" or self._row.kind == "fencing"
+        # A long label beside a bar says more than the shortest inside it, but a service has no free room there.
+        groups = [bar.labels] if self._row.kind == "service" else [bar.labels[:-1], bar.labels[-1:]]
         for folds in fold_choices:
             gaps = [*list_gaps(extent, [*in_front, *folds])]
-            # The shortest label can be a single word, so a longer one beside the bar is better.
-            for texts in (bar.labels[:-1], bar.labels[-1:]):
+            for texts in groups:
                 yield from (label for text in texts for label in self._propose_inside(bar, text, gaps))
-                for text in texts if is_solid or bar.kind == "event" else ():
+                for text in texts if may_lie_beside else ():
                     yield from self._propose_beside(_make_side_label(bar, text), extent, self._boxes)
         if bar.is_fault:
             yield from self._propose_last_resorts(bar, extent)

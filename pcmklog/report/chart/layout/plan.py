@@ -24,6 +24,7 @@ from pcmklog.report.chart.types import Arrow, Band, Bar, Chart, Lane, Row
 from pcmklog.report.document.model import Piece, Text
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.narrative.types import EventLine, Place, Prose
+from pcmklog.words import NOBODY
 
 DRAWING_ORDER = ("running", "state", "silent", "planned", "waiting", "operation", "fault", "event")
 LEGEND = {
@@ -170,7 +171,7 @@ class _Planner:
 
 def _choose_mark_row(lanes: Sequence[PlacedLane], mark: Mark, event: EventLine) -> PlacedRow:
     """Return the row with a bar that stands for the event, or else the first row of the event's node."""
-    own = [lane for lane in lanes if lane.kind == "node" and lane.node == event["node"]]
+    own = [lane for lane in lanes if lane.kind == "node" and lane.node == (event["node"] or NOBODY)]
     services = [lane for lane in lanes if lane.kind == "service"]
     is_outage_edge = event["is_milestone"] and not mark.is_fault
     row = _find_matching_row(services, mark) if is_outage_edge else None
