@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any, Literal, NotRequired, TypedDict
 
+Outcome = Literal["down", "open", "partial", "ended", "recovered", "unknown"]
 SpanKind = Literal["name", "command", "quote", "citation", "unmarked", "date"]
 
 
@@ -47,6 +48,8 @@ class EventLine(TypedDict):
     is_estimate: bool
     is_fault: NotRequired[bool]  # an error or a critical finding
     is_noted: NotRequired[bool]  # an author has added it
+    is_hidden: NotRequired[bool]  # an author has taken it out of the timeline
+    noted_text: NotRequired[str]  # an author's words, which replace `text`; backticks mark code
 
 
 class ChangeList(TypedDict):
@@ -55,6 +58,16 @@ class ChangeList(TypedDict):
     opening: Prose
     changes: list[Prose]
     closing: Prose
+
+
+class Brief(TypedDict):
+    """The short answers with which the HTML report opens.  A heading has no full stop, and is empty if not known."""
+
+    outcome: Outcome
+    impact_heading: Prose
+    cause_heading: Prose
+    cause: Prose  # only the main cause, or else the first failure
+    line: Place | None  # that shows it
 
 
 class Narrative(TypedDict):
@@ -81,6 +94,7 @@ class Narrative(TypedDict):
     began_with_failback: bool  # so the settings behind other failbacks contributed to it too
     timeline: list[EventLine]
     final_state: Prose
+    brief: NotRequired[Brief]
 
 
 class Fencing(TypedDict):
