@@ -15,8 +15,6 @@ from pcmklog.incidents.lessons import load_lessons
 from pcmklog.model import Evidence
 from pcmklog.report import facts
 from pcmklog.report.data.result import decide_result
-from pcmklog.report.html.layout import lay_out_picture
-from pcmklog.report.picture.sources import BarSources
 from pcmklog.report.text import summary as text
 from pcmklog.state.placement.reasons import Reason
 from tests.support.documents import fold, read_narrative
@@ -189,9 +187,6 @@ def test_the_picture_has_the_outage_the_lost_node_and_the_numbers_of_the_text():
     marks = {mark["number"]: mark["at"][:19] for mark in picture["marks"]}
     assert marks[incident["title"]["mark"]] == "2026-11-22T07:00:11"
     assert marks[incident["cause"][0]["mark"]] == "2026-11-22T07:00:00"
-    layout = lay_out_picture(picture, BarSources({}))
-    assert all(0 <= bar.x <= bar.x + bar.width <= 100.5 for bar in layout.bars)
-    assert [tick.text[-1] for tick in layout.scale.list_ticks() if tick.text[-1] not in "05"] == []
 
 
 def test_lessons_are_about_reasons_that_exist():

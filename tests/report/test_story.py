@@ -18,7 +18,7 @@ from pcmklog.incidents.story.wording import summarize_cause
 from pcmklog.pipeline import examine
 from pcmklog.report import render
 from pcmklog.report.postmortem.overview import MAX_ROWS, build_overview
-from pcmklog.report.postmortem.tables import KINDS, describe_overview, format_overview, format_timeline
+from pcmklog.report.postmortem.tables import KINDS, format_timeline
 from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.state.disruptions import Recovery
 from pcmklog.state.fact import UNKNOWN, Fact
@@ -203,9 +203,8 @@ def test_of_300_incidents_the_table_has_the_gravest_and_counts_the_rest(done):
     different = [replace(first, cluster=f"c{number}") for number in range(300)]
     rows = build_overview(different)
     assert [row["numbers"] for row in rows] == [[number + 1] for number in range(MAX_ROWS)]
-    assert describe_overview(rows, 300) == f"The JSON report has {300 - MAX_ROWS} more incidents."
-    (cells,) = format_overview(build_overview([first] * 200), "")
-    assert (cells.ids, cells.when[-11:]) == ("i1, i1, i1 and 197 more", "(200 times)")
+    (repeats,) = build_overview([first] * 200)
+    assert len(repeats["ids"]) == 200
 
 
 @pytest.mark.slow

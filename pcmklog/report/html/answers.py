@@ -26,7 +26,7 @@ from pcmklog.report.document.model import (
 from pcmklog.report.html.document import format_blocks, format_text, is_short_command
 from pcmklog.report.postmortem.plan_parts import PREVENT
 
-NOT_ESTABLISHED = "Not established"
+ESTABLISHED, NOT_ESTABLISHED = "Established", "Not established"
 AUTHORS_CAUSE = "According to the notes"
 NO_STEP = "No specific step is known"
 FIND_CAUSE = "Find the cause"
@@ -45,7 +45,8 @@ class Answer(NamedTuple):
 
 def list_answers(account: Account) -> list[Answer]:
     """Return the three answers about an incident."""
-    return [_answer_impact(account), _answer_cause(account), _answer_action(account)]
+    action = make_answer("Recommended action", "of-action", *write_first_step(account))
+    return [_answer_impact(account), _answer_cause(account), action]
 
 
 def make_answer(label: str, css_class: str, heading: Text, blocks: Sequence[Block]) -> Answer:
@@ -79,19 +80,18 @@ def _answer_cause(account: Account) -> Answer:
         is_cited = any(piece.kind == "citation" for piece in cause)
         citation = [writer.locate(brief["line"])] if brief["line"] and not is_cited else []
         blocks = make_paragraphs(join_texts(cause, citation, writer.resolve(clue)))
-        heading = writer.resolve(brief["cause_heading"])
+        heading = writer.resolve(brief["cause_heading"]) or plain(ESTABLISHED)
     return make_answer("Root cause", "of-cause", heading if account.is_established else plain(NOT_ESTABLISHED), blocks)
 
 
-def _answer_action(account: Account) -> Answer:
+def write_first_step(account: Account) -> tuple[Text, Sequence[Block]]:
+    """Return a heading for the first recommended action, and the beginning of that action."""
     parts = [*_list_plan_parts(account)]
-    heading, blocks = plain(NO_STEP), []
-    if first := next(((part, one) for part in parts for one in part.blocks if isinstance(one, Items)), None):
-        part, steps = first
-        heading, blocks = _name_first_step(account, part), _shorten_step(steps.items[0])
-    elif any(Paragraph(plain(NO_ACTION)) in part.blocks for part in parts):
-        heading = drop_full_stop(plain(NO_ACTION))
-    return make_answer("Recommended action", "of-action", heading, blocks)
+    for part in parts:
+        if steps := next((block for block in part.blocks if isinstance(block, Items)), None):
+            return _name_first_step(account, part), _shorten_step(steps.items[0])
+    needs_none = any(Paragraph(plain(NO_ACTION)) in part.blocks for part in parts)
+    return drop_full_stop(plain(NO_ACTION if needs_none else NO_STEP)), []
 
 
 def _list_plan_parts(account: Account) -> Iterator[Section]:

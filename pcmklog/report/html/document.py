@@ -13,6 +13,7 @@ from pcmklog.report.html.prose import format_citation, format_command
 
 DEEPEST_HEADING = 6
 MAX_SHORT_COMMAND = 80  # characters
+MAX_UNBROKEN = 30  # characters of a name that stays on one line
 Classes = Sequence[tuple[object, str]]
 """Paragraphs, sections, list items and table rows that scripts or styles have to find, each with its class."""
 
@@ -30,7 +31,12 @@ def _format_piece(piece: Piece) -> Markup:
         return Markup('"<span class="quote">{}</span>"').format(words)
     if piece.kind == "citation" and piece.line:
         return format_citation(facts.format_location(piece.line), piece.text)
-    return Markup("<code>{}</code>").format(words)
+    return _make_code(words)
+
+
+def _make_code(words: str) -> Markup:
+    frame = Markup('<code class="long">{}</code>') if len(words) > MAX_UNBROKEN else Markup("<code>{}</code>")
+    return frame.format(words)
 
 
 def format_blocks(blocks: Iterable[Block], level: int = 4, classes: Classes = ()) -> Markup:

@@ -13,7 +13,7 @@ from pcmklog.report.document.account import Account
 from pcmklog.report.document.model import Text, end_sentence, join_texts, make_paragraphs, plain
 from pcmklog.report.document.postmortem import describe_final_state
 from pcmklog.report.html.accounts import PageAccounts
-from pcmklog.report.html.answers import Answer, make_answer
+from pcmklog.report.html.answers import Answer, make_answer, write_first_step
 from pcmklog.report.html.document import format_text
 from pcmklog.report.html.headline import OUTCOMES, Tag, find_outcome
 from pcmklog.report.html.time_scale import TimeScale
@@ -33,9 +33,8 @@ class ListedIncident(NamedTuple):
 
 
 class Neighbours(NamedTuple):
-    """The place of an incident in order of time, counted from 1, and the incidents before and after it."""
+    """The incidents before and after an incident, in order of time."""
 
-    place: int
     earlier: Account | None
     later: Account | None
 
@@ -44,7 +43,7 @@ def find_neighbours(document: PageAccounts) -> dict[str, Neighbours]:
     """Return the neighbours of each incident by its id."""
     ordered = overview.sort_by_time([*document.accounts.values()])
     padded = [None, *ordered, None]
-    return {one.incident["id"]: Neighbours(at + 1, padded[at], padded[at + 2]) for at, one in enumerate(ordered)}
+    return {one.incident["id"]: Neighbours(padded[at], padded[at + 2]) for at, one in enumerate(ordered)}
 
 
 def list_incidents(document: PageAccounts, scale: TimeScale) -> list[ListedIncident]:
@@ -99,8 +98,19 @@ def list_answers(document: PageAccounts) -> list[Answer]:
     return [
         make_answer("Impact", "of-totals", [], make_paragraphs(totals)),
         make_answer("Final state", "of-state", [], make_paragraphs(state)),
-        make_answer("Most urgent incident", "of-urgent", accounts[0].title, []),
+        _answer_urgent(accounts[0]),
     ]
+
+
+def _answer_urgent(account: Account) -> Answer:
+    """Return the title of an incident and, if it is not over, its first step, which is worded for an engineer."""
+    step = write_first_step(account)[1] if find_outcome(account) in ("down", "open", "partial") else []
+    answer = make_answer("Most urgent incident", "of-urgent", account.title, [])
+    if not step:
+        return answer
+    action = make_answer("", "", [], step)
+    content = Markup("{}<div data-internal>{}</div>").format(answer.content, action.content)
+    return answer._replace(content=content, weight=action.weight)
 
 
 def count_unlisted(document: PageAccounts) -> int:

@@ -12,7 +12,7 @@ from pcmklog.report.postmortem.types import PeriodKind, Span, SpanLane
 
 NAMES: dict[PeriodKind, str] = {
     "outage": "down",
-    "fault": "begin of an incident",
+    "fault": "start of an incident",
     "planned": "planned work",
     "stop": "other stop",
     "change": "change",

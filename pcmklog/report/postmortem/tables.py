@@ -1,4 +1,4 @@
-"""The cells of the post-mortem's two tables as plain text, the same in the page, in Markdown and on the terminal."""
+"""The cells of the post-mortem's tables as plain text, the same in the page, in Markdown and on the terminal."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import NamedTuple
 from pcmklog.incidents.outage_sentences import format_downtime
 from pcmklog.report import wording
 from pcmklog.report.postmortem.types import LABELS, Downtime, OverviewRow, TimelineEntry
-from pcmklog.words import join_first, times
+from pcmklog.words import times
 
 MAX_TEXT = 300  # characters
 MAX_IDS = 6
@@ -38,7 +38,6 @@ KINDS = {
     "host": "(host)",
     "line": "(log line)",
 }
-STATES = {"open": "still open", "recovered": "recovered", "unknown": "not known"}
 SAME_TIME = (
     "Entries whose Kind is in parentheses happened at that time, "
     "but the logs do not show that they led to the incident."
@@ -52,18 +51,6 @@ class TimelineCells(NamedTuple):
     time: str
     kind: str
     text: str
-
-
-class OverviewCells(NamedTuple):
-    """A row of the table of incidents, with its texts for a reader."""
-
-    row: OverviewRow
-    ids: str
-    when: str
-    what: str
-    downtime: str
-    cause: str
-    state: str
 
 
 def format_timeline(timeline: Sequence[TimelineEntry], date: str) -> Iterator[TimelineCells]:
@@ -80,32 +67,6 @@ def describe_timeline(timeline: Sequence[TimelineEntry], left_out: int) -> str:
     """Return how to read a timeline, and what it lacks."""
     rest = f"{wording.format_count(left_out, 'less important entry')} {'is' if left_out == 1 else 'are'} left out."
     return " ".join(filter(None, ("" if all(one["linked"] for one in timeline) else SAME_TIME, rest * bool(left_out))))
-
-
-def format_overview(rows: Sequence[OverviewRow], date: str) -> Iterator[OverviewCells]:
-    """Yield the cells of each row; times on `date` have none."""
-    for row in rows:
-        (day, time), (last_day, last_time) = _split_time(row["at"]), _split_time(row["last_at"])
-        when, count = time if day in ("", date) else f"{day} {time}", len(row["ids"])
-        if count > 1 and row["last_at"]:
-            when += f" to {last_time if last_day == day else f'{last_day} {last_time}'}"
-        what = f"Cluster {row['cluster']}: {row['what']}" if row["cluster"] else row["what"]
-        yield OverviewCells(
-            row,
-            join_first(row["ids"], 3),
-            f"{when} ({times(count)})" if count > 1 else when,
-            wording.shorten(wording.flatten_text(what), MAX_TEXT),
-            format_length(row)
-            + (" in all" if row.get("outages", count) > 1 and row["downtime_s"] and not row["is_down"] else ""),
-            wording.shorten(wording.flatten_text(row["cause"]), MAX_TEXT),
-            STATES[row["state"]],
-        )
-
-
-def describe_overview(rows: Sequence[OverviewRow], incidents: int) -> str:
-    """Return how many of all `incidents` are in no row."""
-    left_out = incidents - sum(len(row["ids"]) for row in rows)
-    return f"The JSON report has {wording.format_count(left_out, 'more incident')}." if left_out else ""
 
 
 def select_urgent(rows: Sequence[OverviewRow], most: int) -> list[OverviewRow]:
