@@ -17,7 +17,18 @@ from pcmklog.report.chart.colours import assign_node_colours
 from pcmklog.report.chart.layout.axis import AxisLabel, describe_fold, find_zone_offset, list_axis_labels
 from pcmklog.report.chart.layout.labels import fit_name, fit_row, measure_indent, measure_names
 from pcmklog.report.chart.layout.measure import SMALL, is_code, shorten_text
-from pcmklog.report.chart.layout.model import ChartPlan, Elbow, Label, Mark, PlacedBar, PlacedLane, PlacedRow, Stem, Tip
+from pcmklog.report.chart.layout.model import (
+    ROW_HEIGHT,
+    ChartPlan,
+    Elbow,
+    Label,
+    Mark,
+    PlacedBar,
+    PlacedLane,
+    PlacedRow,
+    Stem,
+    Tip,
+)
 from pcmklog.report.chart.layout.plan import plan_chart
 from pcmklog.report.chart.layout.space import MIN_WIDTH
 from pcmklog.report.chart.layout.tooltips import describe_bar, describe_mark, get_shown_period
@@ -173,7 +184,8 @@ class _ChartWriter:
         if row.details:
             name = _make("details", "", name, *map(self._write_row, row.details))
         classes = f"chart-row {_list_looks(is_head=row.is_head, is_fault=row.is_fault)}"
-        style = f"--height:{row.height}px;--indent:{measure_indent(row)}px"
+        is_usual = row.height == ROW_HEIGHT and not row.depth
+        style = None if is_usual else f"--height:{row.height}px;--indent:{measure_indent(row)}px"
         return _make("div", classes, name, track, style=style, data_row=wording.escape_controls(row.key))
 
     def _write_name(self, row: PlacedRow) -> Element:
@@ -189,7 +201,8 @@ class _ChartWriter:
 
     def _write_bar(self, bar: PlacedBar, row: PlacedRow) -> Element:
         looks = _list_looks(colour=bar.colour, is_fault=bar.is_fault, is_estimate=bar.is_estimate)
-        first, last = map(wording.format_epoch_ms, period) if (period := self._get_period(bar)) else (None, None)
+        period = get_shown_period(bar, self._plan.scale)
+        first, last = map(wording.format_epoch_ms, period) if period else ("", "")
         link = {"href": "#log", "data_place": bar.place, "tabindex": "" if bar.is_fault else "-1"}
         return _make(
             "a" if bar.place else "span",
@@ -200,9 +213,6 @@ class _ChartWriter:
             data_until=last if last != first else None,
             **(link if bar.place else {"role": "img"}),
         )
-
-    def _get_period(self, bar: PlacedBar) -> tuple[int, int] | None:
-        return get_shown_period(bar, self._plan.scale)
 
 
 def _write_axis_label(label: AxisLabel) -> Element:

@@ -92,7 +92,7 @@ def _cut_middle(text: Text, count: int) -> Text:
 
 
 def _cut_end(text: Text, count: int) -> Text:
-    kept = []
+    kept: list[Piece] = []
     for piece in text:
         if len(piece.text) >= count:
             return [*kept, Piece(piece.text[:count].rstrip(", ") + ELLIPSIS, piece.kind)]

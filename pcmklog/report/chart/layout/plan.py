@@ -198,6 +198,7 @@ def _find_matching_row(lanes: Iterable[PlacedLane], mark: Mark, *, needs_line: b
 
 def _list_legend(lanes: Iterable[PlacedLane]) -> list[LegendEntry]:
     rows = [row for lane in lanes for top in lane.rows for row in top.walk()]
-    used = {"fault" if bar.is_fault and bar.kind != "waiting" else bar.kind for row in rows for bar in row.bars}
+    bars = (bar for row in rows for bar in row.bars)
+    used: set[str] = {"fault" if bar.is_fault and bar.kind != "waiting" else bar.kind for bar in bars}
     used |= {"outside" for row in rows for mark in row.marks if mark.is_outside}
     return [LegendEntry(kind, text) for kind, text in LEGEND.items() if kind in used]
