@@ -136,6 +136,13 @@ def test_the_late_start_has_its_marks_arrow_and_labels_in_the_right_rows():
     ] == ["silent"]
 
 
+def test_the_mark_of_an_estimated_time_leaves_the_label_of_the_outage_in_place():
+    content, _ = make_late_start()
+    line = content["lanes"][0]["rows"][0]["bars"][3]["line"] = {"node": "app1", "file": "syslog", "line": 7}
+    planned = plan(content, [event(93, "app1", is_milestone=True, is_estimate=True) | {"line": line}])
+    assert [one.key for one in planned.list_rows() if one.marks] == ["1"]
+
+
 def test_an_arrow_passes_through_rows_that_can_be_expanded():
     content, events = make_late_start()
     content["arrows"][0]["source"]["row"] = "2/host"

@@ -28,7 +28,7 @@ from pcmklog.report.chart.layout.plan import flatten_pieces, plan_chart
 from pcmklog.report.chart.layout.tooltips import describe_bar, describe_mark
 from pcmklog.report.customer_steps import adapt_report
 from pcmklog.report.document.account import Account, list_accounts
-from pcmklog.report.document.model import Text, plain, spell_plainly
+from pcmklog.report.document.model import Piece, Text, plain, spell_plainly
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
 from pcmklog.report.picture.chart_styles import COLOURS, choose_bar_style, choose_label_colour, get_node_colour, mix
@@ -202,20 +202,23 @@ class _Painter:
         if label.style == "callout":
             outline = COLOURS["fault"] if label.is_fault else ""
             yield Box(left, y - 10, right - left, 20, ground, radius=10, outline=outline)
-        elif label.has_backdrop:
-            yield Box(left - 3, y - 7, right - left + 6, 14, ground, radius=3)
         x = self._place(label.x) + label.offset
-        yield _write(x, y, label.text, label.font, choose_label_colour(label), label.alignment)
+        text = _write(x, y, label.text, label.font, choose_label_colour(label), label.alignment)
+        yield text._replace(backdrop=ground) if label.has_backdrop else text
 
     def _paint_events(self) -> None:
         """List the marks, because an image has no timeline next to it."""
         marks = sorted(mark for row in self._plan.list_rows() for mark in row.marks)
         self._y += 8 * bool(marks)
-        for mark in marks:
+        nodes = [shorten_text([Piece(mark.node, "name")], BODY, MAX_NAMES) for mark in marks]
+        nodes_width = max((measure_text(node, BODY) + 16 for node in nodes), default=0)
+        for mark, node in zip(marks, nodes, strict=True):
             time = wording.format_timestamp(wording.format_epoch_ms(mark.at))[:19]
             self._front += _draw_mark(mark, MARGIN + 10, y := self._y + LINE_HEIGHT / 2)
             self._front.append(_write(MARGIN + 30, y, plain(time), BODY, COLOURS["ink-3"]))
             left = MARGIN + 46 + measure_text(plain(time), BODY)
+            self._front.append(_write(left, y, node, BODY, COLOURS["ink-2"]))
+            left += nodes_width
             for line in wrap_text(mark.text, BODY, WIDTH - left - MARGIN, MAX_EVENT_LINES) or [()]:
                 self._front.append(_write(left, self._advance(LINE_HEIGHT), line, BODY, COLOURS["ink"]))
 

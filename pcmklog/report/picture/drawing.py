@@ -85,6 +85,7 @@ class TextLabel(NamedTuple):
     anchor: str = "start"
     bold: bool = False
     runs: tuple[TextRun, ...] = ()  # the same text in parts
+    backdrop: str = ""  # a colour that hides what is behind the letters
 
 
 Shape = Box | Polyline | Circle | TextLabel

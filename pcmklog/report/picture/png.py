@@ -126,6 +126,10 @@ def _text(brush: ImageDraw.ImageDraw, text: TextLabel, scale: int) -> None:
     assert chosen is not None
     anchor = {"start": "lm", "middle": "mm", "end": "rm"}[text.anchor]
     stroke = 0.35 * scale if text.bold else 0
+    if text.backdrop:
+        left, _, right, _ = brush.textbbox((text.x * scale, 0), words, chosen, anchor)
+        box = (left - 5 * scale, (text.y - 7) * scale, right + 5 * scale, (text.y + 7) * scale)
+        brush.rounded_rectangle(box, 3 * scale, text.backdrop)
     brush.text((text.x * scale, text.y * scale), words, text.colour, chosen, anchor, stroke_width=stroke)
 
 

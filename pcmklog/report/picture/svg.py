@@ -89,6 +89,8 @@ def _patterns(names: dict[tuple[str, str], str]) -> Iterator[str]:
 def _shape(shape: Shape, names: dict[tuple[str, str], str]) -> Iterator[str]:
     if isinstance(shape, TextLabel):
         style = f'font-size="{shape.size:g}" fill="{shape.colour}"' + (' font-weight="700"' if shape.bold else "")
+        if shape.backdrop:
+            style += f' stroke="{shape.backdrop}" stroke-width="8" stroke-linejoin="round" paint-order="stroke"'
         place = f'x="{shape.x:.1f}" y="{shape.y + shape.size * 0.35:.1f}" text-anchor="{shape.anchor}"'
         yield f"<text {place} {style}>{_format_runs(shape)}</text>\n"
         return

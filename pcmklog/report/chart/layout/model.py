@@ -49,6 +49,7 @@ class Mark(NamedTuple):
     number: int
     x: float
     at: int
+    node: str
     text: Text
     place: str
     is_fault: bool

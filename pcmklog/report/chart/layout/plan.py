@@ -157,6 +157,7 @@ class _Planner:
             number=number,
             x=self.scale.place(at),
             at=at,
+            node=wording.flatten_text(event["node"] or ""),
             text=self.resolve(event["text"]),
             place=_format_place(event["line"]),
             is_fault=is_fault_event(event),
@@ -173,13 +174,20 @@ def _choose_mark_row(lanes: Sequence[PlacedLane], mark: Mark, event: EventLine) 
     """Return the row with a bar that stands for the event, or else the first row of the event's node."""
     own = [lane for lane in lanes if lane.kind == "node" and lane.node == (event["node"] or NOBODY)]
     services = [lane for lane in lanes if lane.kind == "service"]
-    is_outage_edge = event["is_milestone"] and not mark.is_fault
+    is_outage_edge = event["is_milestone"] and not mark.is_fault and not _is_within_fault(services, mark)
     row = _find_matching_row(services, mark) if is_outage_edge else None
     row = row or _find_matching_row(own, mark)
     if row is None and not own:
         row = _find_matching_row([lane for lane in lanes if lane.kind != "comparison"], mark, needs_line=True)
     others = [lane for lane in lanes if lane.kind == "others" and event["node"]]
     return row or (own or others or services or lanes)[0].rows[0]
+
+
+def _is_within_fault(lanes: Iterable[PlacedLane], mark: Mark) -> bool:
+    """Return whether a mark would displace the label of an outage, as one with an estimated time can."""
+    bars = [bar for lane in lanes for row in lane.rows for bar in row.bars if bar.kind == "fault"]
+    is_at_edge = any(min(abs(bar.began - mark.at), abs(bar.ended - mark.at)) < SAME_MOMENT_MS for bar in bars)
+    return not is_at_edge and any(bar.began < mark.at < bar.ended for bar in bars)
 
 
 def _find_matching_row(lanes: Iterable[PlacedLane], mark: Mark, *, needs_line: bool = False) -> PlacedRow | None:
