@@ -178,14 +178,20 @@ function revealFault(scroller) {
   if (right > scroller.getBoundingClientRect().right) scroller.scrollLeft += left - names.getBoundingClientRect().right - 2 * MARK_DISTANCE;
 }
 
+const firstViews = new IntersectionObserver((entries) => {
+  for (const { target } of entries.filter((entry) => entry.isIntersecting)) {
+    firstViews.unobserve(target);
+    revealFault(target);
+  }
+});
+
+/** Scroll each chart below `root` to its first fault when it comes into view. @param {ParentNode} root */
+export function watchCharts(root) {
+  findAll(".chart-scroll", root).forEach((scroller) => firstViews.observe(scroller));
+}
+
 export function connectCharts() {
   document.documentElement.classList.add("saves-charts");
   document.addEventListener("click", saveClickedChart);
-  const firstViews = new IntersectionObserver((entries) => {
-    for (const { target } of entries.filter((entry) => entry.isIntersecting)) {
-      firstViews.unobserve(target);
-      revealFault(target);
-    }
-  });
-  findAll(".chart-scroll").forEach((scroller) => firstViews.observe(scroller));
+  watchCharts(document);
 }

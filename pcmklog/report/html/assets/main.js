@@ -1,6 +1,6 @@
 /* Start the page: first the story, then the lines, and last the drawn timeline. */
 import { connectAxes } from "./axes.js";
-import { connectCharts } from "./chart.js";
+import { connectCharts, watchCharts } from "./chart.js";
 import { connectCitations } from "./citations.js";
 import { connectSearchField } from "./controls.js";
 import { byId } from "./dom.js";
@@ -10,7 +10,7 @@ import { preparePatterns } from "./matching.js";
 import { connectNotes } from "./notes.js";
 import { connectPane } from "./pane.js";
 import { connectSections } from "./report.js";
-import { connectStory } from "./story.js";
+import { connectStory, followUnpacking } from "./story.js";
 import { unpackTable } from "./table.js";
 import { drawTimeline } from "./timeline.js";
 
@@ -34,6 +34,7 @@ connectPane();
 connectSearchField();
 connectAxes();
 connectCharts();
+followUnpacking(watchCharts);
 const unpacked = loadLines();
 connectCitations(unpacked);
 const sections = connectSections();
