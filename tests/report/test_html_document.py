@@ -54,7 +54,8 @@ def test_the_page_has_the_title_and_the_sections_of_the_document():
     report = sample_report(SAMPLES / FENCED)
     (account,) = list_accounts(Writer(report, "engineer"))
     article = render(report, "html").partition('id="postmortem-1"')[2].partition("</article>")[0]
-    rows = ["of-summary", "of-impact", "of-cause", "of-timeline", "of-state", "actions"]
+    rows = ["of-timeline", "actions", "of-summary", "of-impact", "of-cause", "of-state"]
     assert re.findall(r'<div class="row ([\w-]+)"', article) == rows
-    for text in (account.title, account.impact, account.cause[0].text):
+    assert read_words(article.partition("<h2>")[2].partition("</h2>")[0]) == spell_plainly(account.title)
+    for text in (account.impact, account.cause[0].text):
         assert format_text(text) in article

@@ -29,7 +29,8 @@ def test_another_incident_does_not_hide_it(tmp_path):
     report = analyze([write_shop(tmp_path, *FAILED, *CACHE, *noise)])
     for text in (summary.render(report), render(report, "md"), render(report, "postmortem")):
         assert re.search("cache was stopped .* at 10:05:01.* not show a later start", fold(text)[:600])
-    assert f"<strong>{STOPPED}" in render(report, "html")
+    notice = render(report, "html").partition('<p class="left-down">')[2].partition("</p>")[0]
+    assert "<code>cache</code> had been stopped cleanly" in notice
     report["postmortem"]["summary"] = []
     assert list_untold_outages(report)
     assert list_untold_true_outages(report, {"outages": [{"service": "cache", "until": None}]})

@@ -130,10 +130,11 @@ def test_tells_consequences_beneath_their_first_cause() -> None:
 def test_page_begins_with_the_incidents_and_says_nothing_twice() -> None:
     page = html.render(rich())
     first = page[page.index('<div id="overview"') : page.index('<section id="timeline"')]
-    assert first.index("pcmk-2 was fenced by pcmk-1") < first.index("fork failed three times on pcmk-3")
+    articles = re.sub(r"<[^>]*>", "", first[first.index("<article") :])
+    assert articles.index("pcmk-2 was fenced by pcmk-1") < articles.index("fork failed three times on pcmk-3")
     assert re.findall(r'id="(postmortem-\d)"', first) == ["postmortem-1", "postmortem-2"]
     headlines = re.findall(r'<span class="headline">.*?</span>', first)
-    assert [first.count(headline) for headline in headlines] == [1, 1]
+    assert [first.count(headline) for headline in headlines] == [1, 1, 1]
     assert "This also happened" not in page
     folded = re.findall(r'<details class="incident \w+" id="([\w-]+)"( open)?', page)
     assert [name for name, _ in folded] == ["incident-1", "incident-2", "other-findings"]

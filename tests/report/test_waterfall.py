@@ -1,5 +1,7 @@
 """The waterfall of an incident: which incidents have one, its steps, the broken order, and its table."""
 
+import re
+
 import pytest
 
 from pcmklog.analyze import analyze
@@ -71,9 +73,9 @@ def test_the_table_marks_the_broken_order_and_has_one_scale(report):
     assert all(cell.bar.left + cell.bar.width <= 100.1 for cells in rows.values() for cell in cells if cell.bar)
 
 
-def test_the_page_opens_with_it_and_shows_names_as_text(report):
+def test_the_page_has_it_one_click_away_and_shows_names_as_text(report):
     page = render(report, "html")
-    assert page.index('<figure class="waterfall">') < page.index('class="row of-cause"')
+    assert re.search(r'<details class="extra"[^>]*><summary>[^<]*</summary>\s*<figure class="waterfall"', page)
     waterfall = get_waterfall(report) | {"broken": [{"first": "<i>a", "then": "<i>b"}]}
     incident = report["postmortem"]["incidents"][0] | {"waterfall": waterfall}
     page = render(report | {"postmortem": report["postmortem"] | {"incidents": [incident]}}, "html")

@@ -20,6 +20,7 @@ from pcmklog.report.document.model import (
     Block,
     Paragraph,
     Section,
+    Text,
     join_texts,
     make_list,
     make_paragraphs,
@@ -85,6 +86,13 @@ class PageAccounts:
             answer._replace(content=_add_customer_version(answer.content, for_customer.content))
             for answer, for_customer in zip(own, other, strict=True)
         ]
+
+    def describe_services_left_down(self) -> Text:
+        """Return the final state, if a service is down at the end and only one incident could draw attention to it."""
+        accounts = [*self.accounts.values()]
+        if accounts[1:] or not self.writer.postmortem["summary"]:
+            return []
+        return postmortem.describe_final_state(self.writer, accounts)
 
     def render_chart(self, incident: str) -> Markup:
         """Return the chart of an incident; nothing if the report has none."""

@@ -69,12 +69,12 @@ def _split_title(account: Account) -> tuple[Text, Text]:
     """Return what happened, and the cause in few words."""
     writer, narrative = account.writer, account.narrative
     brief = narrative.get("brief")
-    if account.is_overruled or account.incident["title"].get("basis") == NOTES or not brief:
-        event, cause = account.title, overview.describe_cause_briefly(account, has_error=False)
-    elif account.is_established:
-        event, cause = writer.resolve(narrative["event"]), writer.resolve(brief["cause_heading"] or brief["cause"])
-    else:
+    if not account.is_established:
         event, cause = account.title, plain("The root cause is not established.")
+    elif account.is_overruled or account.incident["title"].get("basis") == NOTES or not brief:
+        event, cause = account.title, overview.describe_cause_briefly(account, has_error=False)
+    else:
+        event, cause = writer.resolve(narrative["event"]), writer.resolve(brief["cause_heading"] or brief["cause"])
     cluster = account.incident["cluster"]
     return join_texts(plain(f"Cluster {cluster}:" if cluster else ""), event), end_sentence(cause)
 

@@ -40,7 +40,7 @@ def small(tmp_path_factory):
 def test_a_foreign_line_before_the_fault_is_found_among_a_million(reader, tmp_path):
     page = html.render(analyze([write_bundle(tmp_path / "logs", 11_112)], jobs=1))
     assert len(page.encode()) < 10_000_000
-    reader.open(page)
+    reader.open(page, query="?tab=log")
     reader.fill("#log-text", "ups BATTERY")
     (found,) = reader.read(ROWS)
     assert found.startswith("10:20:00 n2 apcupsd UPS rack-2 is on battery")
@@ -55,7 +55,7 @@ def test_a_foreign_line_before_the_fault_is_found_among_a_million(reader, tmp_pa
 @pytest.mark.parametrize("search", [f'"{ODD}" node:n2', r"/a\.b/ odd|none -axb"])
 def test_the_command_of_a_search_finds_the_same_line_in_the_bundle(reader, small, run, search):
     bundle, page = small
-    reader.open(page)
+    reader.open(page, query="?tab=log")
     reader.fill("#log-text", search)
     assert reader.read("#log-rows .words") == [ODD]
     reader.click("#log-scope > summary")
@@ -89,7 +89,7 @@ def test_like_lines_are_hidden_and_filters_come_back_from_the_address(reader, sm
 
 
 def test_a_bad_pattern_is_refused_or_stopped_and_the_next_one_works(reader, small):
-    reader.open(small[1])
+    reader.open(small[1], query="?tab=log")
     reader.fill("#log-text", "/(open/")
     assert reader.read("#log-count") == ["/(open/ is not a valid regular expression."]
     reader.fill("#log-text", r"/(.*)*(.*)*\1\2#/")
@@ -99,7 +99,7 @@ def test_a_bad_pattern_is_refused_or_stopped_and_the_next_one_works(reader, smal
 
 
 def test_one_search_covers_logs_and_configuration_with_one_row_for_a_message(reader):
-    reader.open(render_sample(LATE_DATABASE))
+    reader.open(render_sample(LATE_DATABASE), query="?tab=log")
     reader.fill("#log-text", "mariadb|redis program:systemd")
     assert {hit.lower() for hit in reader.read("#log-rows mark")} == {"mariadb", "redis"}
     reader.fill("#log-text", "mariadb -systemd")

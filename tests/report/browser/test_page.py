@@ -287,7 +287,7 @@ def test_page_of_many_nodes_opens_the_first_incident_and_stays_short(browser):
     seen.height = document.documentElement.scrollHeight;
     seen.findings = document.querySelectorAll('article.finding').length;
     seen.visible = [...document.querySelectorAll('article.finding')].filter(shown).length;
-    seen.back = getComputedStyle(document.querySelector('nav.bar')).position;
+    seen.back = getComputedStyle(document.querySelector('.topbar')).position;
     """
     seen = driven(browser, html.render(many(16)), script)
     assert seen["open"] == [True] + [False] * 15
@@ -307,11 +307,12 @@ def masked_unit():
 def test_the_pane_does_not_cover_the_navigation(browser, masked_unit, width):
     script = """
     const isCovered = (one) => {
-      if (innerWidth <= 700) one.scrollIntoView({ inline: 'end', block: 'nearest' });  // a phone scrolls the bar
+      one.scrollIntoView({ inline: 'end', block: 'nearest' });  // the bar scrolls if it has no room
       const box = one.getBoundingClientRect(), y = box.top + box.height / 2;
       return [box.left + 2, box.right - 2].some((x) => !one.contains(document.elementFromPoint(x, y)));
     };
-    const listCovered = () => [...document.querySelectorAll('.bar :is(a, button)')].filter(isCovered);
+    const isShown = (one) => one.checkVisibility();
+    const listCovered = () => [...document.querySelectorAll('.bar :is(a, button)')].filter(isShown).filter(isCovered);
     seen.closed = listCovered().map((one) => one.textContent);
     document.getElementById('notes-open').click();
     seen.open = listCovered().map((one) => one.textContent);
@@ -367,4 +368,5 @@ def test_causes_from_before_the_time_range_are_marked():
 @pytest.mark.parametrize("view", [html.render, markdown.render])
 def test_no_incident_is_left_out_of_the_beginning(view):
     said = view(many(16)).partition('id="timeline"' if view is html.render else "# Details")[0]
+    said = re.sub(r"</?(?:code|em)>", "", said)
     assert all(f"pcmk-{number} was fenced at" in said for number in range(1, 17))

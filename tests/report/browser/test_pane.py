@@ -45,27 +45,20 @@ def test_every_citation_opens_its_own_line_and_the_story_stays(reader, tmp_path,
     assert reader.evaluate("scrollY") == 0
 
 
-@pytest.mark.parametrize("name", [LATE_DATABASE, FENCED, "bundles/plugin-v0-with-v1.tar.bz2"])
-def test_the_first_screen_has_the_summary_a_drawing_and_the_impact(reader, name):
-    reader.open(render_sample(name))
-    for part in ("h2", ".of-summary", ":is(.waterfall, .picture)", ".of-impact"):
-        box = reader.locate(f".chosen {part}")
-        assert box["bottom"] <= 900, part
-        assert box["right"] <= reader.locate("#pane")["left"]
-
-
 def test_one_incident_is_shown_but_all_are_on_paper_and_without_scripts(reader):
     page = html.render(many(3))
     reader.open(page, scripts=False)
     every = reader.read(".postmortem > h2")
     assert len({*every}) == 3
+    reader.open(page)
+    assert (reader.read(".postmortem > h2"), len(reader.read(".overview tbody tr"))) == ([], 3)
     reader.open(page, query="#postmortem-3")
     assert reader.read(".postmortem > h2") == every[2:]
-    reader.click("[data-choice=i2]")
+    reader.click(".chosen [rel=prev]")
     reader.reload()
     assert reader.read(".postmortem > h2") == every[1:2]
     reader.click("[data-choice=all]")
-    assert (reader.read(".postmortem > h2"), reader.read(".count")) == ([], ["3 incidents"])
+    assert (reader.read(".postmortem > h2"), len(reader.read("#overview > h2"))) == ([], 1)
     reader.go_back()
     reader.press("[")
     assert reader.read(".postmortem > h2") == every[:1]
@@ -84,12 +77,12 @@ def test_a_link_to_an_entry_of_the_detailed_timeline_unfolds_it(reader):
 
 def test_a_picked_line_has_its_meaning_the_state_and_a_mark_on_the_timeline(reader):
     reader.open(render_sample(LATE_DATABASE))
-    reader.click("h2 .mark")
+    reader.click("#log-open")  # it opens on the main line of the incident
     assert "Result of start operation for api on app2" in reader.read(PICKED)[0]
     assert "returned an error" in reader.read("#line .meaning")[0]
     view = "sees app1, app2 · quorum · DC app1"
     assert reader.read(".moment li") == [f"app1 {view}", f"app2 {view} · runs orders-ip"]
-    assert reader.read(".picture .has-moment")
+    assert reader.read(".time-chart .has-moment")
     marked = """(async () => {
       const find = () => plot.layout.shapes.find((one) => one.name === 'moment');
       while (!find()) await new Promise((done) => setTimeout(done, 50));
@@ -97,9 +90,10 @@ def test_a_picked_line_has_its_meaning_the_state_and_a_mark_on_the_timeline(read
     assert reader.evaluate(marked) == "2026-12-26T10:52:34.253Z"
 
 
-@pytest.mark.parametrize("axis", [".picture > svg", ".chart .strip", "#ruler", "#plot .nsewdrag"])
+@pytest.mark.parametrize("axis", [".chosen .chart-plot", ".chart .strip", "#ruler", "#plot .nsewdrag"])
 def test_the_log_follows_a_dragged_range_and_back_undoes_it(reader, axis):
-    reader.open(render_sample(LATE_DATABASE))
+    reader.open(render_sample(LATE_DATABASE), query="?tab=log")
+    reader.click(".extra > summary", "Where the time went")
     before = reader.read("#log-count")
     reader.drag(axis, 0.4, 0.5, 0.6)
     since, until = reader.evaluate("['from', 'to'].map((name) => new URL(location).searchParams.get(name))")
@@ -116,13 +110,14 @@ def test_the_keyboard_leads_from_a_citation_through_the_log_and_back(reader):
     reader.press("Enter", "f", "ArrowDown", "j", "k")
     assert reader.read(f"{PICKED} .no") == ["689"]
     reader.press("Escape")
-    assert reader.read(":focus") == ["app2/syslog:688"]
+    assert (reader.read(":focus"), reader.read("#log")) == (["app2/syslog:688"], [])
     reader.press("/")
     assert reader.evaluate("document.activeElement.id") == "log-text"
 
 
 def test_bars_show_the_database_coming_up_after_the_failed_start_and_open_their_lines(reader):
     reader.open(render_sample(LATE_DATABASE))
+    reader.click(".extra > summary", "Where the time went")
     failed, late = '.chart .failed[title^="api on app2"]', '.chart .awaited[title^="mariadb.service"]'
     ends = [reader.locate(bar)["right"] for bar in (f"{late} + .good", failed, late)]
     assert ends == sorted(ends)
@@ -138,12 +133,13 @@ def test_a_mark_of_the_timeline_opens_its_line(reader):
     assert "Result of start operation for api on app2" in reader.read(PICKED)[0]
 
 
-def test_an_open_cause_begins_with_the_four_lists_which_a_narrow_window_has_below(reader):
+def test_an_open_cause_leads_to_the_four_lists_which_a_narrow_window_has_below(reader):
     reader.open(render_sample(FENCED))
+    reader.click(".answer [data-tab=leads]")
     assert reader.read("#leads h3") == ["What changed", "What differs", "What is new", "How things stood"]
     reader.open(render_sample(FENCED), size=(700, 900))
     assert reader.locate("#pane")["top"] > 800
-    reader.click("h2 .mark")
+    reader.click(".answer .file")
     assert reader.locate(".chosen h2")["bottom"] < reader.locate("#pane")["top"] < reader.locate(PICKED)["top"] < 900
 
 
