@@ -11,6 +11,17 @@ from pcmklog.report.sequences.comparison import compare_sequences
 from pcmklog.report.sequences.timing import TimedSequence
 
 MAX_PROBLEMS = 2
+MAX_ON_PAGE = 120
+
+
+def select_sequences(sequences: Sequence[Row], most: int = MAX_ON_PAGE) -> list[Row]:
+    """Return at most so many sequences, in their order.  The faulty ones get room first, and then the latest."""
+    ranked = sorted(range(len(sequences)), key=lambda place: _rank(sequences[place], place))
+    return [sequences[place] for place in sorted(ranked[:most])]
+
+
+def _rank(sequence: Row, place: int) -> tuple[bool, int]:
+    return (False, place) if facts.is_faulty_sequence(sequence) else (True, -place)
 
 
 def list_sequence_entries(walks: Sequence[TimedSequence], report: Report) -> list[dict[str, Any]]:

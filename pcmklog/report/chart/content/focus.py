@@ -158,7 +158,7 @@ def _list_changes(store: Store) -> list[int]:
 
 
 @once
-def _map_services(store: Store) -> dict[str, Subject]:
+def map_services(store: Store) -> dict[str, Subject]:
     """Return the service of each resource: its group, or else itself."""
     rows = [row for row in index_services(store).values() if row.form not in NO_SERVICES]
     groups = {parent: tuple(row.resource for row in own) for parent, own in group_rows(rows, "parent").items()}
@@ -177,7 +177,7 @@ def _list_failed_resources(case: IncidentContext) -> list[str]:
 
 def _list_services(case: IncidentContext, frame: Frame, failed: Sequence[str]) -> list[Subject]:
     """Return the services that were down.  Without any, others show whether the incident affected them."""
-    known = _map_services(case.store)
+    known = map_services(case.store)
     claims = (*case.main_outages, *case.report.outages)
     names = [name for claim in claims for name in claim.outage.resources] or _list_failed_resources(case)
     if services := [*dict.fromkeys(known[name] for name in names if name in known)]:

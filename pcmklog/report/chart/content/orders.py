@@ -48,10 +48,10 @@ def list_units(case: IncidentContext, node: str) -> list[list[str]]:
     return [[unit, *sorted(list_unit_names(case.store, need) - {unit})] for unit, need in needs.items()][:MAX_UNITS]
 
 
-def draw_broken_order(case: IncidentContext, waterfall: Waterfall, lane: LaneDraft, frame: Frame) -> ArrowDraft | None:
+def draw_broken_order(store: Store, waterfall: Waterfall, lane: LaneDraft, frame: Frame) -> ArrowDraft | None:
     """Return an arrow from the step that came too late back to the step that needed it."""
     for order in waterfall["broken"]:
-        ends = _locate_order(case, waterfall["failing"], order, lane, frame)
+        ends = _locate_order(store, waterfall["failing"], order, lane, frame)
         if ends and ends[0].at >= ends[1].at:
             late, early = ends
             _mark_late(waterfall["failing"], late, frame)
@@ -78,14 +78,14 @@ def _mark_late(sequence: WaterfallSequence, late: Anchor, frame: Frame) -> None:
 
 
 def _locate_order(
-    case: IncidentContext, sequence: WaterfallSequence, order: BrokenOrder, lane: LaneDraft, frame: Frame
+    store: Store, sequence: WaterfallSequence, order: BrokenOrder, lane: LaneDraft, frame: Frame
 ) -> tuple[Anchor, Anchor] | None:
     """Return where the first step of an order ended, and where the second began."""
     steps = {step["step"]: step for step in sequence["steps"]}
     first, then = steps.get(order["first"]), steps.get(order["then"])
     if not (first and then and first["evidence"] and then["evidence"]):
         return None
-    record = _map_sequences(case.store)[sequence["id"]]
+    record = _map_sequences(store)[sequence["id"]]
     done = parse_time(first["at"])
     begun = parse_time(then["at"] if record.find_step(then["step"]) else then["since"] or then["at"])
     if not (frame.overlaps(done, done) and frame.overlaps(begun, begun)):
@@ -129,7 +129,7 @@ def draw_comparison(
         return None
     lane = LaneDraft("comparison", good.node, [build_membership_track(case.store, good.node, own)])
     lane.tracks += _list_counterparts(case, good.node, failing, own, is_order=bool(waterfall["broken"]))
-    orders = (_locate_order(case, column, order, lane, own) for order in waterfall["broken"][:1])
+    orders = (_locate_order(case.store, column, order, lane, own) for order in waterfall["broken"][:1])
     arrows = [_draw_correct_order(good, *ends, shift) for ends in orders if ends and ends[0].at <= ends[1].at]
     if not lane.tracks[1:] or (good.kind == "shutdown" and not arrows):
         return None

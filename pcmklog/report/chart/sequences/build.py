@@ -1,0 +1,101 @@
+"""Build the chart of a startup or shutdown: one lane with the host, the daemons as a tree, units and resources."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import cast
+
+from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.report import facts
+from pcmklog.report.chart.content.daemons import build_daemon_tracks
+from pcmklog.report.chart.content.focus import parse_time
+from pcmklog.report.chart.content.host import build_host_track
+from pcmklog.report.chart.content.membership import build_membership_track, name_node
+from pcmklog.report.chart.content.orders import draw_broken_order
+from pcmklog.report.chart.content.resources import build_resource_tracks
+from pcmklog.report.chart.content.serialize import list_tracks, serialize_chart
+from pcmklog.report.chart.content.tracks import Frame, LaneDraft, Track
+from pcmklog.report.chart.content.units import build_unit_track
+from pcmklog.report.chart.sequences import steps
+from pcmklog.report.chart.sequences.frames import choose_frame, list_subjects
+from pcmklog.report.chart.types import Chart
+from pcmklog.report.facts import Row
+from pcmklog.report.postmortem.types import Waterfall, WaterfallSequence
+from pcmklog.report.sequences.timing import add_faults, add_host_steps, list_broken_orders
+from pcmklog.state.sequences.record import SequenceRecord
+from pcmklog.store import Store
+
+UnitNames = Sequence[str]
+"""The name of a unit, and the other names by which it is logged."""
+
+
+def build_sequence_chart(
+    store: Store, sequence: SequenceRecord, row: Row, waterfall: Waterfall | None, units: Sequence[UnitNames]
+) -> Chart | None:
+    """Return the chart of a sequence and its `row` in the report; None if there is nothing to draw.
+
+    The `waterfall` is that of an incident in this sequence.  The `units` are those that any diagnosis names, so that
+    a good sequence shows them too.
+    """
+    marked = add_faults(add_host_steps(row, waterfall["failing"]["steps"] if waterfall else ()), row["faults"])
+    frame = choose_frame(store, sequence, _list_times(marked))
+    lane = LaneDraft("node", sequence.node, [*_list_tracks(store, sequence, row, units, frame)])
+    steps.add_daemon_steps(lane.tracks, sequence, frame)
+    orders = _describe_orders(marked, waterfall)
+    arrow = draw_broken_order(store, orders, lane, frame)
+    if facts.is_faulty_sequence(row):
+        in_order = {step for order in orders["broken"] for step in (order["first"], order["then"])} if arrow else ()
+        steps.add_faulty_steps(lane, marked, in_order, frame)
+    else:
+        clear_quorum_faults(lane.tracks[0])
+    if not any(track.periods for track in list_tracks(lane.tracks)):
+        return None
+    title = [f"{sequence.kind.capitalize()} of ", *name_node(sequence.node)]
+    return serialize_chart(store, title, frame, [lane], (), filter(None, [arrow]))
+
+
+def clear_quorum_faults(membership: Track) -> None:
+    """Draw a loss of quorum without red, because it is expected while nodes start or stop in an orderly way."""
+    membership.periods = [period._replace(is_fault=False) for period in membership.periods]
+
+
+def _list_times(row: Row) -> Iterator[float]:
+    for step in (*row["steps"], *row["faults"]):
+        yield from (parse_time(step[key]) for key in ("since", "at") if step.get(key))
+
+
+def _describe_orders(row: Row, waterfall: Waterfall | None) -> Waterfall:
+    """Return the steps of a sequence with the orders that it broke."""
+    known = waterfall["broken"] if waterfall else []
+    failing = {**row, "steps": [{"since": None, "evidence": None, **step} for step in row["steps"]]}
+    return {
+        "failing": cast("WaterfallSequence", failing),
+        "good": None,
+        "broken": [*known, *(order for order in list_broken_orders(row) if order not in known)],
+    }
+
+
+def _list_tracks(
+    store: Store, sequence: SequenceRecord, row: Row, units: Sequence[UnitNames], frame: Frame
+) -> Iterator[Track]:
+    node = sequence.node
+    yield replace(build_membership_track(store, node, frame), remark=sequence.name)
+    host = build_host_track(store, node, frame, [])
+    steps.add_host_steps(host, row)
+    off = [period for period in host.periods if period.kind == "silent"]
+    if is_excerpt(store):  # somebody chose its lines, so their absence means nothing
+        host.periods = [period for period in host.periods if period.kind not in ("running", "silent")]
+    if host.details or any(period.kind not in ("running", "silent") for period in host.periods):
+        yield host
+    yield from _expand_tree(build_daemon_tracks(store, node, frame))
+    tracks = (build_unit_track(store, node, names, frame, off) for names in units)
+    yield from (track for track in tracks if track.periods)
+    yield from build_resource_tracks(store, node, list_subjects(store, node, frame), frame)
+
+
+def _expand_tree(tracks: Sequence[Track]) -> Iterator[Track]:
+    """Yield the rows of Corosync and Pacemaker, each followed by its daemons in the order of who forked whom."""
+    for track in (track for track in tracks if track.kind != "daemon"):
+        yield replace(track, details=[])
+        yield from (replace(daemon, depth=daemon.depth + 1) for daemon in track.details)

@@ -1,0 +1,53 @@
+"""Choose the time range of a sequence's chart, and the resources that were started or stopped in it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from pcmklog.report.chart.content.focus import map_services
+from pcmklog.report.chart.content.history import SpanIndex
+from pcmklog.report.chart.content.resources import Subject
+from pcmklog.report.chart.content.tracks import Frame
+from pcmklog.state.host.boots.sequence_steps import find_span
+from pcmklog.state.resources.operation_spans import list_operation_spans
+from pcmklog.state.resources.operations import CHANGING_TASKS
+from pcmklog.state.sequences.record import SequenceRecord
+from pcmklog.state.spans import OperationSpan
+from pcmklog.store import Store, once
+
+MARGIN, MIN_MARGIN_S, MAX_MARGIN_S = 0.04, 0.1, 5.0
+LABEL_ROOM = 2.5  # times the margin, after the last step
+MAX_PAUSE_S = 10.0  # between two operations that still belong to a startup
+MAX_SUBJECTS = 12
+
+
+@once
+def _index_operations(store: Store) -> SpanIndex[OperationSpan]:
+    spans = (one for one in list_operation_spans(store) if one.task in CHANGING_TASKS or one.outcome == "failed")
+    return SpanIndex(spans, lambda one: (one.node, one.first, one.last))
+
+
+def choose_frame(store: Store, sequence: SequenceRecord, times: Iterable[float]) -> Frame:
+    """Return a range with a sequence, the `times` of its steps, and the resource operations that follow a startup."""
+    known = [sequence.began, sequence.ended, *times]
+    since, until = min(known), max(known)
+    if sequence.kind == "startup":
+        for span in _index_operations(store).select(sequence.node, Frame(since, find_span(store, sequence).until)):
+            if span.task != "stop" and span.first <= until + MAX_PAUSE_S:
+                until = max(until, min(span.last, sequence.latest))
+    margin = min(max((until - since) * MARGIN, MIN_MARGIN_S), MAX_MARGIN_S)
+    return Frame(since - margin, until + margin * LABEL_ROOM)
+
+
+def list_subjects(store: Store, node: str, frame: Frame) -> list[Subject]:
+    """Return the services with an operation on a node.  The members of a group in which one failed come singly."""
+    services = map_services(store)
+    spans = _index_operations(store).select(node, frame)
+    failed = [Subject(span.name, (span.name,)) for span in spans if span.outcome == "failed"]
+    broken = {services[one.name].name for one in failed if one.name in services}
+    others = (
+        Subject(span.name, (span.name,)) if services[span.name].name in broken else services[span.name]
+        for span in spans
+        if span.name in services
+    )
+    return [*dict.fromkeys((*failed, *others))][:MAX_SUBJECTS]
