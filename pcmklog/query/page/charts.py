@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from math import inf
 
 from pcmklog.database.internal_errors import contain_errors
@@ -13,14 +13,14 @@ from pcmklog.query.examined import Examined
 from pcmklog.report import facts
 from pcmklog.report.chart.content.orders import MAX_UNITS, list_units
 from pcmklog.report.chart.content.tracks import Frame
-from pcmklog.report.chart.sequences.build import UnitNames, build_sequence_chart
+from pcmklog.report.chart.sequences.build import Failure, UnitNames, build_sequence_chart
 from pcmklog.report.chart.sequences.cluster import build_cluster_chart
 from pcmklog.report.chart.types import Chart
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.report.postmortem.types import Waterfall
 from pcmklog.report.sequences.listing import select_sequences
 from pcmklog.state.sequences.good_runs import find_last_good
-from pcmklog.state.sequences.record import list_sequences
+from pcmklog.state.sequences.record import SequenceRecord, list_sequences
+from pcmklog.store import Store
 
 
 def collect_charts(done: Examined, report: Section, reports: Sequence[IncidentReport]) -> Section:
@@ -38,35 +38,43 @@ def _draw_cluster(done: Examined) -> Chart | None:
     return None
 
 
-def _map_waterfalls(report: Section) -> dict[str, Waterfall]:
-    """Return the waterfall of each incident that has one, by the incident's id."""
-    incidents = (*report["postmortem"]["incidents"], *report["postmortem"]["other_incidents"])
-    return {incident["id"]: incident["waterfall"] for incident in incidents if incident.get("waterfall")}
+def _map_failures(done: Examined, report: Section, reports: Sequence[IncidentReport]) -> dict[str, Failure]:
+    """Return the most urgent incident that happened in each sequence, by the id of the sequence."""
+    by_id = {one.incident.id: one for one in reports}
+    failures: dict[str, Failure] = {}
+    for incident in (*report["postmortem"]["incidents"], *report["postmortem"]["other_incidents"]):
+        if waterfall := incident.get("waterfall"):
+            own = by_id[incident["id"]]
+            case = IncidentContext(done.find_cluster(own.incident.root)[0], own)
+            failures.setdefault(waterfall["failing"]["id"], Failure(case, waterfall))
+    return failures
 
 
-def _list_units(done: Examined, reports: Sequence[IncidentReport], waterfalls: dict[str, Waterfall]) -> list[UnitNames]:
+def _list_units(failures: Iterable[Failure]) -> list[UnitNames]:
     units: dict[str, UnitNames] = {}
-    for one in (one for one in reports if one.incident.id in waterfalls):
-        case = IncidentContext(done.find_cluster(one.incident.root)[0], one)
-        for names in list_units(case, waterfalls[one.incident.id]["failing"]["node"]):
+    for case, waterfall in failures:
+        for names in list_units(case, waterfall["failing"]["node"]):
             units.setdefault(names[0], names)
     return [*units.values()][:MAX_UNITS]
 
 
+def _find_good(store: Store, sequence: SequenceRecord, failure: Failure | None, faulty: Collection[int]) -> str | None:
+    if failure and failure.waterfall["good"]:
+        return failure.waterfall["good"]["id"]
+    good = find_last_good(store, sequence, None, faulty) if sequence.id in faulty else None
+    return good.name if good else None
+
+
 def _list_sequence_charts(done: Examined, report: Section, reports: Sequence[IncidentReport]) -> Iterator[Section]:
     """Yield the chart of each sequence on the page, and for a faulty one the id of a `good` one to compare it with."""
-    waterfalls = _map_waterfalls(report)
-    units = _list_units(done, reports, waterfalls)
-    by_sequence = {waterfall["failing"]["id"]: waterfall for waterfall in reversed(waterfalls.values())}
+    failures = _map_failures(done, report, reports)
+    units = _list_units(failures.values())
     rows = {row["id"]: row for row in select_sequences(report["sequences"])}
-    faulty = {int(row["id"][1:]) for row in report["sequences"] if facts.is_faulty_sequence(row)}
+    faulty_names = {row["id"] for row in report["sequences"] if facts.is_faulty_sequence(row)}
     for store in [part.store for part in done.parts] or [done.store]:
+        faulty = {one.id for one in list_sequences(store) if one.name in faulty_names}
         for sequence in (one for one in list_sequences(store) if one.name in rows):
-            waterfall, good = by_sequence.get(sequence.name), None
+            failure = failures.get(sequence.name)
             with contain_errors(store, "the chart of a startup or shutdown"):
-                if waterfall and waterfall["good"]:
-                    good = waterfall["good"]["id"]
-                elif sequence.id in faulty and (other := find_last_good(store, sequence, None, faulty)):
-                    good = other.name
-                chart = build_sequence_chart(store, sequence, rows[sequence.name], waterfall, units)
-                yield {"id": sequence.name, "chart": chart, "good": good}
+                chart = build_sequence_chart(store, sequence, rows[sequence.name], failure, units)
+                yield {"id": sequence.name, "chart": chart, "good": _find_good(store, sequence, failure, faulty)}

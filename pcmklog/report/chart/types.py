@@ -23,6 +23,7 @@ class Bar(TypedDict):
     line: Place | None  # the log line that a click opens
     is_fault: NotRequired[bool]  # for a kind other than "fault": drawn in red
     is_estimate: NotRequired[bool]  # its beginning is not known exactly
+    is_coarse: NotRequired[bool]  # its log has whole seconds, so a fraction only keeps the order of the steps
 
 
 class Row(TypedDict):
@@ -34,6 +35,7 @@ class Row(TypedDict):
     remark: str  # such as "7 daemons"
     is_fault: bool
     bars: list[Bar]
+    has_side_labels: NotRequired[bool]  # the label of a short operation is drawn next to it
     depth: NotRequired[int]  # in the tree of who forked whom
     details: NotRequired[list[Row]]  # the rows that a click shows below this one
 

@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable
 from itertools import accumulate
 from math import inf
-from typing import Generic, TypeVar
+from typing import Generic, NamedTuple, TypeVar
 
 from pcmklog.report.chart.content.tracks import Frame
 from pcmklog.state.sequences.coverage import find_coverage
@@ -45,6 +45,21 @@ class SpanIndex(Generic[Item]):
 def index_sequences(store: Store) -> SpanIndex[SequenceRecord]:
     """Return the startups and shutdowns by node."""
     return SpanIndex(list_sequences(store), lambda one: (one.node, one.began, one.ended))
+
+
+class MovedSteps(NamedTuple):
+    """The steps with a whole-second timestamp that the order of their sequence has moved within that second."""
+
+    events: set[int]
+    moments: set[tuple[str | None, str, float]]  # the node, the daemon and the time
+
+
+@once
+def find_moved_steps(store: Store) -> MovedSteps:
+    """Return the steps whose time has a fraction that no log has."""
+    steps = ((one.node, step) for one in list_sequences(store) for step in one.steps)
+    moved = [(node, step) for node, step in steps if not step.digits and step.ts % 1]
+    return MovedSteps({step.event for _, step in moved}, {(node, step.daemon, step.ts) for node, step in moved})
 
 
 def list_logged(store: Store, node: str) -> list[Frame]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 
 from pcmklog.model import Line
+from pcmklog.report.chart.content.history import find_moved_steps
 from pcmklog.report.chart.content.tracks import Anchor, ArrowDraft, Frame, LaneDraft, Period, Proof, Track
 from pcmklog.report.chart.types import Bar, Chart, Point, Row
 from pcmklog.report.narrative.prose import locate
@@ -62,6 +63,7 @@ class _Writer:
 
     def __init__(self, store: Store, tracks: Sequence[Track]) -> None:
         self._keys = {track: f"r{number}" for number, track in enumerate(tracks, 1)}
+        self._moved = find_moved_steps(store)
         proofs = [*{one.proof: None for track in tracks for one in track.periods if isinstance(one.proof, int | Line)}]
         self._places = dict(zip(proofs, store.locate_lines(proofs), strict=True))
 
@@ -78,7 +80,7 @@ class _Writer:
             "title": track.title,
             "remark": track.remark,
             "is_fault": is_part and any(period.shows_fault for period in track.periods),
-            "bars": [*map(self._write_bar, track.periods)],
+            "bars": [self._write_bar(period, track) for period in track.periods],
         }
         if track.depth:
             row["depth"] = track.depth
@@ -86,7 +88,7 @@ class _Writer:
             row["details"] = [*map(self.write_row, track.details)]
         return row
 
-    def _write_bar(self, period: Period) -> Bar:
+    def _write_bar(self, period: Period, track: Track) -> Bar:
         assert period.kind is not None
         bar: Bar = {
             "kind": period.kind,
@@ -100,7 +102,14 @@ class _Writer:
             bar["is_fault"] = True
         if period.is_estimate:
             bar["is_estimate"] = True
+        if self._is_coarse(period, track):
+            bar["is_coarse"] = True
         return bar
+
+    def _is_coarse(self, period: Period, track: Track) -> bool:
+        edges = {(period.node, name, at) for name in track.names for at in (period.began, period.ended)}
+        cites_moved_step = isinstance(period.proof, int) and period.proof in self._moved.events
+        return cites_moved_step or not edges.isdisjoint(self._moved.moments)
 
     def _find_place(self, proof: Proof) -> Place | None:
         if proof is None or isinstance(proof, dict):

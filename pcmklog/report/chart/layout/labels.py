@@ -176,6 +176,7 @@ class _Labeller:
         in_front = [*self._bars[place + 1 :], *self._taken]
         fold_choices = [[]] if is_solid or not self._folds else [self._folds, []]  # a fault is drawn over the folds
         may_lie_beside = is_solid or bar.kind == "event" or self._row.kind == "fencing"
+        may_lie_beside |= self._row.has_side_labels and bar.kind in ("operation", "waiting")
         # A long label beside a bar says more than the shortest inside it, but a service has no free room there.
         groups = [bar.labels] if self._row.kind == "service" else [bar.labels[:-1], bar.labels[-1:]]
         for folds in fold_choices:

@@ -33,6 +33,7 @@ class PlacedBar(NamedTuple):
     place: str  # the file and the number of its log line
     is_fault: bool
     is_estimate: bool
+    is_coarse: bool = False
 
 
 class PlacedBand(NamedTuple):
@@ -121,6 +122,7 @@ class PlacedRow:
     remark: str = ""
     is_fault: bool = False
     is_head: bool = False
+    has_side_labels: bool = False
     depth: int = 0
     height: int = ROW_HEIGHT
     note: Text = ()

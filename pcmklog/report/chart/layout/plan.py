@@ -127,6 +127,7 @@ class _Planner:
             title=self.resolve(row["title"]),
             remark=wording.flatten_text(row["remark"]),
             is_fault=row["is_fault"],
+            has_side_labels=row.get("has_side_labels", False),
             depth=row.get("depth", 0),
             bars=sorted(bars, key=lambda bar: (DRAWING_ORDER.index(bar.kind), bar.began)),
             details=[self._place_row(detail, is_grey=is_grey) for detail in row.get("details", ())],
@@ -145,6 +146,7 @@ class _Planner:
             place=_format_place(bar["line"]),
             is_fault=bar["kind"] == "fault" or bar.get("is_fault", False),
             is_estimate=bar.get("is_estimate", False),
+            is_coarse=bar.get("is_coarse", False),
         )
 
     def place_band(self, band: Band) -> PlacedBand:

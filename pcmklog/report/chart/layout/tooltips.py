@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from pcmklog.report import wording
+from pcmklog.report.chart.layout.axis import SECOND
 from pcmklog.report.chart.layout.model import Mark, PlacedBar, PlacedRow
 from pcmklog.report.chart.layout.plan import LEGEND
 from pcmklog.report.chart.layout.scale import ChartScale, Period
@@ -12,7 +13,17 @@ from pcmklog.report.document.model import spell_plainly
 def get_shown_period(bar: PlacedBar, scale: ChartScale) -> Period | None:
     """Return the times for a bar's tooltip.  An end at or beyond the chart's edge may be no event, and is omitted."""
     known = [at for at in (bar.began, bar.ended) if scale.began < at < scale.ended or bar.began == bar.ended]
+    if bar.is_coarse:
+        known = [at - at % SECOND for at in known]
     return (known[0], known[-1]) if known else None
+
+
+def _format_duration(period: Period) -> str:
+    """Return the length of a period, without a fraction if both ends are whole seconds."""
+    seconds = (period[1] - period[0]) / SECOND
+    if any(at % SECOND for at in period) or seconds >= wording.MINUTE:
+        return wording.format_exact_duration(seconds)
+    return f"about {seconds:.0f} s"
 
 
 def describe_bar(bar: PlacedBar, row: PlacedRow, scale: ChartScale) -> str:
@@ -24,8 +35,9 @@ def describe_bar(bar: PlacedBar, row: PlacedRow, scale: ChartScale) -> str:
     if period := get_shown_period(bar, scale):
         first, last = map(wording.format_epoch_ms, period)
         if first != last:
-            lines.append(f"Duration: {wording.format_exact_duration((period[1] - period[0]) / 1000)}")
-        name = "Time" if (bar.began, bar.ended) == period else "From" if bar.began == period[0] else "Until"
+            lines.append(f"Duration: {_format_duration(period)}")
+        is_inside = bar.began == bar.ended or scale.began < bar.began < bar.ended < scale.ended
+        name = "Time" if is_inside else "From" if bar.began > scale.began else "Until"
         lines.append(f"{name}: {wording.format_time_range(first, last)}")
     return "\n".join(lines)
 

@@ -4,23 +4,25 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from typing import cast
+from typing import NamedTuple, cast
 
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.report import facts
 from pcmklog.report.chart.content.daemons import build_daemon_tracks
+from pcmklog.report.chart.content.faults import ORDER, add_findings
 from pcmklog.report.chart.content.focus import parse_time
 from pcmklog.report.chart.content.host import build_host_track
 from pcmklog.report.chart.content.membership import build_membership_track, name_node
 from pcmklog.report.chart.content.orders import draw_broken_order
 from pcmklog.report.chart.content.resources import build_resource_tracks
 from pcmklog.report.chart.content.serialize import list_tracks, serialize_chart
-from pcmklog.report.chart.content.tracks import Frame, LaneDraft, Track
+from pcmklog.report.chart.content.tracks import ArrowDraft, Frame, LaneDraft, Track
 from pcmklog.report.chart.content.units import build_unit_track
 from pcmklog.report.chart.sequences import steps
 from pcmklog.report.chart.sequences.frames import choose_frame, list_subjects
 from pcmklog.report.chart.types import Chart
 from pcmklog.report.facts import Row
+from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.postmortem.types import Waterfall, WaterfallSequence
 from pcmklog.report.sequences.timing import add_faults, add_host_steps, list_broken_orders
 from pcmklog.state.sequences.record import SequenceRecord
@@ -30,29 +32,51 @@ UnitNames = Sequence[str]
 """The name of a unit, and the other names by which it is logged."""
 
 
+class Failure(NamedTuple):
+    """The incident that happened in a sequence."""
+
+    case: IncidentContext
+    waterfall: Waterfall
+
+
 def build_sequence_chart(
-    store: Store, sequence: SequenceRecord, row: Row, waterfall: Waterfall | None, units: Sequence[UnitNames]
+    store: Store, sequence: SequenceRecord, row: Row, failure: Failure | None, units: Sequence[UnitNames]
 ) -> Chart | None:
     """Return the chart of a sequence and its `row` in the report; None if there is nothing to draw.
 
-    The `waterfall` is that of an incident in this sequence.  The `units` are those that any diagnosis names, so that
-    a good sequence shows them too.
+    The `units` are those that any diagnosis names, so that a good sequence shows them too.
     """
+    waterfall = failure.waterfall if failure else None
     marked = add_faults(add_host_steps(row, waterfall["failing"]["steps"] if waterfall else ()), row["faults"])
     frame = choose_frame(store, sequence, _list_times(marked))
     lane = LaneDraft("node", sequence.node, [*_list_tracks(store, sequence, row, units, frame)])
     steps.add_daemon_steps(lane.tracks, sequence, frame)
-    orders = _describe_orders(marked, waterfall)
-    arrow = draw_broken_order(store, orders, lane, frame)
-    if facts.is_faulty_sequence(row):
-        in_order = {step for order in orders["broken"] for step in (order["first"], order["then"])} if arrow else ()
-        steps.add_faulty_steps(lane, marked, in_order, frame)
+    if failure:
+        add_findings(failure.case, {sequence.node: lane}, [sequence.node], frame)
+    arrow = None
+    if failure or facts.is_faulty_sequence(row):
+        arrow = _add_faults(store, lane, _describe_orders(marked, waterfall), frame)
     else:
         clear_quorum_faults(lane.tracks[0])
     if not any(track.periods for track in list_tracks(lane.tracks)):
         return None
+    _sort_tree(lane, sequence)
     title = [f"{sequence.kind.capitalize()} of ", *name_node(sequence.node)]
-    return serialize_chart(store, title, frame, [lane], (), filter(None, [arrow]))
+    chart = serialize_chart(store, title, frame, [lane], (), [arrow] if arrow else [])
+    for drawn in chart["lanes"][0]["rows"][1:]:
+        for own in (drawn, *drawn.get("details", ())):
+            own["has_side_labels"] = True
+    return chart
+
+
+def _add_faults(store: Store, lane: LaneDraft, orders: Waterfall, frame: Frame) -> ArrowDraft | None:
+    """Add the steps that went wrong to a lane, and return the arrow of a broken order."""
+    arrow = draw_broken_order(store, orders, lane, frame)
+    in_order = {step for order in orders["broken"] for step in (order["first"], order["then"])}
+    if arrow is None:
+        steps.add_broken_order(lane, orders, frame)
+    steps.add_faulty_steps(lane, orders["failing"], in_order, frame)
+    return arrow
 
 
 def clear_quorum_faults(membership: Track) -> None:
@@ -97,5 +121,15 @@ def _list_tracks(
 def _expand_tree(tracks: Sequence[Track]) -> Iterator[Track]:
     """Yield the rows of Corosync and Pacemaker, each followed by its daemons in the order of who forked whom."""
     for track in (track for track in tracks if track.kind != "daemon"):
-        yield replace(track, details=[])
-        yield from (replace(daemon, depth=daemon.depth + 1) for daemon in track.details)
+        yield replace(track, details=[], remark="")
+        parent_first = sorted(track.details, key=lambda daemon: daemon.names != ("pacemakerd",))
+        yield from (replace(daemon, depth=daemon.depth + 1) for daemon in parent_first)
+
+
+def _sort_tree(lane: LaneDraft, sequence: SequenceRecord) -> None:
+    """Move the daemons below Corosync if its plugin forked them."""
+    pacemaker = lane.find_track("pacemaker")
+    if pacemaker and sequence.stack == "plugin-v0" and not lane.find_track("daemon", "pacemakerd"):
+        lane.tracks.remove(pacemaker)
+        place = sum(ORDER.index(track.kind) <= ORDER.index("daemon") for track in lane.tracks)
+        lane.tracks.insert(place, pacemaker)

@@ -15,8 +15,9 @@ from pcmklog.state.sequences.record import SequenceRecord
 from pcmklog.state.spans import OperationSpan
 from pcmklog.store import Store, once
 
-MARGIN, MIN_MARGIN_S, MAX_MARGIN_S = 0.04, 0.1, 5.0
+MARGIN, MIN_MARGIN_S, MAX_MARGIN_S = 0.04, 0.25, 5.0
 LABEL_ROOM = 2.5  # times the margin, after the last step
+MIN_COARSE_S = 8.0  # on a shorter axis, the ticks would have fractions that a log of whole seconds lacks
 MAX_PAUSE_S = 10.0  # between two operations that still belong to a startup
 MAX_SUBJECTS = 12
 
@@ -36,6 +37,8 @@ def choose_frame(store: Store, sequence: SequenceRecord, times: Iterable[float])
             if span.task != "stop" and span.first <= until + MAX_PAUSE_S:
                 until = max(until, min(span.last, sequence.latest))
     margin = min(max((until - since) * MARGIN, MIN_MARGIN_S), MAX_MARGIN_S)
+    if not any(step.digits for step in sequence.steps):
+        margin = max(margin, (MIN_COARSE_S - (until - since)) / (1 + LABEL_ROOM))
     return Frame(since - margin, until + margin * LABEL_ROOM)
 
 

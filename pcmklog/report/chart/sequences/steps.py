@@ -4,15 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 
+from pcmklog.parsers.daemons import get_family
 from pcmklog.report import facts
 from pcmklog.report.chart.content.faults import ORDER, SAME_FAULT_S
 from pcmklog.report.chart.content.focus import parse_time
 from pcmklog.report.chart.content.lengths import abbreviate
 from pcmklog.report.chart.content.serialize import list_tracks
-from pcmklog.report.chart.content.tracks import Frame, LaneDraft, Period, Track, label, stack_periods
-from pcmklog.report.chart.types import RowKind
+from pcmklog.report.chart.content.tracks import SAME_MOMENT_S, Frame, LaneDraft, Period, Track, label, stack_periods
 from pcmklog.report.facts import Row
 from pcmklog.report.narrative.types import Place
+from pcmklog.report.postmortem.types import Waterfall
 from pcmklog.report.sequences.comparison import StepCell, compare_sequences
 from pcmklog.report.sequences.timing import build_timed_sequence
 from pcmklog.state.sequences.model import ENDED, STOPPING
@@ -24,10 +25,8 @@ MAX_FAULT_ROWS = 3
 
 
 def _name_step(step: str) -> str:
-    """Return a step as a title.  The name of a daemon or a unit keeps its spelling."""
-    first = step.partition(" ")[0]
-    is_word = first.isalpha() and first.islower() and not first.endswith(("bd", "rmd", "pathd", "kerd"))
-    return facts.capitalize_sentence(step) if is_word else step
+    """Return a step as a title.  The name of a daemon keeps its spelling."""
+    return step if get_family(step.partition(" ")[0]) else facts.capitalize_sentence(step)
 
 
 def _locate(line: Row | None) -> Place | None:
@@ -56,21 +55,23 @@ def add_daemon_steps(tracks: Sequence[Track], sequence: SequenceRecord, frame: F
 
 
 def _covers(phase: Period, other: Period) -> bool:
-    is_inside = phase.began <= other.began <= phase.ended and other.kind == phase.kind
-    return other.is_moment and is_inside and not other.shows_fault
+    """Return whether a phase replaces the start or stop that the daemon's run shows at about that time."""
+    is_near = phase.began - SAME_MOMENT_S <= other.began <= other.ended <= phase.ended + SAME_MOMENT_S
+    return is_near and other.kind == phase.kind and not other.shows_fault
 
 
 def _list_phases(sequence: SequenceRecord, daemon: str) -> Iterator[Period]:
     asked, ended = sequence.find_step(STOPPING + daemon), sequence.find_step(daemon + ENDED)
     if asked and ended:
         yield _draw_phase(asked, ended, sequence, "Stop")
-    waiting, joined = sequence.find_step(WAITS_FOR_DC), sequence.find_step(JOINED)
-    if waiting and waiting.daemon == daemon:
-        forked = sequence.find_step(f"forked {daemon}")
-        if forked:
-            yield _draw_phase(forked, waiting, sequence, "Start")
-        if joined:
-            yield _draw_phase(waiting, joined, sequence, "Waiting for a DC", "Waiting")._replace(kind="waiting")
+    forked, waiting, joined = map(sequence.find_step, (f"forked {daemon}", WAITS_FOR_DC, JOINED))
+    is_controller = waiting is not None and waiting.daemon == daemon
+    if forked and waiting and is_controller:
+        yield _draw_phase(forked, waiting, sequence, "Start")
+    elif forked:
+        yield _draw_phase(forked, forked, sequence, f"Forked by {forked.daemon}", "Forked")
+    if waiting and joined and is_controller:
+        yield _draw_phase(waiting, joined, sequence, "Waiting for a DC", "Waiting")._replace(kind="waiting")
 
 
 def _draw_phase(first: Step, last: Step, sequence: SequenceRecord, *texts: str) -> Period:
@@ -79,16 +80,30 @@ def _draw_phase(first: Step, last: Step, sequence: SequenceRecord, *texts: str) 
     return Period("operation", first.ts, first.ts + seconds, label(*timed, *texts), first.event, sequence.node)
 
 
-def add_faulty_steps(lane: LaneDraft, row: Row, shown: Collection[str], frame: Frame) -> None:
-    """Add a row for each step that failed or came late, unless it is `shown` by an arrow or by a red bar."""
+def add_broken_order(lane: LaneDraft, orders: Waterfall, frame: Frame) -> None:
+    """Mark the step that came too early, if the logs lack the time of the other step for an arrow."""
+    steps = {step["step"]: step for step in orders["failing"]["steps"]}
+    for order in orders["broken"][:1]:
+        if step := steps.get(order["then"]):
+            at, name = parse_time(step["at"]), _name_step(order["then"])
+            labels = [[f'Broken order: "{order["then"]}" before "{order["first"]}"'], ["Broken order"]]
+            period = Period("event", at, at, labels, _locate(step["evidence"]), lane.node, is_fault=True)
+            _add_row(lane, name, period, frame)
+
+
+def add_faulty_steps(lane: LaneDraft, row: Row, in_order: Collection[str], frame: Frame) -> None:
+    """Add a row for each step that failed or came late, unless a red bar or a broken order shows that already."""
     table = compare_sequences([build_timed_sequence(row)], {})
     faults = {fault["step"]: fault for fault in reversed(row["faults"])}
-    marked = [(step, cell) for step, (cell,) in table.rows if cell.mood == "bad" and step not in shown]
+    marked = [(step, cell) for step, (cell,) in table.rows if cell.mood == "bad" and step not in in_order]
     periods = ((step, _draw_fault(row, cell, faults.get(step))) for step, cell in marked)
     for step, period in [(step, one) for step, one in periods if not _is_shown(lane, one)][:MAX_FAULT_ROWS]:
-        kind: RowKind = "unit"
-        lane.tracks.append(Track(kind, [_name_step(step)], stack_periods(frame, [period]), (step,)))
-        lane.tracks.sort(key=lambda track: ORDER.index(track.kind) >= ORDER.index("resource"))
+        _add_row(lane, _name_step(step), period, frame)
+
+
+def _add_row(lane: LaneDraft, title: str, period: Period, frame: Frame) -> None:
+    place = sum(ORDER.index(track.kind) <= ORDER.index("unit") for track in lane.tracks)
+    lane.tracks.insert(place, Track("unit", [title], stack_periods(frame, [period])))
 
 
 def _draw_fault(row: Row, cell: StepCell, fault: Row | None) -> Period:
