@@ -54,6 +54,7 @@ from pcmklog.report.html.prose import (
     format_time,
 )
 from pcmklog.report.html.scripts import link_modules, read_asset
+from pcmklog.report.html.sequence_charts import SequenceCharts, render_cluster_chart
 from pcmklog.report.order import CausalChain
 from pcmklog.report.picture import drawing, svg, timeline
 from pcmklog.report.picture.sources import BarSources, list_bar_sources
@@ -69,6 +70,7 @@ STYLES = (
     "components.css",
     "topbar.css",
     "sections.css",
+    "sequences.css",
     "timeline.css",
     "log.css",
     "incidents.css",
@@ -138,7 +140,7 @@ class PageLimits(NamedTuple):
     """
 
     findings: int = 600
-    sequences: int = 120
+    sequences: int = listing.MAX_ON_PAGE
     sources: int = 1000
     table: int = 400
     marks: int = 1500
@@ -225,6 +227,7 @@ def _page(report: Report, limits: PageLimits, figure: timeline.Figure | None, fr
             scripts={name: Markup(script) for name, script in scripts.items()},  # noqa: S704 - our own files
             figure=figure | {"sources": list_bar_sources(figure, sources)} if figure else None,
             sources=sources,
+            node_colours=get_node_colours(document.writer),
             whole_scale=span.scale_report(report),
             paper=Markup(paper) if paper else "",  # noqa: S704 - escaped there
             stories=told,
@@ -268,6 +271,8 @@ def make_jinja_environment() -> Environment:
         "time": format_time,
         "PLACES": PLACES,
         "SENTENCE": SENTENCE,
+        "SequenceCharts": SequenceCharts,
+        "render_cluster_chart": render_cluster_chart,
     }
     return env
 
@@ -309,10 +314,8 @@ def _by_need(told: list[CausalChain]) -> list[Row]:
 
 def _walks(found: list[TimedSequence], limits: PageLimits) -> list[TimedSequence]:
     """Give the sequences in their order; when there are too many, those that went wrong get room first."""
-    if len(found) > limits.sequences:
-        kept = sorted(range(len(found)), key=lambda place: found[place].well)[: limits.sequences]
-        return [found[place] for place in sorted(kept)]
-    return found
+    kept = {id(row) for row in listing.select_sequences([walk.sequence for walk in found], limits.sequences)}
+    return [walk for walk in found if id(walk.sequence) in kept]
 
 
 def hash_script(script: str) -> str:

@@ -1,7 +1,4 @@
-"""Starts and stops of several nodes side by side: a row for each step, a column for each sequence.
-
-The waterfall of an incident is such a table of two, with a bar for each step.
-"""
+"""Starts and stops of several nodes side by side: a row for each step, a column for each sequence."""
 
 from __future__ import annotations
 
@@ -11,7 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.postmortem.types import BrokenOrder, Waterfall, WaterfallSequence
+from pcmklog.report.postmortem.types import BrokenOrder, Waterfall
 from pcmklog.report.sequences.timing import (
     TimedSequence,
     add_faults,
@@ -32,17 +29,8 @@ NEAR = 60_000
 LATE_SLACK_S = 5.0
 """A step that was done longer than this before a wait ended is not what was waited for."""
 
-MAIN_STEPS = 7
-
 COLUMNS = 4
 """So many stand side by side until the reader chooses others."""
-
-
-class StepBar(NamedTuple):
-    """The place of a step on the time axis of a waterfall, in percent."""
-
-    left: float
-    width: float
 
 
 class StepCell(NamedTuple):
@@ -53,7 +41,6 @@ class StepCell(NamedTuple):
     after: str
     mood: str
     at: int | None = None
-    bar: StepBar | None = None
     row: Row | None = None  # the step as it was logged
     gap: float | None = None  # seconds since the step before, or the begin
     is_fault: bool = False  # a finding or a broken order shows it
@@ -71,11 +58,6 @@ class ComparisonTable(NamedTuple):
     rows: tuple[tuple[str, tuple[StepCell, ...]], ...]
     broken: frozenset[str] = frozenset()
     hidden: frozenset[int] = frozenset()
-
-    @property
-    def marks(self) -> str:
-        """The marks that stand in it."""
-        return "".join(sorted({cell.mark for _, cells in self.rows for cell in cells}))
 
 
 NOT_LOGGED = StepCell("?", "not in the logs", "", "quiet")
@@ -95,31 +77,11 @@ def list_comparison_tables(walks: Sequence[TimedSequence], report: Report) -> li
 
 
 def build_waterfall_table(waterfall: Waterfall, report: Report) -> ComparisonTable:
-    """Return the failing sequence of an incident beside the good one, on one time axis."""
+    """Return the failing sequence of an incident beside the good one."""
     failing, good = waterfall["failing"], waterfall["good"]
     sequences = [failing, *filter(None, [good])]
     walks = [build_timed_sequence(failing)._replace(well=False), *map(build_timed_sequence, sequences[1:])]
-    table = compare_sequences(walks, report, waterfall["broken"])
-    bars = _place_bars(sequences)
-    rows = tuple(
-        (step, tuple(cell._replace(bar=own.get(step)) for cell, own in zip(cells, bars, strict=True)))
-        for step, cells in table.rows
-    )
-    return table._replace(title=_write_title(failing, good), rows=rows)
-
-
-def list_minor_steps(table: ComparisonTable) -> list[str]:
-    """Return the steps that a short view folds: it keeps the faults, what differs, the first step and the long ones."""
-    began = wording.parse_epoch_ms(table.walks[0].sequence.get("began"))
-    first = next((step for step, cells in table.rows if cells[0].at == began), "")
-
-    def rank(row: tuple[str, tuple[StepCell, ...]]) -> tuple[bool, bool, bool, float]:
-        step, cells = row
-        width = max(cell.bar.width if cell.bar else 0.0 for cell in cells)
-        return not cells[0].is_fault, step != first, all(cell.mood in ("ok", "quiet") for cell in cells), -width
-
-    minor = [step for step, cells in sorted(table.rows, key=rank)[MAIN_STEPS:] if not cells[0].is_fault]
-    return minor if len(minor) > 1 else []
+    return compare_sequences(walks, report, waterfall["broken"])._replace(title=_write_title(failing, good))
 
 
 def compare_with_good(
@@ -227,26 +189,6 @@ def has_whole_seconds(waterfall: Waterfall) -> bool:
     """Return whether a log has whole seconds only, so that the order of the steps within a second is not known."""
     steps = (step for one in (waterfall["failing"], waterfall["good"]) if one for step in one["steps"])
     return has_whole_second(*steps)
-
-
-def _place_bars(sequences: Sequence[WaterfallSequence]) -> list[dict[str, StepBar]]:
-    """Return the bars of each sequence by step; all have one scale, on which their beginnings are at one place."""
-    offsets = [
-        {
-            step["step"]: [
-                wording.measure_seconds(one["began"], at) or 0.0 for at in (step["since"] or step["at"], step["at"])
-            ]
-            for step in one["steps"]
-        }
-        for one in sequences
-    ]
-    every = [offset for own in offsets for pair in own.values() for offset in pair]
-    first = min(every, default=0.0)
-    scale = 100 / (max(every, default=0.0) - first or 1.0)
-    return [
-        {step: StepBar(round((a - first) * scale, 1), round(max(b - a, 0) * scale, 1)) for step, (a, b) in own.items()}
-        for own in offsets
-    ]
 
 
 def _compare_all(kind: str, walks: Sequence[TimedSequence], report: Report) -> ComparisonTable:

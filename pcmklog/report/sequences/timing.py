@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import math
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise
@@ -40,7 +39,7 @@ class StepWait(NamedTuple):
 class TimedStep(NamedTuple):
     """A step of a startup or shutdown with its timing; `row` is None for a step that is missing.
 
-    `gap` is the time since the step before, `tenths` its share of the longest, `notes` are the deviations in words,
+    `gap` is the time since the step before, `notes` are the deviations in words,
     `usual` is the gap in the other sequences of the bundle.  `latest` is set if all of those reached the step much
     sooner: it is the most seconds that one took from its begin.
     """
@@ -49,7 +48,6 @@ class TimedStep(NamedTuple):
     step: str
     row: Row | None
     gap: float | None
-    tenths: int
     notes: tuple[str, ...]
     usual: float | None = None
     latest: float | None = None
@@ -321,11 +319,7 @@ def build_timed_sequence(sequence: Row) -> TimedSequence:
     results = {fault["step"]: fault["result"] for fault in reversed(sequence.get("faults", ())) if fault["result"]}
     lacking = [row for row in left if row.get("kind") == "missing" and row.get("step") not in results]
     noted = [row for row in left if row.get("kind") != "missing"]
-    gaps = [wording.measure_seconds(row.get("at"), after.get("at")) or 0 for row, after in pairwise(steps)]
-    longest = max(gaps, default=0)
-    strides = [
-        stride for number in range(1, len(steps) + 1) for stride in _step(number, steps, longest, noted, lacking)
-    ]
+    strides = [stride for number in range(1, len(steps) + 1) for stride in _step(number, steps, noted, lacking)]
     strides = [
         stride._replace(notes=stride.notes or (results[stride.step],)) if stride.step in results else stride
         for stride in strides
@@ -344,13 +338,12 @@ def describe_deviation(row: Row) -> str:
     return kind + length + place
 
 
-def _step(number: int, steps: list[Row], longest: float, noted: list[Row], lacking: list[Row]) -> Iterator[TimedStep]:
+def _step(number: int, steps: list[Row], noted: list[Row], lacking: list[Row]) -> Iterator[TimedStep]:
     """Give a step, then those that should have followed it; what was told is taken from the lists."""
     row = steps[number - 1]
     name = str(row.get("step") or row.get("daemon") or "step")
     before = steps[number - 2].get("at") if number > 1 else None
     gap = wording.measure_seconds(before, row.get("at"))
-    tenths = math.ceil(10 * gap / longest) if gap and gap > 0 else 0
     last = not any(later.get("step") == name for later in steps[number:])
     mine = [describe_deviation(each) for each in _take(noted, "step", name)] if last else []
     yield TimedStep(
@@ -358,7 +351,6 @@ def _step(number: int, steps: list[Row], longest: float, noted: list[Row], lacki
         name,
         row,
         gap,
-        min(tenths, 10),
         tuple(mine),
         is_coarse=has_whole_second(*steps[max(number - 2, 0) : number]),
     )
@@ -373,7 +365,7 @@ def _take(rows: list[Row], key: str, name: str) -> list[Row]:
 
 
 def _lacking(row: Row) -> TimedStep:
-    return TimedStep(None, str(row.get("step") or "a step"), None, None, 0, (describe_deviation(row),))
+    return TimedStep(None, str(row.get("step") or "a step"), None, None, (describe_deviation(row),))
 
 
 def _skewed(row: Row) -> bool:

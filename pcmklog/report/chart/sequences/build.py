@@ -9,7 +9,7 @@ from typing import NamedTuple, cast
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.report import facts
 from pcmklog.report.chart.content.daemons import build_daemon_tracks
-from pcmklog.report.chart.content.faults import ORDER, add_findings
+from pcmklog.report.chart.content.faults import add_findings
 from pcmklog.report.chart.content.focus import parse_time
 from pcmklog.report.chart.content.host import build_host_track
 from pcmklog.report.chart.content.membership import build_membership_track, name_node
@@ -131,5 +131,4 @@ def _sort_tree(lane: LaneDraft, sequence: SequenceRecord) -> None:
     pacemaker = lane.find_track("pacemaker")
     if pacemaker and sequence.stack == "plugin-v0" and not lane.find_track("daemon", "pacemakerd"):
         lane.tracks.remove(pacemaker)
-        place = sum(ORDER.index(track.kind) <= ORDER.index("daemon") for track in lane.tracks)
-        lane.tracks.insert(place, pacemaker)
+        lane.tracks.insert(sum(track.kind not in ("unit", "resource") for track in lane.tracks), pacemaker)

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterator, Sequence
 
 from pcmklog.parsers.daemons import get_family
 from pcmklog.report import facts
-from pcmklog.report.chart.content.faults import ORDER, SAME_FAULT_S
+from pcmklog.report.chart.content.faults import SAME_FAULT_S
 from pcmklog.report.chart.content.focus import parse_time
 from pcmklog.report.chart.content.lengths import abbreviate
 from pcmklog.report.chart.content.serialize import list_tracks
@@ -102,8 +102,7 @@ def add_faulty_steps(lane: LaneDraft, row: Row, in_order: Collection[str], frame
 
 
 def _add_row(lane: LaneDraft, title: str, period: Period, frame: Frame) -> None:
-    place = sum(ORDER.index(track.kind) <= ORDER.index("unit") for track in lane.tracks)
-    lane.tracks.insert(place, Track("unit", [title], stack_periods(frame, [period])))
+    lane.add_track(Track("unit", [title], stack_periods(frame, [period])))
 
 
 def _draw_fault(row: Row, cell: StepCell, fault: Row | None) -> Period:

@@ -22,6 +22,9 @@ function interpolate(knots, value, from) {
 /** The place of a time in percent. @param {number[][]} knots @param {number} ms */
 export const placeTime = (knots, ms) => interpolate(knots, ms, 0);
 
+/** The time at a place in percent. @param {number[][]} knots @param {number} x */
+export const readTime = (knots, x) => interpolate(knots, x, 1);
+
 /** The time under the pointer. @param {HTMLElement} axis @param {number} x */
 export function findTime(axis, x) {
   const box = axis.getBoundingClientRect();

@@ -84,23 +84,6 @@ function markSection() {
   for (const link of links) link.setAttribute("aria-current", String(link === current));
 }
 
-/** The ticked startups and shutdowns stand side by side, with the steps that any of them has. @param {HTMLTableElement} table */
-function connectSequenceChoice(table) {
-  const hideEmptyRows = () => findAll("tbody tr", table).forEach((row) => { row.hidden = !row.querySelector("td:not([hidden], .quiet)"); });
-  const heads = /** @type {HTMLTableCellElement[]} */ (findAll("[data-sequence]", table));
-  for (const box of /** @type {HTMLInputElement[]} */ (findAll(".sequence-list input"))) {
-    const head = heads.find((one) => one.dataset.sequence === box.value);
-    if (!head) continue;
-    box.checked = !head.hidden;
-    box.hidden = byId("sequence-choice").hidden = false;
-    box.addEventListener("change", () => {
-      for (const row of table.rows) row.cells[head.cellIndex].hidden = !box.checked;
-      hideEmptyRows();
-    });
-  }
-  hideEmptyRows();
-}
-
 export function connectSections() {
   const dialog = /** @type {HTMLDialogElement} */ (byId("by-hand"));
   dialog.querySelector("button")?.addEventListener("click", () => dialog.close());
@@ -109,7 +92,6 @@ export function connectSections() {
   document.addEventListener("click", copyClicked);
   const paths = byId("paths");
   paths.addEventListener("click", () => paths.setAttribute("aria-pressed", String(document.body.classList.toggle("paths"))));
-  /** @type {HTMLTableElement[]} */ (findAll("#sequences .beside")).forEach(connectSequenceChoice);
 
   /* A part that is open from the start prints only once the reader has used it. */
   for (const name of ["click", "input"]) document.addEventListener(name, (event) => findTarget(event, ".part")?.classList.remove("unasked"));
