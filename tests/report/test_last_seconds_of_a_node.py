@@ -72,3 +72,10 @@ def test_the_reset_is_no_detail_of_the_timeline(report):
 
 def test_a_node_that_boots_in_the_second_of_the_result_does_not_stay_fenced(report):
     assert [row["value"] for row in report["state"] if row["aspect"] == "fencing"] == ["pending", "none"]
+
+
+def test_the_chart_has_the_node_as_a_member_until_the_reset(report):
+    lanes = report["postmortem"]["incidents"][0]["chart"]["lanes"]
+    bars = next(lane["rows"][0]["bars"] for lane in lanes if lane["node"] == "n2")
+    first_other = next(bar for bar in bars if bar["kind"] != "state")
+    assert (bars[0]["kind"], first_other["began"]) == ("state", "2026-11-02T10:10:20.800Z")

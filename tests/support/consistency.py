@@ -5,6 +5,7 @@ from collections import Counter
 from datetime import datetime
 
 from pcmklog.incidents.failures.reasons import classify_reason
+from tests.support.chart_invariants import list_chart_faults
 from tests.support.down_invariants import list_untold_outages
 from tests.support.fact_invariants import list_untrue_statements
 from tests.support.plan_invariants import list_plan_faults
@@ -46,6 +47,7 @@ def list_contradictions(report):
         _denied_downtime,
         list_sequence_contradictions,
         list_plan_faults,
+        list_chart_faults,
         list_muddled_answers,
     )
     return [text for check in checks for text in check(report)]

@@ -191,15 +191,18 @@ def _list_services(case: IncidentContext, frame: Frame, failed: Sequence[str]) -
     names = [name for claim in claims for name in claim.outage.resources] or _list_failed_resources(case)
     if services := [*dict.fromkeys(known[name] for name in names if name in known)]:
         return services
-    every = [*dict.fromkeys(known.values())][:MAX_SEARCHED]
+    return _choose_bystanders(case.store, [*dict.fromkeys(known.values())][:MAX_SEARCHED], frame, failed)
 
-    def rank(service: Subject) -> tuple[bool, bool]:
-        was_down = any(index_outages(case.store).select(name, frame) for name in service.resources)
-        return not was_down, not any(
-            list_running(case.store, node, service.resources[:1], frame) for node in failed[:1]
-        )
 
-    return sorted(every, key=rank)[:MAX_BYSTANDERS]
+def _choose_bystanders(store: Store, services: Sequence[Subject], frame: Frame, failed: Sequence[str]) -> list[Subject]:
+    """Return services that ran in a frame: first those that were interrupted, then those on a failed node."""
+    ranks: dict[Subject, tuple[bool, bool]] = {}
+    for service in services:
+        names = (row.name for row in store.table("node"))
+        if hosts := {node for node in names if list_running(store, node, service.resources[:1], frame)}:
+            was_down = any(index_outages(store).select(name, frame) for name in service.resources)
+            ranks[service] = not was_down, hosts.isdisjoint(failed)
+    return sorted(ranks, key=ranks.__getitem__)[:MAX_BYSTANDERS]
 
 
 def _list_resources(case: IncidentContext, services: Sequence[Subject]) -> list[Subject]:

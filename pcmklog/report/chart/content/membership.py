@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from math import inf
-from operator import attrgetter
+from operator import attrgetter, itemgetter
 from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
@@ -43,8 +43,13 @@ class _View(NamedTuple):
     has_lost_quorum: bool
 
 
-def build_membership_track(store: Store, node: str, frame: Frame, at: float | None = None) -> Track:
-    """Return the row that carries the name of a node.  It says so if the node was the DC `at` a time."""
+def build_membership_track(
+    store: Store, node: str, frame: Frame, at: float | None = None, resets: Sequence[Period] = ()
+) -> Track:
+    """Return the row that carries the name of a node.  It says so if the node was the DC `at` a time.
+
+    `resets` are the times from an unclean end of the node to its boot, in which its peers may still have listed it.
+    """
     views = _index_views(store).select(node, frame)
     own = [period for view in views if (period := _draw_view(store, view))]
     absences = _index_absences(store).select(node, frame)
@@ -63,8 +68,9 @@ def build_membership_track(store: Store, node: str, frame: Frame, at: float | No
         (period for absence in absences for period in _draw_absence(store, absence)),
         member,
         _list_modes(store, node, members, frame),
+        _list_after_resets(resets, members),
         _list_token_waits(store, node, views),
-        (period for absence in absences for period in _list_unresponsive(store, absence)),
+        (period for absence in absences for period in _list_unresponsive(store, absence, resets)),
     )
     is_dc = at is not None and any(view.since < at <= view.until and view.view.dc == node for view in views)
     remark = "DC" if is_dc else "no logs" * (not list_logged(store, node) and find_extent(store).until < inf)
@@ -163,6 +169,13 @@ def _list_connected(store: Store, node: str, frame: Frame) -> Iterator[Period]:
             yield period._replace(kind="state", labels=labels, node=node)
 
 
+def _list_after_resets(resets: Sequence[Period], members: Sequence[Period]) -> Iterator[Period]:
+    """Yield the rest of each membership in which a node went down."""
+    for reset in resets:
+        for member in (one for one in members if one.began <= reset.began < one.ended):
+            yield member._replace(kind="waiting", began=reset.began, labels=label("Not responding"), is_fault=True)
+
+
 def _list_modes(store: Store, node: str, members: Sequence[Period], frame: Frame) -> Iterator[Period]:
     frames = [Frame(one.began, one.ended) for one in members]
     for aspect, texts in (
@@ -225,7 +238,7 @@ def _draw_absence(store: Store, absence: Absence) -> Iterator[Period]:
         yield period._replace(began=max(absence.booted, began), labels=label("Not rejoined yet"), is_fault=False)
 
 
-def _list_unresponsive(store: Store, absence: Absence) -> Iterator[Period]:
+def _list_unresponsive(store: Store, absence: Absence, resets: Sequence[Period]) -> Iterator[Period]:
     """Yield the time for which the peers still listed a node that had stopped answering."""
     if absence.lost is None or absence.noticed < absence.lost:
         return
@@ -238,6 +251,9 @@ def _list_unresponsive(store: Store, absence: Absence) -> Iterator[Period]:
         *((row.since, row.proof) for row in ends),
         *((row.ts, row.id) for row in timeouts[-len(absence.observers) :]),
     ]
-    if signs and (first := min(signs))[0] < absence.lost:
+    signs += (
+        (reset.began, _cite_absence(store, absence)) for reset in resets if since.overlaps(reset.began, reset.began)
+    )
+    if signs and (first := min(signs, key=itemgetter(0)))[0] < absence.lost:
         texts = f"Not responding, removed after {abbreviate(absence.lost - first[0])}", "Not responding"
         yield Period("waiting", first[0], absence.lost, label(*texts), first[1], absence.node, is_fault=True)

@@ -13,7 +13,7 @@ from pcmklog.report.chart.content.host import build_host_track
 from pcmklog.report.chart.content.membership import build_membership_track
 from pcmklog.report.chart.content.orders import list_units
 from pcmklog.report.chart.content.resources import build_resource_tracks
-from pcmklog.report.chart.content.tracks import Frame, LaneDraft, Track, group_alike, merge_tracks
+from pcmklog.report.chart.content.tracks import Frame, LaneDraft, Period, Track, group_alike, merge_tracks
 from pcmklog.report.chart.content.units import build_unit_track
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.rules.engine.causes import is_mismatch
@@ -50,17 +50,18 @@ def _find_time_of_fault(case: IncidentContext) -> float | None:
 
 def _expand(case: IncidentContext, focus: Focus, node: str, fencings: Sequence[FencingRow]) -> LaneDraft:
     store, frame = case.store, focus.frame
-    tracks = [build_membership_track(store, node, frame, _find_time_of_fault(case))]
+    resets = [*list_resets(case, node)]
+    tracks = [build_membership_track(store, node, frame, _find_time_of_fault(case), resets)]
     if node in focus.failed:
-        tracks += _list_stack_tracks(case, node, frame)
+        tracks += _list_stack_tracks(case, node, frame, resets)
     tracks += build_resource_tracks(store, node, focus.resources, frame)
     if fencings:
         tracks.append(build_fencing_track(node, fencings, frame))
     return LaneDraft("node", node, tracks)
 
 
-def _list_stack_tracks(case: IncidentContext, node: str, frame: Frame) -> Iterator[Track]:
-    host = build_host_track(case.store, node, frame, [*list_resets(case, node)])
+def _list_stack_tracks(case: IncidentContext, node: str, frame: Frame, resets: list[Period]) -> Iterator[Track]:
+    host = build_host_track(case.store, node, frame, resets)
     if case.is_excerpt:  # somebody chose its lines, so their absence means nothing
         host.periods = [period for period in host.periods if period.kind not in ("running", "silent")]
     if host.periods:
