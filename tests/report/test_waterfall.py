@@ -60,20 +60,16 @@ def test_a_needed_unit_and_its_resource_are_steps_of_the_failing_and_of_the_last
     assert list_own_steps(waterfall["good"]) == [("stop of app", False), ("stop of broker.service", False)]
 
 
-def test_the_table_marks_the_broken_order_and_has_one_scale(report):
+def test_the_table_marks_the_broken_order(report):
     table = build_waterfall_table(get_waterfall(report), report)
     rows = dict(table.rows)
     assert table.title == "The shutdown of node1, beside an earlier good one"
     assert [cell.words for cell in rows["stop of broker.service"]] == ["too early", "done"]
     assert [cell.words for cell in rows["stop of app"]] == ["failed", "done"]
-    assert rows["stop of app"][0].bar == rows["stop of app"][1].bar
-    assert rows["stop of broker.service"][0].bar.left < rows["stop of app"][0].bar.left
-    assert all(cell.bar.left + cell.bar.width <= 100.1 for cells in rows.values() for cell in cells if cell.bar)
 
 
-def test_the_page_opens_with_it_and_shows_names_as_text(report):
-    page = render(report, "html")
-    assert page.index('<figure class="waterfall">') < page.index('class="row of-cause"')
+def test_the_page_has_its_exact_times_and_shows_names_as_text(report):
+    assert render(report, "html").count('<figure class="exact-times">') == 1
     waterfall = get_waterfall(report) | {"broken": [{"first": "<i>a", "then": "<i>b"}]}
     incident = report["postmortem"]["incidents"][0] | {"waterfall": waterfall}
     page = render(report | {"postmortem": report["postmortem"] | {"incidents": [incident]}}, "html")

@@ -54,11 +54,6 @@ class TimedStep(NamedTuple):
     is_coarse: bool = False  # this step or the one before has only whole seconds
 
     @property
-    def mark(self) -> str:
-        """A tick, a question mark for what is not logged, an exclamation mark for what was not as expected."""
-        return "?" if self.row is None else "!" if self.notes else "✓"
-
-    @property
     def long(self) -> bool:
         """Whether it took much longer than in the others, and was therefore reached later than in any of them."""
         if self.gap is None or self.usual is None or self.latest is None:

@@ -62,9 +62,13 @@ def build_sequence_chart(
         return None
     _sort_tree(lane, sequence)
     title = [f"{sequence.kind.capitalize()} of ", *name_node(sequence.node)]
-    chart = serialize_chart(store, title, frame, [lane], (), [arrow] if arrow else [])
-    for drawn in chart["lanes"][0]["rows"][1:]:
-        for own in (drawn, *drawn.get("details", ())):
+    return allow_side_labels(serialize_chart(store, title, frame, [lane], (), [arrow] if arrow else []))
+
+
+def allow_side_labels(chart: Chart) -> Chart:
+    """Return a chart in which even the shortest start or stop has a label."""
+    for row in (row for lane in chart["lanes"] for row in lane["rows"][1:]):
+        for own in (row, *row.get("details", ())):
             own["has_side_labels"] = True
     return chart
 

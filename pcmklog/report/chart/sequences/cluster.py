@@ -11,7 +11,7 @@ from pcmklog.report.chart.content.membership import build_membership_track
 from pcmklog.report.chart.content.resources import build_resource_tracks
 from pcmklog.report.chart.content.serialize import list_tracks, serialize_chart
 from pcmklog.report.chart.content.tracks import Frame, LaneDraft
-from pcmklog.report.chart.sequences.build import clear_quorum_faults
+from pcmklog.report.chart.sequences.build import allow_side_labels, clear_quorum_faults
 from pcmklog.report.chart.sequences.frames import MARGIN, MAX_MARGIN_S, list_subjects
 from pcmklog.report.chart.types import Chart
 from pcmklog.state.sequences.record import list_sequences
@@ -40,10 +40,12 @@ def build_cluster_chart(store: Store, within: Frame) -> Chart | None:
         lanes = _build_lanes(store, nodes, frame._replace(since=since))
     if not any(track.periods for lane in lanes for track in lane.tracks):
         return None
-    subject = f"The first {len(nodes)} of {len(every)} nodes" if every != nodes else "Nodes"
-    title = f"{subject} during {'the last part of ' * (since > frame.since)}the logs"
+    title = "Cluster activity" + " in the last part of the logs" * (since > frame.since)
+    if every != nodes:
+        title += f" (the first {len(nodes)} of {len(every)} nodes)"
     margin = min((frame.until - since) * MARGIN / 4, MAX_MARGIN_S)
-    return serialize_chart(store, [title], Frame(since - margin, frame.until + margin), lanes, (), ())
+    chart = serialize_chart(store, [title], Frame(since - margin, frame.until + margin), lanes, (), ())
+    return allow_side_labels(chart)
 
 
 def _find_last_sequences(store: Store, nodes: Sequence[str], frame: Frame) -> float:

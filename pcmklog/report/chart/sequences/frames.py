@@ -30,7 +30,7 @@ def _index_operations(store: Store) -> SpanIndex[OperationSpan]:
 
 def choose_frame(store: Store, sequence: SequenceRecord, times: Iterable[float]) -> Frame:
     """Return a range with a sequence, the `times` of its steps, and the resource operations that follow a startup."""
-    known = [sequence.began, sequence.ended, *times]
+    known = [sequence.began, sequence.ended, *(at for at in times if at <= sequence.latest)]
     since, until = min(known), max(known)
     if sequence.kind == "startup":
         for span in _index_operations(store).select(sequence.node, Frame(since, find_span(store, sequence).until)):
@@ -42,15 +42,22 @@ def choose_frame(store: Store, sequence: SequenceRecord, times: Iterable[float])
     return Frame(since - margin, until + margin * LABEL_ROOM)
 
 
+@once
+def _list_failed(store: Store) -> set[str]:
+    return {span.name for span in list_operation_spans(store) if span.outcome == "failed"}
+
+
 def list_subjects(store: Store, node: str, frame: Frame) -> list[Subject]:
-    """Return the services with an operation on a node.  The members of a group in which one failed come singly."""
-    services = map_services(store)
-    spans = _index_operations(store).select(node, frame)
-    failed = [Subject(span.name, (span.name,)) for span in spans if span.outcome == "failed"]
-    broken = {services[one.name].name for one in failed if one.name in services}
-    others = (
-        Subject(span.name, (span.name,)) if services[span.name].name in broken else services[span.name]
-        for span in spans
-        if span.name in services
-    )
-    return [*dict.fromkeys((*failed, *others))][:MAX_SUBJECTS]
+    """Return the services with an operation on a node, first those that failed.
+
+    If a member of a group fails at any time, the members have rows of their own in every chart, for comparison.
+    """
+    services, failed = map_services(store), _list_failed(store)
+    subjects = []
+    for span in sorted(_index_operations(store).select(node, frame), key=lambda span: span.outcome != "failed"):
+        service = services.get(span.name)
+        if service and failed.isdisjoint(service.resources):
+            subjects.append(service)
+        elif service or span.outcome == "failed":
+            subjects.append(Subject(span.name, (span.name,)))
+    return [*dict.fromkeys(subjects)][:MAX_SUBJECTS]

@@ -69,7 +69,7 @@ def _list_phases(sequence: SequenceRecord, daemon: str) -> Iterator[Period]:
     if forked and waiting and is_controller:
         yield _draw_phase(forked, waiting, sequence, "Start")
     elif forked:
-        yield _draw_phase(forked, forked, sequence, f"Forked by {forked.daemon}", "Forked")
+        yield _draw_phase(forked, forked, sequence, "Forked")
     if waiting and joined and is_controller:
         yield _draw_phase(waiting, joined, sequence, "Waiting for a DC", "Waiting")._replace(kind="waiting")
 
@@ -88,7 +88,8 @@ def add_broken_order(lane: LaneDraft, orders: Waterfall, frame: Frame) -> None:
             at, name = parse_time(step["at"]), _name_step(order["then"])
             labels = [[f'Broken order: "{order["then"]}" before "{order["first"]}"'], ["Broken order"]]
             period = Period("event", at, at, labels, _locate(step["evidence"]), lane.node, is_fault=True)
-            _add_row(lane, name, period, frame)
+            if not _is_shown(lane, period):
+                _add_row(lane, name, period, frame)
 
 
 def add_faulty_steps(lane: LaneDraft, row: Row, in_order: Collection[str], frame: Frame) -> None:
@@ -110,9 +111,8 @@ def _draw_fault(row: Row, cell: StepCell, fault: Row | None) -> Period:
     line = (cell.row or fault or {}).get("evidence")
     period = Period("event", 0, 0, [[facts.capitalize_sentence(cell.words)]], _locate(line), row["node"], is_fault=True)
     if cell.row is None:
-        last = max((step["at"] for step in row["steps"]), default=row["began"])
         ended = parse_time((fault or {}).get("at") or row["ended"])
-        began = min(parse_time(last), ended)
+        began = min(parse_time(row["began"]), ended)
     else:
         ended = parse_time(cell.row["at"])
         is_slow = any(one["kind"] == "slow" and one["step"] == cell.row["step"] for one in row["deviations"])
@@ -121,5 +121,7 @@ def _draw_fault(row: Row, cell: StepCell, fault: Row | None) -> Period:
 
 
 def _is_shown(lane: LaneDraft, period: Period) -> bool:
+    """Return whether a row has a red bar at the moment of a fault, or a red wait that ends with it."""
     tracks = (track for track in list_tracks(lane.tracks) if track.kind != "membership")
-    return period.is_moment and any(track.find_fault(period.began, SAME_FAULT_S) for track in tracks)
+    faults = filter(None, (track.find_fault(period.ended - SAME_MOMENT_S, SAME_FAULT_S) for track in tracks))
+    return any(period.is_moment or fault.kind == "waiting" for fault in faults)

@@ -139,7 +139,7 @@ export function drawComparison(holder, sources) {
   const plot = findOne(".chart-plot", chart);
   plot.removeAttribute("data-scale"); // its times are not those of one clock
   plot.classList.remove("has-moment");
-  Object.assign(findOne(".chart-axis .chart-name", chart), { textContent: "Time since then", title: "" });
+  Object.assign(findOne(".chart-axis .chart-name", chart), { textContent: "Relative time", title: "" });
   findOne(".chart-lanes", chart).replaceChildren(make("div", "chart-back"), ...sources.map((source) => moveLane(source, knots)));
   holder.replaceChildren(chart);
   if (!plot.clientWidth) return; // the section is closed
