@@ -1,0 +1,80 @@
+"""Collect the charts of the page that belong to no incident.  A chart that fails is left out, with a warning."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from math import inf
+
+from pcmklog.database.internal_errors import contain_errors
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.model import Section
+from pcmklog.query.examined import Examined
+from pcmklog.report import facts
+from pcmklog.report.chart.content.orders import MAX_UNITS, list_units
+from pcmklog.report.chart.content.tracks import Frame
+from pcmklog.report.chart.sequences.build import Failure, UnitNames, build_sequence_chart
+from pcmklog.report.chart.sequences.cluster import build_cluster_chart
+from pcmklog.report.chart.types import Chart
+from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.sequences.listing import select_sequences
+from pcmklog.state.sequences.good_runs import find_last_good
+from pcmklog.state.sequences.record import SequenceRecord, list_sequences
+from pcmklog.store import Store
+
+
+def collect_charts(done: Examined, report: Section, reports: Sequence[IncidentReport]) -> Section:
+    """Return the keys `sequence_charts` and `cluster_chart`; unmasked."""
+    return {
+        "sequence_charts": [*_list_sequence_charts(done, report, reports)],
+        "cluster_chart": None if reports or done.parts or is_excerpt(done.store) else _draw_cluster(done),
+    }
+
+
+def _draw_cluster(done: Examined) -> Chart | None:
+    with contain_errors(done.store, "the chart of the cluster"):
+        within = Frame(done.window.since, done.window.until) if done.window else Frame(-inf, inf)
+        return build_cluster_chart(done.store, within)
+    return None
+
+
+def _map_failures(done: Examined, report: Section, reports: Sequence[IncidentReport]) -> dict[str, Failure]:
+    """Return the most urgent incident that happened in each sequence, by the id of the sequence."""
+    by_id = {one.incident.id: one for one in reports}
+    failures: dict[str, Failure] = {}
+    for incident in (*report["postmortem"]["incidents"], *report["postmortem"]["other_incidents"]):
+        if waterfall := incident.get("waterfall"):
+            own = by_id[incident["id"]]
+            case = IncidentContext(done.find_cluster(own.incident.root)[0], own)
+            failures.setdefault(waterfall["failing"]["id"], Failure(case, waterfall))
+    return failures
+
+
+def _list_units(failures: Iterable[Failure]) -> list[UnitNames]:
+    units: dict[str, UnitNames] = {}
+    for case, waterfall in failures:
+        for names in list_units(case, waterfall["failing"]["node"]):
+            units.setdefault(names[0], names)
+    return [*units.values()][:MAX_UNITS]
+
+
+def _find_good(store: Store, sequence: SequenceRecord, failure: Failure | None, faulty: Collection[int]) -> str | None:
+    if failure and failure.waterfall["good"]:
+        return failure.waterfall["good"]["id"]
+    good = find_last_good(store, sequence, None, faulty) if sequence.id in faulty else None
+    return good.name if good else None
+
+
+def _list_sequence_charts(done: Examined, report: Section, reports: Sequence[IncidentReport]) -> Iterator[Section]:
+    """Yield the chart of each sequence on the page, and for a faulty one the id of a `good` one to compare it with."""
+    failures = _map_failures(done, report, reports)
+    units = _list_units(failures.values())
+    rows = {row["id"]: row for row in select_sequences(report["sequences"])}
+    faulty_names = {row["id"] for row in report["sequences"] if facts.is_faulty_sequence(row)}
+    for store in [part.store for part in done.parts] or [done.store]:
+        faulty = {one.id for one in list_sequences(store) if one.name in faulty_names}
+        for sequence in (one for one in list_sequences(store) if one.name in rows):
+            failure = failures.get(sequence.name)
+            with contain_errors(store, "the chart of a startup or shutdown"):
+                chart = build_sequence_chart(store, sequence, rows[sequence.name], failure, units)
+                yield {"id": sequence.name, "chart": chart, "good": _find_good(store, sequence, failure, faulty)}
