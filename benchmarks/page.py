@@ -20,7 +20,7 @@ from tests.support.browser import SETTLE, Reader
 LINES, ROUNDS = 200_000, 3
 SEARCHES = ("corosync", "paid -tea", "hose|lost", r"/order \d+f/", "nothing like it")
 PAUSE_AT_STORY = """
-const isShown = () => document.querySelector('[data-first] .onward')?.checkVisibility();
+const isShown = () => document.querySelector('[data-first]:has(+ *)')?.checkVisibility();
 const look = () => (isShown() ? setTimeout(() => { debugger; }) : requestAnimationFrame(look));
 requestAnimationFrame(look);
 """
@@ -31,7 +31,7 @@ class Stopwatch(Reader):
 
     def measure(self, page: str) -> dict[str, float]:
         """Return the seconds until the story is shown, until all is, and of each search."""
-        file = self._prepare(page, (1400, 900), dark=False)
+        file = self._prepare(page, (1440, 900), dark=False)
         for domain in ("Performance", "Debugger"):
             self._call(f"{domain}.enable")
         self._call("Page.addScriptToEvaluateOnNewDocument", source=PAUSE_AT_STORY)
@@ -43,6 +43,7 @@ class Stopwatch(Reader):
         self.evaluate(SETTLE)
         time.sleep(2)  # the worker for expressions starts
         seconds["log and timeline"] = self._read_cpu()
+        self.click("#log-open")
         for search in SEARCHES:
             before = self._read_cpu()
             self.fill("#log-text", search)

@@ -485,8 +485,8 @@ export async function drawTimeline(sections, marked) {
 
   /* Without a range, it shows the chosen one of several incidents. */
   function findView() {
-    const story = document.getElementById("chooser") && findStory(), at = Date.parse(story?.dataset.at);
-    const knots = at && JSON.parse(story.querySelector(".picture [data-scale]")?.dataset.scale ?? "null");
+    const story = document.getElementById("overview") && findStory(), at = Date.parse(story?.dataset.at);
+    const knots = at && JSON.parse(story.querySelector(".time-chart [data-scale]")?.dataset.scale ?? "null");
     if (knots?.length === 2) return knots.map(([time]) => time);
     return at ? [at - 120000, at + 120000] : figure.near || figure.all;
   }
