@@ -6,9 +6,11 @@ assets/story.js unpacks an account when the reader chooses its incident.
 from __future__ import annotations
 
 import base64
+import re
 import zlib
 
 MAX_PACKED_BYTES = 2_000_000
+PACKED = re.compile(r' data-packed="[^"]*"')
 
 
 class AccountPacker:
@@ -27,3 +29,8 @@ class AccountPacker:
         packed = base64.b64encode(zlib.compress(markup.encode("utf-8", "replace"))).decode()
         self._room -= len(packed)
         return packed
+
+
+def measure_packed(page: str) -> int:
+    """Return how many bytes of a page are packed accounts."""
+    return sum(map(len, PACKED.findall(page)))

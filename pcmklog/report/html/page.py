@@ -48,7 +48,7 @@ from pcmklog.report.html.document import format_text
 from pcmklog.report.html.environment import make_environment
 from pcmklog.report.html.moments import list_intervals
 from pcmklog.report.html.notes_form import build_notes_form
-from pcmklog.report.html.packed_accounts import AccountPacker
+from pcmklog.report.html.packed_accounts import AccountPacker, measure_packed
 from pcmklog.report.html.prose import (
     format_line_link,
     format_time,
@@ -125,7 +125,7 @@ FIXED_BYTES, LEAST = 1_500_000, 64
 """Bytes of scripts and styles that no limit makes smaller, about; by how much the limits are divided at most."""
 
 MOST_BYTES = 4_200_000
-"""A page that grows past this, without its lines and files, is rendered again with less in it."""
+"""A page that grows past this, without its lines, files and packed accounts, is rendered again with less in it."""
 
 MAX_PAGE_BYTES = 9_990_000
 """The lines and files get the rest of this."""
@@ -152,7 +152,10 @@ class PageLimits(NamedTuple):
         """Give limits that are so many times smaller; lists and marks give way twice as fast as what explains."""
         smaller, share = PageLimits(*(limit // by for limit in self)), min(by, 2)
         return smaller._replace(
-            sources=smaller.sources // share, table=smaller.table // share, marks=smaller.marks // share
+            sources=smaller.sources // share,
+            table=smaller.table // share,
+            marks=smaller.marks // share,
+            unpacked=max(smaller.unpacked, 1),
         )
 
 
@@ -183,9 +186,10 @@ def render(report: Report) -> str:
         figure = timeline.limit_timeline(whole, limits.marks) if whole else None
         page = _page(report, limits, figure, fragments)
         size = len(page.encode("utf-8", "replace"))
-        if size <= MOST_BYTES:
+        reducible = size - measure_packed(page)  # packed accounts have a limit of their own
+        if reducible <= MOST_BYTES:
             break
-        by *= max(2, -(-(size - FIXED_BYTES) // (MOST_BYTES - FIXED_BYTES)))
+        by *= max(2, -(-(reducible - FIXED_BYTES) // (MOST_BYTES - FIXED_BYTES)))
     has_shared_marks = figure is not None and any(times > 1 for _, _, _, times, *_ in figure["marks"])
     document = fragments.once("document", caller=partial(accounts.PageAccounts, report))
     more = {

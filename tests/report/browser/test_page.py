@@ -226,7 +226,8 @@ def test_a_step_that_falls_into_a_hole_of_the_log_is_told_apart_from_one_that_is
 
 
 NARROW = """
-const wide = (one) => one.getBoundingClientRect().right > innerWidth + 1 && !one.closest('.scroll, .chart-scroll, svg, nav');
+const mayScroll = (one) => one.closest('.scroll, .chart-scroll, svg, nav');
+const wide = (one) => one.getBoundingClientRect().right > innerWidth + 1 && !mayScroll(one);
 document.querySelectorAll('details').forEach((one) => { one.open = true; });
 seen.width = innerWidth; seen.scroll = document.documentElement.scrollWidth;
 const all = [...document.querySelectorAll('main section *')];
