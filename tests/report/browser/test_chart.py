@@ -23,9 +23,9 @@ from tests.support.reports import list_missing_citations, sample_report
 
 pytestmark = pytest.mark.slow
 
-WITH_PAGE = [LATE_DATABASE, *(f"bundles/{path.name}" for path in sorted((SAMPLES / "bundles").iterdir()))]
-WITH_PAGE.remove("bundles/corosync3-healthy.tar.gz")
-OTHER_SAMPLES = [SAMPLES / "trials/trio/trio-logs.tar.xz", *sorted((SAMPLES / "old_stacks").iterdir())]
+BUNDLES = [f"bundles/{path.name}" for path in sorted((SAMPLES / "bundles").iterdir()) if "healthy" not in path.name]
+WITH_PAGE = [LATE_DATABASE, "trials/trio/trio-logs.tar.xz", *BUNDLES]
+OLD_STACKS = sorted((SAMPLES / "old_stacks").iterdir())
 WIDTHS = [*(size.width for size in SIZES), 1600]  # each size has the least room at its lower limit
 INCIDENT_CHARTS = "[data-story] .time-chart"
 
@@ -97,7 +97,7 @@ def list_incidents(report):
 
 def list_pages(folder):
     yield from ((name, analyze_sample(name), render_sample(name)) for name in WITH_PAGE)
-    reports = {path.name: sample_report(path) for path in OTHER_SAMPLES}
+    reports = {path.name: sample_report(path) for path in OLD_STACKS}
     reports |= {name: analyze([bundle(folder / name, make())], jobs=1) for name, make in GENERATED.items()}
     yield from ((name, report, render(report, "html")) for name, report in reports.items())
 
