@@ -96,7 +96,7 @@ def test_every_arrow_has_one_tip_and_every_numbered_event_one_mark(plans):
 
 
 @pytest.mark.parametrize(
-    ("seconds", "is_outage", "folds"), [(19, False, 0), (40, False, 1), (40, True, 0), (300_000, True, 1)]
+    ("seconds", "is_outage", "folds"), [(19, False, 0), (21, False, 1), (40, False, 1), (40, True, 0), (300_000, True, 1)]
 )
 def test_a_pause_is_folded_sooner_than_an_outage(seconds, is_outage, folds):
     pause = (10_000, 10_000 + 1000 * seconds)

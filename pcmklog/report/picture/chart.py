@@ -171,7 +171,7 @@ class _Painter:
             yield Box(17, y - 5, 10, 10, get_node_colour(lane.colour), radius=3)
         title, remark = fit_name(row, self._left)
         font, x = get_name_font(row), measure_indent(row)
-        colour = "fault-ink" if row.is_fault else "ink" if row.is_head and lane.kind != "comparison" else "ink-2"
+        colour = "fault-ink" if row.is_fault else "ink" if font.is_bold else "ink-2"
         if title:
             yield _write(x, y, title, font, COLOURS[colour])
         if remark:

@@ -42,6 +42,7 @@ FIND_DEFECTS = """(selector, widths) => {
     && Math.min(one.bottom, other.bottom) - Math.max(one.top, other.top) > 0.5;
   for (const width of widths) {
     stage.style.cssText = `position:absolute;top:0;left:0;width:${width + 2}px`;
+    if (width < 1250) stage.style.setProperty('--sans', '"DejaVu Sans", sans-serif');  // the widest of the usual fonts
     for (const chart of stage.children) {
       const report = (kind, ...parts) => defects.push([chart.dataset.chart, width, kind, ...parts.map((one) => one.textContent)]);
       const texts = measure(chart, '.chart-label:not(.is-covered), .chart-mark, .chart-tick, .chart-name > span, figcaption > b, li');
@@ -61,6 +62,12 @@ FIND_DEFECTS = """(selector, widths) => {
   stage.remove();
   return { count: charts.length, defects };
 }"""
+UNPACK_ALL = """(async () => {
+  for (const account of document.querySelectorAll('[data-story] [data-packed]')) {
+    document.querySelector(`[data-choice="${account.closest('[data-story]').dataset.story}"]`).click();
+    do await new Promise((done) => setTimeout(done, 5)); while (account.ariaBusy);
+  }
+})()"""
 RUN_AXE = """async (selector, options) => {
   const stage = document.body.appendChild(document.createElement('div'));
   stage.style.cssText = 'position:absolute;z-index:9999;top:0;left:0;width:1300px;background:var(--page)';
@@ -106,6 +113,7 @@ def test_sixty_incidents_of_all_stacks_have_readable_and_accessible_charts(reade
     problems, reports = {}, {}
     for name, report, page in list_pages(tmp_path):
         reader.open(page)
+        reader.evaluate(UNPACK_ALL)
         found = find_defects(reader, INCIDENT_CHARTS)
         missing = ["a chart is missing"] * (found["count"] != len(list_incidents(report)))
         missing += list_missing_citations(page) if "raw_lines" in report else []

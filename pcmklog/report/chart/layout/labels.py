@@ -34,7 +34,8 @@ from pcmklog.report.document.model import Text, plain
 PADDING, END_PADDING = 6, 3  # pixels before and after a label
 MARK_DISTANCE = 22
 STROKE_RADIUS = 3
-CALLOUT_MARGIN = 8
+TIGHT_PADDING = 2  # on each side of a label that fills its bar
+CALLOUT_MARGIN = 4
 MAX_DISTANCE = 3 * MARK_DISTANCE  # from a bar to a label beside it
 BACKGROUNDS = ("running", "state", "silent")  # bars over which the label of another bar may lie
 NAME_INDENT, DEPTH_INDENT, MAX_DEPTH = 34, 12, 3
@@ -58,7 +59,7 @@ class FittedRow(NamedTuple):
 
 def get_name_font(row: PlacedRow) -> Font:
     """Return the font of a row's title."""
-    return LANE_NAME if row.is_head else ROW_NAME
+    return LANE_NAME if row.is_head and not row.is_grey else ROW_NAME
 
 
 def measure_indent(row: PlacedRow) -> int:
@@ -198,12 +199,13 @@ class _Labeller:
     def _propose_inside(self, bar: PlacedBar, text: Text, gaps: Iterable[Extent]) -> Iterator[Label]:
         is_solid = bar.kind == "fault"
         label = Label(text, 0, 0, "start", FAULT_LABEL if is_solid else LABEL, bar.kind, bar.is_fault, bar.colour)
-        needed = measure_text(text, label.font) + PADDING + END_PADDING
-        for gap in (gap for gap in gaps if gap.width >= needed):
+        length = measure_text(text, label.font)
+        for gap in (gap for gap in gaps if gap.width >= length + 2 * TIGHT_PADDING):
+            is_tight = gap.width < length + PADDING + END_PADDING
             is_outage = is_solid and self._row.kind == "service"
             # Directly after the mark of another event, the label would seem to explain that mark.
             follows_mark = gap.left_x in self._marks and (gap.left_x - bar.left) * self._width / 100 > MAX_DISTANCE / 2
-            yield self._align(label, gap, "middle" if is_outage or follows_mark else "start")
+            yield self._align(label, gap, "middle" if is_tight or is_outage or follows_mark else "start")
 
     def _propose_beside(
         self, label: Label, extent: Extent, boxes: Sequence[Extent], skipped: Sequence[Extent] = ()

@@ -122,6 +122,7 @@ class PlacedRow:
     remark: str = ""
     is_fault: bool = False
     is_head: bool = False
+    is_grey: bool = False  # it belongs to a comparison
     depth: int = 0
     height: int = ROW_HEIGHT
     note: Text = ()

@@ -127,6 +127,7 @@ class _Planner:
             title=self.resolve(row["title"]),
             remark=wording.flatten_text(row["remark"]),
             is_fault=row["is_fault"],
+            is_grey=is_grey,
             depth=row.get("depth", 0),
             bars=sorted(bars, key=lambda bar: (DRAWING_ORDER.index(bar.kind), bar.began)),
             details=[self._place_row(detail, is_grey=is_grey) for detail in row.get("details", ())],

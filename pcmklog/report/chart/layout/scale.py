@@ -13,7 +13,7 @@ Period = tuple[int, int]
 MIN_IDLE_MS = 20_000
 IDLE_RATIO = 0.25  # to the rest of the axis: an idle period is folded if it exceeds a fifth of the whole
 ACTIVE_RATIO = 1.5  # the length of an outage or a wait is worth seeing, so it is folded only if it dwarfs the rest
-FOLD_COST_MS = 30_000  # for each fold, so that a few evenly spread events remain on a plain axis
+FOLD_COST_MS = 30_000  # for each fold (half for the first), so that a few evenly spread events remain on a plain axis
 MAX_FOLDS = 8
 FOLD_WIDTH = 2.4  # percent
 MIN_MARGIN_MS, MAX_MARGIN_SHARE = 1000, 0.25  # of an idle period, which stay visible at each of its ends
@@ -74,7 +74,7 @@ def _choose_folds(times: Sequence[int], active: Sequence[Period]) -> list[Fold]:
         is_idle = not any(begin <= began and ended <= end for begin, end in active)
         passed.append(Fold(began, ended, is_idle))
         remaining = times[-1] - times[0] - sum(fold.ended - fold.began for fold in passed)
-        compared = remaining + FOLD_COST_MS * len(passed)
+        compared = remaining + FOLD_COST_MS * (len(passed) - 0.5)
         if all(fold.ended - fold.began > compared * (IDLE_RATIO if fold.is_idle else ACTIVE_RATIO) for fold in passed):
             folds, rest = [*passed], remaining
     return sorted(_leave_margins(fold, rest) for fold in folds)
