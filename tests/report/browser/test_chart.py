@@ -44,17 +44,21 @@ FIND_DEFECTS = """(selector, widths) => {
     stage.style.cssText = `position:absolute;top:0;left:0;width:${width + 2}px`;
     if (width < 1250) stage.style.setProperty('--sans', '"DejaVu Sans", sans-serif');  // the widest of the usual fonts
     for (const chart of stage.children) {
-      const report = (kind, ...parts) => defects.push([chart.dataset.chart, width, kind, ...parts.map((one) => one.textContent)]);
-      const texts = measure(chart, '.chart-label:not(.is-covered), .chart-mark, .chart-tick, .chart-name > span, figcaption > b, li');
+      const report = (kind, ...parts) =>
+        defects.push([chart.dataset.chart, width, kind, ...parts.map((one) => one.textContent)]);
+      const texts = measure(chart,
+        '.chart-label:not(.is-covered), .chart-mark, .chart-tick, .chart-name > span, figcaption > b, li');
       const frame = chart.getBoundingClientRect(), scroller = chart.querySelector('.chart-scroll');
-      if (!measure(chart, '.chart-track > .chart-bar').length || !measure(chart, '.chart-tick[data-at]').length) report('empty');
+      const essentials = ['.chart-track > .chart-bar', '.chart-tick[data-at]'];
+      if (essentials.some((part) => !measure(chart, part).length)) report('empty');
       if (scroller.scrollWidth > scroller.clientWidth) report('scrolls');
       texts.forEach(({ one, box }, place) => {
         const cell = one.closest('.chart-name')?.getBoundingClientRect() ?? frame;
-        const isUnderNames = one.closest('.chart-track') && box.left < one.parentElement.getBoundingClientRect().left - 0.5;
+        const isUnderNames = box.left < one.closest('.chart-track')?.getBoundingClientRect().left - 0.5;
         if (!isInside(box, cell) || isUnderNames || one.scrollWidth > one.clientWidth + 1) report('clipped', one);
         const kind = one.className.match(/in-(state|operation|waiting|silent|planned|fault)/)?.[1];
-        if (kind && !measure(one.parentElement, `.as-${kind}`).some((bar) => isInside(box, bar.box))) report('outside its bar', one);
+        const bars = measure(one.parentElement, `.as-${kind}`);
+        if (kind && !bars.some((bar) => isInside(box, bar.box))) report('outside its bar', one);
         for (const other of texts.slice(place + 1)) if (overlaps(box, other.box)) report('overlap', one, other.one);
       });
     }
@@ -152,10 +156,7 @@ def test_without_scripts_daemons_expand_and_names_stay_in_view(reader):
     reader.open(show_alone(charts.make_late_start()), size=(420, 900), scripts=False)
     assert not reader.read(".chart-save, .is-forked")
     box = reader.locate("summary")
-    for kind in ("mousePressed", "mouseReleased"):
-        reader._call(
-            "Input.dispatchMouseEvent", type=kind, x=box["x"] + 50, y=box["y"] + 9, button="left", clickCount=1
-        )
+    reader.evaluate("document.querySelector('summary').click()")
     assert reader.read(".is-forked") == ["pacemakerd", "based", "controld"]
     assert reader.evaluate("document.querySelector('.chart-scroll').scrollLeft = 200") == 200
     assert reader.locate("summary")["x"] == box["x"]

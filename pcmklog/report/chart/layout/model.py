@@ -33,6 +33,7 @@ class PlacedBar(NamedTuple):
     place: str  # the file and the number of its log line
     is_fault: bool
     is_estimate: bool
+    is_coarse: bool = False
 
 
 class PlacedBand(NamedTuple):
@@ -123,6 +124,7 @@ class PlacedRow:
     is_fault: bool = False
     is_head: bool = False
     is_grey: bool = False  # it belongs to a comparison
+    has_side_labels: bool = False
     depth: int = 0
     height: int = ROW_HEIGHT
     note: Text = ()
