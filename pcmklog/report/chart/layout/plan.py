@@ -127,6 +127,7 @@ class _Planner:
             title=self.resolve(row["title"]),
             remark=wording.flatten_text(row["remark"]),
             is_fault=row["is_fault"],
+            is_grey=is_grey,
             has_side_labels=row.get("has_side_labels", False),
             depth=row.get("depth", 0),
             bars=sorted(bars, key=lambda bar: (DRAWING_ORDER.index(bar.kind), bar.began)),
