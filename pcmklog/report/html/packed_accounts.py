@@ -6,31 +6,42 @@ assets/story.js unpacks an account when the reader chooses its incident.
 from __future__ import annotations
 
 import base64
-import re
 import zlib
 
-MAX_PACKED_BYTES = 2_000_000
-PACKED = re.compile(r' data-packed="[^"]*"')
+MAX_PLAIN = 24  # accounts that need no script
+MAX_PLAIN_BYTES, MAX_PACKED_BYTES = 1_500_000, 2_000_000
 
 
 class AccountPacker:
-    """Packs accounts, the most urgent first, while there is room."""
+    """Takes the accounts, the most urgent first: as plain HTML at first, and then packed while there is room."""
 
     def __init__(self, room: int = MAX_PACKED_BYTES) -> None:
         self._room = room
+        self._plain_count = self._plain_bytes = self._packed_bytes = 0
+
+    @property
+    def has_plain_room(self) -> bool:
+        """Whether another account may be plain HTML."""
+        return self._plain_count < MAX_PLAIN and self._plain_bytes < MAX_PLAIN_BYTES
 
     @property
     def has_room(self) -> bool:
-        """Whether another account may be added."""
-        return self._room > 0
+        """Whether another account may be packed."""
+        return self._packed_bytes < self._room
+
+    @property
+    def used_bytes(self) -> int:
+        """The size of all accounts in the page."""
+        return self._plain_bytes + self._packed_bytes
+
+    def keep(self, markup: str) -> str:
+        """Return some HTML as it is, and count it."""
+        self._plain_count += 1
+        self._plain_bytes += len(markup.encode("utf-8", "replace"))
+        return markup
 
     def pack(self, markup: str) -> str:
         """Return some HTML as the Base64 text of a zlib stream."""
         packed = base64.b64encode(zlib.compress(markup.encode("utf-8", "replace"))).decode()
-        self._room -= len(packed)
+        self._packed_bytes += len(packed)
         return packed
-
-
-def measure_packed(page: str) -> int:
-    """Return how many bytes of a page are packed accounts."""
-    return sum(map(len, PACKED.findall(page)))

@@ -48,7 +48,7 @@ from pcmklog.report.html.document import format_text
 from pcmklog.report.html.environment import make_environment
 from pcmklog.report.html.moments import list_intervals
 from pcmklog.report.html.notes_form import build_notes_form
-from pcmklog.report.html.packed_accounts import AccountPacker, measure_packed
+from pcmklog.report.html.packed_accounts import AccountPacker
 from pcmklog.report.html.prose import (
     format_line_link,
     format_time,
@@ -125,7 +125,7 @@ FIXED_BYTES, LEAST = 1_500_000, 64
 """Bytes of scripts and styles that no limit makes smaller, about; by how much the limits are divided at most."""
 
 MOST_BYTES = 4_200_000
-"""A page that grows past this, without its lines, files and packed accounts, is rendered again with less in it."""
+"""A page that grows past this, without its lines, files and accounts, is rendered again with less in it."""
 
 MAX_PAGE_BYTES = 9_990_000
 """The lines and files get the rest of this."""
@@ -146,16 +146,12 @@ class PageLimits(NamedTuple):
     marks: int = 1500
     cases: int = 60
     context: int = 900_000
-    unpacked: int = 24  # incidents whose account is plain HTML; a script unpacks the others
 
     def divided(self, by: int) -> PageLimits:
         """Give limits that are so many times smaller; lists and marks give way twice as fast as what explains."""
         smaller, share = PageLimits(*(limit // by for limit in self)), min(by, 2)
         return smaller._replace(
-            sources=smaller.sources // share,
-            table=smaller.table // share,
-            marks=smaller.marks // share,
-            unpacked=max(smaller.unpacked, 1),
+            sources=smaller.sources // share, table=smaller.table // share, marks=smaller.marks // share
         )
 
 
@@ -184,9 +180,9 @@ def render(report: Report) -> str:
     while by <= LEAST:
         limits = PageLimits().divided(by)
         figure = timeline.limit_timeline(whole, limits.marks) if whole else None
-        page = _page(report, limits, figure, fragments)
+        page, account_bytes = _page(report, limits, figure, fragments)
         size = len(page.encode("utf-8", "replace"))
-        reducible = size - measure_packed(page)  # packed accounts have a limit of their own
+        reducible = size - account_bytes  # the accounts have limits of their own
         if reducible <= MOST_BYTES:
             break
         by *= max(2, -(-(reducible - FIXED_BYTES) // (MOST_BYTES - FIXED_BYTES)))
@@ -205,7 +201,8 @@ def render(report: Report) -> str:
     return f'{before}<script type="application/zlib" id="raw-lines" data-key="{key}">{data}</script>\n{end}{after}'
 
 
-def _page(report: Report, limits: PageLimits, figure: timeline.Figure | None, fragments: Fragments) -> str:
+def _page(report: Report, limits: PageLimits, figure: timeline.Figure | None, fragments: Fragments) -> tuple[str, int]:
+    """Return the page without its lines, and how many bytes of it are the accounts of incidents."""
     told = order.list_causal_chains(report)
     shown = _shown(told, limits)
     paper = svg.draw(drawing.build_scene(figure, svg.format_title(report), width=PAPER)) if figure else ""
@@ -219,7 +216,9 @@ def _page(report: Report, limits: PageLimits, figure: timeline.Figure | None, fr
     document = fragments.once("document", caller=partial(accounts.PageAccounts, report))
     anchors = {part.incident["id"]: part.anchor for part in parts if part.incident}
     anchors |= {key: f"postmortem-{account.incident['number']}" for key, account in document.accounts.items()}
-    return (
+    listed = {str(entry.finding["id"]) for story in shown for entry in story.entries}
+    packer = fragments.once("packer", len(listed), caller=AccountPacker)  # with the key of the part that fills it
+    page = (
         make_jinja_environment()
         .get_template("report.html.j2")
         .render(
@@ -237,19 +236,20 @@ def _page(report: Report, limits: PageLimits, figure: timeline.Figure | None, fr
             stories=told,
             shown=shown,
             parts=parts,
-            packer=AccountPacker(),
+            packer=packer,
             anchors=anchors,
             told_incidents={part.number for part in parts},
             events=facts.get_section(report, "events").get("rows"),
             once=fragments.once,
             notes_form=build_notes_form(report, limits.cases),
-            listed={str(entry.finding["id"]) for story in shown for entry in story.entries},
+            listed=listed,
             proofs=_proofs(report, shown, limits, fragments),
             walks=_walks(fragments.once("walks", caller=partial(list_timed_sequences, report)), limits),
             processes=process_tree.build_process_trees(report)[: limits.cases],
             limits=limits,
         )
     )
+    return page, packer.used_bytes
 
 
 def build_security_policy(scripts: list[str]) -> str:

@@ -1,12 +1,12 @@
 """The layout of the page: its first screen, the list of incidents, the evidence pane, and paper."""
 
-import re
 from importlib.resources import files
 
 import pytest
 
 from pcmklog.report import render
-from pcmklog.report.html.page import MAX_PAGE_BYTES, PageLimits
+from pcmklog.report.html.packed_accounts import MAX_PLAIN
+from pcmklog.report.html.page import MAX_PAGE_BYTES
 from tests.support.page import FENCED, LATE_DATABASE, PICKED, ROWS, render_sample
 from tests.support.report_large import many
 
@@ -72,9 +72,9 @@ def test_the_list_is_in_order_of_time_and_says_what_is_still_down(reader):
 
 
 def test_an_incident_beyond_the_unpacked_ones_gets_the_same_view(reader):
-    count = PageLimits().unpacked + 2
+    count = MAX_PLAIN + 2
     page = render(many(count), "html")
-    assert (len(re.findall(' data-packed="', page)), len(page.encode()) < MAX_PAGE_BYTES) == (2, True)
+    assert (page.count('class="account" data-packed'), len(page.encode()) < MAX_PAGE_BYTES) == (2, True)
     views = []
     for incident in (2, count):
         reader.open(page, query=f"?incident=i{incident}")
