@@ -6,9 +6,14 @@ from datetime import UTC, datetime, timedelta
 import pytest
 
 from pcmklog.analyze import analyze
+from pcmklog.pipeline import examine, explain
+from pcmklog.report.chart.content.focus import choose_focus
 from pcmklog.report.chart.content.history import SpanIndex
 from pcmklog.report.chart.content.tracks import Frame, Period, stack_periods
 from pcmklog.report.chart.inferences import drop_inferences
+from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.privacy.identity.standins import StandIns
+from pcmklog.words import format_iso
 from tests.support.chart_invariants import list_chart_faults, list_rows
 from tests.support.logs import bundle
 from tests.support.paths import SAMPLES
@@ -196,6 +201,27 @@ def test_an_outage_of_days_on_a_single_node_is_one_bar(tmp_path):
     chart = analyze_lines(tmp_path, {"n1": [*lines, *operate(3 * DAY_S, "start"), (3 * DAY_S + 60, IDLE)]})
     assert [band["ended"] for band in chart["bands"]] == ["2026-11-05T10:00:02.000Z"]
     assert chart["ended"] < "2026-11-05T10:01"
+
+
+@pytest.mark.parametrize(("restarts", "first_day"), [(0, "2026-11-02"), (10, "2026-11-22")])
+def test_a_cause_weeks_back_is_drawn_only_if_little_happened_since(tmp_path, restarts, first_day):
+    lines = [*operate(10, "start"), *fail_monitor(20 * DAY_S), *operate(20 * DAY_S + 1, "stop")]
+    lines += [*operate(20 * DAY_S + 4, "start"), (20 * DAY_S + 60, IDLE)]
+    for day in range(1, restarts + 1):
+        lines += [*operate(day * DAY_S, "stop"), *operate(day * DAY_S + 5, "start")]
+    done = explain(examine([bundle(tmp_path, {"n1/var/log/messages": write_log("n1", lines)})], jobs=1))
+    cause = {"at": "2026-11-02T11:00:00.000Z", "node": "n1"}
+    focus = choose_focus(IncidentContext(done.store, done.reports[0]), [cause], None)
+    assert format_iso(focus.frame.since)[:10] == first_day
+
+
+def test_redaction_replaces_the_names_in_a_chart():
+    report = analyze([SAMPLES / FENCED], jobs=1, page=False, redact=StandIns())
+    chart = report["postmortem"]["incidents"][0]["chart"]
+    assert ([name for name in ("pcmk-1", "pcmk-3", "f-pdu") if name in str(chart)], list_chart_faults(report)) == (
+        [],
+        [],
+    )
 
 
 def test_a_service_that_was_stopped_long_before_gets_no_lane(tmp_path):

@@ -6,11 +6,11 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.report.chart.content.faults import SAME_FAULT_S, add_findings
+from pcmklog.report.chart.content.faults import SAME_FAULT_S, add_findings, name_finding
 from pcmklog.report.chart.content.fencing import select_fencings
 from pcmklog.report.chart.content.focus import Focus, choose_focus, parse_time
 from pcmklog.report.chart.content.lengths import abbreviate
-from pcmklog.report.chart.content.nodes import build_node_lanes
+from pcmklog.report.chart.content.nodes import build_node_lanes, calm_lanes
 from pcmklog.report.chart.content.orders import draw_broken_order, draw_comparison
 from pcmklog.report.chart.content.serialize import list_tracks, serialize_chart
 from pcmklog.report.chart.content.services import build_service_lanes, list_bands
@@ -60,6 +60,7 @@ def build_chart(case: IncidentContext, events: Sequence[EventLine], waterfall: W
     if waterfall and failing and (comparison := _compare(case, waterfall, failing, frame)):
         lanes.append(comparison[0])
         shown += comparison[1]
+    calm_lanes(case, by_node, shown)
     lanes = [
         lane for lane in lanes if _has_bars(lane) or any(event["node"] == lane.node for event in events if lane.node)
     ]
@@ -132,7 +133,10 @@ def _draw_effect(case: IncidentContext, anchors: Mapping[str, Anchor]) -> ArrowD
         target = anchors[effect.id]
         is_by_fencing = any(finding in case.fencings for finding in list_ancestors(effect, by_id))
         if target.track is not source.track and target.at - source.at > SAME_FAULT_S and not is_by_fencing:
-            return ArrowDraft(source, target, label(f"{abbreviate(target.at - source.at)} later"))
+            later = f"{abbreviate(target.at - source.at)} later"
+            return ArrowDraft(
+                source, target, label("<effect> <later>", "<later>", effect=name_finding(effect), later=later)
+            )
     return None
 
 

@@ -9,6 +9,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
+from pcmklog.incidents.sequences.faults import MAX_STARTUP_S
 from pcmklog.parsers.daemons import get_family
 from pcmklog.report.chart.content.history import SpanIndex, find_logged, index_sequences, list_logged
 from pcmklog.report.chart.content.tracks import (
@@ -198,15 +199,17 @@ def _draw_pacemaker(store: Store, node: str, lives: Sequence[_Life], frame: Fram
 
 
 def _draw_startup(startup: SequenceRecord) -> Period:
-    own = [step for step in startup.steps if get_family(step.daemon) == "pacemaker"]
-    first = (own or startup.steps)[0]
-    began, joined = first.ts, startup.find_step(JOINED)
-    period = Period("operation", began, max(startup.ended, began), label("Start"), first.event, startup.node)
-    if joined and joined.ts >= began:
+    """Return the start of Pacemaker.  A step that is logged only hours later does not show that it took so long."""
+    own = [step for step in startup.steps if get_family(step.daemon) == "pacemaker"] or startup.steps
+    began, joined = own[0].ts, startup.find_step(JOINED)
+    last = max(step.ts for step in own if step.ts - began <= MAX_STARTUP_S)
+    period = Period("operation", began, last, label("Starting"), own[0].event, startup.node)
+    if joined and 0 <= joined.ts - began <= MAX_STARTUP_S:
         return period._replace(ended=joined.ts, labels=label("Start and join", "Start"))
-    if startup.outcome == "incomplete" and period.ended - began > SLACK_S:
-        return period._replace(kind="waiting", labels=label("Started, but not joined", "Not joined"))
-    return period if startup.outcome == "complete" else period._replace(labels=label("Starting"))
+    if startup.outcome == "incomplete" and startup.ended - began > SLACK_S:
+        labels = label("Started, but not joined", "Not joined")
+        return period._replace(kind="waiting", ended=startup.ended, labels=labels)
+    return period._replace(labels=label("Start")) if startup.outcome == "complete" else period
 
 
 def _draw_shutdown(shutdown: SequenceRecord) -> Period:

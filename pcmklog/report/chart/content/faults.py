@@ -9,6 +9,7 @@ from typing import NamedTuple, cast
 from pcmklog import packaged
 from pcmklog.model import GRAVE, Finding
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.report.chart.content.daemons import build_daemon_tracks
 from pcmklog.report.chart.content.lengths import abbreviate
 from pcmklog.report.chart.content.tracks import (
     SAME_MOMENT_S,
@@ -26,6 +27,7 @@ from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.findings import word_row
 from pcmklog.report.narrative.lengths import count_seconds
 from pcmklog.report.narrative.prose import drop_full_stop, locate
+from pcmklog.store import Store
 
 MAX_FINDINGS = 12
 SAME_FAULT_S = 1.5
@@ -47,6 +49,11 @@ def _find_placement(code: str) -> Placement:
     if code in table["code"]:
         return Placement(**table["code"][code])
     return Placement(table["family"].get(code[:3], "host"))
+
+
+def name_finding(finding: Finding) -> str:
+    """Return a finding in a few words."""
+    return _find_placement(finding.code).label or finding.name.replace("-", " ").capitalize()
 
 
 def list_resets(case: IncidentContext, node: str) -> Iterator[Period]:
@@ -84,7 +91,7 @@ def _add_finding(
     began, ended = (finding.at, finding.until) if lasts else (at, at)
     if node not in lanes or began is None or ended is None or not frame.overlaps(began, ended):
         return None
-    track = _choose_track(lanes[node], finding, cast("RowKind", placement.row), began)
+    track = _choose_track(case.store, lanes[node], finding, frame, began)
     if track is None:
         return None
     shown = None if lasts else track.find_fault(began, SAME_FAULT_S)
@@ -92,7 +99,7 @@ def _add_finding(
         return Anchor(track, min(max(began, shown.began), shown.ended))
     if shown and shown.kind == "event" and abs(shown.began - began) <= SAME_MOMENT_S:
         track.periods.remove(shown)  # the finding says more
-    labels = [drop_full_stop(word_row(finding, node)), [placement.label or finding.name.replace("-", " ").capitalize()]]
+    labels = [drop_full_stop(word_row(finding, node)), [name_finding(finding)]]
     if lasts:
         labels[0] = [f"{placement.label} for {abbreviate(count_seconds(began, ended))}"]
     period = Period(
@@ -112,8 +119,8 @@ def _shows_finding(track: Track, period: Period, finding: Finding, at: float) ->
     return distance <= SAME_FAULT_S and not _find_placement(finding.code).label
 
 
-def _choose_track(lane: LaneDraft, finding: Finding, kind: RowKind, at: float) -> Track | None:
-    """Return the row of the finding's resource or daemon, or else that of a kind, which is added if necessary."""
+def _choose_track(store: Store, lane: LaneDraft, finding: Finding, frame: Frame, at: float) -> Track | None:
+    """Return the row of the finding's resource or daemon, or else that of its entry, which is added if necessary."""
     names = [*map(strip_instance, finding.resources)] or [finding.daemon]
     if not _find_placement(finding.code).lasts and (
         own := next(
@@ -125,4 +132,8 @@ def _choose_track(lane: LaneDraft, finding: Finding, kind: RowKind, at: float) -
         return None
     if finding.operation and finding.resources:
         return lane.add_track(Track("resource", name_all(names), [], tuple(names)))
-    return lane.find_track(kind) or lane.add_track(Track(kind, [TITLES[kind]], []))
+    kind = cast("RowKind", _find_placement(finding.code).row)
+    if track := lane.find_track(kind):
+        return track
+    known = (track for track in build_daemon_tracks(store, lane.node or "", frame) if track.kind == kind)
+    return lane.add_track(next(known, Track(kind, [TITLES[kind]], [])))

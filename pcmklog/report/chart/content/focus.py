@@ -94,7 +94,8 @@ def _choose_frame(
         frame = _extend(case.store, frame, at)
     for node in failed[:MAX_FAILED_NODES]:  # a startup or shutdown is not cut in half
         for sequence in index_sequences(case.store).select(node, Frame(frame.since, frame.since)):
-            frame = _extend(case.store, frame, sequence.began)
+            if frame.since - sequence.began <= NEAR_S:
+                frame = _extend(case.store, frame, sequence.began)
     return _add_margins(case.store, frame, [*times, *further])
 
 

@@ -6,6 +6,8 @@ from pcmklog.report.narrative.lengths import measure_outage
 from pcmklog.state.resources.tables import Outage
 from pcmklog.words import MINUTES_FROM_S, duration
 
+SIGNS = {"up to less than ": "< ", "less than ": "< ", "up to ": "≤ ", "at least ": "≥ ", "about ": "~", " to ": "-"}
+
 
 def abbreviate(seconds: float) -> str:
     """Return a duration in whole seconds or larger units.
@@ -17,6 +19,17 @@ def abbreviate(seconds: float) -> str:
     if whole < 1:
         return "less than 1 s"
     return f"{whole} s" if whole < MINUTES_FROM_S else duration(whole)
+
+
+def compress(length: str) -> str:
+    """Return the length of an outage with signs in place of its words.
+
+    >>> [compress(length) for length in ("up to 3 s", "8 to 32 s", "about 4 s")]
+    ['≤ 3 s', '8-32 s', '~4 s']
+    """
+    for words, sign in SIGNS.items():
+        length = length.replace(words, sign)
+    return length
 
 
 def abbreviate_outage(outage: Outage) -> str:

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
+from math import inf
 
 from pcmklog.report.chart.content.daemons import build_daemon_tracks
 from pcmklog.report.chart.content.faults import list_resets
@@ -13,16 +14,17 @@ from pcmklog.report.chart.content.host import build_host_track
 from pcmklog.report.chart.content.membership import build_membership_track
 from pcmklog.report.chart.content.orders import list_units
 from pcmklog.report.chart.content.resources import build_resource_tracks
-from pcmklog.report.chart.content.tracks import Frame, LaneDraft, Period, Track, group_alike, merge_tracks
+from pcmklog.report.chart.content.tracks import ArrowDraft, Frame, LaneDraft, Period, Track, group_alike, merge_tracks
 from pcmklog.report.chart.content.units import build_unit_track
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.rules.engine.causes import is_mismatch
+from pcmklog.rules.engine.causes import is_mismatch, load_graph
 from pcmklog.state.fencing.requests import FencingRow
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, read_runs
 from pcmklog.words import natural
 
 MAX_EXPANDED = 3
 MAX_MERGED_LANES = 2
+EXIT_S = 10.0  # in which the daemons exit after they have lost Corosync
 MAX_OTHERS = 64  # nodes whose history is drawn
 PLUGIN_VERSIONS = {"plugin-v0": "ver: 0", "plugin-v1": "ver: 1"}
 
@@ -42,6 +44,25 @@ def build_node_lanes(case: IncidentContext, focus: Focus) -> list[LaneDraft]:
     others = sorted({row.name for row in store.table("node")} - {*expanded}, key=natural)
     lanes += _merge_others(case, others[:MAX_OTHERS], frame)
     return sorted(lanes, key=lambda lane: (lane.node is None, natural(lane.node or "")))
+
+
+def calm_lanes(case: IncidentContext, lanes: Mapping[str, LaneDraft], arrows: Sequence[ArrowDraft]) -> None:
+    """Remove what distracts from the fault: the rows of an undisturbed host and Corosync, and red for mere effects."""
+    linked = {anchor.track for arrow in arrows for anchor in (arrow.source, arrow.target)}
+    for lane in lanes.values():
+        stack = [track for track in lane.tracks if track.kind in ("host", "corosync", "pacemaker")]
+        if all(track.is_plain and track not in linked for track in stack):
+            lane.tracks = [track for track in lane.tracks if track not in stack[:-1]]
+    for loss in case.select_findings(load_graph().lost_messaging):
+        tracks = lanes[loss.node].tracks if loss.node in lanes else []
+        for track in (track for track in tracks if track.kind == "daemon"):
+            track.periods = [_calm_exit(period, loss.at or inf) for period in track.periods]
+
+
+def _calm_exit(period: Period, corosync_ended: float) -> Period:
+    """Return the end of a daemon as no fault if it only followed that of Corosync."""
+    is_effect = period.kind == "event" and 0 <= period.began - corosync_ended <= EXIT_S
+    return period._replace(is_fault=False) if is_effect else period
 
 
 def _find_time_of_fault(case: IncidentContext) -> float | None:

@@ -147,7 +147,7 @@ def _find_last_chance(store: Store, span: OperationSpan) -> float:
 
 def _list_operations(store: Store, node: str, resource: str, frame: Frame, *, is_member: bool) -> Iterator[Period]:
     for span, until in _index_operations(store).select((resource, node), frame):
-        if span.outcome != "cancelled":
+        if span.outcome != "cancelled" and span.proof is not None:  # only a CIB may have recorded it
             period = draw_operation(span, until)
             named = label("`<name>`: <what>", name=resource, what=period.labels[0]) if is_member else []
             yield period._replace(labels=[*named, *period.labels])

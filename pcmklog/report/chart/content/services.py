@@ -8,7 +8,7 @@ from itertools import pairwise
 from pcmklog.incidents.claims.observed import ServiceDown
 from pcmklog.incidents.downtime import merge_outages
 from pcmklog.report.chart.content.history import find_extent
-from pcmklog.report.chart.content.lengths import abbreviate_outage
+from pcmklog.report.chart.content.lengths import abbreviate_outage, compress
 from pcmklog.report.chart.content.resources import Subject, index_outages, list_running
 from pcmklog.report.chart.content.tracks import (
     Frame,
@@ -179,8 +179,9 @@ def _word_outage(case: IncidentContext, claim: ServiceDown) -> list[Prose]:
         is_lasting = case.is_still_down(outage)
         return label(*[f"{loss} until the end of the logs"] * is_lasting, loss, node=outage.source)
     if length := abbreviate_outage(outage):
-        return label(f"{loss} for {length}", length[0].upper() + length[1:], node=outage.source)
-    return label(loss, node=outage.source)
+        compact = compress(length)
+        return label(f"{loss} for {length}", length[0].upper() + length[1:], compact, node=outage.source)
+    return label(f"{loss}, length unknown", loss, node=outage.source)
 
 
 def _draw_other(case: IncidentContext, outage: Outage) -> Period:

@@ -67,6 +67,11 @@ class Track:
     members: tuple[str, ...] = ()  # the resources of a group
     details: list[Track] = field(default_factory=list)
 
+    @property
+    def is_plain(self) -> bool:
+        """Whether it only shows that something ran."""
+        return all(period.kind == "running" for period in self.periods)
+
     def find_fault(self, at: float, slack: float) -> Period | None:
         """Return the red period that is nearest to a time, within some seconds."""
         near = (one for one in self.periods if one.shows_fault and one.began - slack <= at <= one.ended + slack)
@@ -110,7 +115,7 @@ class ArrowDraft(NamedTuple):
 
 def label(*templates: str, **values: Value) -> list[Prose]:
     """Return the labels of a bar from templates, of which the longest comes first."""
-    return [compose(template, values) for template in templates]
+    return [compose(template, values) for template in dict.fromkeys(templates)]
 
 
 def name_all(names: Sequence[str]) -> Prose:
