@@ -23,9 +23,9 @@ from tests.support.reports import list_missing_citations, sample_report
 
 pytestmark = pytest.mark.slow
 
-WITH_PAGE = [LATE_DATABASE, *(f"bundles/{path.name}" for path in sorted((SAMPLES / "bundles").iterdir()))]
-WITH_PAGE.remove("bundles/corosync3-healthy.tar.gz")
-OTHER_SAMPLES = [SAMPLES / "trials/trio/trio-logs.tar.xz", *sorted((SAMPLES / "old_stacks").iterdir())]
+BUNDLES = [f"bundles/{path.name}" for path in sorted((SAMPLES / "bundles").iterdir()) if "healthy" not in path.name]
+WITH_PAGE = [LATE_DATABASE, "trials/trio/trio-logs.tar.xz", *BUNDLES]
+OLD_STACKS = sorted((SAMPLES / "old_stacks").iterdir())
 WIDTHS = [*(size.width for size in SIZES), 1600]  # each size has the least room at its lower limit
 INCIDENT_CHARTS = "[data-story] .time-chart"
 
@@ -42,18 +42,23 @@ FIND_DEFECTS = """(selector, widths) => {
     && Math.min(one.bottom, other.bottom) - Math.max(one.top, other.top) > 0.5;
   for (const width of widths) {
     stage.style.cssText = `position:absolute;top:0;left:0;width:${width + 2}px`;
+    if (width < 1250) stage.style.setProperty('--sans', '"DejaVu Sans", sans-serif');  // the widest of the usual fonts
     for (const chart of stage.children) {
-      const report = (kind, ...parts) => defects.push([chart.dataset.chart, width, kind, ...parts.map((one) => one.textContent)]);
-      const texts = measure(chart, '.chart-label:not(.is-covered), .chart-mark, .chart-tick, .chart-name > span, figcaption > b, li');
+      const report = (kind, ...parts) =>
+        defects.push([chart.dataset.chart, width, kind, ...parts.map((one) => one.textContent)]);
+      const texts = measure(chart,
+        '.chart-label:not(.is-covered), .chart-mark, .chart-tick, .chart-name > span, figcaption > b, li');
       const frame = chart.getBoundingClientRect(), scroller = chart.querySelector('.chart-scroll');
-      if (!measure(chart, '.chart-track > .chart-bar').length || !measure(chart, '.chart-tick[data-at]').length) report('empty');
+      const essentials = ['.chart-track > .chart-bar', '.chart-tick[data-at]'];
+      if (essentials.some((part) => !measure(chart, part).length)) report('empty');
       if (scroller.scrollWidth > scroller.clientWidth) report('scrolls');
       texts.forEach(({ one, box }, place) => {
         const cell = one.closest('.chart-name')?.getBoundingClientRect() ?? frame;
-        const isUnderNames = one.closest('.chart-track') && box.left < one.parentElement.getBoundingClientRect().left - 0.5;
+        const isUnderNames = box.left < one.closest('.chart-track')?.getBoundingClientRect().left - 0.5;
         if (!isInside(box, cell) || isUnderNames || one.scrollWidth > one.clientWidth + 1) report('clipped', one);
         const kind = one.className.match(/in-(state|operation|waiting|silent|planned|fault)/)?.[1];
-        if (kind && !measure(one.parentElement, `.as-${kind}`).some((bar) => isInside(box, bar.box))) report('outside its bar', one);
+        const bars = measure(one.parentElement, `.as-${kind}`);
+        if (kind && !bars.some((bar) => isInside(box, bar.box))) report('outside its bar', one);
         for (const other of texts.slice(place + 1)) if (overlaps(box, other.box)) report('overlap', one, other.one);
       });
     }
@@ -61,6 +66,12 @@ FIND_DEFECTS = """(selector, widths) => {
   stage.remove();
   return { count: charts.length, defects };
 }"""
+UNPACK_ALL = """(async () => {
+  for (const account of document.querySelectorAll('[data-story] [data-packed]')) {
+    document.querySelector(`[data-choice="${account.closest('[data-story]').dataset.story}"]`).click();
+    do await new Promise((done) => setTimeout(done, 5)); while (account.ariaBusy);
+  }
+})()"""
 RUN_AXE = """async (selector, options) => {
   const stage = document.body.appendChild(document.createElement('div'));
   stage.style.cssText = 'position:absolute;z-index:9999;top:0;left:0;width:1300px;background:var(--page)';
@@ -97,7 +108,7 @@ def list_incidents(report):
 
 def list_pages(folder):
     yield from ((name, analyze_sample(name), render_sample(name)) for name in WITH_PAGE)
-    reports = {path.name: sample_report(path) for path in OTHER_SAMPLES}
+    reports = {path.name: sample_report(path) for path in OLD_STACKS}
     reports |= {name: analyze([bundle(folder / name, make())], jobs=1) for name, make in GENERATED.items()}
     yield from ((name, report, render(report, "html")) for name, report in reports.items())
 
@@ -106,6 +117,7 @@ def test_sixty_incidents_of_all_stacks_have_readable_and_accessible_charts(reade
     problems, reports = {}, {}
     for name, report, page in list_pages(tmp_path):
         reader.open(page)
+        reader.evaluate(UNPACK_ALL)
         found = find_defects(reader, INCIDENT_CHARTS)
         missing = ["a chart is missing"] * (found["count"] != len(list_incidents(report)))
         missing += list_missing_citations(page) if "raw_lines" in report else []
@@ -144,10 +156,7 @@ def test_without_scripts_daemons_expand_and_names_stay_in_view(reader):
     reader.open(show_alone(charts.make_late_start()), size=(420, 900), scripts=False)
     assert not reader.read(".chart-save, .is-forked")
     box = reader.locate("summary")
-    for kind in ("mousePressed", "mouseReleased"):
-        reader._call(
-            "Input.dispatchMouseEvent", type=kind, x=box["x"] + 50, y=box["y"] + 9, button="left", clickCount=1
-        )
+    reader.evaluate("document.querySelector('summary').click()")
     assert reader.read(".is-forked") == ["pacemakerd", "based", "controld"]
     assert reader.evaluate("document.querySelector('.chart-scroll').scrollLeft = 200") == 200
     assert reader.locate("summary")["x"] == box["x"]

@@ -123,6 +123,7 @@ class PlacedRow:
     remark: str = ""
     is_fault: bool = False
     is_head: bool = False
+    is_grey: bool = False  # it belongs to a comparison
     has_side_labels: bool = False
     depth: int = 0
     height: int = ROW_HEIGHT
