@@ -91,7 +91,10 @@ def test_a_command_in_another_zone_says_so(zone, program, is_marked):
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("case", "section", "words"),
-    [("network/icmp_dropped", "Root cause", "bans intra from"), ("placement/attribute_until_reboot", "Recommended actions", "can move every resource")],
+    [
+        ("network/icmp_dropped", "Root cause", "bans intra from"),
+        ("placement/attribute_until_reboot", "Recommended actions", "can move every resource"),
+    ],
 )
 def test_a_rule_for_several_nodes_and_a_caution_are_told_once(case, section, words):
     screen = render(sample_report(next((SAMPLES / "lab" / case).glob("*-logs.tar.xz"))), "text")

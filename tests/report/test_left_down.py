@@ -31,6 +31,7 @@ def test_another_incident_does_not_hide_it(tmp_path):
         assert re.search("cache was stopped .* at 10:05:01.* not show a later start", fold(text)[:600])
     assert f"<strong>{STOPPED}" in render(report, "html")
     report["postmortem"]["summary"] = []
+    report["postmortem"]["narrative"] |= {"final_state": [], "interruptions": [], "interruptions_summary": []}
     assert list_untold_outages(report)
     assert list_untold_true_outages(report, {"outages": [{"service": "cache", "until": None}]})
 

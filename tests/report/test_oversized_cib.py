@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.parsers.pasted import cib
 from pcmklog.report.postmortem.paste_implications import list_implications
-from tests.support.documents import read_summary
+from tests.support.documents import fold, read_summary
 from tests.support.reports import analyze_briefly
 
 FAILED_START = "Result of start operation for web on n1: error"
@@ -22,7 +22,7 @@ def test_the_summary_of_a_short_log_reports_the_unread_cib(tmp_path, monkeypatch
     for limit in ("MAX_CIB_BYTES", "SEARCHED_BYTES"):
         monkeypatch.setattr(cib, limit, MIB)
     report = analyze_beside_log(tmp_path, '<cib epoch="1">\n' + f'<x y="{"z" * 1000}"/>\n' * 1100 + "</cib>\n")
-    assert read_summary(report).count(f"cib.xml: {cib.describe_limit()}") == 1
+    assert read_summary(report).count(fold(f"cib.xml: {cib.describe_limit()}")) == 1
     (implied,) = list_implications([STATEMENT], has_unread_cib=True)
     assert report["postmortem"]["paste"]["ask_for"] == [implied.request]
 

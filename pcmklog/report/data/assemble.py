@@ -204,9 +204,9 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         postmortem["summary"][:0] = describe_down_services(down, incidents)
         _add_meanings(postmortem, meanings, incidents, paste)
         _add_omissions(store, readable, postmortem["not_covered"])
-        postmortem["incomplete"] = _summarize_missing_input(store, has_incidents=bool(incidents))
-        postmortem["other_stops"] = [entry for own in stops for entry in describe_others(own)]
         postmortem |= {
+            "incomplete": _summarize_missing_input(store, has_incidents=bool(incidents)),
+            "other_stops": [entry for own in stops for entry in describe_others(own)],
             "reactions": _list_reactions(store, stores, incidents, window),
             "expected": [] if incidents else _list_expected(store, stores, findings, window),
         }
