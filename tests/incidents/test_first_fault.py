@@ -7,6 +7,7 @@ from pcmklog.incidents.assessment import order_claims
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.model import Line
+from pcmklog.report import render
 from tests.incidents import first_faults as made
 from tests.incidents.first_faults import (
     agent,
@@ -20,6 +21,7 @@ from tests.incidents.first_faults import (
     sudo,
 )
 from tests.support.consistency import list_contradictions
+from tests.support.documents import cut_section
 from tests.support.shop import CIB, analyze_shop, start_shop, stop
 
 
@@ -146,11 +148,15 @@ def test_many_failed_containers_are_one_fault_with_what_they_share(tmp_path, eng
         "/etc/mysql/my.cnf: unknown variable 'query_cache_sise'",
     ],
 )
-def test_an_edit_of_another_key_is_ruled_out(tmp_path, error):
+def test_an_edit_of_another_key_is_not_blamed(tmp_path, error):
     edit = sudo(150, "n2", "sed -i s/log_warnings=1/log_warnings=2/ /etc/mysql/my.cnf")
     report = tell(tmp_path, edit, *move(f"mysqld[900]: [ERROR] {error}"))
-    report["postmortem"]["incidents"][0]["key_lines"] = []  # these may quote it, and claim nothing
-    assert "log_warnings" not in read_screen(report)
+    assert "my.cnf" in str(first(report)["no_link"])
+    for part in ("title", "trigger", "cause", "suspects", "evidence", "worse", "actions"):
+        assert "log_warnings" not in str(first(report)[part])
+    summary = render(report, "text")  # it may list the edit as a change that is not proven to be the cause
+    assert "log_warnings" not in cut_section(summary, "Root cause").partition("may be related")[0]
+    assert "log_warnings" not in cut_section(summary, "Recommended actions")
 
 
 @pytest.mark.parametrize("edit", ["vault_timeout=9/vault_timeout=2", "use_keyring=off/use_keyring=on"])
@@ -192,7 +198,7 @@ def test_a_suspect_does_not_repeat_the_cause_from_another_file():
 def test_a_unit_that_the_boot_left_out_is_the_cause(tmp_path):
     failure = move("mysqld[900]: [ERROR] cannot connect to slapd at 127.0.0.1:389: Connection refused")
     report = tell(tmp_path, *made.run_unit(15, "n2", "slapd", "slapd"), *made.reboot("n2", 120), *failure)
-    assert first(report)["title"]["text"] == "shop is down because the last boot of n2 did not start slapd.service."
+    assert first(report)["title"]["text"].startswith("shop is down because slapd.service was not started when n2 boot")
     assert "systemctl enable slapd.service" in first(report)["now"][0]
 
 
@@ -233,7 +239,7 @@ def test_an_agent_that_gave_up_is_no_all_clear(tmp_path, said):
     [
         ("Nov  2 10:30:00 n1 dlm_controld[77]: 31 fence request 2 pid 7 startup time 1 fence_all dlm_stonith\n", "",
          "node 2 was due to be fenced"),
-        ("", "WARNING: no stonith devices and stonith-enabled is not false\n", "no fencing device was configured"),
+        ("", "WARNING: no stonith devices and stonith-enabled is not false\n", "no fencing device is configured"),
     ],
 )  # fmt: skip
 def test_the_list_of_incidents_says_only_what_happened(tmp_path, more, warning, listed):

@@ -10,6 +10,7 @@ import pytest
 from pcmklog.analyze import analyze
 from pcmklog.report.text.summary import render
 from tests.properties.variations import read_files, write_files
+from tests.support.documents import cut_section, fold
 from tests.support.paths import SAMPLES, corpus_folder
 from tests.support.replicas import (
     DISCONNECTED,
@@ -43,7 +44,7 @@ def report_of(tmp_path):
 
 
 def tell(report, width=80):
-    return " ".join(render(report, width=width).replace("\\\n", "").split())
+    return fold(render(report, width=width))
 
 
 def assert_in_order(text, *pieces):
@@ -71,7 +72,7 @@ def test_a_recorded_takeover_by_hand_is_told_and_maintenance_is_not_ended():
     assert list_takeovers(report) == [("db-frankfurt2", "yes")]
     assert_in_order(screen, "pg_dumpall", "Decide which copy", GUIDE, "Wait until", "end maintenance mode")
     assert "maintenance-mode=false" not in screen
-    assert screen.count("property maintenance-mode is true") <= 1
+    assert cut_section(render(report), "Root cause").count("property maintenance-mode is true") <= 1
     assert "Is the server running" not in screen  # that was before the replication worked
 
 
@@ -90,14 +91,14 @@ def test_after_a_takeover_by_hand_the_old_primary_is_not_simply_brought_back(rep
     timeline = "10:15:00 node2 postgres[5]: LOG:  selected new timeline ID: 2"
     report = report_of(add(NOT_PROMOTED, IN_SYNC, DISCONNECTED, PROMOTION, timeline), PGSQL)
     assert list_takeovers(report) == [("node2", "yes")]
-    assert_in_order(tell(report), "node2 was promoted by hand", "pg_dumpall", GUIDE)
+    assert_in_order(tell(report), "node2 was promoted manually", "pg_dumpall", GUIDE)
     assert "PGSQL.lock" not in tell(report)
 
 
 def test_a_command_to_promote_is_enough_for_care_but_proves_no_promotion(report_of):
     report = report_of(add(NOT_PROMOTED, IN_SYNC, DISCONNECTED, PROMOTION), PGSQL)
     assert list_takeovers(report) == [(None, "yes")]
-    assert_in_order(tell(report), "the logs do not show its result", "pg_dumpall", GUIDE)
+    assert_in_order(tell(report), "do not show its result", "pg_dumpall", GUIDE)
 
 
 @pytest.mark.slow
@@ -148,7 +149,7 @@ def test_every_view_has_the_backup_and_the_guide_but_no_cleanup(run, tmp_path):
     assert advice
     answers = run("why", locked, "ledger-db").stdout, run("check", locked).stdout
     for text in (*views.values(), *single, *advice, *answers):
-        assert_in_order(text, "pg_dumpall", "the guide" if text is views["postmortem"] else "rebuild-replica")
+        assert_in_order(text, "pg_dumpall", "Rebuild replicas" if text is views["postmortem"] else "rebuild-replica")
         assert not CLEANUP.search(text)
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.report import render
+from tests.support.documents import fold, read_summary
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 
@@ -11,7 +11,7 @@ pytestmark = pytest.mark.slow
 
 def read_case(name):
     report = sample_report(SAMPLES / "outages" / f"{name}.tar.xz")
-    return report["postmortem"]["incidents"][0], " ".join(render(report, "text").split())
+    return report["postmortem"]["incidents"][0], read_summary(report)
 
 
 def test_the_parameters_of_a_new_resource_are_no_change_to_revert():
@@ -31,8 +31,9 @@ def test_a_change_that_fails_the_start_keeps_its_repair_beside_a_misstep():
 
 def test_the_screen_has_what_keeps_a_node_out_that_came_back_too_early():
     incident, screen = read_case("back-before-fencing")
-    assert "We were allegedly just fenced" in screen
-    assert incident["worse"][0]["text"] in screen
+    (line,) = (line for line in incident["worse"][0]["lines"] if "We were allegedly just fenced" in line["text"])
+    assert f"{line['file']}:{line['line']}" in screen
+    assert fold(incident["worse"][0]["text"]).rstrip(".").lower() in screen.lower()
     assert "not rejoined" not in str(incident)
 
 

@@ -169,7 +169,7 @@ def test_the_post_mortem_of_a_time_only_counts_the_incidents_outside_it(trio, wh
     report = choose(trio, Wanted(around=MASKED, within="6min"))
     text, inside = render(report, "postmortem"), len(report["incidents"])
     assert text.count("\n## Incident ") == inside
-    assert f"outside of it: {len(whole['incidents']) - inside} incidents" in text
+    assert f"leaves out {len(whole['incidents']) - inside} incidents" in text
 
 
 def test_the_overview_has_whole_causes_and_the_figures_of_the_headlines(whole):

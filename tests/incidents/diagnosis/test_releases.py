@@ -135,7 +135,7 @@ def test_pacemaker_1_and_3_need_a_release_between_them(tmp_path: Path) -> None:
     files = log("n1", pacemaker("1.1.23"), "cron[1]: a", "cron[1]: b") | log("n2", pacemaker("3.0.0"), "cron[1]: c")
     told = read_report(analyze_files(tmp_path, files))
     assert "no rolling upgrade from Pacemaker 1.1.23 to 3.0.0" in told.steps
-    assert "to 2.1, then to 3.0.0" in told.steps
+    assert "first to 2.1 and then to 3.0.0" in told.steps
 
 
 def test_a_rolling_upgrade_in_a_supported_order_is_no_fault(tmp_path: Path) -> None:
@@ -154,7 +154,9 @@ def test_only_a_request_of_a_later_release_shows_a_newer_sender(
     rejected = f"pacemaker-controld[5]:  error: Unexpected request ({request_name}) sent to non-DC node"
     report = analyze_files(tmp_path, log("n1", rejected))
     assert any(one["code"] == "VER305" for one in report["findings"]) == is_newer
-    assert not is_newer or "introduced in Pacemaker 2.0.5, so its sender is newer" in read_report(report).cause
+    assert (
+        not is_newer or "introduced in Pacemaker 2.0.5, so its sender runs a newer version" in read_report(report).cause
+    )
 
 
 @pytest.mark.slow

@@ -269,7 +269,9 @@ def test_the_report_names_the_interfaces_unless_the_cluster_creates_some(tmp_pat
     resources = primitive("shop", "ocf:heartbeat:IPaddr2", {"nic": "bond7"}) + vlan
     unfilled = [] if vlan else ["value"]
     told = tell(tmp_path, *lines, resources=resources, files={"n2/sysstats.txt": links}, unfilled=unfilled)
-    assert any(re.search("nic=bond7.* no such interface on n2.* bond0", one) for one in told.said("cause")) != bool(vlan)
+    assert any(re.search("nic=bond7.* no such interface on n2.* bond0", one) for one in told.said("cause")) != bool(
+        vlan
+    )
     assert ("a value that is valid on every node" in told.steps) != bool(vlan)
 
 
@@ -337,7 +339,7 @@ def complain(error, *seconds):
             "Failed: Can't find port with name rack-a!",
             "cause",
             "rack-a, .*pcmk_host_map of pdu.* plug",
-            "Correct rack-a in",
+            "pcmk_host_map of pdu, replace rack-a",
         ),
         (
             "authentication failed for power",
@@ -364,7 +366,7 @@ def test_the_errors_during_a_failed_fencing_count_too(tmp_path):
     lines = *ask_for_fencing(2000, "n2", "n1"), *errors, end_fencing(2006, "n2", "n1", "Error occurred")
     told = tell(tmp_path, *lines, resources=PDU)
     assert any(one.startswith("both failed attempts mention rack-a") for one in told.said("cause"))
-    assert "Correct rack-a in" in told.steps
+    assert "pcmk_host_map of pdu, replace rack-a" in told.steps
 
 
 def test_a_move_explains_only_the_failures_between_its_plan_and_its_end():
