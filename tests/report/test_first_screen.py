@@ -40,11 +40,10 @@ def test_the_evidence_says_that_the_service_worked_before_the_change(view):
     assert "had worked before" in fold(render(sample_report(MASKED), view))
 
 
-def test_details_are_left_to_the_longer_views():
+def test_an_id_of_the_cib_is_left_to_json():
     report, detail = sample_report(MASKED), "num-1-instance_attributes-standby"
-    assert detail not in render(report, "text") + render(report, "postmortem")
-    assert detail in " ".join(render_details(report).split())
-    assert detail in render(report, "md").replace("\\", "")
+    assert detail not in render(report, "text") + render(report, "postmortem") + render(report, "md")
+    assert detail in render(report, "json")
 
 
 def test_a_long_repair_behind_the_way_back_is_shown():

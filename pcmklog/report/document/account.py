@@ -78,7 +78,8 @@ class Account:
     @property
     def chain(self) -> Text:
         """How each event led to the next.  It rests on our cause, so an author's cause withdraws it."""
-        return [] if self.is_overruled else self.writer.resolve(self.narrative["chain"])
+        has_cause = self.is_established or self.narrative["is_established"]
+        return [] if self.is_overruled and has_cause else self.writer.resolve(self.narrative["chain"])
 
     @property
     def cause(self) -> list[Block]:

@@ -16,6 +16,7 @@ HEADING = "Recommended actions"
 NO_ACTION = "No action is needed."
 CAN_RECUR = "The failure can recur until its cause is found."
 READ_EVIDENCE = "Look for the cause among the changes and unusual log messages from that period:"
+OPEN_WORK = "Finish the planned work:"
 MAX_OPEN_WORK = 3
 
 
@@ -49,7 +50,9 @@ def write_actions(writer: Writer, accounts: Sequence[Account], labels: Mapping[s
     restoring: list[Block] = []
     for account in accounts:
         restoring += plan.add(account.incident["now"], _introduce(account, labels), is_sequence=True)
-    restoring += plan.add(_list_open_work(writer, accounts), "To finish the planned work:")
+    open_work = _list_open_work(writer, accounts)
+    if not any(account.incident["fix"] for account in accounts):  # else the work could repeat the fault on a good node
+        restoring += plan.add(open_work, OPEN_WORK)
     checks = [check for account in accounts for check in list_closing_checks(account.incident)][:1]
     is_restored = writer.postmortem.get("narrative", {}).get("is_restored", False)
     if restoring:
@@ -64,6 +67,7 @@ def write_actions(writer: Writer, accounts: Sequence[Account], labels: Mapping[s
         preventing += plan.add(
             steps if steps != checks else (), lead, is_sequence=bool(account.incident.get("precautions"))
         )
+    preventing += plan.add(open_work, f"Only after the steps above, {OPEN_WORK.lower()}")
     remarks = (account.incident.get("steps_remark", "") for account in accounts if _has_our_steps(account))
     closing = make_paragraphs(plain(next(filter(None, remarks), "")), tone="quiet")
     (preventing or restoring).extend(closing if preventing or restoring else ())

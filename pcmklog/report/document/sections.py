@@ -89,6 +89,7 @@ def write_nearby(account: Account) -> list[Block]:
     items = [writer.write_entry(entry) for entry in incident["nearby"] if entry["text"] or entry["quote"]]
     related, undated, unlinked = ([], [], []) if account.is_overruled else _sort_key_lines(account)
     items += (make_paragraphs(_write_key_line(writer, entry)) for entry in unlinked)
+    items += map(make_paragraphs, () if unlinked else _list_rare_lines(account))
     listed = make_list(items)
     closing = make_paragraphs(plain(UNLINKED[len(items) > 1]))
     return [
@@ -96,6 +97,20 @@ def write_nearby(account: Account) -> list[Block]:
         *make_section("Nearby log messages", [*listed, *closing] if listed else ()),
         *make_section("Settings worth checking", list_texts(_write_key_line(writer, one) for one in undated)),
     ]
+
+
+def _list_rare_lines(account: Account) -> Iterator[Text]:
+    """Yield the unusual messages just before a failure whose cause is open, for an engineer."""
+    writer = account.writer
+    if writer.reader != "engineer" or account.is_established or account.is_overruled:
+        return
+    shown = _list_quotations(account)
+    rows = (row for row in account.incident.get("timeline", ()) if row["kind"] == "line" and row["at"])
+    for row in [row for row in rows if row["source"] not in shown][:MAX_NEARBY]:
+        time = wording.format_short_time(writer.report, row["at"])
+        node = [*plain(" on "), Piece(row["node"], "name")] if row["node"] else []
+        source = f" ({row['source']})" if row["source"] else ""
+        yield [*plain(f"At {time}"), *node, *plain(": "), Piece(row["text"], "quote"), *plain(f"{source}.")]
 
 
 def _sort_key_lines(account: Account) -> tuple[list[Entry], list[Entry], list[Entry]]:
@@ -226,4 +241,6 @@ def _describe_small(accounts: Sequence[Account]) -> Text:
     if writer.reader == "engineer":
         remarks.append(f"incident {join_first([own.incident['id'] for own in accounts], MAX_TIMES)}")
     sentence = end_sentence(join_texts(first.title, plain(f"({'; '.join(remarks)})" if remarks else "")))
-    return sentence if first.is_established else join_texts(sentence, plain("The cause is not established."))
+    doubt = [] if first.is_established else plain("The cause is not established.")
+    consequences = [] if accounts[1:] else map(writer.resolve, first.narrative["consequences"])
+    return join_texts(sentence, doubt, *consequences)

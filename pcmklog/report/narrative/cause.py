@@ -32,7 +32,7 @@ from pcmklog.report.narrative.prose import (
 )
 from pcmklog.report.narrative.types import Prose
 from pcmklog.state.host.changes.as_activities import TOOLS
-from pcmklog.words import NOBODY
+from pcmklog.words import NOBODY, listing
 
 MAX_CAUSES, MAX_SUSPECTS, MAX_MESSAGES = 3, 3, 2
 DOUBTS = ("typed then", "undated", "only")  # the grounds that say how well a cause is known
@@ -48,7 +48,16 @@ def list_causes(case: IncidentContext) -> list[AnyClaim]:
     further = [claim for claim in graded if not isinstance(claim, (*ACTS, observed.ProgramLogged))]
     restated = case.cause.finding.caused_by if isinstance(case.cause, observed.Found) else ()
     further = [claim for claim in further if not (claim.finding and claim.finding.id in restated)]
-    return [case.cause, *(claim for claim in further if claim is not case.cause)][:MAX_CAUSES]
+    further = [claim for claim in further if claim is not case.cause and claim not in _list_alike(case, case.cause)]
+    return [case.cause, *further][:MAX_CAUSES]
+
+
+def _list_alike(case: IncidentContext, claim: AnyClaim) -> list[observed.NoPlace]:
+    """Return the causes that are the same obstacle as a claim, each on its own node."""
+    if not (isinstance(claim, observed.NoPlace) and claim.reason.of_nodes and claim.effect == "blocked"):
+        return []
+    barriers = (one for one in case.report.select_graded("cause") if isinstance(one, observed.NoPlace))
+    return [one for one in barriers if (one.reason.of_nodes, one.effect) == (claim.reason.of_nodes, claim.effect)]
 
 
 def write_cause(case: IncidentContext) -> Prose:
@@ -66,6 +75,9 @@ def write_cause(case: IncidentContext) -> Prose:
 def _word_cause(case: IncidentContext, claim: AnyClaim) -> Prose:
     line = case.report.find_line(claim)
     sentence = word_claim(claim, line)
+    if (alike := _list_alike(case, claim))[1:]:
+        shared = listing(one.reason.node or "" for one in alike).join(alike[0].reason.of_nodes)
+        return make_sentence(unmarked(shared, list_names(claim)))
     if isinstance(claim, observed.ProgramLogged):
         event, reason = findings.word_lesson(case.first_failure, "event"), unmarked(name_cause(claim))
         if event and reason and is_symptom(case.first_failure) and not case.report.open_failures:

@@ -372,7 +372,9 @@ def _describe_end(case: IncidentContext) -> Iterator[Prose]:
     ended = max((coalesce(claim.outage.ended, inf) for claim in case.main_outages), default=inf)
     yield from (word_claim(claim) for claim in case.report.repairs[:1] if coalesce(claim.at, inf) <= ended)
     last = {claim.outage.resource: claim.outage for claim in sorted(case.main_outages, key=_get_begin)}
+    still_down = {name for row in last.values() if row.ended is None for name in row.resources}
     over = [row for row in last.values() if row.ended is not None and row.target and not row.is_removed]
+    over = [row for row in over if still_down.isdisjoint(row.resources)]
     over.sort(key=lambda row: row.ended or 0.0)
     for rows in [*group_rows(over, "target", "role").values()][:2]:
         yield _describe_recovery(rows)
@@ -404,6 +406,8 @@ def _describe_doubt(case: IncidentContext) -> Iterator[Prose]:
     if case.cause is None and report.diagnosis is not None:
         if case.first_failure.quote or any(isinstance(claim, observed.ProgramLogged) for claim in report.cause):
             yield ["The logs show the error, but they do not prove what caused it."]
+        elif report.open_question == "origin":
+            yield ["The logs show the immediate reason, but not what led to it."]
         else:
             yield _word_unknown(case.first_failure)
     elif report.open_trigger:

@@ -9,7 +9,7 @@ from pathlib import PurePosixPath
 
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.conclusions import describe_grounds
-from pcmklog.incidents.grades import ACTS
+from pcmklog.incidents.grades import ACTS, is_symptom
 from pcmklog.incidents.story.links import cite_finding
 from pcmklog.model import Evidence, Line
 from pcmklog.report import wording
@@ -41,8 +41,16 @@ def list_evidence(case: IncidentContext, waterfall: Waterfall | None) -> list[Pr
         is_covered = bool(order) and isinstance(claim, concluded.UnitStartedLate)
         for line, sentence in () if is_covered else _word_proofs(case, claim):
             facts.setdefault((line.node, line.text.strip()[-SAME_END:]), sentence)
-    sentences = [*order[:1], *facts.values()][: MAX_FACTS - len(order[1:])]
+    sentences = [*order[:1], *_describe_root(case), *facts.values()][: MAX_FACTS - len(order[1:])]
     return [*sentences, *order[1:], *_confirm_cause(case)]
+
+
+def _describe_root(case: IncidentContext) -> Iterator[Prose]:
+    """Yield the title of the finding that a conclusion restates, because only that has the values of its settings."""
+    root = case.report.root
+    is_restated = isinstance(case.cause, concluded.Concluded) and not concluded.is_divergence(case.cause)
+    if is_restated and not (is_symptom(root) or root.operation) and findings.word_lesson(root, "event"):
+        yield add_citation(findings.word_title(root, has_quote=False), case.locate_event(root)[1])
 
 
 def _list_proven(case: IncidentContext) -> Iterator[AnyClaim]:

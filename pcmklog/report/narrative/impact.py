@@ -25,6 +25,7 @@ from pcmklog.report.narrative.prose import be, compose, date, drop_repeats, join
 from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.resources.left_down import list_down_services
 from pcmklog.state.resources.tables import NO_WRITES, Outage
 from pcmklog.state.resources.waits import select_main_waits
 from pcmklog.words import clock, day, display_zone, is_other_day, times
@@ -295,7 +296,8 @@ def _describe_absences(case: IncidentContext) -> Iterator[Prose]:
                 "Node `<node>` was out of the cluster from <since> to <until>", node=node, since=since, until=until
             )
     out = [state.name for state in case.report.state if isinstance(state, NodeEndState) and state.has_failed]
-    if out and incident.is_open and not case.main_outages and not case.is_excerpt:
+    has_service_down = bool(case.main_outages) or bool(out and list_down_services(case.store))
+    if out and incident.is_open and not has_service_down and not case.is_excerpt:
         yield say("The cluster has lost redundancy, because no service can fail over to `<nodes>`", nodes=out)
 
 

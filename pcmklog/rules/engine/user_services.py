@@ -22,6 +22,7 @@ LISTS = (
     "names",
     "tools",
     "units",
+    "usual_accounts",
     "configuration",
     "login_rules",
     "folders",

@@ -64,7 +64,9 @@ SELECTED_SETTING = compile_lazily(rf"\^?{SYNTAX}(?P<name>[A-Za-z][A-Za-z_.-]{{0,
 """A pattern that consists of one word and the syntax of regular expressions."""
 INSERTION = compile_lazily(rf"[aic](?:\\|{BLANK})*")
 DELETION = compile_lazily(r"[dp](?![\w./-])|\{")
-INSERTION_END = compile_lazily(r"""["']?(?: -e |(?: /[^\s"']+){1,9}["']?(?:$|[.;] | &&| \w+=)| \S+$|$)""")
+INSERTION_END = compile_lazily(
+    r"""["']?(?: -e |(?: /[^\s"']+){1,9}["']?(?:$|[.;] | &&| \w+=| \([\w.-]+, [\d: -]+\)\.)| \S+$|$)"""
+)
 REDIRECTION = compile_lazily(
     rf"""(?:(?<![\d=-])>>?|(?<=\w\d)>>?|\|{BLANK}*(?:sudo{BLANK})?(?:/\w+/(?:bin/)?)?(?:tee|sponge|dd|base64)(?:{BLANK}-[\w-]+)*)"""
     rf"""{BLANK}*(?!&|/dev/null)(?P<file>[^\s;|&]+)"""
