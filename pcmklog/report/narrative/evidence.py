@@ -47,10 +47,13 @@ def list_evidence(case: IncidentContext, waterfall: Waterfall | None) -> list[Pr
 
 def _describe_root(case: IncidentContext) -> Iterator[Prose]:
     """Yield the title of the finding that a conclusion restates, because only that has the values of its settings."""
-    root = case.report.root
-    is_restated = isinstance(case.cause, concluded.Concluded) and not concluded.is_divergence(case.cause)
-    if is_restated and not (is_symptom(root) or root.operation) and findings.word_lesson(root, "event"):
-        yield add_citation(findings.word_title(root, has_quote=False), case.locate_event(root)[1])
+    cause = case.cause
+    if not isinstance(cause, concluded.Concluded | observed.RuleStates) or concluded.is_divergence(cause):
+        return
+    finding = cause.finding or case.report.root
+    is_fault = cause.finding is not None or not is_symptom(finding)
+    if is_fault and not finding.operation and findings.word_lesson(finding, "event"):
+        yield add_citation(findings.word_title(finding, has_quote=False), case.locate_event(finding)[1])
 
 
 def _list_proven(case: IncidentContext) -> Iterator[AnyClaim]:

@@ -288,7 +288,8 @@ def _describe_absences(case: IncidentContext) -> Iterator[Prose]:
     """Yield for how long nodes were out of the cluster."""
     incident = case.report.incident
     bare = {claim.absence for claim in case.report.returns if claim.lacks_pacemaker}
-    over = [one for one in incident.absences if one.rejoined and one.rejoined > one.noticed and one not in bare]
+    absences = dict.fromkeys((*incident.absences, *(claim.absence for claim in case.report.returns)))
+    over = [one for one in absences if one.rejoined and one.rejoined > one.noticed and one not in bare]
     for node, (first, *others) in [*group_rows(over, "node").items()][:MAX_SENTENCES]:
         if not others:
             since, until = clock(first.noticed), clock(first.rejoined)
