@@ -135,7 +135,7 @@ def test_each_way_out_names_its_node_and_its_loss(tmp_path):
 
 def test_a_lost_link_alone_names_the_primary(tmp_path):
     report = make_report(tmp_path, [*WRITER, STALE[0], BACK.format("15:00 a")])
-    assert "was off from 10:10:00 to 10:15:00. In that time a was primary" in str(report["postmortem"])
+    assert "was off from 10:10:00 to 10:15:00. During that period, a was primary" in str(report["postmortem"])
 
 
 def test_a_bare_split_brain_starts_and_discards_nothing(tmp_path):

@@ -6,6 +6,7 @@ from pcmklog.parsers.status import find_snapshots
 from pcmklog.report import render_bytes, use_report_zone
 from pcmklog.report.text import summary
 from tests.rules.checks.cibs import cib, primitive
+from tests.support.documents import fold
 from tests.support.reports import analyze_briefly
 
 CLUSTAT = (
@@ -82,15 +83,17 @@ def test_a_sound_status_stays_healthy(report_on, text):
 
 
 @pytest.mark.parametrize(
-    ("stack", "release", "named"),
+    ("stack", "release", "named", "in_json"),
     [
-        ("corosync", "2.1.6-9.el9", "Pacemaker 2.1.6; Corosync quorum + pacemakerd"),
-        ("cman", "1.1.18-3.el6", "Pacemaker 1.1.18; CMAN + pacemakerd"),
-        ("classic openais (with plugin)", "1.1.11", "Pacemaker 1.1.11; classic openais (with plugin)"),
+        ("corosync", "2.1.6-9.el9", "Pacemaker 2.1.6.", "Corosync quorum + pacemakerd"),
+        ("cman", "1.1.18-3.el6", "Pacemaker 1.1.18 on CMAN", "CMAN + pacemakerd"),
+        ("classic openais (with plugin)", "1.1.11", "Pacemaker 1.1.11 (classic openais", "(with plugin)"),
     ],
 )
-def test_the_stack_and_release_are_those_of_the_status(report_on, stack, release, named):
-    assert named in render(report_on(write_crm_mon(stack, release)))
+def test_the_stack_and_release_are_those_of_the_status(report_on, stack, release, named, in_json):
+    report = report_on(write_crm_mon(stack, release))
+    assert named in render(report)
+    assert in_json in str(report["postmortem"])
 
 
 @pytest.mark.parametrize(
@@ -109,10 +112,10 @@ def test_an_operation_is_dated_by_its_result(entry, later_s):
 def test_times_in_utc_say_so_and_commands_have_the_time_of_the_nodes(report_on):
     entry = TIMED_OUT.format(key="start_0", at="2026-06-08 13:30:00 -05:00")
     told = render(report := report_on(f"{write_crm_mon()}\nFailed Resource Actions:\n  * {entry}\n"))
-    assert b"All times are UTC." in render_bytes(report, "postmortem")
-    assert "times in UTC" in told
-    assert "timed out on elm at 18:31:30" in told
-    assert "18:31:30 UTC is 13:31:30 local time." in told
+    assert b"18:31:30 UTC" in render_bytes(report, "postmortem")
+    assert "given in UTC" in told
+    assert "At 18:31:30, mail timed out" in fold(told)
+    assert "local time (UTC-05:00)" in told
     assert "--since '2026-06-08 13:26:" in told
     assert '--from "2026-06-08 13:21:30"' in told
 

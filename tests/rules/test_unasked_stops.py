@@ -15,7 +15,7 @@ TYPED = "sudo:      ops : PWD=/root ; USER=root ; COMMAND=/usr/bin/{}"
         ("patcher[7]: restarting corosync.service", ["patcher stopped the cluster software on node1 at 10:10:02."]),
         (
             TYPED.format("pcs resource cleanup db"),
-            ["Pacemaker was stopped on node1 at 10:10:02 with its services; no logged command asked for it."],
+            ["Pacemaker was stopped on node1 at 10:10:02 with its services. No logged command requested this."],
         ),
         (TYPED.format("systemctl stop pacemaker"), []),
         (TYPED.format("uptime"), []),
