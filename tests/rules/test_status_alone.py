@@ -4,6 +4,7 @@ import pytest
 
 from pcmklog.parsers.status import find_snapshots
 from pcmklog.report import render_bytes, use_report_zone
+from pcmklog.report.facts import format_cluster_stack
 from pcmklog.report.text import summary
 from tests.rules.checks.cibs import cib, primitive
 from tests.support.documents import fold
@@ -83,17 +84,17 @@ def test_a_sound_status_stays_healthy(report_on, text):
 
 
 @pytest.mark.parametrize(
-    ("stack", "release", "named", "in_json"),
+    ("stack", "release", "named", "full_name"),
     [
         ("corosync", "2.1.6-9.el9", "Pacemaker 2.1.6.", "Corosync quorum + pacemakerd"),
         ("cman", "1.1.18-3.el6", "Pacemaker 1.1.18 on CMAN", "CMAN + pacemakerd"),
         ("classic openais (with plugin)", "1.1.11", "Pacemaker 1.1.11 (classic openais", "(with plugin)"),
     ],
 )
-def test_the_stack_and_release_are_those_of_the_status(report_on, stack, release, named, in_json):
+def test_the_stack_and_release_are_those_of_the_status(report_on, stack, release, named, full_name):
     report = report_on(write_crm_mon(stack, release))
     assert named in render(report)
-    assert in_json in str(report["postmortem"])
+    assert full_name in format_cluster_stack(report)
 
 
 @pytest.mark.parametrize(
