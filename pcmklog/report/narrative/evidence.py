@@ -51,7 +51,7 @@ def _describe_root(case: IncidentContext) -> Iterator[Prose]:
     if not isinstance(cause, concluded.Concluded | observed.RuleStates) or concluded.is_divergence(cause):
         return
     finding = cause.finding or case.report.root
-    is_fault = cause.finding is not None or not is_symptom(finding)
+    is_fault = isinstance(cause, observed.RuleStates) or not is_symptom(finding)
     if is_fault and not finding.operation and findings.word_lesson(finding, "event"):
         yield add_citation(findings.word_title(finding, has_quote=False), case.locate_event(finding)[1])
 

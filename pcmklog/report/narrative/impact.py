@@ -287,8 +287,10 @@ def _explain_length(case: IncidentContext, row: Outage) -> Iterator[Prose]:
 def _describe_absences(case: IncidentContext) -> Iterator[Prose]:
     """Yield for how long nodes were out of the cluster."""
     incident = case.report.incident
+    began = incident.began or 0.0
     bare = {claim.absence for claim in case.report.returns if claim.lacks_pacemaker}
-    absences = dict.fromkeys((*incident.absences, *(claim.absence for claim in case.report.returns)))
+    earlier = (away for claim in case.report.impact if isinstance(claim, NoOutage) for away in claim.absences)
+    absences = [one for one in dict.fromkeys((*earlier, *incident.absences)) if (one.rejoined or 0.0) > began]
     over = [one for one in absences if one.rejoined and one.rejoined > one.noticed and one not in bare]
     for node, (first, *others) in [*group_rows(over, "node").items()][:MAX_SENTENCES]:
         if not others:
