@@ -23,7 +23,7 @@ def test_a_fatal_failure_is_not_said_to_bar_one_node(tmp_path, verdict, is_fatal
     said = line(606, f"{SCHEDULER}error: {verdict}"), line(606, SCHEDULER + THRESHOLD)
     report = report_of(tmp_path, *start(600, "not configured" if is_fatal else "not installed"), *said)
     reactions = str(report["postmortem"]["incidents"][0]["reactions"])
-    assert ("on any node" in reactions, "on that node" in reactions) == (is_fatal, not is_fatal)
+    assert ("on any node" in reactions, "on the same node" in reactions) == (is_fatal, not is_fatal)
 
 
 UNGROUPED = CIB.replace('<group id="shop">', "").replace("</group>", "").replace('epoch="1"', 'epoch="2"')
