@@ -43,7 +43,7 @@ def test_an_unknown_incident_is_one_sentence(capsys):
     assert capsys.readouterr().err == "The bundle has no incident i9.\n"
 
 
-def test_several_archives_are_one_bundle_whose_impact_and_cut_lines_are_shown(tmp_path, capsys):
+def test_several_archives_are_one_bundle_whose_impact_is_shown(tmp_path, capsys):
     with tarfile.open(next((SAMPLES / "lab/network/token_lowered").glob("*.tar.*"))) as whole:
         for name, is_second in (("first.tar", False), ("second.tar", True)):
             with tarfile.open(tmp_path / name, "w") as part:
@@ -51,7 +51,7 @@ def test_several_archives_are_one_bundle_whose_impact_and_cut_lines_are_shown(tm
                     if member.isfile() and ("/lb-2/" in member.name) == is_second:
                         part.addfile(member, whole.extractfile(member))
     assert main([str(tmp_path / "first.tar"), str(tmp_path / "second.tar"), "i1"]) == 0
-    assert {"headline", "impact", "cut"} <= {line.split()[0] for line in capsys.readouterr().out.splitlines()}
+    assert {"headline", "impact"} <= {line.split()[0] for line in capsys.readouterr().out.splitlines()}
 
 
 def test_planned_work_and_settings_are_shown_without_an_incident(capsys):

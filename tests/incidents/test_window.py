@@ -46,7 +46,7 @@ def test_a_quiet_time_range_has_no_faults_and_exit_status_0(root, run):
     assert (done.returncode, report["findings"], report["incidents"]) == (0, [], [])
     assert report["window"]["outside"]["incidents"] == 1
     text = run("analyze", root / FENCED, "--output", "-", *range_).stdout
-    assert "the logs have 1 other incident" in text
+    assert "leaves out 1 incident" in " ".join(text.split())
 
 
 @pytest.mark.parametrize(
