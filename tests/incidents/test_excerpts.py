@@ -141,7 +141,8 @@ Nov 22 10:00:05 node2 corosync[31]:   [TOTEM ] Failed to receive the leave messa
 Nov 22 10:00:05 node2 corosync[31]:   [QUORUM] Members[2]: 2 3
 """)
     (split,) = (one for one in analyze_briefly([tmp_path])["findings"] if one["code"] == "MEM402")
-    assert re.search(r"at 10:00:05.* node 3(,| and) node2\b.* node1\b", split["title"])
+    assert re.findall(r"\{(.*?)\}", split["title"]) == ["node 3, node2", "node1"]
+    assert "at 10:00:05" in split["title"]
 
 
 @pytest.mark.slow

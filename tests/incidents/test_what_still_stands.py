@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.documents import fold, read_summary
+from tests.support.documents import read_summary
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 
@@ -31,9 +31,9 @@ def test_a_change_that_fails_the_start_keeps_its_repair_beside_a_misstep():
 
 def test_the_screen_has_what_keeps_a_node_out_that_came_back_too_early():
     incident, screen = read_case("back-before-fencing")
-    (line,) = (line for line in incident["worse"][0]["lines"] if "We were allegedly just fenced" in line["text"])
-    assert f"{line['file']}:{line['line']}" in screen
-    assert fold(incident["worse"][0]["text"]).rstrip(".").lower() in screen.lower()
+    fact = incident["worse"][0]["text"].partition(" (")[0]
+    assert "its own fencing" in fact
+    assert f"{fact} (node2/syslog:314)" in screen  # "We were allegedly just fenced"
     assert "not rejoined" not in str(incident)
 
 
