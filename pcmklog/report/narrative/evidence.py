@@ -9,10 +9,11 @@ from pathlib import PurePosixPath
 
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.conclusions import describe_grounds
-from pcmklog.incidents.grades import ACTS
+from pcmklog.incidents.grades import ACTS, is_symptom
 from pcmklog.incidents.story.links import cite_finding
 from pcmklog.model import Evidence, Line
 from pcmklog.report import wording
+from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.cause import find_error, list_causes
 from pcmklog.report.narrative.chain import list_acts
 from pcmklog.report.narrative.claims import word_claim
@@ -40,8 +41,19 @@ def list_evidence(case: IncidentContext, waterfall: Waterfall | None) -> list[Pr
         is_covered = bool(order) and isinstance(claim, concluded.UnitStartedLate)
         for line, sentence in () if is_covered else _word_proofs(case, claim):
             facts.setdefault((line.node, line.text.strip()[-SAME_END:]), sentence)
-    sentences = [*order[:1], *facts.values()][: MAX_FACTS - len(order[1:])]
+    sentences = [*order[:1], *_describe_root(case), *facts.values()][: MAX_FACTS - len(order[1:])]
     return [*sentences, *order[1:], *_confirm_cause(case)]
+
+
+def _describe_root(case: IncidentContext) -> Iterator[Prose]:
+    """Yield the title of the finding that a conclusion restates, because only that has the values of its settings."""
+    cause = case.cause
+    if not isinstance(cause, concluded.Concluded | observed.RuleStates) or concluded.is_divergence(cause):
+        return
+    finding = cause.finding or case.report.root
+    is_fault = cause.finding is not None or not is_symptom(finding)
+    if is_fault and not finding.operation and findings.word_lesson(finding, "event"):
+        yield add_citation(findings.word_title(finding, has_quote=False), case.locate_event(finding)[1])
 
 
 def _list_proven(case: IncidentContext) -> Iterator[AnyClaim]:
@@ -75,7 +87,7 @@ def _word_proofs(case: IncidentContext, claim: AnyClaim) -> Iterator[tuple[Evide
         return
     if line.text.rstrip().endswith("{") or SECTION_HEADER.fullmatch(line.text.strip()):  # such a line shows no value
         return
-    yield line, _describe_boot(case, claim, line) or _quote_proof(case, line)
+    yield line, _describe_proof(case, claim, line) or _quote_proof(case, line)
     proofs = claim.finding.evidence if isinstance(claim, observed.Found) else claim.evidence
     for proof in proofs[1:2]:
         is_comparison = isinstance(proof, Line) and (other := case.report.read_line(proof)) and other.node != line.node
@@ -83,8 +95,10 @@ def _word_proofs(case: IncidentContext, claim: AnyClaim) -> Iterator[tuple[Evide
             yield other, _quote_proof(case, other)
 
 
-def _describe_boot(case: IncidentContext, claim: AnyClaim, line: Evidence) -> Prose:
-    """Return that a line is the first of a boot, which its text rarely says; nothing for any other line."""
+def _describe_proof(case: IncidentContext, claim: AnyClaim, line: Evidence) -> Prose:
+    """Return what a line shows, if its own text would not tell the reader; otherwise nothing."""
+    if isinstance(claim, observed.Found) and (sentence := findings.word_lesson(claim.finding, "proof")):
+        return add_citation(sentence, line)
     ids = [proof for proof in claim.evidence[:1] if isinstance(proof, int) and case.report.read_line(proof) == line]
     for event in case.store.known(set(ids)).values():
         if event.kind == BOOT and line.node not in (None, NOBODY):
