@@ -81,4 +81,4 @@ def test_the_drop_in_is_withheld_if_any_node_has_the_opposite_order(tmp_path, fi
     failed = operate(1010, "start", "error", "widgetd[700]: cannot open /srv/orders.db: No such file or directory")
     boot = [line(1060, f"systemd[1]: {text}") for text in ("Mounted /srv.", "Startup finished in 60s.")]
     steps = tell(tmp_path, *failed, *boot, files=files).steps
-    assert ("After=srv.mount" in steps, "would close a cycle" in steps) == (is_safe, not is_safe)
+    assert ("After=srv.mount" in steps, "would create an ordering cycle" in steps) == (is_safe, not is_safe)
