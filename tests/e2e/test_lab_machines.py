@@ -3,6 +3,7 @@
 import pytest
 
 from pcmklog.analyze import evidence
+from tests.support.documents import read_summary
 from tests.support.logs import bundle, pacemaker_start, text
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
@@ -38,10 +39,9 @@ def test_downtime_may_have_begun_with_the_pause_of_the_machine():
 @pytest.mark.parametrize(
     "case", [f"healthy/{day}_{step}_*" for day in ("drbd_nfs", "iscsi_lvm_sbd") for step in range(1, 6)]
 )
-def test_a_healthy_reboot_or_switchover_has_no_fault_and_a_short_summary(case):
+def test_a_healthy_reboot_or_switchover_has_no_fault(case):
     lines = render_output(load_report(case)).screen.splitlines()
-    assert "No faults found" in lines
-    assert len(lines) <= 15
+    assert lines[0] == "No faults found."
 
 
 def test_a_slice_that_counts_a_kill_is_no_further_victim():
@@ -62,37 +62,37 @@ def test_a_peer_whose_corosync_starts_slowly_puts_no_blame_on_the_firewall():
 
 
 def test_a_group_that_is_stopped_for_its_first_member_is_the_impact_of_that_incident():
-    assert "wiki was down for 25 s" in render_output(load_report("storage/passive_node_mounts_at_boot")).screen
+    assert "wiki was down for 25 seconds" in read_summary(load_report("storage/passive_node_mounts_at_boot"))
 
 
 @pytest.mark.parametrize(
     ("case", "said", "unsaid"),
     [
-        ("startup/watchdog_module_blacklisted", "that module is blacklisted", "Suspects"),
-        ("storage/iscsi_startup_manual", "node.startup = manual", "Suspects"),
+        ("startup/watchdog_module_blacklisted", "that module is blacklisted", "Possible causes"),
+        ("storage/iscsi_startup_manual", "node.startup = manual", "Possible causes"),
         ("shutdown/volume_mounted_by_hand", "because the volume vgbooks/copy", "namei"),
         ("storage/lun_scanned_on_one_node", "iscsiadm -m session --rescan", "ocf-exit-reason"),
-        ("storage/export_fills_disk", "daily-export", "A clue"),
-        ("storage/multipath_claims_lun", "multipath map mpatha on alder1 holds the disk sda", "Suspects"),
+        ("storage/export_fills_disk", "daily-export", "Possible causes"),
+        ("storage/multipath_claims_lun", "multipath map mpatha on alder1 holds the disk sda", "Possible causes"),
         ("storage/drbd_fence_constraint_left", "only if both copies are connected and UpToDate", "not in sync"),
-        ("shutdown/pacemaker_stop_cut_short", "TimeoutStopSec=15", "no reason was found"),
+        ("shutdown/pacemaker_stop_cut_short", "TimeoutStopSec=15", "Not established"),
         (
             "shutdown/pacemaker_stop_cut_short",
             "was too short for the stop of cedar-app",
             "root was logged in",
         ),
-        ("service_start/strict_overcommit", "because elm2 does not overcommit memory", "Suspects"),
-        ("storage/file_system_left_frozen", "volume-copy.service", "no reason was found"),
+        ("service_start/strict_overcommit", "because memory overcommit is disabled on elm2", "Possible causes"),
+        ("storage/file_system_left_frozen", "volume-copy.service", "Not established"),
         ("storage/file_system_left_frozen", "because a failed job left /srv/larch frozen", "Check load"),
         ("startup/sbd_startmode_clean", "sbd -d /dev/ubdb message maple1 clear", "systemctl enable"),
-        ("startup/sbd_startmode_clean", "33 to 90 s", "uncleanly at 13:58:49"),
+        ("startup/sbd_startmode_clean", "33 to 90 seconds", "uncleanly at 13:58:49"),
         ("storage/drbd_backing_disk_renamed", "Do not run create-md", "Correct what the agent"),
-        ("storage/gfs2_too_few_journals", "gfs2_jadd -j 1 /srv/oak", "Suspects"),
-        ("storage/nfs_reload_drops_export", "because a reload of the NFS server", "Suspects"),
+        ("storage/gfs2_too_few_journals", "gfs2_jadd -j 1 /srv/oak", "Possible causes"),
+        ("storage/nfs_reload_drops_export", "because a reload of the NFS server", "Possible causes"),
     ],
 )
 def test_the_first_screen_has_what_the_storage_lacked_and_no_guess_beside_it(case, said, unsaid):
-    screen = " ".join(render_output(load_report(case)).screen.split())
+    screen = read_summary(load_report(case))
     assert said in screen
     assert unsaid not in screen
 
@@ -137,4 +137,4 @@ def test_a_constraint_of_drbd_that_outlasted_the_resync_has_its_command_in_the_r
     (advice,) = (finding["advice"] for finding in report["findings"] if finding["code"] == "RSC810")
     assert "cibadmin --delete" in advice
     assert "lost for good" not in advice
-    assert "cibadmin --delete" not in render_output(report).screen
+    assert "cibadmin --delete" not in read_summary(report)

@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from tests.support.documents import cut_section, fold, read_summary
 from pcmklog.report import render
 from pcmklog.report.quotations import describe_command_zone, format_message
+from tests.support.documents import cut_section, fold, read_summary
 from tests.support.paths import SAMPLES
 from tests.support.reports import render_details, sample_report
 from tests.support.shop import FAILED, analyze_shop, corosync
@@ -40,11 +40,10 @@ def test_the_evidence_says_that_the_service_worked_before_the_change(view):
     assert "had worked before" in fold(render(sample_report(MASKED), view))
 
 
-def test_details_are_left_to_the_longer_views():
+def test_an_id_of_the_cib_is_left_to_json():
     report, detail = sample_report(MASKED), "num-1-instance_attributes-standby"
-    assert detail not in render(report, "text") + render(report, "postmortem")
-    assert detail in " ".join(render_details(report).split())
-    assert detail in render(report, "md").replace("\\", "")
+    assert detail not in render(report, "text") + render(report, "postmortem") + render(report, "md")
+    assert detail in render(report, "json")
 
 
 def test_a_long_repair_behind_the_way_back_is_shown():
@@ -91,7 +90,10 @@ def test_a_command_in_another_zone_says_so(zone, program, is_marked):
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("case", "section", "words"),
-    [("network/icmp_dropped", "Root cause", "bans intra from"), ("placement/attribute_until_reboot", "Recommended actions", "can move every resource")],
+    [
+        ("network/icmp_dropped", "Root cause", "bans intra from"),
+        ("placement/attribute_until_reboot", "Recommended actions", "can move every resource"),
+    ],
 )
 def test_a_rule_for_several_nodes_and_a_caution_are_told_once(case, section, words):
     screen = render(sample_report(next((SAMPLES / "lab" / case).glob("*-logs.tar.xz"))), "text")

@@ -2,12 +2,12 @@
 
 import pytest
 
-from tests.support.documents import fold, read_summary
 from pcmklog.model import PcmklogError
 from pcmklog.report import render
 from pcmklog.report.markdown.ticket import LONGEST
 from pcmklog.report.postmortem.paste_implications import list_implications
 from pcmklog.report.quotations import format_message
+from tests.support.documents import fold, read_summary
 from tests.support.reports import analyze_briefly
 
 pytestmark = pytest.mark.slow
@@ -349,7 +349,7 @@ def test_a_start_that_is_not_configured_bars_all_nodes():
 def test_markdown_has_the_explained_paste_and_its_lines_stay_text(paste, view):
     report = paste(log((0, "seatd[8]: <b>seat</b> `7` @ann"), (1, RESULT.format("monitor", "not running"))))
     text, explained = render(report, view), report["postmortem"]["paste"]
-    assert "``seatd: <b>seat</b> `7` @ann``" in text
+    assert r"seatd: \<b\>seat\</b\> \`7\` `@ann`" in text
     parts = explained["quoted"][1]["meaning"], *explained["implies"], *explained["ask_for"], *explained["cannot_show"]
     assert [part for part in parts if fold(part).lower() not in fold(text).lower()] == []
 

@@ -79,7 +79,7 @@ def select_stale(report):
                 BACK.format("40:01 a"),
                 "40:02 a block drbd0: 0 KB (0 bits) marked out-of-sync by on disk bit-map.",
             ],
-            "was off from 10:10:00 to 10:40:01. What a wrote in that time was discarded",
+            "was off from 10:10:00 to 10:40:01. The data that a wrote during that period was discarded",
         ),
     ],
     ids=["unnoticed", "drbd-9", "split-after-connecting", "only-the-promoted", "only-the-writer", "resolved"],
@@ -123,19 +123,19 @@ def test_pacemaker_stands_in_for_the_log_of_the_peer(lines, count, tmp_path):
 def test_no_copy_is_discarded_before_drbd_reports_a_split_brain(tmp_path):
     (finding,) = select_stale(make_report(tmp_path, [*WRITER, *STALE]))
     assert "--discard-my-data" not in finding["advice"]
-    assert "discard no copy" in finding["advice"]
+    assert "do not discard either copy" in finding["advice"]
 
 
 def test_each_way_out_names_its_node_and_its_loss(tmp_path):
     (finding,) = select_stale(make_report(tmp_path, [*WRITER, *STALE, SPLIT.format("a")]))
-    losses = ("With that of b, you lose what a wrote", "With that of a, you lose all that b has written")
+    losses = ("copy on b, you lose what a wrote", "copy on a, you lose everything that b has written")
     assert all(text in finding["advice"] for text in ("Back up both copies", *losses, "explain drbd-split-brain"))
     assert "--discard-my-data" not in finding["advice"]
 
 
 def test_a_lost_link_alone_names_the_primary(tmp_path):
     report = make_report(tmp_path, [*WRITER, STALE[0], BACK.format("15:00 a")])
-    assert "was off from 10:10:00 to 10:15:00. In that time a was primary" in str(report["postmortem"])
+    assert "was off from 10:10:00 to 10:15:00. During that period, a was primary" in str(report["postmortem"])
 
 
 def test_a_bare_split_brain_starts_and_discards_nothing(tmp_path):
