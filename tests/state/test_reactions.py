@@ -2,8 +2,6 @@
 
 import re
 
-import re
-
 import pytest
 
 from benchmarks.reactions import Case, judge_case, simulate
