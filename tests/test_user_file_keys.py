@@ -48,6 +48,7 @@ why = "It is a guest."
 kind = "setup"
 title = "the shop has no till"
 what = "The shop needs a till."
+refuted_by = "subnet-present"
 [[symptom]]
 text = "shopd cannot find its till"
 [[confirm]]

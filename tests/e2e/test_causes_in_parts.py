@@ -86,7 +86,7 @@ def test_a_change_is_named_although_the_last_good_start_was_rotated_away(tmp_pat
     [
         ("placement/left_in_maintenance", "only-iot2", "mosquitto.service, the unit of a cluster resource, failed"),
         ("placement/left_in_maintenance", "late", "mosquitto.service, the unit of a cluster resource, failed"),
-        ("placement/attribute_until_reboot", "only-elm", "asked no node for a start"),
+        ("placement/attribute_until_reboot", "only-elm", "did not request a start on any node"),
         ("placement/colocation_reversed", "detail", "bill-db"),
         ("network/firewall_blocks_corosync", "early-deneb", "vega"),
     ],

@@ -88,9 +88,7 @@ def test_a_stale_health_attribute_is_deleted_on_every_node(read):
     assert text.count("'#health-backup' --delete") == 3
     assert text.count("Repair what the health attribute reports") == 1
     assert text.index("node-health-strategy=none") < text.index("--delete")
-    assert re.search(
-        r"13:38:38[^.]*node-health-strategy", cut(text, "Summary")
-    )  # the attributes did nothing before
+    assert re.search(r"13:38:38[^.]*node-health-strategy", cut(text, "Summary"))  # the attributes did nothing before
 
 
 def test_no_service_is_sent_back_to_a_node_with_the_same_fault(read):
@@ -184,9 +182,7 @@ def test_a_node_that_had_a_newer_release_may_have_booted_an_old_image(read):
 
 
 def test_a_recovery_that_waited_for_another_service_says_so(read):
-    assert "cache-kv was delayed until the start operation of portal-httpd timed out" in read(
-        "pair9113", 19
-    )
+    assert "cache-kv was delayed until the start operation of portal-httpd timed out" in read("pair9113", 19)
 
 
 def test_of_two_edits_only_that_of_the_login_rules_explains_a_refused_login(read):
