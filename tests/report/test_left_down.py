@@ -6,10 +6,10 @@ from datetime import UTC, datetime
 
 import pytest
 
-from tests.support.documents import fold
 from pcmklog.analyze import analyze
 from pcmklog.report import render
 from pcmklog.report.text import summary
+from tests.support.documents import fold
 from tests.support.down_invariants import list_untold_outages, list_untold_true_outages
 from tests.support.reconfiguring import calculate, delete, shutdown, start, update
 from tests.support.shop import CIB, FAILED, analyze_shop, result, stop, write_shop
@@ -31,6 +31,7 @@ def test_another_incident_does_not_hide_it(tmp_path):
         assert re.search("cache was stopped .* at 10:05:01.* not show a later start", fold(text)[:600])
     assert f"<strong>{STOPPED}" in render(report, "html")
     report["postmortem"]["summary"] = []
+    report["postmortem"]["narrative"] |= {"final_state": [], "interruptions": [], "interruptions_summary": []}
     assert list_untold_outages(report)
     assert list_untold_true_outages(report, {"outages": [{"service": "cache", "until": None}]})
 
