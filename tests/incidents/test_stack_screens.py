@@ -55,7 +55,7 @@ def test_the_headline_opens_with_the_first_failure(name, opening):
     [
         *(("plugin-v0-child-killed", f"node2 {daemon} was killed") for daemon in CHILDREN_117),
         ("fail-fast", "PCMK_fail_fast is set"),
-        ("agent-fork-fails", "pacemakerd on kvm-2 could not create a process and aborted"),
+        ("agent-fork-fails", "pacemakerd could not create a process and aborted on kvm-2"),
         ("stop-refused-then-forced", "a second copy may run there"),
         ("stop-refused-then-forced", 'Evidence - gate-b logged "corosync: [CFG ] Node 2 was shut down by sysadmin'),
         ("partition-then-shutdown", "The clock of pcmk-3 was 5.8 s ahead"),

@@ -91,7 +91,7 @@ def _name_small(account: Account) -> str:
 
 def write_summary(account: Account, impact: Text) -> list[Block]:
     """Return the paragraphs of the section Summary."""
-    attribution = account.incident.get("attribution", "") if account.writer.reader == "engineer" else ""
+    attribution = account.incident.get("attribution", "")
     return [*make_paragraphs(impact, account.chain), *make_paragraphs(plain(attribution), tone="quiet")]
 
 
