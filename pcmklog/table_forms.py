@@ -248,7 +248,7 @@ FORMS: dict[str, Form] = {
     "rules/advice/preparations.toml": Names(Keys("danger with_fencing with_hosts step")),
     "rules/advice/risks.toml": Names(CheckedByLoader(caution=WORDS, instead=WORDS)),
     "rules/advice/runbooks/*": CheckedByLoader(
-        form=Names(Keys("aim step repaired")), reach=WORDS, admits=WORDS, instead=WORDS
+        form=Names(Keys("aim step repaired conditional")), reach=WORDS, admits=WORDS, instead=WORDS
     ),
     "rules/advice/trial.toml": Keys(
         "untried fences fences-by-logs",
@@ -277,7 +277,7 @@ FORMS: dict[str, Form] = {
         "begun refused closed cycle invalid default", awaited=WORDS, results=WORDS, reasons=WORDS
     ),
     "state/divergence/readings.toml": Keys(
-        steps=WORDS, harms=WORDS, attempts=WORDS, variables=WORDS, reading=Names(RECORD)
+        steps=WORDS, explanations=WORDS, harms=WORDS, attempts=WORDS, variables=WORDS, reading=Names(RECORD)
     ),
     "state/history/witnesses.toml": Keys("network_unit marks ignored", line=Keys("kind of pattern text told_by after")),
     "state/host/actions/logged_activities.toml": Keys("marks", line=Keys("kind pattern text only_while_up")),

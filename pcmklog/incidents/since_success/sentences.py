@@ -7,6 +7,7 @@ from functools import cache
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog import packaged
+from pcmklog.incidents.diagnosis.catalogue import is_named_after
 from pcmklog.incidents.failures.footprints import load_footprints
 from pcmklog.incidents.leads.objects import WIDE_PARENT, rate_match
 from pcmklog.incidents.since_success import value
@@ -139,6 +140,8 @@ def describe_link(since: SinceSuccess, change: RankedChange) -> Sentence:
     is_near = shared.name != link.needed.name and {shared.kind, link.needed.kind} != {"path"}
     is_beside = shared.kind == link.needed.kind == "path" and rate_match(shared, link.needed) < WIDE_PARENT
     variant = "beside" if is_beside else "near" if is_near else ""
+    if not variant and shared.name == link.needed.name and is_named_after(shared.name, link.owner):
+        variant = "own"
     keys = (f"{base}-{variant}", f"{base}-{link.needed.kind}", base)
     key = next(key for key in keys if key in load_sentences()["link"])
     values = {"needed": link.needed.name, "shared": shared.name, "owner": link.owner, "source": link.source}

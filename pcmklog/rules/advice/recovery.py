@@ -13,14 +13,16 @@ from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.guard import continue_sentence
 from pcmklog.rules.advice.hazard_steps import load_words, render_template
+from pcmklog.rules.advice.interruptions import map_hosts
 from pcmklog.rules.advice.preparations import list_preparations
-from pcmklog.rules.advice.render import RUNS_NOTHING, fill_text, list_values
+from pcmklog.rules.advice.render import HOSTS_NOTHING, RUNS_NOTHING, fill_text, list_values
 from pcmklog.rules.advice.resource_cautions import describe_runbook, list_warned_by_command
 from pcmklog.rules.advice.runbook import (
     FAILURE_CLEARED,
     MISSING_DAEMONS,
     NODE_RESTARTED,
     NODE_RUNS,
+    PACEMAKER_RESTARTED,
     REPLACES,
     STANDBY_ENDED,
     STARTS,
@@ -223,10 +225,13 @@ class Recovery:
         for (form, stack), nodes in groups.items():
             environment = state.get_environment(nodes[0]).with_facts(stack=stack)
             template, own = book.form[form]["step"], goal._replace(nodes=nodes)
-            if goal.get("repaired") and (sentence := book.form[form].get("repaired")):
+            opening = "repaired" if goal.get("repaired") else "conditional" if goal.get("when") else ""
+            if sentence := book.form[form].get(opening):
                 template = "\n".join((sentence, *template.split("\n")[1:]))
             if book.stops and state.are_idle(nodes):
                 own = own._replace(values=(*own.values, (RUNS_NOTHING, "yes")))
+            elif goal.name == PACEMAKER_RESTARTED and _are_vacant(nodes, state):
+                own = own._replace(values=(*own.values, (HOSTS_NOTHING, "yes")))
             if is_first:
                 yield from _render(template, own, notes, environment)
             else:
@@ -244,6 +249,14 @@ class Recovery:
         yield from describe_runbook(goal, self.state, list_warned_by_command(goal, self.state))
         if not self._given and (unseen := self._list_unseen(goal)):
             yield name_hazards(load_words().withheld["unseen-note"], unseen, "or")
+
+
+def _are_vacant(nodes: Sequence[str], state: FinalState) -> bool:
+    """Return whether Pacemaker is broken on some nodes, and both the logs and the CIB place no resource there."""
+    if state.placement is None or state.may_host(nodes):
+        return False
+    hosts = {node for own in map_hosts(state.placement, state).values() for node in own}
+    return all(state.nodes.get(node) == "broken pacemaker" and node not in hosts for node in nodes)
 
 
 def _needs_outage(ruling: Ruling, state: FinalState) -> bool:

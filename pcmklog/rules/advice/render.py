@@ -75,6 +75,7 @@ ONE_NODE = "one node"
 INDENT = "   "
 NOT_YET = "This can stop services or fence a node, so follow the steps for the incident, or first read"
 RUNS_NOTHING = "runs nothing"  # a value that is set if the node of a command has no service or quorum to lose
+HOSTS_NOTHING = "hosts nothing"  # a value that is set if that node has no resource to stop; other cautions still apply
 DANGER = "Danger:"
 """Begins the warning above a command that forces an operation, resets a node or discards data."""
 
@@ -96,9 +97,12 @@ def list_values(goal: Goal) -> dict[str, str]:
     return {**dict(goal.values), "node": listing(goal.nodes)}
 
 
-def write_instruction(goal: Goal) -> str:
+def write_instruction(goal: Goal, *, follows_condition: bool = False) -> str:
     """Return the sentence with which the runbook of a goal opens, behind the condition of that goal."""
-    line = load_runbooks()[goal.name].form[goal.form]["step"].partition("\n")[0]
+    form = load_runbooks()[goal.name].form[goal.form]
+    line = form["step"].partition("\n")[0]
+    if follows_condition or goal.get("when"):
+        line = form.get("conditional", line)
     instruction = fill_text(f"{strip_marks(line).removesuffix(':')}.", list_values(goal).get)
     return continue_sentence(f"{when},", instruction) if (when := goal.get("when")) else instruction
 
@@ -499,6 +503,8 @@ class _Renderer:
 
     def _render_warning(self, spelling: Spelling, lookup: Lookup) -> str:
         if not spelling.precondition or lookup(RUNS_NOTHING):
+            return ""
+        if lookup(HOSTS_NOTHING) and FAILED_STOP in spelling.consequence:
             return ""
         working_fencing = "[if-fencing] and fencing works[end]"
         spelling = replace(spelling, precondition=spelling.precondition.replace(WORKING_FENCING, working_fencing))

@@ -4,7 +4,8 @@ A file of `runbooks/` is named after its goal, and has these keys:
 
     form.NAME    the `step` that reaches the goal.  A reference chooses one with `form=NAME`.
                  The default form also has the goal in words (`aim`), as the heading in `pcmklog explain`.
-                 With `repaired=yes`, the sentence `repaired` of the form opens its step
+                 With `repaired=yes`, the sentence `repaired` of the form opens its step.
+                 The sentence `conditional` does so after a condition, if the usual sentence has one of its own
     rank         the lower comes first in a plan
     stops        true if it can stop something; then the input has to rule out each hazard within its reach
     conditions   checks of conditions.py that must hold

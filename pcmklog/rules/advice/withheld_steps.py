@@ -27,7 +27,7 @@ def _write_goal(ruling: Ruling, state: FinalState) -> str:
         return ruling.reason
     words, goal = load_words().withheld, ruling.goal
     conditions = [*(write_condition(hazard, goal, state) for hazard in ruling.hazards), *ruling.until]
-    instruction = write_instruction(goal)
+    instruction = write_instruction(goal, follows_condition=bool(conditions))
     if conditions:
         instruction = continue_sentence("After that,", instruction)
         sentences = [ruling.reason, *describe_runbook(goal, state), *_write_conditions(conditions), instruction]

@@ -96,6 +96,7 @@ def nodename_mismatch(store: Store) -> Iterator[Finding]:
             at=rows[0].ts,
             until=rows[-1].ts if rows[-1].ts != rows[0].ts else None,
             evidence=tuple(row.id for row in rows[:12]),
+            extra={"rejection": rows[0].text.rstrip("."), "mismatched host": node or ""},
         )
     yield from _loopback(store)
     logged = sorted(node.name for node in store.table("node") if node.has_logs and node.name not in said)

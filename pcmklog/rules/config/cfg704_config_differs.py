@@ -13,7 +13,7 @@ Nodes may not see each other (encryption, addresses), drop out of the cluster (t
 have quorum (votes). Corosync does not compare the files itself.
 
 ## What to do
-1. [changes: nodelist] All nodes need the same file. Find out which one is intended, and take an unintended edit back.
+1. [changes: nodelist] Decide which version of the configuration file is correct, and undo any unintended edit.
    Compare the files:
    @hash-corosync-conf
    If only timeouts or `config_version` differ, copy the intended file to all nodes, unless it contains a node-specific
@@ -51,7 +51,7 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRunRow, read_runs
 from pcmklog.state.sequences.failed_starts import find_last_words, is_file_refused
 from pcmklog.store import Query, Row, Store
-from pcmklog.words import clock, listing
+from pcmklog.words import clock, list_first, listing
 
 OWN_SETTING = re.compile(r"totem\.nodeid|cman\.nodename|totem\.interface\[\d+\]\.bindnetaddr")
 PARTS_NODES = re.compile(r"totem\.(?:transport|crypto_\w+|secauth|ip_version|interface .*)|node .*")
@@ -162,7 +162,7 @@ def _heard(node: str, row: Row) -> str:
 
 def _finding(store: Store, kind: str, own: dict[str, SharedSettings], different: list[str]) -> Finding:
     odd = _odd_one(own, different)
-    shown = ", and ".join(_difference(own, key) for key in different[:4])
+    shown = _describe_missing_block(own, different) or ", and ".join(_difference(own, key) for key in different[:4])
     more = f" and {len(different) - 4} more" if len(different) > 4 else ""
     files = [own[node] for node in sorted(own, key=lambda node: node != odd)]
     lines = [line for key in different for facts in files if key in facts for line in facts[key][1]]
@@ -175,8 +175,27 @@ def _finding(store: Store, kind: str, own: dict[str, SharedSettings], different:
         evidence=(*dict.fromkeys(lines[:24]), *(row.id for row in store.rows(SYMPTOMS))),
         nodes=tuple(own),
         variant="plugin" if is_about_plugin else "no-reload" if needs_restart else "",
-        extra={"nodes to change": listing(without_mcp or own)} if is_about_plugin else {},
+        extra={"nodes to change": listing(without_mcp or own)} if is_about_plugin else _name_settings(different),
     )
+
+
+def _name_settings(different: list[str]) -> dict[str, str]:
+    """Return the settings that differ, as the value of a placeholder."""
+    names = [
+        f"the address of {key.removesuffix(' addresses')}" if key.endswith(" addresses") else key for key in different
+    ]
+    return {"settings": list_first(names, 4)}
+
+
+def _describe_missing_block(own: dict[str, SharedSettings], different: list[str]) -> str:
+    """Return which nodes lack the service block for Pacemaker's plugin, if nothing else differs."""
+    lacking = [node for node, facts in own.items() if "service pacemaker.name" not in facts]
+    others = {node: facts for node, facts in own.items() if node not in lacking}
+    if not (lacking and others) or not all(key.startswith("service pacemaker.") for key in different):
+        return ""
+    if any(len({get_shared_value(facts, key) for facts in others.values()}) > 1 for key in different):
+        return ""
+    return f"the service block that loads the Pacemaker plugin is missing on {listing(lacking)}"
 
 
 def _tie_to_exit(store: Store, finding: Finding, own: dict[str, SharedSettings], different: list[str]) -> Finding:
@@ -346,7 +365,8 @@ def _difference(own: dict[str, SharedSettings], key: str) -> str:
     for node, facts in own.items():
         held.setdefault(facts[key][0] if key in facts else "not set", []).append(node)
     if key.endswith(" addresses"):
-        values = (f"{value} in the file of {listing(nodes)}" for value, nodes in held.items())
-        return f"the address of {key.removesuffix(' addresses')} is {', '.join(values)}"
-    setting = key.replace("service pacemaker.", "the Pacemaker plugin's ")
+        values = (f"{value} in the file on {listing(nodes)}" for value, nodes in held.items())
+        return f"the address of {key.removesuffix(' addresses')} is {' but '.join(values)}"
+    is_of_plugin = key.startswith("service pacemaker.")
+    setting = f'the "{key.partition(".")[2]}" setting of the Pacemaker plugin' if is_of_plugin else key
     return f"{setting} is {' but '.join(f'{value} on {listing(nodes)}' for value, nodes in held.items())}"

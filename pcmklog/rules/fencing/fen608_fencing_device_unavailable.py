@@ -296,7 +296,7 @@ def _finding(store: Store, group: list[DeviceError], failed: list[float]) -> Fin
         explanation=NEEDED_THEN if needed else "",
         advice=_choose_advice(group, has_start_failed=False),
         confidence=0.9 if len(group) > 1 else 0.7,
-        extra={"device": disk} if disk else {},
+        extra={"unusable": first.what} | ({"device": disk} if disk else {}),
         daemon="sbd" if first.part in SBD_PARTS else "",
         variant="unfenceable" if is_lasting and not needed and first.part == "sbd-disk" else "",
     )

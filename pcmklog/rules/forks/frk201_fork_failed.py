@@ -12,7 +12,8 @@ Resources can be neither monitored nor stopped, so the node may be fenced. pacem
 `ver: 0`, aborts at once and leaves its daemons behind.
 
 ## What to do
-1. [changes] On <node>, raise the limit of processes that was reached, or free memory. Find out which it was:
+1. [changes] Check whether <node> has reached a process limit or has run out of memory. Then raise that limit or free
+   some memory:
    @show-task-limit
    @show-cgroup-task-limits
    @show-process-limit

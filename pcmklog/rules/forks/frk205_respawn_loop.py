@@ -55,7 +55,7 @@ def respawn_loop(store: Store) -> Iterator[Finding]:
         lines = (*loop.limit[:3], *loop.restarts[:MAX_REPEATS])
         yield Finding(
             loop.node,
-            f"{_told(loop)} since {clock(loop.first)}{_limit(loop)}.",
+            f"{_told(loop)}, starting at {clock(loop.first)}{_limit(loop)}.",
             at=loop.first,
             until=loop.last,
             evidence=tuple(dict.fromkeys([*(event.id for event in lines), *ends])),
@@ -76,6 +76,8 @@ def _told(loop: RespawnLoop) -> str:
         return f"systemd restarted {loop.daemon} on {loop.node} {times(len(loop.restarts))}{spread}"
     if not loop.ends:
         return f"{loop.daemon} on {loop.node} was restarted too often"
+    if {end.signal for end in loop.ends} == {9}:
+        return f"{loop.daemon} on {loop.node} was killed with SIGKILL {times(len(loop.ends))}{spread}"
     return f"{loop.daemon} on {loop.node} failed {times(len(loop.ends))}{spread} ({_how(loop.ends)})"
 
 
@@ -87,4 +89,4 @@ def _how(ends: list[Ending]) -> str:
 def _limit(loop: RespawnLoop) -> str:
     if not loop.limit:
         return ""
-    return " and gave up" if loop.restarts else ", and it is no longer being restarted"
+    return ", and then gave up" if loop.restarts else ", and was then no longer restarted"

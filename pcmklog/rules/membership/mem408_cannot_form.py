@@ -67,7 +67,8 @@ where list_contains(?, node) and ts between ? and ?
     'totem.packet_rejected', 'totem.crypto_differs',
     'totem.version_differs', 'totem.membership_formed', 'quorum.members', 'quorum.waiting_for_all', 'totem.member_added'
   )
-order by kind in ('totem.membership_formed', 'quorum.members', 'quorum.waiting_for_all'), ts, id
+order by kind = 'totem.member_added',
+  kind in ('totem.membership_formed', 'quorum.members', 'quorum.waiting_for_all'), ts, id
 limit 30
 """
 
@@ -104,6 +105,7 @@ def cannot_form(store: Store) -> Iterator[Finding]:
             evidence=tuple(event.id for event in faults[:20]),
             advice=get_advice("MEM408", "blocked") if faults[0].kind == "totem.cannot_form" else "",
             nodes=tuple(nodes),
+            extra={"isolated": listing(nodes)},
         )
 
 

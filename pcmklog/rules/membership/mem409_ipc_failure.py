@@ -75,6 +75,7 @@ def ipc_failure(store: Store) -> Iterator[Finding]:
             evidence=tuple(event.id for event in group[:20]),
             severity="warning" if is_unknown else None,
             explanation=MAY_BE_ENDING if is_unknown else "",
+            extra={"failure": _what(group)},
         )
 
 

@@ -53,6 +53,7 @@ def peer_messages_discarded(store: Store) -> Iterator[Finding]:
             until=last,
             evidence=tuple(event.id for event in events[:20]),
             nodes=(receiver, sender),
+            extra={"receiver": receiver, "sender": sender},
         )
 
 

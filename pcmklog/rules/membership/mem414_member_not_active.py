@@ -211,4 +211,5 @@ def _finding(node: str | None, what: str, fact: Stated) -> Finding:
         f"{what}{when}, according to {fact.tool}.",
         at=fact.at,
         evidence=(fact.proof,),
+        extra={"condition": what},
     )

@@ -13,8 +13,8 @@ Nothing is down: the refusal protects the resources. With the plugin the request
 soon as Pacemaker does.
 
 ## What to do
-1. [changes: harmless] Correct the script or runbook that stops Corosync or CMAN on <node>: Pacemaker must have exited
-   first. See `pcmklog explain work-on-node`.
+1. [changes: harmless] Correct the script or runbook that stops the cluster on <node>, so that it stops Pacemaker first
+   and waits until Pacemaker has exited. See `pcmklog explain work-on-node`.
 2. [reads] Do not force the shutdown with `kill` or `--force`: the node would be fenced.
 """
 
@@ -80,4 +80,5 @@ def _finding(store: Store, node: str, group: list[Event]) -> Finding:
         until=last.ts if last.ts != first.ts else None,
         evidence=(*(event.id for event in group), *(event.id for event in unloading)),
         advice=get_advice("ORD102", "stopped-since") if _has_stopped_since(store, node, last.ts) else "",
+        extra={"layer": name},
     )

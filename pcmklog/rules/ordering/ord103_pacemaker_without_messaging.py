@@ -11,11 +11,11 @@ The node runs no resources. Pacemaker gives up after its last try and does not s
 later.
 
 ## What to do
-1. [reads] Check whether Corosync or CMAN is running on <node>, and if not, why:
+1. [reads] Check whether Corosync is running on <node>. If it is not, find out why:
    @show-cluster-services
    @read-cluster-log
 2. @goal node-runs
-3. Enable Corosync or CMAN, and Pacemaker; the init system then starts them in this order at boot:
+3. Enable the cluster services, so that the init system starts them in the right order at boot:
    @enable-cluster
 """
 

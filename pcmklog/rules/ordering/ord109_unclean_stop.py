@@ -19,11 +19,11 @@ only after fencing.
    @show-fencing-history
 2. [reads] Read the end of the previous boot on <node>, if its journal is persistent:
    @read-log
-3. [reads] Look for the reason outside the system: in the event log of the BMC of <node> or, for a virtual machine, in
-   the hypervisor's log for that time. A power loss, reset or hardware fault is recorded only there:
+3. [reads] Check the event log of the management controller (BMC) of <node> for that time. For a virtual machine, check
+   the hypervisor's log instead. A power loss, reset or hardware fault is recorded only there:
    @show-bmc-events
-   If that log shows nothing before a fencing action, the node or its Corosync hung: check your monitoring for load,
-   swapping or stalled storage at that time.
+   If that log has no entry before the node was fenced, the node or its Corosync probably hung. In that case, check
+   your monitoring for high load, swapping or stalled storage at that time.
 4. [reads: kernel] Look in its kernel log for errors of file systems and DRBD before the node runs resources again.
    @goal node-runs
 """

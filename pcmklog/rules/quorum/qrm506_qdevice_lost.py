@@ -95,6 +95,7 @@ def qdevice_lost(store: Store) -> Iterator[Finding]:
             until=group[-1].ts if len(group) > 1 else None,
             evidence=tuple(dict.fromkeys(event.id for event in (why, *group[:20], failed) if event)),
             variant=_name_variant(group[-1]),
+            extra={"arbiter": device},
         )
 
 

@@ -124,6 +124,7 @@ def watchdog_reset(store: Store) -> Iterator[Finding]:
                 at=group[0].ts,
                 until=group[-1].ts if group[-1].ts != group[0].ts else None,
                 evidence=tuple(row.id for row in group[:MAX_REPEATS]),
+                extra={"unwatched host": node or ""},
             )
 
 

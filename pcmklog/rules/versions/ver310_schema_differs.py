@@ -83,7 +83,8 @@ def schema_differs(store: Store) -> Iterator[Finding]:
             until=until if until != first.ts else None,
             evidence=tuple(row.id for row in rows[:12]),
             severity="error" if any(row.kind == "cib.invalid" for row in rows) else None,
-            extra={key: schema, "reader": first.reader or ""} if first.used_schema else {},
+            extra={"rejection": first.text.rstrip(".")}
+            | ({key: schema, "reader": first.reader or ""} if first.used_schema else {}),
         )
     if not groups:
         yield from _files_differ(store)

@@ -42,6 +42,7 @@ class DivergenceWords(NamedTuple):
     attempt: str
     program: str
     line: str
+    explanation: str
 
 
 class Reading(NamedTuple):
@@ -53,6 +54,7 @@ class Reading(NamedTuple):
     step_if_running: str = ""
     unit_setting: str = ""
     note: str = ""
+    explanation: str = ""
     pattern: str = ""
     signals: Sequence[int] = ()
     statuses: Sequence[int] = ()
@@ -85,7 +87,9 @@ class Divergence(NamedTuple):
         words = {key: fill_placeholders(text, self.values, needs_all=True) for key, text in texts.items()}
         line, attempt = self.trouble.line, self._select_words("attempts")
         program = "systemd" if line.program.startswith("(") else line.program  # its child before the exec
-        return DivergenceWords(**words, attempt=attempt, program=program, line=line.message.rstrip(". "))
+        explanation = get_table()["explanations"][reading.explanation] if reading.explanation else ""
+        message = line.message.rstrip(". ")
+        return DivergenceWords(**words, attempt=attempt, program=program, line=message, explanation=explanation)
 
     def _select_words(self, section: str) -> str:
         table: dict[str, str] = get_table()[section]

@@ -121,8 +121,22 @@ def expand_entry(entry: str, key: Wording, values: Mapping[str, str]) -> str:
     return fill_placeholders(getattr(table, key), decide)
 
 
+def is_named_after(path: str, program: str) -> bool:
+    """Return whether a file has the name of a program.
+
+    >>> is_named_after("/etc/corosync/corosync.conf", "Corosync"), is_named_after("/etc/hosts", "Corosync")
+    (True, False)
+    """
+    return path.startswith("/") and path.rpartition("/")[2].partition(".")[0].lower() == program.lower()
+
+
 def fill_phrase(phrases: str, key: str, values: Mapping[str, str]) -> str:
-    """Return a phrase from one of the `PHRASE_MAPS` with its values; empty if there is none for the key."""
+    """Return a phrase from one of the `PHRASE_MAPS` with its values; empty if there is none for the key.
+
+    That a program needs the file that is named after it goes without saying, so that phrase is empty too.
+    """
+    if (phrases, key) == ("parts", "file") and is_named_after(values.get("it", ""), values.get("user", "")):
+        return ""
     return fill_placeholders(_load_tables().phrases[phrases].get(key, ""), values)
 
 
