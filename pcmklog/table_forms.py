@@ -164,7 +164,7 @@ FORMS: dict[str, Form] = {
     ),
     "incidents/since_success/subsystems.toml": Keys("harmless minor incidental deferred", subsystem=RECORD),
     "incidents/story/story.toml": Keys(
-        "consequences milestones responses obstacles unexplained",
+        "consequences milestones responses obstacles inferred unexplained",
         reactions=Names(Keys("links unless text needs_outage")),
     ),
     "ingest/catalog/meanings.toml": Keys(subjects=WORDS, wordings=WORDS, kinds=Names(WORDS)),

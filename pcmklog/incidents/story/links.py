@@ -108,7 +108,7 @@ def _list_work_steps(store: Store, report: IncidentReport, links: Sequence[Story
             is_told = proof in cited or (step.kind in ("stop", "reboot") and step.node in left)
             if not is_told and step.began <= (report.incident.began or inf):
                 cited.add(proof)
-                text = f"{describe_step(step)}; {step.command.text}" if step.command else describe_step(step)
+                text = describe_step(step) + (f' with the command "{step.command.subject}"' if step.command else "")
                 node = step.command.node if step.command else step.node or None
                 yield _cite(HostRecorded(text=text, **cite("logged", proof, step.began, node)), "work", RETURN)
 

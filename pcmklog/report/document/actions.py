@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from itertools import groupby
 
 from pcmklog.report import facts
 from pcmklog.report.document.account import Account
@@ -10,7 +11,7 @@ from pcmklog.report.document.model import Block, Items, make_paragraphs, make_se
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.postmortem.plan_parts import PREVENT, RESTORE
 from pcmklog.report.postmortem.types import has_own_steps, list_closing_checks
-from pcmklog.words import COMMAND
+from pcmklog.words import COMMAND, join_in_order
 
 HEADING = "Recommended actions"
 NO_ACTION = "No action is needed."
@@ -34,13 +35,16 @@ class _Plan:
         if all(step in self._numbers for step in steps):
             return []
         first, items = self._count + 1, []
-        for step in steps:
-            if step not in self._numbers:
-                self._numbers[step] = self._count + 1
-                items.append(self._writer.write_step(step))
+        for is_listed, run in groupby(steps, key=lambda step: step in self._numbers):
+            own = [*run]
+            if not is_listed:
+                self._numbers.update((step, first + len(items) + place) for place, step in enumerate(own))
+                items += map(self._writer.write_step, own)
             elif is_sequence:
-                items.append(make_paragraphs(plain(f"Take step {self._numbers[step]}, if you have not done so yet.")))
-            self._count = first + len(items) - 1
+                numbers = join_in_order([str(self._numbers[step]) for step in own])
+                reference = f"Take step{'s' if own[1:] else ''} {numbers}, if you have not done so yet."
+                items.append(make_paragraphs(plain(reference)))
+        self._count = first + len(items) - 1
         return [*make_paragraphs(plain(lead)), Items(items, first)]
 
 

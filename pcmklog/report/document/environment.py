@@ -13,6 +13,12 @@ from pcmklog.words import NOBODY, listing, natural
 PRODUCTS = ("pacemaker", "corosync", "cman")
 MAX_NODES = 16
 STACKS = {1: "with the Pacemaker plugin (ver: 0)", 2: "with the Pacemaker plugin (ver: 1)", 3: "on CMAN", 4: ""}
+NODE_STACKS = {
+    "plugin-v0": "the plugin with ver: 0",
+    "plugin-v1": "the plugin with ver: 1",
+    "cman": "CMAN",
+    "corosync": "Corosync without the plugin",
+}
 
 
 def list_names(names: Iterable[str], most: int = MAX_NODES) -> Text:
@@ -45,9 +51,24 @@ def describe_software(report: Report) -> str:
     option = facts.get_section(report, "cluster").get("option")
     if software and option in STACKS and stack != "CMAN":
         return f"{software} {'' if option == 3 and found['cman'] else STACKS[option]}".strip()
+    stack = stack if option else _describe_mixture(report) or stack
     if stack == "stack not known":
         return software
     return f"{software} ({stack})" if software else stack
+
+
+def _describe_mixture(report: Report) -> str:
+    """Return which nodes use which stack; nothing if all use the same."""
+    nodes: dict[str, list[str]] = {}
+    for node in facts.get_rows(report, "nodes"):
+        if node.get("stack"):
+            nodes.setdefault(node["stack"], []).append(str(node["name"]))
+    if len(nodes) < 2:
+        return ""
+    members = {stack: own for stack, own in sorted(nodes.items()) if stack != "remote"}
+    if len(members) == 1:
+        return "with remote nodes"
+    return ", but ".join(f"{NODE_STACKS.get(stack, stack)} on {listing(own)}" for stack, own in members.items())
 
 
 def _drop_estimates(versions: Iterable[str]) -> list[str]:

@@ -197,6 +197,7 @@ def write_event_table(writer: Writer, events: Sequence[EventLine], date: str) ->
         when = " ".join(filter(None, ("about" if event["is_estimate"] else "", day if day != previous else "", time)))
         node = [Piece(event["node"], "name")] if event["node"] else []
         source = [writer.locate(event["line"])] if event["line"] else []
+        source = [*plain("inferred from "), *source] if event.get("is_inferred") else source
         cells = [plain(when), node, end_sentence(writer.resolve(event["text"])), source]
         rows.append(TableRow(cells, 2 if event["is_milestone"] else None))
         previous = day

@@ -19,7 +19,7 @@ from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.claims import name_claim, word_act, word_because, word_claim, word_mechanism
 from pcmklog.report.narrative.context import FENCING_RULES, IncidentContext
 from pcmklog.report.narrative.impact import name_nodes_out
-from pcmklog.report.narrative.outages import follows_return
+from pcmklog.report.narrative.outages import SECOND_COPY, follows_return, has_fault_between
 from pcmklog.report.narrative.prose import (
     be,
     compose,
@@ -167,6 +167,7 @@ def _link_triggers(case: IncidentContext) -> Iterator[_Link]:
 def _describe_move(case: IncidentContext, since: float) -> Prose:
     """Return the orderly move or stop with which Pacemaker answered a trigger."""
     rows = [claim.outage for claim in case.main_outages if -1 <= claim.outage.began - since <= MOVE_S]
+    rows = [row for row in rows if not has_fault_between(case, since, row.began)]
     if not (stopped := [row for row in rows if _began_orderly(case, row)]):
         return []
     row, names = stopped[0], [one.resource for one in stopped]
@@ -257,7 +258,10 @@ def _add_cause(case: IncidentContext, links: Sequence[_Link]) -> list[_Link]:
     own = next((place for place, link in enumerate(chain) if link.finding and _is_same(cause, link.finding)), None)
     mechanism = [] if isinstance(cause, concluded.EffectStands) else word_mechanism(cause)
     if own is not None:
-        chain[own] = chain[own]._replace(sentence=join_sentences([chain[own].sentence, mechanism]))
+        failure, because = chain[own].finding, word_because(cause)
+        adds_reason = isinstance(cause, concluded.Concluded) and failure is not None and failure.code == SECOND_COPY
+        reason = say("This happened because <cause>", cause=because) if adds_reason and because else []
+        chain[own] = chain[own]._replace(sentence=join_sentences([chain[own].sentence, reason, mechanism]))
         return chain
     place = _find_explained(case, chain)
     if place is None:

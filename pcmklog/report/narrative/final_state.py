@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
+from math import inf
 
+from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims.observed import NodeEndState, ServiceEndState
 from pcmklog.incidents.end_states import sort_end_states
 from pcmklog.incidents.incident_report import IncidentReport
@@ -172,6 +174,9 @@ def _name_node_state(claim: NodeEndState) -> str:
         return "<was> not running Corosync"
     if state.state == "no pacemaker":
         return "<was> running Corosync but not Pacemaker"
+    absence = state.absence
+    if state.state == "booted" and absence and coalesce(absence.booted, inf) < coalesce(absence.fenced, -inf):
+        return "had booted before the fencing was confirmed, and <was> out of the cluster"
     if state.is_waiting:
         return "<was> waiting for the other nodes without quorum"
     return {

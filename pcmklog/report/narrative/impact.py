@@ -134,7 +134,7 @@ def _describe_open_outage(
     elif row.cause == NO_WRITES:
         verb, state = "stopped completing writes", "had not recovered"
     elif row.role == "promoted":
-        verb, state = "lost the promoted instance", "still had none"
+        verb, state = "stopped running in the promoted role", f"{was} still not promoted"
     template = f"<subject> {verb}{' on `<node>`' if row.is_partial else ''}<day> <begin><zone>"
     later = ""
     if row.is_removed:

@@ -10,6 +10,7 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import CommandRun, ConfigurationChanged, NoPlace, ServiceDown
 from pcmklog.incidents.downtime import REACTION_S, merge_outages
 from pcmklog.incidents.outage_sentences import carries, group_alike
+from pcmklog.incidents.story.entry import load_story_table
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report.data.planned import Stops
@@ -31,6 +32,7 @@ from pcmklog.store import Store
 from pcmklog.words import clock, times
 
 MAX_ROWS = 40
+SECOND_COPY = "RSC806"  # a resource was active on several nodes
 NODE_EVENTS = {"paused": "was paused", "node lost": "dropped out of the cluster"}
 LAST_RESORTS = {
     "failed": "The service failed on `<node>`",
@@ -92,7 +94,7 @@ def _find_reason(case: IncidentContext, claims: Sequence[ServiceDown]) -> Prose:
     if row.reason == "failback":
         return _describe_orderly(case.store, row, None)
     failures = _word_failures(list_failures(case, claims)[:2])
-    if occasion := _explain_loss(row) or (_explain_stop(case, row) if row.cause == "stopped" else []):
+    if occasion := _explain_loss(row) or (_explain_stop(case, row) if row.cause in ("stopped", "recovery") else []):
         is_later = row.cause == "node lost" and bool(row.members) and row.members[0].cause != row.cause
         return join_sentences([*failures, occasion] if is_later else [occasion, *failures[:1]])
     if failures:
@@ -115,7 +117,14 @@ def _word_failures(failures: Sequence[Finding]) -> list[Prose]:
 def _find_order(case: IncidentContext, row: Outage) -> AnyClaim | None:
     """Return the command or change that triggered the incident, if it came just before an outage."""
     acts = (claim for claim in case.report.trigger if isinstance(claim, CommandRun | ConfigurationChanged))
-    return next((claim for claim in acts if -1 <= row.began - coalesce(claim.at, inf) <= JOIN_S), None)
+    before = (claim for claim in acts if -1 <= row.began - coalesce(claim.at, inf) <= JOIN_S)
+    return next((claim for claim in before if not has_fault_between(case, claim.at or 0.0, row.began)), None)
+
+
+def has_fault_between(case: IncidentContext, since: float, until: float) -> bool:
+    """Return whether a resource was found in a wrong state between a trigger and a stop, and may explain that stop."""
+    faults = (one for one in case.report.findings if one.resources and one.code in load_story_table()["milestones"])
+    return any(since < (finding.at or 0.0) <= until + 1 and not finding.operation for finding in faults)
 
 
 def _explain_loss(row: Outage) -> Prose:
@@ -158,6 +167,8 @@ def _explain_stop(case: IncidentContext, row: Outage) -> Prose:
         return []
     if find_shutdown(case.store, row.source, row.began):
         return say("The service was stopped because Pacemaker was shutting down on `<node>`", node=row.source)
+    if copies := [one for one in case.select_findings([SECOND_COPY]) if abs(row.began - (one.at or 0.0)) <= REACTION_S]:
+        return say("Pacemaker stopped the service because <event>", event=findings.name_event(copies[0]))
     barriers = [claim for claim in case.report.select_graded("cause") if isinstance(claim, NoPlace)]
     if barriers and row.reason == "stop":
         return make_sentence(name_claim(barriers[0]))

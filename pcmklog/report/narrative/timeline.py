@@ -24,13 +24,13 @@ from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.chain import find_move_target
 from pcmklog.report.narrative.claims import name_claim, word_act, word_entry
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.report.narrative.prose import be, drop_full_stop, locate, make_sentence, say
+from pcmklog.report.narrative.prose import be, locate, make_sentence, say
 from pcmklog.report.narrative.types import EventLine, Prose
 from pcmklog.report.postmortem.types import Waterfall
 from pcmklog.rules.engine.causes import is_setting
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.resources.tables import NO_WRITES
-from pcmklog.words import NOBODY, clock, format_iso
+from pcmklog.words import NOBODY, format_iso
 
 MAX_ROWS = 12  # further rows are added only for outages, fencing operations and recoveries
 MIN_ROWS = 4  # with fewer, minor findings get rows too
@@ -168,14 +168,14 @@ def _locate_entry(case: IncidentContext, entry: StoryEntry) -> tuple[float | Non
 def _write_row(case: IncidentContext, entry: StoryEntry) -> EventLine | None:
     subject = entry.subject
     at, line = _locate_entry(case, entry)
+    is_inferred = _is_inferred(case, entry, at)
+    if is_inferred and isinstance(subject, observed.Found):
+        at = get_time_of_effect(subject.finding) or at
     node = entry.node or (line.node if line else None)
     text = _word_entry(case, entry, node)
     is_unproven = line is None and isinstance(subject, NodeLeft | observed.NodeReturned)
     if not text or is_unproven or (stamp := format_iso(at)) is None:
         return None
-    if isinstance(subject, observed.Found) and at and (began := get_time_of_effect(subject.finding)):
-        is_late = at - began > SAME_ACT_S and not subject.finding.operation
-        text = say("<event> (onset at <time>)", event=drop_full_stop(text), time=clock(began)) if is_late else text
     is_fencing = isinstance(subject, observed.Found) and subject.finding in case.fencings
     return {
         "at": stamp,
@@ -185,7 +185,25 @@ def _write_row(case: IncidentContext, entry: StoryEntry) -> EventLine | None:
         "is_milestone": is_fencing or isinstance(subject, WentDown | CameBack),
         "is_cause": entry.kind in ("cause", "repair") and not entry.findings,
         "is_estimate": isinstance(subject, WentDown) and subject.is_estimate,
+        "is_inferred": is_inferred and line is not None,
     }
+
+
+def _is_inferred(case: IncidentContext, entry: StoryEntry, at: float | None) -> bool:
+    """Return whether an event is only concluded from its line: that is of another time, or shows something else."""
+    subject = entry.subject
+    if isinstance(subject, observed.Found):
+        finding = subject.finding
+        shows_later = not finding.operation and (at or 0.0) - (get_time_of_effect(finding) or inf) > SAME_ACT_S
+        return shows_later or (finding.code in load_story_table()["inferred"] and not finding.is_of_line)
+    if isinstance(subject, observed.NodeReturned):
+        return subject.lacks_pacemaker
+    if isinstance(subject, WentDown) and subject.is_estimate:
+        return True
+    if not isinstance(entry.proof, int):
+        return isinstance(subject, concluded.EffectStands) and bool(entry.proof and entry.proof.line <= 1)
+    logged = (event.ts for event in case.store.known({entry.proof}).values())
+    return any(ts is not None and abs(ts - (at or ts)) > SAME_ACT_S for ts in logged)
 
 
 def _word_entry(case: IncidentContext, entry: StoryEntry, node: str | None) -> Prose:
@@ -209,7 +227,9 @@ def _word_entry(case: IncidentContext, entry: StoryEntry, node: str | None) -> P
 
 def _word_begin(case: IncidentContext, down: WentDown) -> Prose:
     what = "may have gone down" if down.is_doubted else "went down"
-    what = {"promoted": "lost the promoted instance", NO_WRITES: "stopped completing writes"}.get(down.role, what)
+    what = {"promoted": "stopped running in the promoted role", NO_WRITES: "stopped completing writes"}.get(
+        down.role, what
+    )
     rows = (claim.outage for claim in case.report.outages if claim.outage.latest == down.latest)
     row = next((own for own in rows if own.resource in down.services), None)
     if row and (target := find_move_target(case, row)):

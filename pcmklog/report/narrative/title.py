@@ -101,7 +101,7 @@ def _name_outage(case: IncidentContext) -> Prose:
         return compose("`<names>` <state>", names=names, state=state)
     rows = [claim.outage for claim in claims]
     if any(row.ended is None for row in rows):
-        what = "lost the promoted instance" if all(row.role == "promoted" for row in rows) else "went down"
+        what = "stopped running in the promoted role" if all(row.role == "promoted" for row in rows) else "went down"
         return compose("`<names>` <what>", names=names, what=what)
     main = next((claim for claim in claims if claim.outage.role == "started"), claims[0])
     condition = name_condition(main, is_plural=len(names) > 1)

@@ -45,6 +45,7 @@ class EventLine(TypedDict):
     is_milestone: bool
     is_cause: bool
     is_estimate: bool
+    is_inferred: NotRequired[bool]  # the event is concluded from its line, which does not state it
 
 
 class ChangeList(TypedDict):
