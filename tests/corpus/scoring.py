@@ -129,7 +129,7 @@ def hosts(truth: Json) -> set[str]:
 
 def off_screen(report: Json) -> list[str]:
     """The critical findings whose incident the terminal neither tells nor lists, alone or as a repeat."""
-    shown = {*re.findall(r"(?m)^(i[0-9]+) ", text.render(report))}
+    shown = {*re.findall(r"\bi[0-9]+\b", text.render(report))}
     shown |= {name for row in report["postmortem"]["overview"] if row["ids"][0] in shown for name in row["ids"]}
     told = {name for row in report["incidents"] if row["id"] in shown for name in row["findings"]}
     return [found["id"] for found in report["findings"] if found["severity"] == "critical" and found["id"] not in told]

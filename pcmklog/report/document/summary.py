@@ -69,7 +69,7 @@ def _write_answers(account: Account, impact: Text, final_state: Text) -> Iterato
     narrative = account.narrative
     change = account.list_unless_overruled([narrative["leading_change"]])
     cause = join_texts(overview.describe_cause_briefly(account, has_error=not _postpones_error(account)), *change)
-    fields = {"Impact": impact, "Root cause": cause, "Final state": final_state}
+    fields = {"Impact": [] if impact == cause else impact, "Root cause": cause, "Final state": final_state}
     yield Fields([(label, text) for label, text in fields.items() if text])
     yield from account.cause[1:]
     yield from make_paragraphs(plain(account.incident.get("attribution", "")), tone="quiet")

@@ -259,7 +259,7 @@ def _add_cause(case: IncidentContext, links: Sequence[_Link]) -> list[_Link]:
     mechanism = [] if isinstance(cause, concluded.EffectStands) else word_mechanism(cause)
     if own is not None:
         failure, because = chain[own].finding, word_because(cause)
-        adds_reason = isinstance(cause, concluded.Concluded) and failure is not None and failure.code == SECOND_COPY
+        adds_reason = not isinstance(cause, observed.Found) and failure is not None and failure.code == SECOND_COPY
         reason = say("This happened because <cause>", cause=because) if adds_reason and because else []
         chain[own] = chain[own]._replace(sentence=join_sentences([chain[own].sentence, reason, mechanism]))
         return chain

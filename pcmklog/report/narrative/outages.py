@@ -94,7 +94,7 @@ def _find_reason(case: IncidentContext, claims: Sequence[ServiceDown]) -> Prose:
     if row.reason == "failback":
         return _describe_orderly(case.store, row, None)
     failures = _word_failures(list_failures(case, claims)[:2])
-    if occasion := _explain_loss(row) or (_explain_stop(case, row) if row.cause in ("stopped", "recovery") else []):
+    if occasion := _explain_loss(row) or (_explain_stop(case, row) if row.cause == "stopped" else []):
         is_later = row.cause == "node lost" and bool(row.members) and row.members[0].cause != row.cause
         return join_sentences([*failures, occasion] if is_later else [occasion, *failures[:1]])
     if failures:
@@ -163,12 +163,12 @@ def _explain_stop(case: IncidentContext, row: Outage) -> Prose:
         is_near = -REACTION_S <= row.began - coalesce(loss.at, inf) <= JOIN_S
         if is_near and row.source in (loss.node, *loss.nodes) and loss.variant != "policy-ignore":
             return say("Pacemaker stopped the service because `<node>` had lost quorum", node=row.source)
+    if copies := [one for one in case.select_findings([SECOND_COPY]) if abs(row.began - (one.at or 0.0)) <= REACTION_S]:
+        return say("Pacemaker stopped the service because <event>", event=findings.name_event(copies[0]))
     if row.reason in MOVES:
         return []
     if find_shutdown(case.store, row.source, row.began):
         return say("The service was stopped because Pacemaker was shutting down on `<node>`", node=row.source)
-    if copies := [one for one in case.select_findings([SECOND_COPY]) if abs(row.began - (one.at or 0.0)) <= REACTION_S]:
-        return say("Pacemaker stopped the service because <event>", event=findings.name_event(copies[0]))
     barriers = [claim for claim in case.report.select_graded("cause") if isinstance(claim, NoPlace)]
     if barriers and row.reason == "stop":
         return make_sentence(name_claim(barriers[0]))
