@@ -181,10 +181,13 @@ def _finding(store: Store, kind: str, own: dict[str, SharedSettings], different:
 
 def _name_settings(different: list[str]) -> dict[str, str]:
     """Return the settings that differ, as the value of a placeholder."""
-    names = [
-        f"the address of {key.removesuffix(' addresses')}" if key.endswith(" addresses") else key for key in different
-    ]
-    return {"settings": list_first(names, 4)}
+    return {"settings": list_first([*map(_name_setting, different)], 4)}
+
+
+def _name_setting(key: str) -> str:
+    if key.endswith(" addresses"):
+        return f"the address of {key.removesuffix(' addresses')}"
+    return f"the entry for {key}" if " " in key else key
 
 
 def _describe_missing_block(own: dict[str, SharedSettings], different: list[str]) -> str:
@@ -366,7 +369,7 @@ def _difference(own: dict[str, SharedSettings], key: str) -> str:
         held.setdefault(facts[key][0] if key in facts else "not set", []).append(node)
     if key.endswith(" addresses"):
         values = (f"{value} in the file on {listing(nodes)}" for value, nodes in held.items())
-        return f"the address of {key.removesuffix(' addresses')} is {' but '.join(values)}"
+        return f"{_name_setting(key)} is {' but '.join(values)}"
     is_of_plugin = key.startswith("service pacemaker.")
     setting = f'the "{key.partition(".")[2]}" setting of the Pacemaker plugin' if is_of_plugin else key
     return f"{setting} is {' but '.join(f'{value} on {listing(nodes)}' for value, nodes in held.items())}"
