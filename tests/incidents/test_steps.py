@@ -43,7 +43,7 @@ FIRST_STEPS = {
     "VER308/bad": "Set `ver:`",
     "VER309/bad-build-without-cman": "built for this stack",
     "VER309/bad-plugin-under-cman": "Remove the `service { name: pacemaker }` block",
-    "VER313/bad": "add the block if it is missing",
+    "VER313/bad": "the block if it is missing",
 }
 
 
