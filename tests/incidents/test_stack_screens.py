@@ -36,7 +36,7 @@ def told_of(name):
     ("name", "opening"),
     [
         ("corosync3-killed-and-fenced", r"corosync\[\d+\] on pcmk-3 terminated .* was fenced"),
-        ("corosync3-exec-failed", "Pacemaker failed on pcmk-3 because pacemaker-attrd could not be executed"),
+        ("corosync3-exec-failed", "Pacemaker failed on pcmk-3 because .* pacemaker-attrd"),
         ("killed-and-no-forks", ".* was killed .* could not create a process"),
         ("daemon-frozen", "pacemaker-based on beaver did not respond"),
         ("old-release-refused", r"fs-old \(feature set 3.16.1\) was refused .* at 20:30:04\. "),
@@ -68,11 +68,11 @@ def test_a_main_fact_is_on_the_screen(name, fact):
 @pytest.mark.parametrize(
     ("name", "steps"),
     [
-        ("fork-failed", "raise the limit .* Make sure that the daemons .* service corosync start .* ver: 1"),
-        ("pacemakerd-fork-fails", "raise the limit .* Make sure that the daemons .* service pacemaker start"),
-        ("cib-writer-fork-fails", "raise the limit .* cibadmin --query .* pkill -PIPE"),
+        ("fork-failed", "raise that limit .* Make sure that the daemons .* service corosync start .* ver: 1"),
+        ("pacemakerd-fork-fails", "raise that limit .* Make sure that the daemons .* service pacemaker start"),
+        ("cib-writer-fork-fails", "raise that limit .* cibadmin --query .* pkill -PIPE"),
         ("respawn-limit", "which user or script killed .* explain hung-shutdown.* restart Pacemaker on zebra"),
-        ("agent-fork-fails", "raise the limit .* Make sure that vip .* stopped .* --cleanup"),
+        ("agent-fork-fails", "raise that limit .* Make sure that vip .* stopped .* --cleanup"),
         ("stop-refused-then-forced", "start corosync pacemaker .* Pacemaker must be stopped before Corosync"),
     ],
 )

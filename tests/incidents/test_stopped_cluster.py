@@ -28,7 +28,7 @@ def test_a_cluster_that_was_stopped_after_an_incident_is_started_if_it_is_meant_
     running = analyze_shop(tmp_path / "running", *FAILED)
     stopped = analyze_shop(tmp_path / "stopped", *FAILED, *ALL_STOPPED)
     [start] = list_starts(stopped)
-    assert "is meant to run, start the cluster on n1 and n2" in start
+    assert "should run again, start the cluster on n1 and n2" in start
     assert "`systemctl start corosync pacemaker`" in start
     assert stopped["postmortem"]["incidents"][0]["now"] == [start]
     for key in ("root_causes", "next"):
@@ -46,7 +46,7 @@ def test_no_start_is_advised_without_an_incident_or_while_a_node_runs(tmp_path, 
 def test_a_restoring_step_comes_before_the_start_of_a_stopped_cluster():
     *repairs, start = sample_report(SAMPLES / "daemons/started-twice.tar.bz2")["postmortem"]["incidents"][0]["now"]
     assert repairs
-    assert "is meant to run, start the cluster on" in start
+    assert "should run again, start the cluster on" in start
 
 
 @pytest.mark.slow

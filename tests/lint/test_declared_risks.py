@@ -22,7 +22,7 @@ ASKS_FOR = {
     ),
     "watchdog-fencing": r"use sbd with a watchdog|only if sbd runs on all nodes, set",
     "nodelist": (
-        r"remove (?:the )?\S+ from the nodelist|all nodes need the same file"
+        r"remove (?:the )?\S+ from the nodelist|decide which version of .{1,30} is correct"
         r"|use the same file on all nodes|in `nodelist`, use"
     ),
     "two-node": r"""(?:set|put|use) [`"]?(?:<cman )?two_node""",

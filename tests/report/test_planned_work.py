@@ -63,7 +63,7 @@ def test_a_requested_fencing_that_takes_a_service_down_is_a_warning_with_its_out
         ("renamed-while-running", "shop-ip was not stopped first", "cleanup shop-vip"),
         ("maintenance-ended-early", "maintenance mode was ended before por2 had rejoined", "crm_mon"),
         ("old-backup-restored", "restored configuration lacks cache", "cibadmin --replace"),
-        ("constraint-keeps-old-name", "docs-second still refers to test2", 'id="docs-second" node="doc2"'),
+        ("constraint-keeps-old-name", "docs-second was left with the old name test2", 'id="docs-second" node="doc2"'),
         ("reload-before-copy", "only lab1 received the new corosync.conf", "lab1:/etc/corosync/corosync.conf"),
         ("cipher-not-reloaded", "no reload on kyiv", SAME_FILE),
         ("key-not-copied", "only prd7a had the new key", "prd7b:/etc/corosync/authkey"),

@@ -10,7 +10,7 @@ from pcmklog.state.divergence.exits import DaemonExit
 from pcmklog.state.divergence.facts import describe_edit
 from pcmklog.state.divergence.jobs import trace_refusal
 from pcmklog.state.divergence.missed_starts import list_missed_starts
-from pcmklog.state.divergence.readings import load_readings, read_troubles
+from pcmklog.state.divergence.readings import get_table, load_readings, read_troubles
 from pcmklog.state.divergence.troubles import Trouble
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.sequences.attempts import Attempt, select_attempt
@@ -193,3 +193,24 @@ def test_each_placeholder_of_a_reading_has_a_source(reading):
     known |= {name for fact in reading.needs for name in implied.get(fact, "").split()}
     known |= {"status", "code"} if reading.signals or reading.statuses else set()
     assert {*re.findall(r"<(\w+)>", reading.because + reading.note + reading.step)} <= known
+
+
+@pytest.mark.parametrize(
+    ("message", "code", "name"),
+    [
+        ("Could not execute /lib/pacemaker-controld: Resource temporarily unavailable", "FRK202", "process-limit"),
+        ("Could not execute /lib/pacemaker-execd: Resource temporarily unavailable", "FRK202", "daemon-program"),
+        ("Could not execute /lib/pacemaker-attrd: Permission denied", "FRK202", "forbidden-program"),
+        ("parser error: corosync.conf:29: Line is not opening or closing section or key value", "CFG701", "syntax"),
+        ("parser error: corosync.conf:29: Invalid transport type", "CFG701", "edit"),
+    ],
+)
+def test_the_error_decides_which_obstacle_is_the_cause(message, code, name):
+    facts = PEER | {"startup": "yes", "edit": 'has "x"'}
+    assert read_troubles([log(message)], facts, code, 0.0).reading.name == name
+
+
+@pytest.mark.parametrize("reading", load_readings(), ids=lambda reading: reading.name)
+def test_a_short_cause_makes_no_guess_and_its_explanation_exists(reading):
+    assert "suggests" not in reading.because
+    assert reading.explanation in ("", *get_table()["explanations"])

@@ -28,6 +28,7 @@ from collections.abc import Iterator
 from pcmklog.database.near import index_by_time
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.membership.member_losses import list_member_losses, select_losses
 from pcmklog.state.virtual_time import get_real_time, pair_with_times
 from pcmklog.store import Store
@@ -68,9 +69,9 @@ def _finding(store: Store, group: list[Event], first: float, last: float) -> Fin
     after = f" ({timeout} ms)" if timeout else ""
     where = f" on {listing(nodes)}" if nodes else ""
     again = f", {times(rounds)}" if rounds > 1 else ""
-    lost = any(
-        loss.observer in (*nodes, "") for loss in select_losses(list_member_losses(store), first, last + NEW_RING)
-    )
+    losses = select_losses(list_member_losses(store), first, last + NEW_RING)
+    lost = {loss.peer for loss in losses if loss.observer in (*nodes, "")}
+    extra = {"lost node": min(lost)} if len(lost) == 1 and lost.isdisjoint(("", *nodes)) else {}
     complete = not lost and bool(_complete(store).between(nodes, first, last + NEW_RING))
     at = ", first at" if complete and last - first > 1 else " at"  # a node that was paused logs it afterwards
     late = [row.id for row in _late(store).between(nodes, first - BEFORE, last)]
@@ -83,4 +84,6 @@ def _finding(store: Store, group: list[Event], first: float, last: float) -> Fin
         evidence=(*(event.id for event in group), *late),
         nodes=tuple(nodes),
         severity="warning" if complete else None,
+        advice=get_advice("MEM401", "known-node") if extra else "",
+        extra=extra,
     )

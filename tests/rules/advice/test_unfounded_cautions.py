@@ -4,16 +4,17 @@ from dataclasses import replace
 
 import pytest
 
-from pcmklog.model import Goal
+from pcmklog.model import AdviceStep, Goal
 from pcmklog.pipeline import examine
 from pcmklog.rules.advice.cautions import Cautions
 from pcmklog.rules.advice.conditions import ANNOUNCEMENTS
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import read_cib_state, read_final_state
+from pcmklog.rules.advice.plan import Action, Stage, plan_actions
 from pcmklog.rules.advice.recovery import Recovery
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.state.hazards import Hazard
-from tests.state.placement.cibs import DOWN, FENCE, cib, node, place
+from tests.state.placement.cibs import DOWN, FENCE, cib, history, node, place, primitive
 
 START_B = Goal("node-runs", ("b",))
 STOPPED = dict.fromkeys("abc", "stopped")
@@ -88,3 +89,13 @@ def test_a_reinstallation_warns_of_an_outage_unless_the_node_is_stopped(tmp_path
         (step,) = render_steps("1. Reinstall it:\n@reinstall-pacemaker", known, {"node": target}.get)
         assert ("outage" in step.text) == warns_of_outage
         assert ("Caution:" in step.text) == (warns_of_outage or packaging != "rpm")  # the version can still change
+
+
+@pytest.mark.parametrize(("host", "warns_of_stop"), [("a", False), ("b", True)])
+def test_the_restart_of_a_broken_pacemaker_warns_of_a_stop_only_if_the_node_has_a_resource(host, warns_of_stop):
+    nodes = "".join(node(name, history("web", "start") if name == host else "") for name in "ab")
+    state = read_cib_state(place(primitive("web"), "", nodes))
+    state = replace(state, unseen=(), nodes={"a": "member", "b": "broken pacemaker"})
+    step = AdviceStep("", goals=(Goal("pacemaker-restarted", ("b",)),))
+    (restart,) = plan_actions([Action(step, ("b",))], state).select(Stage.RUNBOOK)
+    assert ("stops all resources" in restart.text) == warns_of_stop
