@@ -36,7 +36,7 @@ def told_of(name):
     ("name", "opening"),
     [
         ("corosync3-killed-and-fenced", r"corosync\[\d+\] on pcmk-3 terminated .* was fenced"),
-        ("corosync3-exec-failed", "Pacemaker failed on pcmk-3 because .* pacemaker-attrd"),
+        ("corosync3-exec-failed", "Pacemaker failed on pcmk-3 because pacemaker-attrd .* process limit"),
         ("killed-and-no-forks", ".* was killed .* could not create a process"),
         ("daemon-frozen", "pacemaker-based on beaver did not respond"),
         ("old-release-refused", r"fs-old \(feature set 3.16.1\) was refused .* at 20:30:04\. "),
