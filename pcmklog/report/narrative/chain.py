@@ -38,6 +38,7 @@ from pcmklog.words import clock, times
 
 MAX_ACTS, MAX_TRIGGERS, MAX_FAILURES = 2, 2, 5
 ERROR_S = 5.0  # by which an error or a record may follow the failure that it explains
+EXPOSED = "This action did not cause the fault, but only exposed it."
 UNKNOWN = "The logs do not show what caused the first failure."
 SAME_MOMENT_S, SAME_ACT_S = 1.0, 5.0
 MOVE_S = 120.0  # from a trigger to the stop that it asks for
@@ -161,7 +162,19 @@ def _link_triggers(case: IncidentContext) -> Iterator[_Link]:
         sentence = findings.word_event(claim.finding) if isinstance(claim, observed.Found) else word_claim(claim)
         at = coalesce(claim.at, coalesce(case.report.incident.began, -inf))
         move = _describe_move(case, at) if place == len(dated[:MAX_TRIGGERS]) else []
-        yield _Link(at, join_sentences([sentence, move]))
+        is_last = place == len(dated[:MAX_TRIGGERS])
+        remark = [EXPOSED] if is_last and _only_exposes(case, claim) else []
+        yield _Link(at, join_sentences([sentence, move, remark]))
+
+
+def _only_exposes(case: IncidentContext, trigger: AnyClaim) -> bool:
+    """Return whether an ordinary action brought to light a fault that an earlier change or failure had left."""
+    cause = case.cause
+    if trigger in case.report.exposures:
+        return True
+    is_standing = isinstance(cause, concluded.EffectStands) and cause.effect != "killed"
+    is_earlier = cause is not None and coalesce(cause.at, inf) < coalesce(trigger.at, -inf) - SAME_ACT_S
+    return is_standing and is_earlier and case.first_failure.operation in ("start", "promote")
 
 
 def _describe_move(case: IncidentContext, since: float) -> Prose:
