@@ -70,6 +70,8 @@ def _drop_opening(case: IncidentContext, links: Sequence[_Link]) -> Sequence[_Li
         return links
     if links[0].sentence == findings.word_event(headline):
         return links[1:]
+    if case.cause and _is_same(case.cause, headline) and (mechanism := word_mechanism(case.cause)):
+        return [links[0]._replace(sentence=mechanism), *links[1:]]
     if case.cause and (because := word_because(case.cause)):
         return [links[0]._replace(sentence=say("This happened because <cause>", cause=because)), *links[1:]]
     return links
