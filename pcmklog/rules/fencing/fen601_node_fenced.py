@@ -225,7 +225,7 @@ def _by(episode: FencingEpisode) -> str:
     if used:  # nobody but the device says so
         return f" with {used}"
     by = join_in_order(row.device for row in episode.successes if row.device)
-    hand = ", on manual request," if episode.manual_command else ""
+    hand = ", on request of an administrator," if episode.manual_command else ""
     return f" by {by}{hand}" if by else hand
 
 
