@@ -32,6 +32,7 @@ def test_another_incident_does_not_hide_it(tmp_path):
     notice = render(report, "html").partition('<p class="left-down">')[2].partition("</p>")[0]
     assert "<code>cache</code> had been stopped cleanly" in notice
     report["postmortem"]["summary"] = []
+    report["postmortem"]["narrative"] |= {"final_state": [], "interruptions": [], "interruptions_summary": []}
     assert list_untold_outages(report)
     assert list_untold_true_outages(report, {"outages": [{"service": "cache", "until": None}]})
 
