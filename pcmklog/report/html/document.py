@@ -13,7 +13,7 @@ from pcmklog.report.html.prose import format_citation, format_command
 
 DEEPEST_HEADING = 6
 MAX_SHORT_COMMAND = 80  # characters
-MAX_UNBROKEN = 30  # characters of a name that stays on one line
+MAX_UNBROKEN = 22  # characters of a name that stays on one line
 Classes = Sequence[tuple[object, str]]
 """Paragraphs, sections, list items and table rows that scripts or styles have to find, each with its class."""
 
