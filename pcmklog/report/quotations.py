@@ -13,6 +13,7 @@ from pcmklog.parsers.timestamps.finder import find_timestamp
 from pcmklog.report import wording
 from pcmklog.report.facts import Report
 
+NODE_TIME_REMARK = "The times in the command are the node's local time ({})."
 TIME_ARGUMENT = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d")
 XML_ATTRIBUTE = re.compile(r' ([\w-]+)="([^"]*)"')
 HOST_AND_PROGRAM = re.compile(
@@ -85,5 +86,5 @@ def describe_command_zone(report: Report, commands: Iterable[str]) -> str:
     """Return a remark if commands for the nodes have times, and the nodes have another zone than the report."""
     has_times = any(TIME_ARGUMENT.search(one) and not one.lstrip("`").startswith("pcmklog ") for one in commands)
     if has_times and (zones := wording.format_other_zones(report)):
-        return f"The times in the command are the node's local time ({zones})."
+        return NODE_TIME_REMARK.format(zones)
     return ""

@@ -3,7 +3,7 @@
 parse.py      the text as sections and fields
 blocks.py     its Markdown as lines and code, without comments
 labels.py     which lines are labels and headings
-phrases.py    what is a command, an open cause or a denial, by its words
+phrases.py    what is a command or a sentence, by its words
 times.py      the time and zone of an entry for the timeline
 entry_keys.py the entry of a timeline that is hidden or reworded
 citations.py  whether a cited line has its quotation

@@ -12,13 +12,13 @@ from pcmklog.query.notes.citations import CitationChecker, Quotation
 from pcmklog.query.notes.entry_keys import resolve_entry
 from pcmklog.query.notes.labels import HEADER, MODEL_AUTHOR, TIMELINE_EDITS
 from pcmklog.query.notes.parse import UNKNOWN, Field, Section
-from pcmklog.query.notes.phrases import is_agreement, is_denial, is_open
 from pcmklog.query.notes.times import read_event
 from pcmklog.query.show.files import list_files
 from pcmklog.query.show.reader import FileReader
 from pcmklog.report.code_blocks import join_texts
 from pcmklog.report.facts import Report
 from pcmklog.report.postmortem.anchors import has_title, is_reference, resolve_heading
+from pcmklog.report.postmortem.note_phrases import is_agreement, is_denial, is_open
 from pcmklog.report.postmortem.note_types import CaseNotes, CheckedCitation, Conclusion, NotedEvent, NoteWarning
 from pcmklog.report.postmortem.timeline_edits import list_event_keys, list_own_events, list_pinned_events
 from pcmklog.report.privacy.redactor import Redactor

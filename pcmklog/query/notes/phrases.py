@@ -1,4 +1,4 @@
-"""Judge words of notes that no markup explains: command or sentence, an open cause, a rejection that is none."""
+"""Judge words of notes that no markup explains: whether a line is a command or a sentence."""
 
 from __future__ import annotations
 
@@ -12,20 +12,6 @@ PROMPT = re.compile(r"(?:\$|\[[\w.-]+@[^\]]+\][#$]|[\w.@-]+:[~/]\S* ?[#$]) \S")
 CALL = re.compile(r"[a-z/][\w./-]* (?:\S+ )?--?[a-zA-Z]|\./\w|(?:/\w+)*/s?bin/\w")
 LITERAL = re.compile(r"""(?<!\w)'[^']*'|"[^"]*"| # .*""")
 SENTENCE_END = re.compile(r"""[\w)`"'][.!?]$|。$""")
-CLAUSE_END = r"(?:\s*(?:[,;:!?(\n\u2013\u2014]|\.(?!\w)|$)| -+ )"
-
-
-def _join(*kinds: str) -> str:
-    return f"(?:{'|'.join(phrase for kind in kinds for phrase in WORDS[kind])})"
-
-
-END = rf"(?:{CLAUSE_END}| {_join('qualifiers')}\b)"
-OPEN = re.compile(
-    r"(?:(?:the )?(?:root )?cause (?:is |remains )?)?(?:still |currently |as yet |so far )?"
-    rf"(?:not (?:yet )?established\b|tbd\b|{_join('empty', 'undecided')}{END})"
-)
-DENIAL = re.compile(rf"{_join('empty', 'denial')}(?: yet| so far| for now| at this time)?{CLAUSE_END}")
-AGREEMENT = re.compile(rf"\W*{_join('agreement')}\W*")
 
 
 def is_sentence(line: str) -> bool:
@@ -46,24 +32,3 @@ def is_command(line: str) -> bool:
     return bool(
         PROMPT.match(line) or ((line.split(" ", 1)[0] in PROGRAMS or CALL.match(line)) and not is_sentence(line))
     )
-
-
-def is_open(cause: str) -> bool:
-    """Return whether a cause begins by saying that it is not known."""
-    return bool(OPEN.match(_simplify(cause)))
-
-
-def is_denial(rejection: str) -> bool:
-    """Return whether a value of `Rejected` begins by saying that nothing is."""
-    return bool(DENIAL.match(_simplify(rejection))) or is_agreement(rejection)
-
-
-def is_agreement(rejection: str) -> bool:
-    """Return whether a value of `Rejected` says no more than that nothing is, or that pcmklog is right."""
-    words = _simplify(rejection)
-    rest = words[denial.end() :] if (denial := DENIAL.match(words)) else words
-    return not rest or bool(AGREEMENT.fullmatch(rest))
-
-
-def _simplify(text: str) -> str:
-    return re.sub(r'[*_"\[\]<>)]|^\(', "", text).replace("\u2019", "'").lower()

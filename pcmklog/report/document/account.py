@@ -125,9 +125,9 @@ class Account:
         """Return the same with the hidden entries and with our wording, for a reader who wants to edit it."""
         events = self.narrative["timeline"]
         rows = [*map(KeyedEvent, list_event_keys(events), events)]
-        if self.is_overruled:
-            kept = {row["source"] for row in self.incident["timeline"] if row["kind"] in ("cause", "repair")}
-            rows = [row for row in rows if not row.event["is_cause"] or _locate(row.event) in kept]
+        is_rejected = any(entry.get("basis") == NOTES for entry in self.incident["ruled_out"])
+        if self.is_overruled and (is_rejected or not self.is_established):
+            rows = [row for row in rows if not row.event["is_cause"]]
         cited = {_locate(row.event) for row in rows} - {""}
         added = (KeyedEvent(_locate(event), event) for event in self._list_noted_events())
         return sorted((*rows, *(row for row in added if row.key not in cited)), key=lambda row: row.event["at"])

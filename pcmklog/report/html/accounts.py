@@ -7,7 +7,7 @@ from which assets/customer.js makes the customer's copy.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from typing import Any, NamedTuple
+from typing import Any, Literal, NamedTuple
 
 from markupsafe import Markup
 
@@ -33,7 +33,7 @@ from pcmklog.report.html.chart import render_chart
 from pcmklog.report.html.document import Classes, format_blocks, format_text
 from pcmklog.report.html.timeline_table import render_timeline
 from pcmklog.report.postmortem.plan_parts import PREVENT, RESTORE
-from pcmklog.report.postmortem.types import Entry
+from pcmklog.report.postmortem.types import NOTES, Entry, list_closing_checks
 
 ROW_CLASSES = {
     "Summary": "of-summary",
@@ -43,10 +43,26 @@ ROW_CLASSES = {
     "Timeline": "of-timeline",
     "Final state": "of-state",
     actions.HEADING: "actions",
+    "Actions taken": "of-done",
+    "Remarks": "of-remarks",
     "Still needed": "needed",
 }
 """The classes by which templates, scripts and styles find a section."""
-ACTION_CLASSES = {RESTORE: "restore", PREVENT: "prevent"}
+SUBSECTION_CLASSES = {
+    RESTORE: "restore",
+    PREVENT: "prevent",
+    "Changes since this last worked": "changes",
+    "Evidence": "cited",
+    "Ruled out": "ruled-out",
+    "Contributing factors": "factors",
+}
+STEP_CLASSES: dict[Literal["precautions", "closing_steps", "now", "fix", "prevention"], str] = {
+    "precautions": "precaution",
+    "closing_steps": "closing-step",
+    "now": "now",
+    "fix": "fix",
+    "prevention": "prevention",
+}
 
 
 class PageRow(NamedTuple):
@@ -127,23 +143,30 @@ def _write_account(account: Account, *, is_only: bool) -> list[PageRow]:
         *actions.write_actions(writer, [account]),
         *sections.write_notes_on(account),
     ]
-    classes = [(Paragraph(impact), "impact"), *_list_replaceable(account, blocks), *_list_unverified(account)]
+    classes = [(Paragraph(impact), "impact"), *_list_replaceable(account, blocks), *_list_citations(account)]
     rows = _format_sections(blocks, classes)
-    return [row._replace(content=render_timeline(account)) if row.css_class == "of-timeline" else row for row in rows]
+    timeline = PageRow(Markup("Timeline"), "of-timeline", render_timeline(account))  # also an empty one, for a draft
+    return [timeline, *(row for row in rows if row.css_class != timeline.css_class)]
 
 
 def _list_replaceable(account: Account, blocks: Sequence[Block]) -> Iterator[tuple[object, str]]:
-    """Yield the parts that a draft of notes can replace in the customer's copy, with their classes."""
+    """Yield the parts that a draft of notes can replace, with their classes."""
     yield Paragraph(account.chain), "is-cause"
-    yield from ((account.writer.write_step(step), "prevention") for step in account.incident["prevention"])
+    for key, name in STEP_CLASSES.items():
+        yield from ((account.writer.write_step(step), name) for step in account.incident.get(key, ()))
+    yield from ((account.writer.write_step(step), "check") for step in list_closing_checks(account.incident))
     for section in _select_sections(blocks):
         for part in _select_sections(section.blocks):
-            yield part, ACTION_CLASSES.get(spell_plainly(part.heading), "")
+            yield part, SUBSECTION_CLASSES.get(spell_plainly(part.heading), "")
 
 
-def _list_unverified(account: Account) -> Iterator[tuple[object, str]]:
+def _list_citations(account: Account) -> Iterator[tuple[object, str]]:
     entries = (*account.incident["cause"], *account.incident["evidence"])
-    return ((account.writer.write_entry(entry), "unverified") for entry in entries if entry.get("unverified"))
+    for entry in entries:
+        if entry.get("unverified"):
+            yield account.writer.write_entry(entry), "unverified"
+        elif entry.get("basis") == NOTES and entry["lines"]:
+            yield account.writer.write_entry(entry), "noted-citation"
 
 
 def _select_sections(blocks: Iterable[Block]) -> list[Section]:

@@ -2,12 +2,42 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from typing import Any
+
 from pcmklog.report import facts
+from pcmklog.report.chart.marks import MAX_MARKS
+from pcmklog.report.document.account import Account
+from pcmklog.report.document.model import drop_full_stop, spell_plainly
 from pcmklog.report.facts import Report, Row
+from pcmklog.report.html import answers
+from pcmklog.report.html.accounts import ROW_CLASSES, SUBSECTION_CLASSES
+from pcmklog.report.postmortem import note_phrases
 from pcmklog.report.postmortem.anchors import write_heading
+from pcmklog.report.postmortem.timeline_edits import QUOTATION_OPENING
+
+HEADINGS = {name: heading for heading, name in reversed((ROW_CLASSES | SUBSECTION_CLASSES).items())}
+WORDS = {
+    "cause": HEADINGS["of-cause"],
+    "openCause": next(heading for heading, name in reversed(ROW_CLASSES.items()) if name == "of-cause"),
+    "evidence": HEADINGS["cited"],
+    "ruledOut": HEADINGS["ruled-out"],
+    "actions": HEADINGS["actions"],
+    "restore": HEADINGS["restore"],
+    "prevent": HEADINGS["prevent"],
+    "done": HEADINGS["of-done"],
+    "remarks": HEADINGS["of-remarks"],
+    "authorsCause": answers.AUTHORS_CAUSE,
+    "notEstablished": answers.NOT_ESTABLISHED,
+    "noStep": answers.NO_STEP,
+    "readWarning": answers.READ_WARNING,
+    "quotation": QUOTATION_OPENING,
+}
+"""Our words around a draft, so that the scripts have none of their own."""
+PHRASES = {"open": note_phrases.OPEN, "denial": note_phrases.DENIAL, "agreement": note_phrases.AGREEMENT}
 
 
-def build_notes_form(report: Report, limit: int) -> Row:
+def build_notes_form(report: Report, accounts: Mapping[str, Account], limit: int) -> Row:
     """Return the author and the sections; the first is about the case, and `limit` omits none that has notes."""
     notes = facts.get_section(report, "case_notes")
     findings = {row.get("id"): row for row in facts.get_rows(report, "findings")}
@@ -20,7 +50,17 @@ def build_notes_form(report: Report, limit: int) -> Row:
             finding = findings.get(row["headline"])
             heading = write_heading(finding) if finding else row["id"]
             title = f"Incident {row['id']}: {row['title'][:120]}"
-            sections.append({"heading": heading, "title": title, "incident": row["id"], "notes": noted.get(row["id"])})
+            section = {"heading": heading, "title": title, "incident": row["id"], "notes": noted.get(row["id"])}
+            sections.append(section | (_describe_incident(accounts[row["id"]]) if row["id"] in accounts else {}))
     sections += ({"heading": heading, "title": heading, "notes": one} for heading, one in apart.items())
     header = {"caseNumber": notes["case"]} if "case" in notes else {}
-    return {"author": notes.get("author", ""), **header, "sections": sections}
+    phrases = {name: pattern.pattern for name, pattern in PHRASES.items()}
+    rules = {"words": WORDS, "phrases": phrases, "maxMarks": MAX_MARKS}
+    return {"author": notes.get("author", ""), **header, "sections": sections, **rules}
+
+
+def _describe_incident(account: Account) -> dict[str, Any]:
+    """Return when an incident began, its title without our cause, and whether we have found a cause."""
+    event = spell_plainly(drop_full_stop(account.writer.resolve(account.narrative["event"])))
+    grade = account.incident.get("automatic", account.incident)["grade"]
+    return {"began": account.row.get("began"), "event": event, "hasOwnCause": grade == "cause"}

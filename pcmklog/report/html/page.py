@@ -41,6 +41,7 @@ from pcmklog.report.html import (
     node_cards,
     settings,
     span,
+    zones,
 )
 from pcmklog.report.html.added_rows import list_marked_events
 from pcmklog.report.html.chart import get_node_colours
@@ -77,6 +78,7 @@ STYLES = (
     "span.css",
     "notes.css",
     "events.css",
+    "menus.css",
     "durations.css",
     "pane.css",
     "story.css",
@@ -107,6 +109,7 @@ WORDS = (
     status_output,
     upstream,
     wording,
+    zones,
 )
 """The modules that templates call."""
 
@@ -235,7 +238,7 @@ def _page(report: Report, limits: PageLimits, figure: timeline.Figure | None, fr
             told_incidents={part.number for part in parts},
             events=facts.get_section(report, "events").get("rows"),
             once=fragments.once,
-            notes_form=build_notes_form(report, limits.cases),
+            notes_form=build_notes_form(report, document.accounts, limits.cases),
             listed={str(entry.finding["id"]) for story in shown for entry in story.entries},
             proofs=_proofs(report, shown, limits, fragments),
             walks=_walks(fragments.once("walks", caller=partial(list_timed_sequences, report)), limits),

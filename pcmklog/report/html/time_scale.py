@@ -25,6 +25,7 @@ class Tick(NamedTuple):
     x: float
     text: str
     fits: str
+    at: str
 
 
 class Gap(NamedTuple):
@@ -69,7 +70,7 @@ class TimeScale:
             is_crowded = self.gaps and ticks and x - ticks[-1].x < TICK_ROOM
             if 5 <= x <= 95 and not is_crowded:  # its text stays inside
                 text = stamp[5:10] if step >= DAY_S else stamp[5:16] if length > DAY_S else stamp[11:19]
-                ticks.append(Tick(round(x, 2), text, "wide" if len(ticks) % 2 else "all"))
+                ticks.append(Tick(round(x, 2), text, "wide" if len(ticks) % 2 else "all", wording.format_epoch_ms(at)))
         return ticks
 
     def _list_busy_times(self) -> Iterator[tuple[int, float]]:

@@ -58,7 +58,9 @@ def _format_row(account: Account, keyed: KeyedEvent, row: TableRow, number: int 
         attributes=_format_attributes(keyed),
         mark=_format_mark(event, number) if number else "",
         time=_format_time(event, spell_plainly(when)),
-        node=Markup('<code class="node n{}">{}</code>').format(colour, escape_controls(spell_plainly(node))) if node else "",
+        node=Markup('<code class="node n{}">{}</code>').format(colour, escape_controls(spell_plainly(node)))
+        if node
+        else "",
         text=words,
         source=format_text(source),
     )
@@ -71,7 +73,9 @@ def _format_attributes(keyed: KeyedEvent) -> Markup:
         "data-key": keyed.key,
         "data-noted": event.get("noted_text"),
     }
-    return Markup(" ").join(Markup('{}="{}"').format(name, escape_controls(value)) for name, value in values.items() if value)
+    return Markup(" ").join(
+        Markup('{}="{}"').format(name, escape_controls(value)) for name, value in values.items() if value
+    )
 
 
 def _format_mark(event: EventLine, number: int) -> Markup:

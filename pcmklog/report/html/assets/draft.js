@@ -5,9 +5,17 @@ import { LABELS, formatCitation, formatValue, readPlace } from "./notes-format.j
 import { findStory } from "./story.js";
 
 /**
- * @typedef {{heading: string, title: string, incident?: string, fields: Record<string, string>}} Section
+ * @typedef {{heading: string, title: string, incident?: string, began?: string, event?: string, hasOwnCause?: boolean,
+ *   fields: Record<string, string>}} Section
  * @typedef {{author: string, caseNumber?: string, sections: Section[]}} Draft
  */
+
+/**
+ * What notes_form.py has written.
+ * @type {{author: string, caseNumber?: string, sections: (Section & {notes: Record<string, string | string[]> | null})[],
+ *   words: Record<string, string>, phrases: Record<string, string>, maxMarks: number}}
+ */
+export const FORM = JSON.parse(byId("notes").dataset.form ?? "");
 
 /** @type {(() => void)[]} */
 const listeners = [];
@@ -18,16 +26,21 @@ let pendingWrites = 0;
 
 /** The notes with which the report was written; the first section is about the whole case. @returns {Draft} */
 export function readReportNotes() {
-  /** @type {{author: string, caseNumber?: string, sections: (Section & {notes: Record<string, string | string[]> | null})[]}} */
-  const form = JSON.parse(byId("notes").dataset.form ?? "");
-  const sections = form.sections.map(({ heading, title, incident, notes }) => {
+  const sections = FORM.sections.map(({ notes, ...section }) => {
     const fields = Object.keys(LABELS).map((key) => [key, [notes?.[key] ?? []].flat().map(formatValue).join("\n")]);
-    return { heading, title, incident, fields: Object.fromEntries(fields) };
+    return { ...section, fields: Object.fromEntries(fields) };
   });
-  return { author: form.author, caseNumber: form.caseNumber, sections };
+  return { author: FORM.author, caseNumber: FORM.caseNumber, sections };
 }
 
 export const draft = readReportNotes();
+
+/** @param {string} text */
+const keepLetters = (text) => text.replace(/[^\p{L}\d]/gu, "");
+const reportedWords = keepLetters(draft.sections.flatMap(({ fields }) => Object.entries(fields)).map(([key, text]) => (key === "evidence" ? "" : text)).join(""));
+
+/** Whether a text is from the notes with which the report was written.  A bare time is not. @param {string} text */
+export const isAuthorsText = (text) => reportedWords !== "" && /\p{L}/u.test(text) && reportedWords.includes(keepLetters(text));
 
 /** That of the chosen incident, or else that of the whole case. */
 export const findSection = () => draft.sections.find((one) => one.incident && one.incident === findStory()?.dataset.story) ?? draft.sections[0];
@@ -37,6 +50,8 @@ export const isDraftStored = () => isStored;
 
 /** Whether the latest change is still being encrypted. */
 export const isDraftPending = () => pendingWrites > 0;
+
+export const waitForStorage = () => storageQueue;
 
 function notifyListeners() {
   for (const listener of listeners) listener();

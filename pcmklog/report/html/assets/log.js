@@ -1,6 +1,7 @@
 /* Keep the log in step with the address: search, filter, turn to a line or a time. */
 import { followAddress, navigate, readParameter, readParameters, readRange } from "./address.js";
 import { chooseRange, findTime, markMoment } from "./axes.js";
+import { copyContent } from "./clipboard.js";
 import { writeSearchCommand } from "./command.js";
 import { connectFilters, showStatus } from "./controls.js";
 import { byId, findAll, findTarget } from "./dom.js";
@@ -10,7 +11,7 @@ import { listActions, showLine } from "./line.js";
 import { RowList } from "./list.js";
 import { listHits, matchTerms } from "./matching.js";
 import { parseQuery } from "./query.js";
-import { drawRow } from "./row.js";
+import { drawRow, writeRows } from "./row.js";
 import { drawRuler } from "./ruler.js";
 import { findStory } from "./story.js";
 import { findRow, formatPlace } from "./table.js";
@@ -67,6 +68,7 @@ export class LogView {
       if (element && !String(getSelection())) this.#pick(Number(element.dataset.row), false);
     });
     byId("log-rows").addEventListener("keydown", (event) => this.#pressKey(event));
+    byId("log-copy").addEventListener("click", () => copyContent({ text: writeRows(this.#table, this.#list.rows) }, byId("log-copy")));
     byId("ruler").addEventListener("click", (event) => navigate({ at: formatTime(findTime(byId("ruler"), event.clientX)), line: "", tab: "log" }));
     matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => drawRuler(this.#table, this.#list.rows));
     followAddress(() => this.#update());

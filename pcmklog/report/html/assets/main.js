@@ -7,12 +7,14 @@ import { byId } from "./dom.js";
 import { listFiles } from "./files.js";
 import { LogView } from "./log.js";
 import { preparePatterns } from "./matching.js";
+import { connectMenus } from "./menus.js";
 import { connectNotes } from "./notes.js";
 import { connectPane } from "./pane.js";
 import { connectSections } from "./report.js";
 import { connectStory, followUnpacking } from "./story.js";
 import { unpackTable } from "./table.js";
 import { drawTimeline } from "./timeline.js";
+import { connectZones } from "./zones.js";
 
 const MANY_LINES = 100_000;
 
@@ -29,6 +31,8 @@ async function loadLines() {
   return table;
 }
 
+connectZones();
+connectMenus();
 connectStory();
 connectPane();
 connectSearchField();

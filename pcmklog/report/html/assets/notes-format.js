@@ -2,19 +2,29 @@
 
 export const LABELS = {
   cause: "Cause", evidence: "Evidence", summary: "Summary", impact: "Impact", rejected: "Rejected", now: "Now", fix: "Fix",
-  prevention: "Prevent", actions: "Action", timeline: "Timeline", remarks: "Remark",
+  prevention: "Prevent", actions: "Action", remarks: "Remark", timeline: "Timeline", hidden_entries: "Hide entry",
+  reworded_entries: "Reword entry",
 };
+/** The fields in which each line is a value, and those whose values the report shows as a list. */
+const ONE_LINE = new Set(["evidence", "timeline", "hidden_entries", "reworded_entries"]);
+const LISTS = new Set(["now", "fix", "prevention", "actions"]);
+const LIST_MARKER = /^\s*(?:[-*+•]|\d{1,3}[.)])\s+/u;
 
 /** The lines that are not empty; a fenced block counts as one. @param {string} text */
 const splitLines = (text) => text.match(/^ *(`{3,}|~{3,})[\w-]*\n[^]*?\n *\1 *$|^.*\S.*/gmu) ?? [];
 
 /** @param {string} line */
-const isBlock = (line) => line.includes("\n");
+export const isBlock = (line) => line.includes("\n");
 
-/** A value of the report's key `case_notes` as text. @param {string | Record<string, string>} one */
+/** @param {string} line */
+export const isCommand = (line) => /^\s*`[^`\n]+`\s*$/u.test(line);
+
+/** A value of the report's key `case_notes` as text. @param {string | Record<string, any>} one */
 export function formatValue(one) {
   if (typeof one === "string") return splitLines(one).map((line, at) => (at && !isBlock(line) ? `  ${line}` : line)).join("\n");
-  return (one.source ? `${one.source} "${one.quote}" ${one.remark}` : `${one.at} ${one.text}`).trim();
+  if (!one.source) return `${one.entry ?? one.at} ${one.text}`;
+  const place = one.line ? `${one.line.file}:${one.line.line}` : one.source;
+  return [place, one.quote && `"${one.quote}"`, one.remark].filter(Boolean).join(" ");
 }
 
 /** @param {string} place @param {string} text */
@@ -27,22 +37,33 @@ export function formatCitation(place, text) {
 export const readPlace = (citation) => /^\s*(.+?:\d+)(?!\S)/u.exec(citation)?.[1] ?? "";
 
 /**
- * Each line gets the label, so that none passes for a heading or another field; commands and indented prose continue.
- * @param {string} label @param {string} text
+ * Return the values of a field, each as its lines.  Code, a command and indented prose continue a value.
+ * @param {string} key @param {string} text
  */
-function writeField(label, text) {
-  /** @param {string} line */
-  const continues = (line) => !["Evidence", "Timeline"].includes(label) && /^\s*`[^`]+`\s*$|^ +(?!\w+(?: \w+)?[*_]* ?:)\p{L}/u.test(line);
-  return splitLines(text).map((line, at) => {
+export function splitValues(key, text) {
+  /** @type {string[][]} */
+  const values = [];
+  for (const line of splitLines(text)) {
+    const continues = isBlock(line) || (!ONE_LINE.has(key) && (isCommand(line) || /^ +(?!\w+(?: \w+)?[*_]* ?:)\p{L}/u.test(line)));
+    const words = isBlock(line) ? line : (LISTS.has(key) ? line.replace(LIST_MARKER, "") : line).trim();
+    if (continues && values.length) values.at(-1)?.push(words);
+    else values.push([words]);
+  }
+  return values;
+}
+
+/** Each value gets the label, so that none passes for a heading or another field. @param {string} label @param {string[]} lines */
+function writeValue(label, lines) {
+  return lines.map((line, at) => {
     if (isBlock(line)) return at ? line : `${label}:\n${line}`;
-    return `${at && continues(line) ? " " : `${label}:`} ${line.trim()}`;
+    return `${at ? " " : `${label}:`} ${line}`;
   });
 }
 
 /** @param {import("./draft.js").Draft} draft */
 export function writeNotes({ author, caseNumber, sections }) {
   const written = sections.flatMap(({ heading, fields }, at) => {
-    const lines = Object.entries(LABELS).flatMap(([key, label]) => writeField(label, fields[key]));
+    const lines = Object.entries(LABELS).flatMap(([key, label]) => splitValues(key, fields[key]).flatMap((value) => writeValue(label, value)));
     /* Without any heading, notes on the case would pass for notes on its only incident. */
     return at === 1 || (at && lines.length) ? ["", `## ${heading}`, ...lines] : lines;
   });

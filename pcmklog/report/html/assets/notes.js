@@ -1,13 +1,24 @@
 /* The editor of the draft, with the buttons that save and discard it. */
 import { followAddress } from "./address.js";
-import { showConclusions } from "./conclusion.js";
-import { writeCustomerPage } from "./customer.js";
-import { byId, getField, make, makeButton, saveFile } from "./dom.js";
+import { applyDraft } from "./conclusion.js";
+import { byId, findAll, getField, make, makeButton, saveFile } from "./dom.js";
 import { draft, findSection, followDraft, isDraftPending, isDraftStored, loadDraft, readReportNotes, storeDraft } from "./draft.js";
+import { EventEditor } from "./event-editor.js";
 import { LABELS, writeNotes } from "./notes-format.js";
+import { makeStoryMenu, makeTimelineMenu, saveCustomerPage } from "./sharing.js";
+import { followUnpacking } from "./story.js";
+import { REPORT_ZONE } from "./time.js";
 
 /** @type {Record<string, string>} */
-const HINTS = { evidence: 'FILE:LINE "quotation", or pin a line in the log', rejected: "Why pcmklog's cause is wrong", timeline: "14:20 the customer called" };
+const HINTS = {
+  evidence: 'FILE:LINE "quotation", or pin a line in the log', rejected: "Why pcmklog's cause is wrong",
+  timeline: `14:20 the customer called (times are in ${REPORT_ZONE})`, hidden_entries: "FILE:LINE, or use the buttons in the timeline",
+  reworded_entries: "FILE:LINE and the new text",
+};
+/** If the report was written with these fields, it no longer has our own texts for them. */
+const IRREVERSIBLE = ["cause", "rejected", "summary", "impact"];
+/** @type {EventEditor[]} */
+const editors = [];
 const about = getField("notes-about");
 const status = byId("notes-status");
 const getFields = () => draft.sections[Number(about.value)].fields;
@@ -25,6 +36,8 @@ function addFields() {
     const field = Object.assign(make("textarea"), { id: `notes-${key}`, spellcheck: false, placeholder: HINTS[key] ?? "" });
     field.addEventListener("input", () => {
       getFields()[key] = field.value;
+      const isWithdrawn = !field.value.trim() && readReportNotes().sections[Number(about.value)].fields[key];
+      if (isWithdrawn && IRREVERSIBLE.includes(key)) status.textContent = "To get pcmklog's own text back, save the notes and run pcmklog again.";
       storeDraft();
     });
     byId("notes-fields").append(make("label", "", label, field));
@@ -47,18 +60,41 @@ function discardDraft() {
   status.replaceChildren("The draft is discarded. ", makeButton("Undo", undo, "link"));
 }
 
+/** Add the controls to the timelines in a part of the page. @param {ParentNode} root @param {import("./table.js").Table | null} table */
+function addTimelineTools(root, table) {
+  for (const row of findAll(".row.of-timeline", root)) {
+    const story = /** @type {HTMLElement} */ (row.closest("[data-story]"));
+    const place = draft.sections.findIndex((section) => section.incident === story.dataset.story);
+    const tools = make("div", "timeline-tools", makeTimelineMenu(table));
+    row.firstElementChild?.after(tools);
+    if (place >= 0) editors.push(new EventEditor(story, () => draft.sections[place], tools));
+  }
+}
+
+/** @param {import("./table.js").Table | null} table */
+function showDraft(table) {
+  applyDraft(byId("verdict"), table);
+  for (const editor of editors) editor.update();
+}
+
 /** @param {import("./table.js").Table | null} table */
 export async function connectNotes(table) {
   let saved = "";
   await loadDraft();
   addFields();
+  addTimelineTools(document, table);
+  for (const tools of findAll(".story-tools")) tools.append(makeStoryMenu(table));
+  followUnpacking((account) => {
+    addTimelineTools(account, table);
+    showDraft(table);
+  });
   followAddress(() => {
     about.value = String(draft.sections.indexOf(findSection()));
     fillFields();
   });
   followDraft(() => {
     fillFields();
-    showConclusions(table);
+    showDraft(table);
     if (!isDraftStored()) status.textContent = "This browser does not keep the draft. Save it before you leave.";
   });
   byId("notes-save").addEventListener("click", () => {
@@ -67,7 +103,7 @@ export async function connectNotes(table) {
     status.textContent = "Next, run: pcmklog analyze BUNDLE --notes notes.md";
   });
   byId("notes-page").addEventListener("click", () => {
-    saveFile("post-mortem.html", writeCustomerPage(table), "text/html");
+    saveCustomerPage(table);
     status.textContent = "The saved page has the story in view and its cited lines. Read it before you send it.";
   });
   byId("notes-discard").addEventListener("click", discardDraft);

@@ -1,9 +1,8 @@
 /* What the page can do besides its drawing: open what a link leads to, copy findings, print what was opened. */
+import { copyContent } from "./clipboard.js";
 import { byId, findAll, findTarget } from "./dom.js";
 import { writeFinding } from "./finding-text.js";
 import { followUnpacking, revealInStory } from "./story.js";
-
-const COPIED_MS = 1500;
 
 /** Open everything that an element is folded into, and its evidence. @param {HTMLElement} element */
 function unfold(element) {
@@ -38,34 +37,12 @@ function showTarget() {
   (element.closest(".part") ?? element).scrollIntoView({ block: "start" });
 }
 
-/** Show a text selected, ready to be copied manually. @param {string} text */
-function offerText(text) {
-  const dialog = /** @type {HTMLDialogElement} */ (byId("by-hand"));
-  const area = /** @type {HTMLTextAreaElement} */ (dialog.querySelector("textarea"));
-  area.value = text;
-  dialog.showModal();
-  area.focus();
-  area.select();
-}
-
-/** Copy a text, or offer it where the browser has no clipboard for local files. @param {string} text @param {HTMLElement} button */
-export async function copyText(text, button) {
-  const label = (button.dataset.label ??= button.textContent ?? "");
-  try {
-    await navigator.clipboard.writeText(text);
-    button.textContent = "Copied";
-  } catch {
-    offerText(text);
-  }
-  setTimeout(() => { button.textContent = label; }, COPIED_MS);
-}
-
 /** @param {MouseEvent} event */
 function copyClicked(event) {
   const button = findTarget(event, "[data-take], [data-copy]");
   if (!button) return;
   const finding = button.dataset.take && button.closest("article");
-  copyText(finding ? writeFinding(finding, button.dataset.take) : (button.parentElement?.querySelector("code")?.textContent ?? ""), button);
+  copyContent({ text: finding ? writeFinding(finding, button.dataset.take) : (button.parentElement?.querySelector("code")?.textContent ?? "") }, button);
 }
 
 /** Show the buttons that need a script. @param {ParentNode} root */

@@ -76,3 +76,15 @@ export function drawRow(table, row, above, hits) {
   if (divider) element.dataset.divider = divider;
   return element;
 }
+
+/** Return rows as text, with their times in the zone of the page unless they are shown as logged. @param {Table} table @param {number[]} rows */
+export function writeRows(table, rows) {
+  const isAsLogged = Boolean(readParameter("as-logged"));
+  const lines = rows.map((row) => {
+    if (!table.at[row] || (isAsLogged && table.header[row] >= 0)) return table.texts[row];
+    const [program, level] = [table.daemons[table.daemon[row]], table.levels[table.level[row]]];
+    const header = [formatLoggedTime(table.at[row], table.coarse[row]), table.nodes[table.node[row]], program && `${program}:`, level && `${level}:`];
+    return [...header, table.texts[row].slice(findMessageStart(table, row))].filter(Boolean).join(" ");
+  });
+  return lines.map((line) => `${escapeControls(line)}\n`).join("");
+}

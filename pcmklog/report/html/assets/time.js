@@ -1,30 +1,61 @@
-/* Times as the page shows them: in the zone of its <html data-zone>, which is UTC, UTC+08:00, a name such as Europe/Berlin,
-   or `node time`: what the clocks of the nodes showed, reckoned as UTC. */
+/* Times as the page shows them.  A zone is UTC, an offset such as UTC+08:00, a name such as Europe/Berlin, or `node time`:
+   what the clocks of the nodes showed, reckoned as UTC.
 
-export const ZONE = document.documentElement.dataset.zone ?? "UTC";
-const fixed = /^UTC([+-])(\d\d):(\d\d)$/u.exec(ZONE);
-const shift = fixed ? Number(`${fixed[1]}1`) * (60 * Number(fixed[2]) + Number(fixed[3])) * 60_000 : 0;
-const isNamed = !(ZONE === "UTC" || ZONE === "node time" || fixed);
-const named = isNamed ? new Intl.DateTimeFormat("sv-SE", { dateStyle: "short", timeStyle: "medium", timeZone: ZONE }) : null;
+   The page was written in the zone of its <html data-zone>.  The parameter `zone` of its address chooses another. */
+
+export const DAY_MS = 86_400_000;
 
 /** @param {number} ms */
 export const formatIso = (ms) => new Date(Math.round(ms)).toISOString();
 
-/** `2026-11-22 07:00:04.248` @param {number} ms */
-export function formatTime(ms) {
-  const plain = formatIso(ms + shift).replace("T", " ").slice(0, 23);
-  return named ? `${named.format(ms)}${plain.slice(19)}` : plain;
+/** Return a function that writes a moment as `2026-11-22 07:00:04.248`, or null for an unknown zone. @param {string} zone */
+export function makeClock(zone) {
+  const fixed = /^UTC(?:([+-])([01]?\d)(?::?([0-5]\d))?)?$|^node time$/u.exec(zone);
+  const shift = fixed?.[1] ? Number(`${fixed[1]}1`) * (60 * Number(fixed[2]) + Number(fixed[3] ?? 0)) * 60_000 : 0;
+  const formatFixed = (/** @type {number} */ ms) => formatIso(ms + shift).replace("T", " ").slice(0, 23);
+  if (fixed) return formatFixed;
+  try {
+    const named = new Intl.DateTimeFormat("sv-SE", { dateStyle: "short", timeStyle: "medium", timeZone: zone });
+    return (/** @type {number} */ ms) => `${named.format(Math.round(ms))}${formatFixed(ms).slice(19)}`;
+  } catch {
+    return null;
+  }
 }
+
+/** @typedef {(ms: number) => string} Clock */
+
+export const REPORT_ZONE = document.documentElement.dataset.zone ?? "UTC";
+export const formatReportTime = /** @type {Clock} */ (makeClock(REPORT_ZONE) ?? makeClock("UTC"));
+
+/** Without the zone of the logs, no time can be converted. */
+export const canSwitchZone = REPORT_ZONE !== "node time" && makeClock(REPORT_ZONE) !== null;
+const chosenZone = new URLSearchParams(location.search).get("zone") ?? "";
+const chosenClock = canSwitchZone && chosenZone && chosenZone !== "node time" ? makeClock(chosenZone) : null;
+
+export const ZONE = chosenClock ? chosenZone : REPORT_ZONE;
+
+/** `2026-11-22 07:00:04.248` */
+export const formatTime = chosenClock ?? formatReportTime;
 
 /** The same without the fraction if a log has only the second. @param {number} ms @param {number | boolean} isCoarse */
 export const formatLoggedTime = (ms, isCoarse) => formatTime(ms).slice(0, isCoarse ? 19 : 23);
 
+/**
+ * The moment at which a clock shows a date and time; NaN if the text is none.
+ * When summer time ends, a clock shows a time twice, and the moment that is closer to `near` is taken.
+ * @param {string} shown @param {Clock} clock
+ */
+export function findMoment(shown, clock, near = 0) {
+  const read = (/** @type {string} */ text) => Date.parse(`${text.replace(" ", "T")}Z`);
+  const wanted = read(shown);
+  if (Number.isNaN(wanted)) return wanted;
+  const candidates = [wanted - DAY_MS, wanted + DAY_MS].map((ms) => wanted - (read(clock(ms)) - ms));
+  const exact = candidates.filter((ms) => read(clock(ms)) === wanted);
+  return exact.sort((one, other) => Math.abs(one - near) - Math.abs(other - near))[0] ?? candidates[0];
+}
+
 /** The moment that a typed time means; NaN if it is none. @param {string} typed */
 export function parseTime(typed) {
   const words = typed.trim().replace(" ", "T");
-  if (/T.*(?:Z|[+-]\d\d:?\d\d)$/u.test(words)) return Date.parse(words);
-  const guess = Date.parse(`${words}Z`);
-  if (Number.isNaN(guess)) return guess;
-  const measureOffset = (/** @type {number} */ ms) => Date.parse(`${formatTime(ms).replace(" ", "T")}Z`) - ms;
-  return guess - measureOffset(guess - measureOffset(guess));
+  return /T.*(?:Z|[+-]\d\d:?\d\d)$/u.test(words) ? Date.parse(words) : findMoment(words, formatTime);
 }

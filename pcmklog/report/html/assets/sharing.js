@@ -1,0 +1,52 @@
+/* The menus that copy the post-mortem or its timeline, as the customer's copy has them. */
+import { copyContent } from "./clipboard.js";
+import { prepareCustomerCopy, writeCustomerPage } from "./customer.js";
+import { findAll, make, makeButton, saveFile } from "./dom.js";
+import { writeMarkdown } from "./markdown.js";
+import { makeIcon, makeMenu } from "./menus.js";
+import { readBlocks } from "./outline.js";
+import { writeRichText } from "./rich-text.js";
+
+/** @typedef {import("./table.js").Table | null} Table */
+
+const COPY_ICON = "M5.5 5.5h8v8h-8zM10.5 3.5v-1h-8v8h1";
+/** What only makes sense next to the chart, or repeats the sections. */
+const PAGE_ONLY = ".time-chart, .event-mark, .extent, .badge, .tag, article .answers3, [data-scale], [data-chart]";
+/** The page puts the timeline and the actions first.  A document has them after these sections. */
+const FIRST_SECTIONS = [".of-summary", ".of-impact", ".of-cause", ".of-timeline", ".of-state", ".actions"];
+
+/** @param {Table} table @param {string} selector */
+function readDocument(table, selector) {
+  const root = prepareCustomerCopy(table);
+  for (const element of findAll(PAGE_ONLY, root)) element.remove();
+  for (const columns of findAll(".columns", root)) columns.prepend(...FIRST_SECTIONS.flatMap((name) => findAll(`.row${name}`, columns)));
+  for (const headline of findAll(".line + h2", root)) headline.previousElementSibling?.before(headline);
+  const blocks = readBlocks(selector ? make("div", "", ...findAll(selector, root)) : root);
+  return blocks.map((block) => (block.kind === "heading" ? { ...block, level: Math.max(block.level - 1, 1) } : block));
+}
+
+/** @param {Table} table @param {string} title @param {string} selector the part to copy, or "" for all @param {HTMLElement[]} further */
+function makeCopyMenu(table, title, selector, ...further) {
+  const label = make("span", "", title);
+  const copy = (/** @type {boolean} */ isRich) => {
+    const blocks = readDocument(table, selector);
+    copyContent({ text: writeMarkdown(blocks), html: isRich ? writeRichText(blocks) : "" }, label);
+  };
+  const [markdown, rich] = [makeButton("Copy as Markdown", () => copy(false)), makeButton("Copy as rich text", () => copy(true))];
+  markdown.append(make("small", "", "For a ticket or a repository"));
+  rich.append(make("small", "", "For a mail or a wiki"));
+  return makeMenu([makeIcon(COPY_ICON), label], [markdown, rich, ...further]);
+}
+
+/** @param {Table} table */
+export const saveCustomerPage = (table) => saveFile("post-mortem.html", writeCustomerPage(table), "text/html");
+
+/** @param {Table} table */
+export function makeStoryMenu(table) {
+  const save = makeButton("Save a page for the customer", () => saveCustomerPage(table));
+  save.append(make("small", "", "With the chart, and without the logs"));
+  return makeCopyMenu(table, "Copy post-mortem", "", save);
+}
+
+/** @param {Table} table */
+export const makeTimelineMenu = (table) => makeCopyMenu(table, "Copy", ".row.of-timeline");

@@ -1,0 +1,38 @@
+"""What the page needs to show its times in another zone (assets/zones.js)."""
+
+from __future__ import annotations
+
+from pcmklog.report import facts, wording
+from pcmklog.report.document.account import Account
+from pcmklog.report.facts import Report
+from pcmklog.report.quotations import NODE_TIME_REMARK
+
+
+def list_zones(report: Report) -> dict[str, str]:
+    """Return the zones that the switch offers first, each with who uses it."""
+    nodes: dict[str, list[str]] = {}
+    for node in facts.get_rows(report, "nodes"):
+        if zone := facts.get_section(node, "clock").get("timezone"):
+            nodes.setdefault(zone, []).append(str(node["name"]))
+    zones = {wording.get_zone_name(): "The zone of this report"}
+    zones.setdefault("UTC", "")
+    for zone, names in nodes.items():
+        zones[zone] = f"The zone of {facts.join_names(names)}" if len(nodes) > 1 else "The zone of the nodes"
+    return zones
+
+
+def describe_command_times(report: Report) -> str:
+    """Return the remark for a command with a time, unless the steps have it already."""
+    return "" if wording.format_other_zones(report) else NODE_TIME_REMARK.format(wording.get_zone_name())
+
+
+def find_report_day(report: Report) -> str:
+    """Return a moment of the only day that the logs cover; nothing if they cover several."""
+    span = facts.get_section(report, "bundle").get("span") or [None]
+    return (span[0] or "") if wording.find_single_date(report) else ""
+
+
+def find_incident_day(account: Account) -> str:
+    """Return a moment of the day on which the times without a date in the sentences about an incident are."""
+    headline = account.writer.findings.get(account.row.get("headline"), {})
+    return str(headline.get("at") or account.row.get("began") or "")
