@@ -155,6 +155,14 @@ class Reader(Browser):
         box = self.locate(selector, text, scroll=True)
         self.use_mouse((box["x"] + box["width"] / 2, box["y"] + box["height"] / 2))
 
+    def follow(self, selector):
+        """Click something that loads the page again, and wait for that."""
+        self._navigate("Runtime.evaluate", expression=f"{_select(selector)}[0].click()")
+        self.evaluate(SETTLE)
+
+    def allow_pasting(self):
+        self._call("Browser.grantPermissions", permissions=["clipboardReadWrite", "clipboardSanitizedWrite"])
+
     def drag(self, selector, *shares):
         """Drag across an element, between shares of its width."""
         box = self.locate(selector, scroll=True)

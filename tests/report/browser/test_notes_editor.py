@@ -5,7 +5,9 @@ import re
 
 import pytest
 
-from pcmklog.analyze import analyze
+from pcmklog import pipeline
+from pcmklog.analyze import analyze, build_report, examine
+from pcmklog.query.notes.parse import parse_notes
 from pcmklog.report import render
 from pcmklog.report.customer_steps import adapt_report
 from pcmklog.report.document.account import list_accounts
@@ -28,7 +30,7 @@ FIELDS = {
 
 def write_notes(reader, **fields):
     """Pin a log line and a line of a file, and fill in some fields."""
-    reader.open(render_sample(LATE_DATABASE))
+    reader.open(render_sample(LATE_DATABASE), query="?tab=log")
     for search in ("ready for connections", "cluster_name:"):
         reader.fill("#log-text", search)
         reader.click(ROWS)
@@ -47,7 +49,7 @@ def test_saved_notes_are_verified_and_stay_text(reader, tmp_path):
     reader.open(page, query="?tab=notes")
     assert reader.read(".headline") == ["<i>disk</i> ## gone Fix: none"]
     again = reader.download("#notes-save")
-    assert reader.read(".conclusion") == []
+    assert reader.read(".drafted") == []
     assert "Fix: Look:\n  `lsblk`" in again
     assert f"Now: {FIELDS['now']}" in again
     assert "14:20:00.000Z the customer called" in again
@@ -58,13 +60,13 @@ def test_the_draft_is_in_the_story_until_it_is_discarded(reader):
     write_notes(reader, cause="<b>A slow recovery</b>")
     reader.reload()
     reader.click("#notes-discard")
-    assert reader.read(".conclusion") == []
+    assert reader.read(".drafted") == []
     reader.click("#notes-status button", "Undo")
-    (told,) = reader.read(".chosen .conclusion")
+    (told,) = reader.read(".chosen .row.of-cause")
     assert all(words in told for words in ("<b>A slow recovery</b>", "ready for connections", "cluster_name: orders"))
     reader.click("#notes-discard")
     reader.reload()
-    assert (reader.read(".conclusion"), reader.evaluate("localStorage.length")) == ([], 0)
+    assert (reader.read(".drafted"), reader.evaluate("localStorage.length")) == ([], 0)
 
 
 def test_leaving_warns_only_of_a_draft_that_the_browser_could_not_keep(reader):
@@ -89,7 +91,7 @@ def test_the_customers_page_has_only_the_story_and_its_cited_lines(reader):
     assert reader.read("h2") == [cause]
     assert "ready for connections" in text
     assert "Result of start operation for api on app1" in text  # only the timeline cites it
-    assert reader.read(".of-cause, .is-cause") == []
+    assert reader.read(".row.of-cause > div > p") == [cause]
     assert len(reader.read(".of-summary p")) == 1  # the impact, without the chain that rests on our cause
 
 
@@ -113,17 +115,44 @@ def test_the_customers_copy_of_the_overview_has_no_ids(reader):
     assert re.findall(r"\b[ifs]\d+\b", reader.read("main")[0]) == []
 
 
-@pytest.mark.parametrize(("field", "kept"), [("fix", ["prevention"]), ("prevention", [""])])
-def test_an_authors_steps_replace_only_our_steps_of_that_kind(reader, field, kept):
+@pytest.fixture(scope="module")
+def analyses():
+    return {name: pipeline.explain(examine([SAMPLES / name])) for name in (LATE_DATABASE, FENCED)}
+
+
+@pytest.mark.parametrize(
+    ("name", "fields"),
+    [
+        (LATE_DATABASE, {"fix": "Replace the disk.", "impact": "Nobody could order.", "actions": "- We called."}),
+        (LATE_DATABASE, {"cause": "The disk was slow.\n```\niostat  -x\n```", "prevention": "- one\n2. two"}),
+        (LATE_DATABASE, {"cause": "A slow disk.", "rejected": "The order was right.", "remarks": "One.\nTwo."}),
+        (FENCED, {"cause": "Not established, maybe the OOM killer.", "rejected": "None"}),
+        (FENCED, {"summary": "A test killed Corosync.", "now": "Start it:\n`crm cluster start`"}),
+    ],
+)
+def test_the_customers_page_says_what_the_saved_notes_would_say(reader, analyses, name, fields):
+    parts = ".headline, .answer, .row, .chart-label.in-callout, .chart-lane.of-comparison"
+    reader.open(render_sample(name), query="?tab=notes")
+    for key, text in fields.items():
+        reader.fill(f"#notes-{key}", text)
+    notes, from_draft = reader.download("#notes-save"), reader.download("#notes-page")
+    reader.open(render(build_report(analyses[name]._replace(notes=parse_notes(notes))), "html"), query="?tab=notes")
+    reader.open(reader.download("#notes-page"))
+    expected = reader.read(parts)
+    reader.open(from_draft)
+    assert reader.read(parts) == expected
+    assert "```" not in reader.read("main")[0]
+
+
+def test_an_authors_cause_replaces_ours_everywhere_until_it_is_deleted(reader):
     reader.open(render_sample(LATE_DATABASE), query="?tab=notes")
-    reader.fill(f"#notes-{field}", "Replace the disk.")
-    page = reader.download("#notes-page")
-    reader.click("#notes-discard")
-    reader.open(page)
-    assert (
-        reader.evaluate("[...new Set([...document.querySelectorAll('.actions li')].map((li) => li.className))]") == kept
-    )
-    assert reader.read(f".noted-{field} p") == ["Replace the disk."]
+    before = reader.read(".chosen")
+    reader.fill("#notes-cause", "The disk was slow.")
+    ours = "Broken order|too late|not ready (?:at|until)"
+    assert re.search(ours, before[0])
+    assert re.findall(ours, reader.read(".chosen")[0] + reader.download("#notes-page").partition("</style>")[2]) == []
+    reader.fill("#notes-cause", "")
+    assert reader.read(".chosen") == before
 
 
 def test_another_local_page_cannot_read_the_draft(reader):

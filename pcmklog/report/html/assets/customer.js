@@ -26,9 +26,9 @@ export function prepareCustomerCopy(table) {
   removeAll(INTERNAL, verdict);
   removeAll(".row.of-timeline:not(:has(tbody tr))", verdict);
   for (const row of findAll(".row", verdict)) if (!row.lastElementChild?.textContent?.trim()) row.remove();
-  for (const row of findAll(".events tr", verdict)) {
-    for (const name of ["data-key", "data-line", "data-noted"]) row.removeAttribute(name);
-    row.classList.remove("is-edited");
+  for (const part of findAll(".events tr, .time-chart, .opened", verdict)) {
+    for (const name of ["data-key", "data-line", "data-noted", "data-marks"]) part.removeAttribute(name);
+    part.classList.remove("is-edited", "opened");
   }
   return verdict;
 }
@@ -39,7 +39,7 @@ function listCitedLines(table, story) {
   const places = new Set(findAll(".file[data-place]", story).map((link) => link.dataset.place ?? ""));
   return [...places].flatMap((place) => {
     const text = table?.texts[findRow(table, place)];
-    return text === undefined || quoted.has(place) ? [] : [make("div", "quoted", make("code", "", escapeControls(text)), make("span", "file", place))];
+    return text === undefined || quoted.has(place) ? [] : [make("div", "quoted", make("code", "", escapeControls(text)), " ", make("span", "file", place))];
   });
 }
 

@@ -9,9 +9,6 @@ import { findEdits, listLines, readTimedLine } from "./timeline-notes.js";
 
 /** @typedef {import("./table.js").Table | null} Table @typedef {import("./draft.js").Section} Section */
 
-/** The marks that the chart of each story shows. @type {WeakMap<HTMLElement, string>} */
-const drawnMarks = new WeakMap();
-
 /** @param {HTMLElement} row @param {string} selector */
 const findPart = (row, selector) => /** @type {HTMLElement} */ (row.querySelector(selector));
 
@@ -102,9 +99,8 @@ function chooseMarked(rows) {
 /** Return a text that changes only if the chart needs other marks. @param {HTMLElement} story */
 const identifyMarks = (story) => String(findAll(".events a.mark", story).map(({ dataset, parentElement }) => [dataset.around, dataset.place, parentElement?.closest("tr")?.dataset.noted]));
 
-/** @param {HTMLElement} story @param {HTMLElement[]} rows */
-function writeMarks(story, rows) {
-  const before = drawnMarks.get(story);
+/** @param {HTMLElement} story @param {HTMLElement[]} rows @param {HTMLElement | undefined} chart */
+function writeMarks(story, rows, chart) {
   for (const cell of findAll("td.event-mark", story)) cell.replaceChildren();
   const marks = chooseMarked(rows).map((row, at) => {
     const [place, time, isFault] = [readSource(row), formatIso(readMoment(row)), row.matches(".is-cause, .is-fault")];
@@ -113,16 +109,17 @@ function writeMarks(story, rows) {
     findPart(row, ".event-mark").append(link);
     return { number: at + 1, at: time, text: findPart(row, ".event-words").textContent ?? "", node: readNode(row), place, isFault };
   });
-  drawnMarks.set(story, identifyMarks(story));
-  const [chart] = findAll(".account > .time-chart", story);
-  if (chart && drawnMarks.get(story) !== before) redrawMarks(chart, marks);
+  if (!chart || chart.dataset.marks === identifyMarks(story)) return;
+  chart.dataset.marks = identifyMarks(story);
+  redrawMarks(chart, marks);
 }
 
 /** @param {HTMLElement} story @param {Section} section @param {Table} table @param {boolean} dropsCause whether the notes withdraw our cause */
 export function showEvents(story, section, table, dropsCause) {
   const body = story.querySelector(".events > tbody");
   if (!body) return;
-  if (!drawnMarks.has(story)) drawnMarks.set(story, identifyMarks(story));
+  const [chart] = findAll(".account > .time-chart", story);
+  if (chart) chart.dataset.marks ??= identifyMarks(story);
   const [ours, noted] = [":not(.is-noted)", ".is-noted"].map((kind) => listRows(story).filter((row) => row.matches(kind)));
   for (const row of ours) row.classList.toggle("replaced", dropsCause && row.matches(".is-cause"));
   const cited = new Set(ours.filter((row) => !row.matches(".replaced")).map(readSource));
@@ -136,5 +133,5 @@ export function showEvents(story, section, table, dropsCause) {
   body.replaceChildren(...rows);
   const shown = rows.filter((row) => !row.matches(".is-hidden, .replaced"));
   for (const some of [rows, shown]) writeTimes(some, Date.parse(story.dataset.at ?? ""));
-  writeMarks(story, shown);
+  writeMarks(story, shown, chart);
 }
