@@ -9,6 +9,8 @@ export const LABELS = {
 const ONE_LINE = new Set(["evidence", "timeline", "hidden_entries", "reworded_entries"]);
 const LISTS = new Set(["now", "fix", "prevention", "actions"]);
 const LIST_MARKER = /^\s*(?:[-*+•]|\d{1,3}[.)])\s+/u;
+/** The time and the process with which some programs begin a message.  The report's quotations omit them. */
+const OWN_PREFIX = /^\s*(?:\[?\d{4}[-/]\d\d[-/]\d\d[ T][ \d]\d:\d\d:\d\d\S*(?: (?:UTC|[A-Z]{2,3}T))? +)?(?:\[[\d-]+\] )*/u;
 
 /** The lines that are not empty; a fenced block counts as one. @param {string} text */
 const splitLines = (text) => text.match(/^ *(`{3,}|~{3,})[\w-]*\n[^]*?\n *\1 *$|^.*\S.*/gmu) ?? [];
@@ -29,7 +31,7 @@ export function formatValue(one) {
 
 /** @param {string} place @param {string} text */
 export function formatCitation(place, text) {
-  const quote = text.replace(/ … \(cut\)$/u, "").replace(/\s+/gu, " ").replace(/\p{C}/gu, "...").trim();
+  const quote = text.replace(OWN_PREFIX, "").replace(/ … \(cut\)$/u, "").replace(/\s+/gu, " ").replace(/\p{C}/gu, "...").trim();
   return quote ? `${place} "${quote}"` : place;
 }
 

@@ -36,15 +36,14 @@ const describeDay = (moment) => (Number.isNaN(moment) ? null : { moment, day: fo
 function convertText(text, scope) {
   /** @type {(Day & {end: number}) | null} */
   let lastDated = null;
-  /** The first time without a date, to which a later "on 2026-11-22" refers. @type {Day | null} */
-  let firstUndated = null;
-  const namesDay = scope && text.includes(` on ${scope.day}`);
+  /* The day of the time before, which the reader would assume for the next. */
+  let lastDay = scope?.newDay;
   return text.replace(TOKEN, (whole, ...rest) => {
     const { quoted, day, joint, clock, date, zone, foreign } = rest.at(-1);
     const start = rest.at(-3);
     const zoneName = zone ? ` ${ZONE}` : "";
     if (quoted || foreign) return whole;
-    if (date) return date === scope?.day ? `${(firstUndated ?? scope)?.newDay}${zoneName}` : whole;
+    if (date) return date === scope?.day ? `${scope?.newDay}${zoneName}` : whole;
     const endsRange = lastDated && RANGE_JOINT.test(text.slice(lastDated.end, start));
     if (clock.length === MINUTE_LENGTH && !day && !endsRange) return whole; /* It may be a duration. */
     const context = endsRange ? lastDated : scope;
@@ -52,8 +51,8 @@ function convertText(text, scope) {
     const own = describeDay(moment);
     if (!own) return `${day ? day + joint : ""}${clock} ${REPORT_ZONE}`;
     if (day) lastDated = { ...own, end: start + whole.length };
-    else if (namesDay && !endsRange) firstUndated ??= own;
-    const needsDay = day || own.newDay !== (endsRange ? context : firstUndated ?? scope)?.newDay;
+    const needsDay = day || own.newDay !== lastDay || (!endsRange && own.newDay !== scope?.newDay);
+    lastDay = own.newDay;
     return `${needsDay ? own.newDay + (joint ?? " ") : ""}${formatTime(moment).slice(11, 11 + clock.length)}${zoneName}`;
   });
 }

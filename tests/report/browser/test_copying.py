@@ -1,0 +1,63 @@
+"""The post-mortem, its timeline and the log's rows reach the clipboard of a local page, and users' text stays text."""
+
+import re
+
+import pytest
+from markdown_it import MarkdownIt
+
+from pcmklog.report import render
+from tests.support.page import LATE_DATABASE, ROWS, analyze_sample, render_sample
+
+pytestmark = pytest.mark.slow
+
+HOSTILE = "# <img src=x onerror=alert(1)> **a** | [b](c) _d_ &amp;"
+
+
+def paste(reader):
+    """Return the text and the HTML that the clipboard has."""
+    reader.allow_pasting()
+    return reader.evaluate("""navigator.clipboard.read().then(([item]) => Promise.all(['text/plain', 'text/html']
+      .map(async (type) => item.types.includes(type) ? (await item.getType(type)).text() : '')))""")
+
+
+def copy(reader, tools, form):
+    reader.click(f"{tools} summary")
+    reader.click(f"{tools} .menu-items button", form)
+    return paste(reader)
+
+
+def list_sections(markdown):
+    return dict(re.findall(r"(?ms)^## (.*?)\n(.*?)(?=^## |\Z)", markdown))
+
+
+def test_the_copied_markdown_has_the_sections_of_the_post_mortem(reader):
+    reader.open(render_sample(LATE_DATABASE))
+    text, html = copy(reader, ".story-tools", "Markdown")
+    copied, written = list_sections(text), list_sections(render(analyze_sample(LATE_DATABASE), "postmortem"))
+    assert [*copied] == ["Summary", "Impact", "Root cause", "Timeline", "Final state", "Recommended actions"]
+    markdown = MarkdownIt("commonmark").enable("table")
+    for heading in ("Summary", "Impact", "Root cause", "Timeline", "Final state"):
+        assert markdown.render(copied[heading]) == markdown.render(written[heading])
+    assert html == ""
+
+
+@pytest.mark.parametrize("has_clipboard_api", [True, False])
+def test_a_copied_timeline_has_the_edits_and_the_zone_and_no_markup_of_the_author(reader, has_clipboard_api):
+    reader.open(render_sample(LATE_DATABASE), query="?tab=notes&zone=Asia/Tokyo")
+    if not has_clipboard_api:
+        reader.evaluate("delete window.ClipboardItem")
+    reader.fill("#notes-timeline", f"{10 + has_clipboard_api}:00 {HOSTILE}")
+    text, html = copy(reader, ".timeline-tools", "rich text")
+    for form in (MarkdownIt("commonmark").enable("table").render(text), html):
+        reader.open(f"<!doctype html><meta charset=utf-8>{form}")
+        assert reader.read("th") == ["Time (Asia/Tokyo)", "Node", "Event", "Source"]
+        assert f"{19 + has_clipboard_api}:00:00\t\t{HOSTILE}.\t" in reader.read("tr")
+    assert ("border" in html, "class=" in html) == (True, False)
+
+
+def test_the_shown_log_rows_are_copied(reader):
+    reader.open(render_sample(LATE_DATABASE), query="?tab=log&q=mariadb.service&zone=Asia/Tokyo")
+    reader.click("#log-copy")
+    lines = paste(reader)[0].splitlines()
+    assert [line.split()[1] for line in lines] == reader.read(f"{ROWS} .at") != []
+    assert all(line.startswith("2026-12-26 19:") and "mariadb.service" in line for line in lines)
