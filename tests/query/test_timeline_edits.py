@@ -76,6 +76,12 @@ def test_notes_hide_reword_and_add_entries(done, ours):
     assert "`late`" in render(report, "postmortem")
 
 
+def test_a_change_of_the_timeline_leaves_the_advice_alone(done, ours):
+    reports = analyze.build_report(done), conclude(done, f"Hide entry: {ours[0][0]}")
+    before, after = (render(report, "postmortem").partition("## Final state")[2] for report in reports)
+    assert before == after != ""
+
+
 def test_a_key_that_matches_nothing_gets_a_warning(done, ours):
     report = conclude(done, f"Hide entry: syslog:999999\nReword entry: {ours[0][0]}\nHide entry: the reboot")
     assert [warning["line"] for warning in report["case_notes"]["warnings"]] == [1, 2, 3]

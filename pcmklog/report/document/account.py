@@ -65,6 +65,13 @@ class Account:
         """Whether an author has written about it."""
         return "attribution" in self.incident
 
+    @property
+    def has_noted_advice(self) -> bool:
+        """Whether an author has written something that bears on what to do, unlike a change of the timeline."""
+        ours = self.incident.get("automatic", self.incident)
+        has_steps = any(ours.get(key) != self.incident.get(key) for key in ("now", "fix", "prevention"))
+        return self.is_concluded or self.has_noted_impact or has_steps or bool(self.incident.get("done"))
+
     @cached_property
     def title(self) -> Text:
         """The title, without a full stop."""

@@ -55,7 +55,7 @@ def write_actions(writer: Writer, accounts: Sequence[Account], labels: Mapping[s
     if restoring:
         restoring = _append_steps(restoring, plan.add(checks), is_merged=labels is None)
         checks = []
-    elif is_restored and not any(account.has_notes or account.incident.get("precautions") for account in accounts):
+    elif is_restored and not any(one.has_noted_advice or one.incident.get("precautions") for one in accounts):
         restoring, checks = make_paragraphs(plain(NO_ACTION)), []
     preventing: list[Block] = []
     for account in accounts:

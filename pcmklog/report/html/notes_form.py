@@ -15,6 +15,7 @@ from pcmklog.report.html.accounts import ROW_CLASSES, SUBSECTION_CLASSES
 from pcmklog.report.postmortem import note_phrases
 from pcmklog.report.postmortem.anchors import write_heading
 from pcmklog.report.postmortem.timeline_edits import QUOTATION_OPENING
+from pcmklog.report.postmortem.types import list_closing_checks
 
 HEADINGS = {name: heading for heading, name in reversed((ROW_CLASSES | SUBSECTION_CLASSES).items())}
 WORDS = {
@@ -60,7 +61,8 @@ def build_notes_form(report: Report, accounts: Mapping[str, Account], limit: int
 
 
 def _describe_incident(account: Account) -> dict[str, Any]:
-    """Return when an incident began, its title without our cause, and whether we have found a cause."""
+    """Return when an incident began, its title without our cause, whether we found a cause, and our last step."""
     event = spell_plainly(drop_full_stop(account.writer.resolve(account.narrative["event"])))
     grade = account.incident.get("automatic", account.incident)["grade"]
-    return {"began": account.row.get("began"), "event": event, "hasOwnCause": grade == "cause"}
+    checks = list_closing_checks(account.incident)
+    return {"began": account.row.get("began"), "event": event, "hasOwnCause": grade == "cause", "checks": checks}

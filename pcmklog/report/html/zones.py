@@ -2,10 +2,16 @@
 
 from __future__ import annotations
 
+import re
+
 from pcmklog.report import facts, wording
 from pcmklog.report.document.account import Account
 from pcmklog.report.facts import Report
 from pcmklog.report.quotations import NODE_TIME_REMARK
+
+TIME_OR_DATE = re.compile(r"\d\d:\d\d(?::\d\d)?|\d{4}-\d\d-\d\d")
+CONTEXT = 10  # characters on each side of a quoted time, by which it is recognised
+MAX_QUOTED_TIMES = 1000
 
 
 def list_zones(report: Report) -> dict[str, str]:
@@ -36,3 +42,17 @@ def find_incident_day(account: Account) -> str:
     """Return a moment of the day on which the times without a date in the sentences about an incident are."""
     headline = account.writer.findings.get(account.row.get("headline"), {})
     return str(headline.get("at") or account.row.get("began") or "")
+
+
+def list_quoted_times(report: Report) -> list[str]:
+    """Return the times, with the words around them, in the log messages that texts repeat without quotation marks."""
+    messages = [finding.get("quote") or "" for finding in facts.get_rows(report, "findings")]
+    for lists in facts.get_rows(report, "leads"):
+        leads = (lead for name in ("changed", "differs", "new") for lead in lists.get(name, ()))
+        messages += (lead["text"] for lead in leads)
+    snippets = (
+        message[max(found.start() - CONTEXT, 0) : found.end() + CONTEXT]
+        for message in map(wording.flatten_text, messages)
+        for found in TIME_OR_DATE.finditer(message)
+    )
+    return [*dict.fromkeys(snippets)][:MAX_QUOTED_TIMES]

@@ -1,14 +1,15 @@
 """The page shows its times in any zone, as if the report had been written in that zone."""
 
 import re
-from datetime import datetime
+from copy import deepcopy
 
 import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report import render
+from pcmklog.report.quotations import NODE_TIME_REMARK
 from tests.support.logs import bundle
-from tests.support.page import LATE_DATABASE, ROWS, render_sample
+from tests.support.page import LATE_DATABASE, ROWS, analyze_sample, render_sample
 from tests.support.paths import SAMPLES
 
 pytestmark = pytest.mark.slow
@@ -35,7 +36,7 @@ def test_every_time_is_that_of_a_report_in_the_chosen_zone(reader):
     reader.open(render_sample(LATE_DATABASE))
     verbatim = reader.evaluate(VERBATIM)
     reader.click("#zone-menu summary")
-    reader.fill("#zone-other", "Katmandu")
+    reader.fill("#zone-other", "Asia/Kathmandu")
     reader.follow("#zone-apply")
     assert CLOCK.findall(reader.evaluate(READ_TEXT)) == expected
     assert reader.evaluate(VERBATIM) == verbatim
@@ -65,8 +66,25 @@ def test_the_end_of_summer_time_is_converted_in_both_directions(reader, tmp_path
     assert CLOCK.findall(reader.read(".of-summary .impact")[0])[-1] == expected[-1]
 
 
+def test_a_log_message_in_a_title_keeps_its_time(reader):
+    report = deepcopy(analyze_sample(LATE_DATABASE))
+    quote = "the lease of 2026-12-26 09:00:00 ended at 10:52:33"
+    report["findings"][0] |= {"title": f"api failed at 10:52:34: {quote}.", "quote": quote}
+    reader.open(render(report, "html"), query="?zone=UTC%2B2#findings")
+    assert f"api failed at 12:52:34: {quote}." in reader.evaluate("document.getElementById('findings').textContent")
+
+
+def test_a_command_with_a_time_stays_and_gets_a_remark(reader):
+    report = deepcopy(analyze_sample(LATE_DATABASE))
+    command = "journalctl --since '2026-12-26 10:50:00'"
+    report["postmortem"]["incidents"][0]["prevention"] = [f"Read the journal:\n`{command}`"]
+    reader.open(render(report, "html"), query="?zone=UTC%2B2")
+    assert reader.read(".actions .prevention .command code") == [command]
+    assert reader.read(".actions .command-zone") == [NODE_TIME_REMARK.format("UTC")]
+
+
 def test_logs_without_a_zone_have_no_switch(reader, tmp_path):
-    times = [f"{datetime.fromisoformat(f'2026-03-05 10:0{minute}'):%b %e %T}" for minute in range(4)]
+    times = [f"Mar  5 10:0{minute}:00" for minute in range(4)]
     reader.open(render_outage(tmp_path, times), query="?zone=Asia/Tokyo")
     assert reader.read("#zone-menu") == []
     assert reader.read(".events time")[-1] == "10:03:00"

@@ -99,7 +99,7 @@ class StoryWriter {
     if (this.#hasChanged("impact") && this.#readLines("impact").length) this.#writeImpact();
     if (replacesCause) this.#writeCause();
     else if (this.#hasChanged("evidence")) this.#writeEvidence();
-    if (this.#hasChanged("cause", "rejected", "now", "fix", "prevention")) this.#writeActions();
+    if (this.#hasChanged("cause", "rejected", "now", "fix", "prevention", "impact", "actions")) this.#writeActions();
     if (this.#hasChanged("actions")) this.#writeDone();
     if (this.#hasChanged("remarks", "summary")) this.#writeRemarks();
     showEvents(this.#story, this.#section, this.#table, isRejected || (isOverruled && !isEstablished));

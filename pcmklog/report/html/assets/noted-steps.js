@@ -38,6 +38,10 @@ function listWithdrawn({ fields, hasOwnCause }, reported, { isRejected, isOverru
 export function writeActions(story, section, reported, verdict) {
   const [restore, prevent] = [copyPart(story, "restore", FORM.words.restore), copyPart(story, "prevent", FORM.words.prevent)];
   const both = make("div", "", restore, prevent);
+  if (!both.querySelector(".check")) { /* Our text omits the last check only where it says that no action is needed. */
+    const checks = (section.checks ?? []).map((check) => make("li", "check", ...drawValue(check.split("\n"))));
+    findAll(".fix", prevent).at(-1)?.after(...checks);
+  }
   for (const selector of listWithdrawn(section, reported, verdict, Boolean(prevent.querySelector(".fix")))) {
     for (const element of findAll(selector, both)) element.remove();
   }

@@ -4,9 +4,9 @@
    - a `<time datetime>` has the moment itself;
    - a time after a date, or at the end of a range that begins with one, is of that date;
    - any other time is of the day of the nearest `data-day` around it, because `words.clock` dates all other times.
-   A time without any of these stays, and gets the name of the report's zone.  Quotations, commands and the words of an
+   A time without any of these stays, and gets the name of the report's zone.  Log messages, commands and the words of an
    author never change. */
-import { findAll } from "./dom.js";
+import { byId, findAll } from "./dom.js";
 import { isAuthorsText } from "./draft.js";
 import { REPORT_ZONE, ZONE, findMoment, formatReportTime, formatTime } from "./time.js";
 
@@ -14,15 +14,18 @@ const VERBATIM = "code, pre, kbd, script, style, svg, textarea, .quote, .quoted,
 const BLOCKS = ".event-words, p, li, td, th, dd, dt, h2, h3, h4, summary, label, figcaption, div";
 const DATE = String.raw`\d{4}-\d\d-\d\d`;
 const REPORT_ZONE_NAME = String.raw`${REPORT_ZONE.replaceAll("+", String.raw`\+`)}(?![+-]\d|\w)`;
+const SYSLOG_DATE = String.raw`\b[A-Z][a-z]{2} +\d\d? `; /* Only logs write "Dec 26 10:52:34". */
 const OTHER_ZONE = String.raw` ?(?:[+-]\d\d:?\d\d(?![:\d])|Z\b|UTC[+-]|[A-Z]{2,4}T\b)`;
 const TOKEN = new RegExp(
-  String.raw`(?<quoted>"[^"]*"|“[^”]*”|\x60[^\x60]*\x60)|(?<![\w:/=-])(?:` +
-    String.raw`(?:(?<day>${DATE})(?<joint> | at |, at | from ))?(?<clock>(?:[01]\d|2[0-3]):[0-5]\d(?::[0-5]\d(?:\.\d{3})?)?)(?![:\w]|\.\d)` +
+  String.raw`(?<quoted>"[^"]*"|“[^”]*”|\x60[^\x60]*\x60)|(?<![\w:/=-]|${SYSLOG_DATE})(?:` +
+    String.raw`(?:(?<day>${DATE})(?<joint> | at |, at | from ))?(?<clock>(?:[01]\d|2[0-3]):[0-5]\d(?::[0-5]\d(?:\.\d{3})?)?)(?!\w|[:.]\d)` +
     String.raw`|(?<date>${DATE})(?![\w-]))(?:(?<zone> ${REPORT_ZONE_NAME})|(?<foreign>${OTHER_ZONE}))?`,
   "gu",
 );
 const RANGE_JOINT = /^(?: [–-] | to | until | and | or after )$/u;
 const MINUTE_LENGTH = "10:52".length;
+/** Parts of log messages that have a time and appear without quotation marks. @type {string[]} */
+const QUOTED_TIMES = JSON.parse(byId("zone-menu").dataset.quoted ?? "[]");
 
 /** @param {number} ms */
 const formatDay = (ms) => formatTime(ms).slice(0, 10);
@@ -38,11 +41,14 @@ function convertText(text, scope) {
   let lastDated = null;
   /* The day of the time before, which the reader would assume for the next. */
   let lastDay = scope?.newDay;
+  const logged = QUOTED_TIMES.filter((part) => text.includes(part));
   return text.replace(TOKEN, (whole, ...rest) => {
     const { quoted, day, joint, clock, date, zone, foreign } = rest.at(-1);
     const start = rest.at(-3);
     const zoneName = zone ? ` ${ZONE}` : "";
-    if (quoted || foreign) return whole;
+    const value = clock?.slice(0, 8) ?? date;
+    const isLogged = logged.some((part) => part.includes(value) && text.slice(Math.max(start - part.length, 0), start + whole.length + part.length).includes(part));
+    if (quoted || foreign || isLogged) return whole;
     if (date) return date === scope?.day ? `${scope?.newDay}${zoneName}` : whole;
     const endsRange = lastDated && RANGE_JOINT.test(text.slice(lastDated.end, start));
     if (clock.length === MINUTE_LENGTH && !day && !endsRange) return whole; /* It may be a duration. */
