@@ -6,13 +6,15 @@ from pcmklog import pipeline
 from pcmklog.analyze import build_report, examine
 from pcmklog.query.notes.parse import parse_notes
 from pcmklog.report import render
-from tests.support.page import LATE_DATABASE, ROWS, render_sample
+from tests.support.page import LATE_DATABASE, PICKED, ROWS, render_sample
 from tests.support.paths import SAMPLES
 
 pytestmark = pytest.mark.slow
 
-READ_TIMELINE = """[...document.querySelectorAll('.events tbody tr')].filter((row) => row.checkVisibility()).map((row) =>
-  ['.event-mark', '.event-time', '.event-node', '.event-words', '.event-source'].map((part) => row.querySelector(part).innerText))"""
+READ_TIMELINE = """[...document.querySelectorAll('.events tbody tr')].filter((row) => row.checkVisibility())
+  .map((row) => ['mark', 'time', 'node', 'words', 'source']
+  .map((part) => row.querySelector(`.event-${part}`).innerText))"""
+MARKS = (".chart-mark", ".events .mark")
 READ_MARKS = """(selector) => [...document.querySelectorAll(selector)]
   .map((mark) => `${mark.textContent} ${Date.parse(mark.dataset.around)}`).sort()"""
 
@@ -52,6 +54,7 @@ def test_an_edited_timeline_is_the_same_after_a_round_trip_through_notes(reader,
     reader.fill("#log-text", "ready for connections")
     reader.click(ROWS)
     reader.click("#line button", "Pin")
+    assert [reader.evaluate(f"document.querySelector('{PICKED}').dataset.mark")] == reader.read(".is-noted .mark")
     add_entry(reader, "10:52:30", "CET is what the customer uses.")
     add_entry(reader, "2026-12-27 08:00", "The vendor answered")
     reader.reload()
@@ -106,3 +109,18 @@ def test_the_page_says_which_lines_of_a_draft_have_no_effect(reader):
     reader.fill("#notes-timeline", "14:20 IST a call")
     assert [row[1:] for row in read_timeline(reader)] == [row[1:] for row in ours[1:]]
     assert len(reader.read(".event-status .problem")) == 2
+
+
+def test_the_edits_of_a_redacted_page_apply_with_its_map(reader, run, tmp_path):
+    command = ("analyze", SAMPLES / LATE_DATABASE, "--redact", "--map", tmp_path / "map.json", "--format", "html")
+    run(*command, "--output", tmp_path / "first.html")
+    reader.open((tmp_path / "first.html").read_text("utf-8"), query="?tab=notes")
+    reword_entry(reader, 2, "It started.")
+    reader.click(".events tbody tr:nth-child(1) [title^=Hide]")
+    edited = read_timeline(reader)
+    (tmp_path / "notes.md").write_text(reader.download("#notes-save"), encoding="utf-8")
+    run(*command, "--notes", tmp_path / "notes.md", "--output", tmp_path / "second.html")
+    page = (tmp_path / "second.html").read_text("utf-8")
+    reader.open(page)
+    assert (read_timeline(reader), reader.read(".event-status .problem")) == (edited, [])
+    assert "app2" not in page

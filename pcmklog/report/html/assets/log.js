@@ -72,7 +72,20 @@ export class LogView {
     byId("ruler").addEventListener("click", (event) => navigate({ at: formatTime(findTime(byId("ruler"), event.clientX)), line: "", tab: "log" }));
     matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => drawRuler(this.#table, this.#list.rows));
     followAddress(() => this.#update());
-    followDraft(() => showLine(this.#table, this.#picked, this.#findMoment()));
+    followDraft(() => {
+      showLine(this.#table, this.#picked, this.#findMoment());
+      queueMicrotask(() => this.#readMarks()); /* once the timeline shows the draft */
+    });
+  }
+
+  /** Take the numbers from the timeline, and correct the rows that are drawn already. */
+  #readMarks() {
+    this.#marks = new Map(findAll(".chosen .of-timeline .mark").map((mark) => [mark.dataset.place, mark.textContent]));
+    for (const element of findAll("[data-row]", byId("log-rows"))) {
+      const mark = this.#marks.get(formatPlace(this.#table, Number(element.dataset.row)));
+      if (mark) element.dataset.mark = mark;
+      else delete element.dataset.mark;
+    }
   }
 
   /** @param {number} row @param {boolean} replace */
@@ -143,7 +156,7 @@ export class LogView {
       showStatus(table, rows, filtered);
       byId("log-command").textContent = writeSearchCommand(this.#query);
       drawRuler(table, rows);
-      this.#marks = new Map(findAll(".chosen .of-timeline .mark").map((mark) => [mark.dataset.place, mark.textContent]));
+      this.#readMarks();
       byId("log-rows").classList.toggle("wrapped", Boolean(readParameter("wrap")));
       this.#list.show(rows, this.#findPlace(rows));
     }
