@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
-from pcmklog.report import facts
+from pcmklog.report import facts, wording
 from pcmklog.report.chart.marks import MAX_MARKS
 from pcmklog.report.document.account import Account
 from pcmklog.report.document.model import drop_full_stop, spell_plainly
@@ -17,6 +17,7 @@ from pcmklog.report.postmortem.anchors import write_heading
 from pcmklog.report.postmortem.timeline_edits import QUOTATION_OPENING
 from pcmklog.report.postmortem.types import list_closing_checks
 
+MAX_TITLE = 120  # characters
 HEADINGS = {name: heading for heading, name in reversed((ROW_CLASSES | SUBSECTION_CLASSES).items())}
 WORDS = {
     "cause": HEADINGS["of-cause"],
@@ -50,7 +51,7 @@ def build_notes_form(report: Report, accounts: Mapping[str, Account], limit: int
         if number <= limit or row["id"] in noted:
             finding = findings.get(row["headline"])
             heading = write_heading(finding) if finding else row["id"]
-            title = f"Incident {row['id']}: {row['title'][:120]}"
+            title = f"Incident {row['id']}: {row['title'][:MAX_TITLE]}"
             section = {"heading": heading, "title": title, "incident": row["id"], "notes": noted.get(row["id"])}
             sections.append(section | (_describe_incident(accounts[row["id"]]) if row["id"] in accounts else {}))
     sections += ({"heading": heading, "title": heading, "notes": one} for heading, one in apart.items())
@@ -65,4 +66,10 @@ def _describe_incident(account: Account) -> dict[str, Any]:
     event = spell_plainly(drop_full_stop(account.writer.resolve(account.narrative["event"])))
     grade = account.incident.get("automatic", account.incident)["grade"]
     checks = list_closing_checks(account.incident)
-    return {"began": account.row.get("began"), "event": event, "hasOwnCause": grade == "cause", "checks": checks}
+    return {
+        "title": f"Incident {account.incident['id']}: {wording.shorten(event, MAX_TITLE)}",
+        "began": account.row.get("began"),
+        "event": event,
+        "hasOwnCause": grade == "cause",
+        "checks": checks,
+    }

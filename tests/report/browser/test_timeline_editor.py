@@ -26,9 +26,7 @@ def done():
 
 def read_timeline(reader):
     """Return the cells of the rows, and check that the chart has the same marks."""
-    in_chart, in_table = (
-        reader.evaluate(f"({READ_MARKS})('.chosen {one}')") for one in (".chart-mark", ".events .mark")
-    )
+    in_chart, in_table = (reader.evaluate(f"({READ_MARKS})('.chosen {kind}')") for kind in MARKS)
     assert in_chart == in_table != []
     return reader.evaluate(READ_TIMELINE)
 

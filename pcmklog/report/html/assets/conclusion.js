@@ -104,7 +104,7 @@ class StoryWriter {
     if (this.#hasChanged("remarks", "summary")) this.#writeRemarks();
     showEvents(this.#story, this.#section, this.#table, isRejected || (isOverruled && !isEstablished));
     if (!this.#hasChanged(...Object.keys(LABELS))) return;
-    const tag = make("span", "tag caution drafted", "Draft of your notes");
+    const tag = make("span", "tag caution drafted", "Your draft");
     tag.dataset.internal = "";
     this.#find(".story-tools")[0]?.before(tag);
   }

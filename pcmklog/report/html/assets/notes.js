@@ -11,6 +11,9 @@ import { REPORT_ZONE } from "./time.js";
 
 /** @type {Record<string, string>} */
 const HINTS = {
+  cause: 'Begin an unconfirmed cause with "Not established"', summary: "The headline; without it, the cause is the headline",
+  impact: "Who was affected, and how", now: "Steps that restore the service, one on each line", fix: "Steps that remove the cause",
+  prevention: "Steps that avoid a recurrence", actions: "What was done or agreed",
   evidence: 'FILE:LINE "quotation", or pin a line in the log', rejected: "Why pcmklog's cause is wrong",
   timeline: `14:20 the customer called (times are in ${REPORT_ZONE})`, hidden_entries: "FILE:LINE, or use the buttons in the timeline",
   reworded_entries: "FILE:LINE and the new text",
