@@ -145,8 +145,10 @@ def _write_account(account: Account, *, is_only: bool) -> list[PageRow]:
     ]
     classes = [(Paragraph(impact), "impact"), *_list_replaceable(account, blocks), *_list_citations(account)]
     rows = _format_sections(blocks, classes)
-    timeline = PageRow(Markup("Timeline"), "of-timeline", render_timeline(account))  # also an empty one, for a draft
-    return [timeline, *(row for row in rows if row.css_class != timeline.css_class)]
+    timeline = PageRow(Markup("Timeline"), "of-timeline", render_timeline(account))
+    if all(row.css_class != timeline.css_class for row in rows):
+        return [*rows, timeline]  # an empty one, to which the reader can add entries
+    return [timeline if row.css_class == timeline.css_class else row for row in rows]
 
 
 def _list_replaceable(account: Account, blocks: Sequence[Block]) -> Iterator[tuple[object, str]]:

@@ -111,14 +111,12 @@ def test_the_page_says_which_lines_of_a_draft_have_no_effect(reader):
 
 def test_the_edits_of_a_redacted_page_apply_with_its_map(reader, run, tmp_path):
     command = ("analyze", SAMPLES / LATE_DATABASE, "--redact", "--map", tmp_path / "map.json", "--format", "html")
-    run(*command, "--output", tmp_path / "first.html")
-    reader.open((tmp_path / "first.html").read_text("utf-8"), query="?tab=notes")
+    reader.open(run(*command, "--output", "-").stdout, query="?tab=notes")
     reword_entry(reader, 2, "It started.")
     reader.click(".events tbody tr:nth-child(1) [title^=Hide]")
     edited = read_timeline(reader)
     (tmp_path / "notes.md").write_text(reader.download("#notes-save"), encoding="utf-8")
-    run(*command, "--notes", tmp_path / "notes.md", "--output", tmp_path / "second.html")
-    page = (tmp_path / "second.html").read_text("utf-8")
+    page = run(*command, "--notes", tmp_path / "notes.md", "--output", "-").stdout
     reader.open(page)
     assert (read_timeline(reader), reader.read(".event-status .problem")) == (edited, [])
     assert "app2" not in page
