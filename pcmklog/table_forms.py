@@ -164,7 +164,7 @@ FORMS: dict[str, Form] = {
     ),
     "incidents/since_success/subsystems.toml": Keys("harmless minor incidental deferred", subsystem=RECORD),
     "incidents/story/story.toml": Keys(
-        "consequences milestones responses obstacles unexplained",
+        "consequences milestones responses obstacles inferred unexplained",
         reactions=Names(Keys("links unless text needs_outage")),
     ),
     "ingest/catalog/meanings.toml": Keys(subjects=WORDS, wordings=WORDS, kinds=Names(WORDS)),
@@ -250,7 +250,7 @@ FORMS: dict[str, Form] = {
     "rules/advice/preparations.toml": Names(Keys("danger with_fencing with_hosts step")),
     "rules/advice/risks.toml": Names(CheckedByLoader(caution=WORDS, instead=WORDS)),
     "rules/advice/runbooks/*": CheckedByLoader(
-        form=Names(Keys("aim step repaired")), reach=WORDS, admits=WORDS, instead=WORDS
+        form=Names(Keys("aim step repaired conditional")), reach=WORDS, admits=WORDS, instead=WORDS
     ),
     "rules/advice/trial.toml": Keys(
         "untried fences fences-by-logs",
@@ -279,7 +279,7 @@ FORMS: dict[str, Form] = {
         "begun refused closed cycle invalid default", awaited=WORDS, results=WORDS, reasons=WORDS
     ),
     "state/divergence/readings.toml": Keys(
-        steps=WORDS, harms=WORDS, attempts=WORDS, variables=WORDS, reading=Names(RECORD)
+        steps=WORDS, explanations=WORDS, harms=WORDS, attempts=WORDS, variables=WORDS, reading=Names(RECORD)
     ),
     "state/history/witnesses.toml": Keys("network_unit marks ignored", line=Keys("kind of pattern text told_by after")),
     "state/host/actions/logged_activities.toml": Keys("marks", line=Keys("kind pattern text only_while_up")),

@@ -113,7 +113,8 @@ def test_an_authors_cause_removes_our_arrows_and_comparison(done, field):
     (incident,) = conclude(done, field)["postmortem"]["incidents"]
     before, after = incident["automatic"]["chart"], incident["chart"]
     assert (bool(before["arrows"]), before["lanes"][-1]["kind"]) == (True, "comparison")
-    assert (after["arrows"], after["lanes"]) == ([], before["lanes"][:-1])
+    assert after["arrows"] == []
+    assert [lane["kind"] for lane in after["lanes"]] == [lane["kind"] for lane in before["lanes"][:-1]]
 
 
 def test_a_step_does_not_keep_its_own_list_marker():

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from itertools import groupby
 
 from pcmklog.report import facts
 from pcmklog.report.document.account import Account
@@ -10,12 +11,13 @@ from pcmklog.report.document.model import Block, Items, make_paragraphs, make_se
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.postmortem.plan_parts import PREVENT, RESTORE
 from pcmklog.report.postmortem.types import has_own_steps, list_closing_checks
-from pcmklog.words import COMMAND
+from pcmklog.words import COMMAND, join_in_order
 
 HEADING = "Recommended actions"
 NO_ACTION = "No action is needed."
 CAN_RECUR = "The failure can recur until its cause is found."
 READ_EVIDENCE = "Look for the cause among the changes and unusual log messages from that period:"
+OPEN_WORK = "Finish the planned work:"
 MAX_OPEN_WORK = 3
 
 
@@ -33,13 +35,16 @@ class _Plan:
         if all(step in self._numbers for step in steps):
             return []
         first, items = self._count + 1, []
-        for step in steps:
-            if step not in self._numbers:
-                self._numbers[step] = self._count + 1
-                items.append(self._writer.write_step(step))
+        for is_listed, run in groupby(steps, key=lambda step: step in self._numbers):
+            own = [*run]
+            if not is_listed:
+                self._numbers.update((step, first + len(items) + place) for place, step in enumerate(own))
+                items += map(self._writer.write_step, own)
             elif is_sequence:
-                items.append(make_paragraphs(plain(f"Take step {self._numbers[step]}, if you have not done so yet.")))
-            self._count = first + len(items) - 1
+                numbers = join_in_order([str(self._numbers[step]) for step in own])
+                reference = f"Take step{'s' if own[1:] else ''} {numbers}, if you have not done so yet."
+                items.append(make_paragraphs(plain(reference)))
+        self._count = first + len(items) - 1
         return [*make_paragraphs(plain(lead)), Items(items, first)]
 
 
@@ -49,7 +54,9 @@ def write_actions(writer: Writer, accounts: Sequence[Account], labels: Mapping[s
     restoring: list[Block] = []
     for account in accounts:
         restoring += plan.add(account.incident["now"], _introduce(account, labels), is_sequence=True)
-    restoring += plan.add(_list_open_work(writer, accounts), "To finish the planned work:")
+    open_work = _list_open_work(writer, accounts)
+    if not any(account.incident["fix"] for account in accounts):  # else the work could repeat the fault on a good node
+        restoring += plan.add(open_work, OPEN_WORK)
     checks = [check for account in accounts for check in list_closing_checks(account.incident)][:1]
     is_restored = writer.postmortem.get("narrative", {}).get("is_restored", False)
     if restoring:
@@ -64,6 +71,7 @@ def write_actions(writer: Writer, accounts: Sequence[Account], labels: Mapping[s
         preventing += plan.add(
             steps if steps != checks else (), lead, is_sequence=bool(account.incident.get("precautions"))
         )
+    preventing += plan.add(open_work, f"Only after the steps above, {OPEN_WORK.lower()}")
     remarks = (account.incident.get("steps_remark", "") for account in accounts if _has_our_steps(account))
     closing = make_paragraphs(plain(next(filter(None, remarks), "")), tone="quiet")
     (preventing or restoring).extend(closing if preventing or restoring else ())

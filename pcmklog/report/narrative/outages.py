@@ -10,6 +10,7 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import CommandRun, ConfigurationChanged, NoPlace, ServiceDown
 from pcmklog.incidents.downtime import REACTION_S, merge_outages
 from pcmklog.incidents.outage_sentences import carries, group_alike
+from pcmklog.incidents.story.entry import load_story_table
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report.data.planned import Stops
@@ -31,6 +32,7 @@ from pcmklog.store import Store
 from pcmklog.words import clock, times
 
 MAX_ROWS = 40
+SECOND_COPY = "RSC806"  # a resource was active on several nodes
 NODE_EVENTS = {"paused": "was paused", "node lost": "dropped out of the cluster"}
 LAST_RESORTS = {
     "failed": "The service failed on `<node>`",
@@ -115,7 +117,14 @@ def _word_failures(failures: Sequence[Finding]) -> list[Prose]:
 def _find_order(case: IncidentContext, row: Outage) -> AnyClaim | None:
     """Return the command or change that triggered the incident, if it came just before an outage."""
     acts = (claim for claim in case.report.trigger if isinstance(claim, CommandRun | ConfigurationChanged))
-    return next((claim for claim in acts if -1 <= row.began - coalesce(claim.at, inf) <= JOIN_S), None)
+    before = (claim for claim in acts if -1 <= row.began - coalesce(claim.at, inf) <= JOIN_S)
+    return next((claim for claim in before if not has_fault_between(case, claim.at or 0.0, row.began)), None)
+
+
+def has_fault_between(case: IncidentContext, since: float, until: float) -> bool:
+    """Return whether a resource was found in a wrong state between a trigger and a stop, and may explain that stop."""
+    faults = (one for one in case.report.findings if one.resources and one.code in load_story_table()["milestones"])
+    return any(since < (finding.at or 0.0) <= until + 1 and not finding.operation for finding in faults)
 
 
 def _explain_loss(row: Outage) -> Prose:
@@ -154,6 +163,8 @@ def _explain_stop(case: IncidentContext, row: Outage) -> Prose:
         is_near = -REACTION_S <= row.began - coalesce(loss.at, inf) <= JOIN_S
         if is_near and row.source in (loss.node, *loss.nodes) and loss.variant != "policy-ignore":
             return say("Pacemaker stopped the service because `<node>` had lost quorum", node=row.source)
+    if copies := [one for one in case.select_findings([SECOND_COPY]) if abs(row.began - (one.at or 0.0)) <= REACTION_S]:
+        return say("Pacemaker stopped the service because <event>", event=findings.name_event(copies[0]))
     if row.reason in MOVES:
         return []
     if find_shutdown(case.store, row.source, row.began):

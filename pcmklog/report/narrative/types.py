@@ -46,6 +46,7 @@ class EventLine(TypedDict):
     is_milestone: bool
     is_cause: bool
     is_estimate: bool
+    is_inferred: NotRequired[bool]  # the event is concluded from its line, which does not state it
     is_fault: NotRequired[bool]  # an error or a critical finding
     is_noted: NotRequired[bool]  # an author has added it
     is_hidden: NotRequired[bool]  # an author has taken it out of the timeline

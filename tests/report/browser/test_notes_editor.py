@@ -131,7 +131,7 @@ def analyses():
     ],
 )
 def test_the_customers_page_says_what_the_saved_notes_would_say(reader, analyses, name, fields):
-    parts = ".headline, .answer, .row, .chart-label.in-callout, .chart-lane.of-comparison"
+    parts = ".headline, .answer, .row, .chart-label.in-callout, .chart-name[title]"
     reader.open(render_sample(name), query="?tab=notes")
     for key, text in fields.items():
         reader.fill(f"#notes-{key}", text)
@@ -148,7 +148,8 @@ def test_an_authors_cause_replaces_ours_everywhere_until_it_is_deleted(reader):
     reader.open(render_sample(LATE_DATABASE), query="?tab=notes")
     before = reader.read(".chosen")
     reader.fill("#notes-cause", "The disk was slow.")
-    ours = "Broken order|too late|not ready (?:at|until)"
+    assert sorted(reader.read(".chosen .chart-mark")) == reader.read(".events .mark")
+    ours = "Broken order|too late|[Nn]ot ready"
     assert re.search(ours, before[0])
     assert re.findall(ours, reader.read(".chosen")[0] + reader.download("#notes-page").partition("</style>")[2]) == []
     reader.fill("#notes-cause", "")

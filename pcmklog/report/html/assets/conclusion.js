@@ -13,8 +13,8 @@ import { listLines } from "./timeline-notes.js";
 
 const { words: WORDS } = FORM;
 const [OPEN, DENIAL, AGREEMENT] = [FORM.phrases.open, FORM.phrases.denial, `${FORM.phrases.agreement}$`].map((pattern) => new RegExp(`^${pattern}`, "u"));
-/** The parts of a chart that argue for our cause. */
-const ARGUMENTS = ".chart-stem, .chart-elbow, .chart-tip, .chart-label.in-callout, .chart-lane.of-comparison, .chart-row:has(.chart-elbow):not(:has(.chart-bar))";
+/** The parts of a chart that argue for our cause, as in chart/inferences.py. */
+const ARGUMENTS = ".chart-stem, .chart-elbow, .chart-tip, .chart-label.in-callout, .chart-lane.of-comparison, .chart-row.is-unit, .chart-row:has(.chart-elbow):not(:has(.chart-bar))";
 
 /** @param {string} text */
 const simplify = (text) => text.trim().replace(/[*_"[\]<>)]|^\(/gu, "").replaceAll("’", "'").toLowerCase();

@@ -109,8 +109,9 @@ function writeMarks(story, rows, chart) {
     findPart(row, ".event-mark").append(link);
     return { number: at + 1, at: time, text: findPart(row, ".event-words").textContent ?? "", node: readNode(row), place, isFault };
   });
-  if (!chart || chart.dataset.marks === identifyMarks(story)) return;
-  chart.dataset.marks = identifyMarks(story);
+  const wanted = identifyMarks(story) + (chart?.querySelector(".replaced") ? " in fewer rows" : "");
+  if (!chart || chart.dataset.marks === wanted) return;
+  chart.dataset.marks = wanted;
   redrawMarks(chart, marks);
 }
 
