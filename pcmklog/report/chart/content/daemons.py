@@ -86,6 +86,16 @@ def _index_lives(store: Store) -> SpanIndex[_Life]:
     return SpanIndex(lives, lambda life: (life.run.node, life.since, life.until))
 
 
+def cite_any_daemon(store: Store, node: str, frame: Frame) -> int | None:
+    """Return a line of a daemon that ran in a time range, and so shows that its host did."""
+    lives = (
+        life
+        for life in _index_lives(store).select(node, frame)
+        if life.since < frame.until and frame.since < life.until
+    )
+    return next((coalesce(life.run.began_event, life.run.last_event) for life in lives), None)
+
+
 def _find_first_time(run: DaemonRunRow) -> float:
     return coalesce(run.began, run.ready, run.stopping, run.last, run.ended)  # type: ignore[no-any-return]
 

@@ -27,6 +27,7 @@ from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.findings import word_row
 from pcmklog.report.narrative.lengths import count_seconds
 from pcmklog.report.narrative.prose import drop_full_stop, locate
+from pcmklog.report.narrative.types import Prose
 from pcmklog.store import Store
 
 MAX_FINDINGS = 12
@@ -99,7 +100,7 @@ def _add_finding(
         return Anchor(track, min(max(began, shown.began), shown.ended))
     if shown and shown.kind == "event" and abs(shown.began - began) <= SAME_MOMENT_S:
         track.periods.remove(shown)  # the finding says more
-    labels = [drop_full_stop(word_row(finding, node)), [name_finding(finding)]]
+    labels: list[Prose] = [drop_full_stop(word_row(finding, node)), [name_finding(finding)]]
     if lasts:
         labels[0] = [f"{placement.label} for {abbreviate(count_seconds(began, ended))}"]
     period = Period(

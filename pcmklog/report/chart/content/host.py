@@ -9,6 +9,7 @@ from typing import NamedTuple
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.database.stamps import load_event_times
+from pcmklog.report.chart.content.daemons import cite_any_daemon
 from pcmklog.report.chart.content.history import find_extent, index_sequences, list_logged
 from pcmklog.report.chart.content.tracks import Frame, Period, Proof, Track, label, stack_periods
 from pcmklog.state.host.boots.boot_spans import SLACK_S, list_boot_spans
@@ -56,9 +57,11 @@ def _make_silence(node: str, began: float, ended: float) -> Period:
 
 
 def _add_proof(store: Store, node: str, period: Period) -> Period:
-    """Return a period that cites the last line in or before it, if it has no other line."""
+    """Return a period with a line: its own, that of a daemon, or else the last one in or before it."""
     if period.proof is not None:
         return period
+    if period.kind == "running" and (event := cite_any_daemon(store, node, Frame(period.began, period.ended))):
+        return period._replace(proof=event)
     times = load_event_times(store)[node]
     at = times.last(before=(period.ended if period.kind == "running" else period.began) + 0.0005) or times.first()
     row = store.one(LAST_EVENT, node, at) if at is not None else None

@@ -54,7 +54,7 @@ def calm_lanes(case: IncidentContext, lanes: Mapping[str, LaneDraft], arrows: Se
         if all(track.is_plain and track not in linked for track in stack):
             lane.tracks = [track for track in lane.tracks if track not in stack[:-1]]
     for loss in case.select_findings(load_graph().lost_messaging):
-        tracks = lanes[loss.node].tracks if loss.node in lanes else []
+        tracks = lanes[loss.node].tracks if loss.node and loss.node in lanes else []
         for track in (track for track in tracks if track.kind == "daemon"):
             track.periods = [_calm_exit(period, loss.at or inf) for period in track.periods]
 

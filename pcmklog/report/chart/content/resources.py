@@ -19,6 +19,7 @@ from pcmklog.report.chart.content.tracks import (
     name_all,
     stack_periods,
 )
+from pcmklog.report.chart.types import BarKind
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.resources.operation_spans import list_operation_spans
 from pcmklog.state.resources.operations import CHANGING_TASKS
@@ -158,7 +159,7 @@ def draw_operation(span: OperationSpan, until: float) -> Period:
     task = TASK_NAMES.get(span.task, span.task.capitalize())
     period = Period("operation", span.first, span.last, label("<task>", task=task), span.proof, span.node)
     if span.outcome == "failed":
-        kind = "event" if span.began is None else "fault"
+        kind: BarKind = "event" if span.began is None else "fault"
         return period._replace(kind=kind, labels=label("<task> failed", "Failed", task=task), is_fault=True)
     if span.ended is None and until > span.first:
         return period._replace(
