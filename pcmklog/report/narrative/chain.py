@@ -19,7 +19,7 @@ from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.claims import name_claim, word_act, word_because, word_claim, word_mechanism
 from pcmklog.report.narrative.context import FENCING_RULES, IncidentContext
 from pcmklog.report.narrative.impact import name_nodes_out
-from pcmklog.report.narrative.outages import follows_return
+from pcmklog.report.narrative.outages import SECOND_COPY, follows_return, has_fault_between
 from pcmklog.report.narrative.prose import (
     be,
     compose,
@@ -38,6 +38,7 @@ from pcmklog.words import clock, times
 
 MAX_ACTS, MAX_TRIGGERS, MAX_FAILURES = 2, 2, 5
 ERROR_S = 5.0  # by which an error or a record may follow the failure that it explains
+EXPOSED = "This action did not cause the fault, but only exposed it."
 UNKNOWN = "The logs do not show what caused the first failure."
 SAME_MOMENT_S, SAME_ACT_S = 1.0, 5.0
 MOVE_S = 120.0  # from a trigger to the stop that it asks for
@@ -69,6 +70,8 @@ def _drop_opening(case: IncidentContext, links: Sequence[_Link]) -> Sequence[_Li
         return links
     if links[0].sentence == findings.word_event(headline):
         return links[1:]
+    if case.cause and _is_same(case.cause, headline) and (mechanism := word_mechanism(case.cause)):
+        return [links[0]._replace(sentence=mechanism), *links[1:]]
     if case.cause and (because := word_because(case.cause)):
         return [links[0]._replace(sentence=say("This happened because <cause>", cause=because)), *links[1:]]
     return links
@@ -161,12 +164,25 @@ def _link_triggers(case: IncidentContext) -> Iterator[_Link]:
         sentence = findings.word_event(claim.finding) if isinstance(claim, observed.Found) else word_claim(claim)
         at = coalesce(claim.at, coalesce(case.report.incident.began, -inf))
         move = _describe_move(case, at) if place == len(dated[:MAX_TRIGGERS]) else []
-        yield _Link(at, join_sentences([sentence, move]))
+        is_last = place == len(dated[:MAX_TRIGGERS])
+        remark = [EXPOSED] if is_last and _only_exposes(case, claim) else []
+        yield _Link(at, join_sentences([sentence, move, remark]))
+
+
+def _only_exposes(case: IncidentContext, trigger: AnyClaim) -> bool:
+    """Return whether an ordinary action brought to light a fault that an earlier change or failure had left."""
+    cause = case.cause
+    if trigger in case.report.exposures:
+        return True
+    is_standing = isinstance(cause, concluded.EffectStands) and cause.effect != "killed"
+    is_earlier = cause is not None and coalesce(cause.at, inf) < coalesce(trigger.at, -inf) - SAME_ACT_S
+    return is_standing and is_earlier and case.first_failure.operation in ("start", "promote")
 
 
 def _describe_move(case: IncidentContext, since: float) -> Prose:
     """Return the orderly move or stop with which Pacemaker answered a trigger."""
     rows = [claim.outage for claim in case.main_outages if -1 <= claim.outage.began - since <= MOVE_S]
+    rows = [row for row in rows if not has_fault_between(case, since, row.began)]
     if not (stopped := [row for row in rows if _began_orderly(case, row)]):
         return []
     row, names = stopped[0], [one.resource for one in stopped]
@@ -257,7 +273,10 @@ def _add_cause(case: IncidentContext, links: Sequence[_Link]) -> list[_Link]:
     own = next((place for place, link in enumerate(chain) if link.finding and _is_same(cause, link.finding)), None)
     mechanism = [] if isinstance(cause, concluded.EffectStands) else word_mechanism(cause)
     if own is not None:
-        chain[own] = chain[own]._replace(sentence=join_sentences([chain[own].sentence, mechanism]))
+        failure, because = chain[own].finding, word_because(cause)
+        adds_reason = not isinstance(cause, observed.Found) and failure is not None and failure.code == SECOND_COPY
+        reason = say("This happened because <cause>", cause=because) if adds_reason and because else []
+        chain[own] = chain[own]._replace(sentence=join_sentences([chain[own].sentence, reason, mechanism]))
         return chain
     place = _find_explained(case, chain)
     if place is None:
@@ -372,7 +391,9 @@ def _describe_end(case: IncidentContext) -> Iterator[Prose]:
     ended = max((coalesce(claim.outage.ended, inf) for claim in case.main_outages), default=inf)
     yield from (word_claim(claim) for claim in case.report.repairs[:1] if coalesce(claim.at, inf) <= ended)
     last = {claim.outage.resource: claim.outage for claim in sorted(case.main_outages, key=_get_begin)}
+    still_down = {name for row in last.values() if row.ended is None for name in row.resources}
     over = [row for row in last.values() if row.ended is not None and row.target and not row.is_removed]
+    over = [row for row in over if still_down.isdisjoint(row.resources)]
     over.sort(key=lambda row: row.ended or 0.0)
     for rows in [*group_rows(over, "target", "role").values()][:2]:
         yield _describe_recovery(rows)
@@ -404,6 +425,8 @@ def _describe_doubt(case: IncidentContext) -> Iterator[Prose]:
     if case.cause is None and report.diagnosis is not None:
         if case.first_failure.quote or any(isinstance(claim, observed.ProgramLogged) for claim in report.cause):
             yield ["The logs show the error, but they do not prove what caused it."]
+        elif report.open_question == "origin":
+            yield ["The logs show the immediate reason, but not what led to it."]
         else:
             yield _word_unknown(case.first_failure)
     elif report.open_trigger:
