@@ -8,7 +8,7 @@ from itertools import groupby
 from textwrap import indent
 from typing import assert_never
 
-from pcmklog.report.document.model import Block, Code, Document, Fields, Items, Paragraph, Section, Table, Text
+from pcmklog.report.document.model import Block, Code, Document, Fields, Items, Paragraph, Piece, Section, Table, Text
 from pcmklog.report.markdown.markup import escape_markdown, format_code_block, format_code_span, format_table
 
 DEEPEST_HEADING = 6
@@ -29,7 +29,7 @@ def list_blocks(document: Document, level: int = 1) -> list[str]:
 def format_text(text: Text, *, is_in_table: bool = False) -> str:
     """Return a text on one line, with names as code."""
     parts = []
-    for is_code, pieces in groupby(text, lambda piece: piece.kind in CODE_KINDS):
+    for is_code, pieces in groupby(_protect_quotes(text), lambda piece: piece.kind in CODE_KINDS):
         words = "".join(f'"{piece.text}"' if piece.kind == "quote" else piece.text for piece in pieces)
         inside = format_code_span(words) if is_code else escape_markdown(words)
         if is_code and is_in_table:
@@ -37,6 +37,15 @@ def format_text(text: Text, *, is_in_table: bool = False) -> str:
         before, after = (" " if edge.isspace() and not is_code else "" for edge in (words[:1], words[-1:]))
         parts.append(f"{before}{inside}{after}" if inside else before)
     return LIST_NUMBER.sub(r"\1\\\2", "".join(parts).strip())
+
+
+def _protect_quotes(text: Text) -> Iterator[Piece]:
+    """Yield the pieces with a quotation as code if it would need backslashes, which spoil the text in an editor."""
+    for piece in text:
+        if piece.kind == "quote" and escape_markdown(piece.text) != piece.text:
+            yield from (Piece('"'), Piece(piece.text, "command"), Piece('"'))
+        else:
+            yield piece
 
 
 def _write_blocks(blocks: Sequence[Block], level: int) -> Iterator[str]:

@@ -23,6 +23,7 @@ from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.lengths import count_seconds, has_exact_begin, spell_duration, spell_outage, spell_total
 from pcmklog.report.narrative.prose import be, compose, date, drop_repeats, join_sentences, list_prose, say, unmarked
 from pcmklog.report.narrative.types import Prose
+from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.resources.left_down import list_down_services
@@ -30,6 +31,7 @@ from pcmklog.state.resources.tables import NO_WRITES, Outage
 from pcmklog.state.resources.waits import select_main_waits
 from pcmklog.words import clock, day, display_zone, is_other_day, times
 
+NOTABLE_S = 60  # a shorter time until the end of the logs says more about the logs than about the fault
 NO_OUTAGE = "The logs show no service outage from this fault."
 OUTAGE_UNKNOWN = "The logs do not show whether a service was down."
 MAX_SERVICES = 4
@@ -194,7 +196,14 @@ def name_nodes_out(case: IncidentContext) -> list[str]:
     states = (state for state in case.report.state if isinstance(state, NodeEndState) and not state.is_premature)
     failed = [state.name for state in states if state.has_failed and state.name == case.first_failure.node]
     is_known = case.report.incident.is_open and case.first_failure.at is not None
-    return failed if is_known and not (case.is_excerpt or case.fenced) else []
+    return _drop_active(case, failed) if is_known and not (case.is_excerpt or case.fenced) else []
+
+
+def _drop_active(case: IncidentContext, nodes: Sequence[str]) -> list[str]:
+    """Return the nodes without those that run a service at the end of the logs, despite their fault."""
+    places = read_final_state(case.store).find_places().values() if nodes else ()
+    active = {node for place in places if place.state == "running" for node in place.nodes}
+    return [node for node in nodes if node not in active]
 
 
 def _describe_nodes_out(case: IncidentContext) -> Prose:
@@ -202,7 +211,7 @@ def _describe_nodes_out(case: IncidentContext) -> Prose:
     if not nodes or at is None:
         return []
     dating, seconds = _Dating(at, is_first=True), count_seconds(at, case.logs_end or at)
-    length = f" ({spell_duration(seconds)})" if seconds >= 1 else ""
+    length = f" ({spell_duration(seconds)})" if seconds >= NOTABLE_S else ""
     template = "Node `<nodes>` could not run services from <time><zone><day> until the end of the logs<length>"
     return say(template, nodes=nodes, day=dating.day, time=clock(at), zone=dating.zone, length=length)
 
@@ -298,7 +307,10 @@ def _describe_absences(case: IncidentContext) -> Iterator[Prose]:
             yield say(
                 "Node `<node>` was out of the cluster from <since> to <until>", node=node, since=since, until=until
             )
-    out = [state.name for state in case.report.state if isinstance(state, NodeEndState) and state.has_failed]
+    failed = [state.name for state in case.report.state if isinstance(state, NodeEndState) and state.has_failed]
+    out = _drop_active(case, failed)
+    if active := [node for node in failed if node not in out]:
+        yield say("Services were still running on `<nodes>` at the end of the logs, despite this fault", nodes=active)
     has_service_down = bool(case.main_outages) or bool(out and list_down_services(case.store))
     if out and incident.is_open and not has_service_down and not case.is_excerpt:
         yield say("The cluster has lost redundancy, because no service can fail over to `<nodes>`", nodes=out)

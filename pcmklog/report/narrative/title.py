@@ -138,7 +138,8 @@ def _name_cause(case: IncidentContext, *, is_of_harm: bool) -> Prose:
         if events and not (isinstance(cause, Found) or explains_events(report, events)):
             return []
     if isinstance(cause, Found):
-        return word_because(cause)
+        is_the_harm = cause.finding in case.fencings and not findings.word_lesson(cause.finding, "because")
+        return [] if is_the_harm else word_because(cause)
     return unmarked(name_main_cause(report), list_names(cause))
 
 
