@@ -183,7 +183,7 @@ class _ChartWriter:
         name = self._write_name(row)
         if row.details:
             name = _make("details", "", name, *map(self._write_row, row.details))
-        classes = f"chart-row {_list_looks(is_head=row.is_head, is_fault=row.is_fault)}"
+        classes = f"chart-row {_list_looks(is_head=row.is_head, is_fault=row.is_fault, is_unit=row.kind == 'unit')}"
         is_usual = row.height == ROW_HEIGHT and not row.depth
         style = None if is_usual else f"--height:{row.height}px;--indent:{measure_indent(row)}px"
         return _make("div", classes, name, track, style=style, data_row=wording.escape_controls(row.key))

@@ -102,10 +102,8 @@ def _withdraw_from_repeats(postmortem: Postmortem, notes: CaseNotes, events: Map
 
 
 def _withdraw_from_chart(incident: Incident) -> None:
-    """Remove the parts of a chart that argue for our cause: the arrows, and the good run for comparison."""
     if chart := incident.get("chart"):
-        lanes = [lane for lane in chart["lanes"] if lane["kind"] != "comparison"]
-        incident["chart"] = chart | {"lanes": lanes, "arrows": []}
+        incident["chart"] = drop_inferences(chart)
 
 
 def _recount_open_errors(report: Report, notes: CaseNotes) -> None:
@@ -181,8 +179,6 @@ def _replace_cause(incident: Incident, conclusion: Conclusion, cited: Sequence[E
             make_entry(join_texts(f"{proposed}Rejected in the notes:", conclusion["rejected"]), basis=NOTES)
         )
         incident["waterfall"] = incident["steps_of"] = None
-        if chart := incident.get("chart"):
-            incident["chart"] = drop_inferences(chart)
     if conclusion["is_established"] and incident["grade"] != "cause":  # ours was about the symptom
         incident["prevention"] = []
     grade = "cause" if conclusion["is_established"] else "failure"
