@@ -6,7 +6,7 @@ from pcmklog.report.chart.types import Chart, Lane, Row
 
 
 def drop_inferences(chart: Chart) -> Chart:
-    """Return a chart for an incident whose cause an author replaced: without arrows, the good run and the suspected units."""
+    """Return a chart for an author's cause: without arrows, the good run and the suspected units."""
     lanes: list[Lane] = [
         {**lane, "rows": _drop_units(lane["rows"])} for lane in chart["lanes"] if lane["kind"] != "comparison"
     ]

@@ -25,6 +25,7 @@ from pcmklog.report.document.model import (
     make_list,
     make_paragraphs,
     make_section,
+    plain,
     spell_plainly,
 )
 from pcmklog.report.document.writer import Writer
@@ -162,6 +163,7 @@ def _write_account(account: Account, *, is_only: bool) -> list[PageRow]:
 def _list_replaceable(account: Account, blocks: Sequence[Block]) -> Iterator[tuple[object, str]]:
     """Yield the parts that a draft of notes can replace, with their classes."""
     yield Paragraph(account.chain), "is-cause"
+    yield Paragraph(plain(account.incident.get("attribution", "")), "quiet"), "attribution"
     for key, name in STEP_CLASSES.items():
         yield from ((account.writer.write_step(step), name) for step in account.incident.get(key, ()))
     yield from ((account.writer.write_step(step), "check") for step in list_closing_checks(account.incident))

@@ -33,6 +33,8 @@ WORDS = {
     "notEstablished": answers.NOT_ESTABLISHED,
     "noStep": answers.NO_STEP,
     "readWarning": answers.READ_WARNING,
+    "namedNotes": f"Parts of this account are from {note_phrases.NAMED_NOTES}.",
+    "unnamedNotes": f"Parts of this account are from {note_phrases.UNNAMED_NOTES}.",
     "quotation": QUOTATION_OPENING,
 }
 """Our words around a draft, so that the scripts have none of their own."""
@@ -71,5 +73,6 @@ def _describe_incident(account: Account) -> dict[str, Any]:
         "began": account.row.get("began"),
         "event": event,
         "hasOwnCause": grade == "cause",
+        "chainRestsOnCause": account.narrative["is_established"],
         "checks": checks,
     }

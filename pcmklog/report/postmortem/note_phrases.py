@@ -10,6 +10,7 @@ import re
 from pcmklog import packaged
 
 WORDS = packaged.table("pcmklog.report.postmortem", "note_phrases.toml")
+NAMED_NOTES, UNNAMED_NOTES = "the notes of {}", "the case notes"
 CLAUSE_END = r"(?:\s*(?:[,;:!?(\n\u2013\u2014]|\.(?!\w)|$)| -+ )"
 
 

@@ -11,6 +11,7 @@ from pcmklog.report.chart.inferences import drop_inferences
 from pcmklog.report.code_blocks import join_texts, omit_code
 from pcmklog.report.facts import Report
 from pcmklog.report.postmortem import model_notes
+from pcmklog.report.postmortem.note_phrases import NAMED_NOTES, UNNAMED_NOTES
 from pcmklog.report.postmortem.note_types import CaseNotes, CheckedCitation, Conclusion
 from pcmklog.report.postmortem.plan_parts import list_plan_steps
 from pcmklog.report.postmortem.scope import describe_open_errors
@@ -40,7 +41,7 @@ def lead_with_notes(report: Report, notes: CaseNotes) -> None:
     postmortem: Postmortem = report["postmortem"]
     told = {incident["id"]: incident for incident in postmortem["incidents"]}
     events = {row["id"]: row.get("event", row["sentence"]) for row in report["incidents"]}
-    source = f"the notes of {notes['author']}" if notes["author"] else "the case notes"
+    source = NAMED_NOTES.format(notes["author"]) if notes["author"] else UNNAMED_NOTES
     postmortem["statements"] = []
     for conclusion in notes["conclusions"]:
         name = conclusion["incident"] or ""

@@ -92,7 +92,7 @@ def test_the_customers_page_has_only_the_story_and_its_cited_lines(reader):
     assert "ready for connections" in text
     assert "Result of start operation for api on app1" in text  # only the timeline cites it
     assert reader.read(".row.of-cause > div > p") == [cause]
-    assert len(reader.read(".of-summary p")) == 1  # the impact, without the chain that rests on our cause
+    assert len(reader.read(".of-summary p:not(.attribution)")) == 1  # the impact, without the chain that rests on our cause
 
 
 @pytest.mark.parametrize("name", [LATE_DATABASE, FENCED])
@@ -131,7 +131,8 @@ def analyses():
     ],
 )
 def test_the_customers_page_says_what_the_saved_notes_would_say(reader, analyses, name, fields):
-    parts = ".headline, .answer, .row, .chart-label.in-callout, .chart-name[title]"
+    sections = ".headline, .answer, .row:not(.of-summary), .of-summary p:not(.attribution)"
+    parts = f"{sections}, .chart-label.in-callout, .chart-name[title]"
     reader.open(render_sample(name), query="?tab=notes")
     for key, text in fields.items():
         reader.fill(f"#notes-{key}", text)
@@ -141,6 +142,7 @@ def test_the_customers_page_says_what_the_saved_notes_would_say(reader, analyses
     expected = reader.read(parts)
     reader.open(from_draft)
     assert reader.read(parts) == expected
+    assert len(reader.read(".attribution")) == 1
     assert "```" not in reader.read("main")[0]
 
 

@@ -103,7 +103,13 @@ class StoryWriter {
     if (this.#hasChanged("actions")) this.#writeDone();
     if (this.#hasChanged("remarks", "summary")) this.#writeRemarks();
     showEvents(this.#story, this.#section, this.#table, isRejected || (isOverruled && !isEstablished));
-    if (!this.#hasChanged(...Object.keys(LABELS))) return;
+    if (this.#hasChanged(...Object.keys(LABELS))) this.#writeAttribution();
+  }
+
+  #writeAttribution() {
+    const author = escapeControls(draft.author.trim());
+    hide(this.#find(".attribution"));
+    this.#find(".row.of-summary > div")[0]?.append(make("p", "quiet attribution drafted", author ? WORDS.namedNotes.replace("{}", () => author) : WORDS.unnamedNotes));
     const tag = make("span", "tag caution drafted", "Your draft");
     tag.dataset.internal = "";
     this.#find(".story-tools")[0]?.before(tag);
@@ -143,7 +149,8 @@ class StoryWriter {
     const content = [...drawCause(), ...changes, ...makeList(WORDS.evidence, this.#drawEvidence()), ...ruledOut, ...factors];
     this.#replace(".row.of-cause", makeRow("of-cause", isEstablished ? WORDS.cause : WORDS.openCause, content));
     this.#answer(".of-cause", isEstablished ? WORDS.authorsCause : WORDS.notEstablished, drawCause().slice(0, 1));
-    hide([...this.#find(".of-summary .is-cause, .waterfall .order"), ...findAll(ARGUMENTS, this.#story)]);
+    hide([...this.#find(".waterfall .order"), ...findAll(ARGUMENTS, this.#story)]);
+    if (isEstablished || this.#section.chainRestsOnCause) hide(this.#find(".of-summary .is-cause"));
   }
 
   #writeEvidence() {

@@ -6,7 +6,7 @@ import { findStory } from "./story.js";
 
 /**
  * @typedef {{heading: string, title: string, incident?: string, began?: string, event?: string, hasOwnCause?: boolean,
- *   checks?: string[], fields: Record<string, string>}} Section
+ *   chainRestsOnCause?: boolean, checks?: string[], fields: Record<string, string>}} Section
  * @typedef {{author: string, caseNumber?: string, sections: Section[]}} Draft
  */
 
