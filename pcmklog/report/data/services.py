@@ -14,6 +14,7 @@ from pcmklog.model import Section
 from pcmklog.report.data.types import PeriodRow
 from pcmklog.state.config.properties import list_maintenance_times
 from pcmklog.state.resources.activities import Wait
+from pcmklog.state.resources.operation_spans import list_operation_spans
 from pcmklog.state.resources.places import Place, find_places
 from pcmklog.state.resources.tables import (
     NO_SERVICES,
@@ -30,6 +31,7 @@ from pcmklog.store import Store
 from pcmklog.words import format_iso
 
 MAX_SERVICES = 500  # those that were down longest stand first
+MAX_FAILED_OPERATIONS = 300
 MAX_CITED_RUNS = 750
 
 
@@ -84,6 +86,26 @@ def list_run_lines(store: Store) -> list[Section]:
         }
         for run, ts, event in edges
         if event in places
+    ]
+
+
+def list_failed_operations(store: Store) -> list[Section]:
+    """Return the page's key `failed_operations`: the times and the result's line of the latest ones."""
+    failed = [span for span in list_operation_spans(store) if span.outcome == "failed" and span.proof is not None]
+    latest = sorted(failed, key=lambda span: span.last)[-MAX_FAILED_OPERATIONS:]
+    lines = store.locate_lines([span.proof for span in latest if span.proof is not None])
+    return [
+        {
+            "resource": span.name,
+            "node": span.node,
+            "task": span.task,
+            "at": format_iso(span.first),
+            "until": format_iso(span.last),
+            "file": line.file,
+            "line": line.line,
+        }
+        for span, line in zip(latest, lines, strict=True)
+        if line
     ]
 
 

@@ -462,6 +462,7 @@ class Report(TypedDict, total=False):  # a whole report has all keys that are no
     durations: NotRequired[list[Section]]
     leads: NotRequired[list[Section]]
     run_lines: NotRequired[list[Section]]
+    failed_operations: NotRequired[list[Section]]
     sequence_charts: NotRequired[list[Section]]
     cluster_chart: NotRequired[Section | None]
     # The drawn timeline

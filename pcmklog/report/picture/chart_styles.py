@@ -6,33 +6,7 @@ from typing import NamedTuple
 
 from pcmklog.report.chart.layout.model import Label
 from pcmklog.report.picture.drawing import Box
-
-COLOURS = {
-    "page": "#f8f9fb",
-    "surface": "#ffffff",
-    "line": "#e4e7ec",
-    "grid": "#f0f2f5",
-    "edge": "#858d9b",
-    "ink": "#14171f",
-    "ink-2": "#424957",
-    "ink-3": "#5f6776",
-    "fault": "#cf2440",
-    "fault-ink": "#b31a34",
-    "fault-soft": "#fef1f3",
-    "on-solid": "#ffffff",
-    "node-1": "#2860cf",
-    "node-2": "#08746c",
-    "node-3": "#7048cc",
-    "node-4": "#8a5c00",
-    "node-5": "#0b6c8f",
-    "node-6": "#526f0f",
-    "fill-1": "#cfe0ff",
-    "fill-2": "#c2eee6",
-    "fill-3": "#e1d7fd",
-    "fill-4": "#f9e6b4",
-    "fill-5": "#c8eafa",
-    "fill-6": "#dfefb9",
-}
+from pcmklog.report.picture.palette import COLOURS, mix
 
 
 class BarStyle(NamedTuple):
@@ -50,12 +24,6 @@ class BarStyle(NamedTuple):
             return Box(left, middle - 1, width, 2, self.fill)
         box = Box(left, middle - height / 2, width, height, self.fill, outline=self.outline, dash=self.is_dashed)
         return box._replace(hatch="/", ink=COLOURS["line"]) if self.is_hatched else box._replace(radius=4)
-
-
-def mix(first: str, share: float, second: str) -> str:
-    """Return a share of one named colour mixed with the rest of another."""
-    channels = zip(*(bytes.fromhex(COLOURS[name][1:]) for name in (first, second)), strict=True)
-    return "#" + bytes(round(one * share + other * (1 - share)) for one, other in channels).hex()
 
 
 def _name_colours(colour: int, *, is_fault: bool = False) -> tuple[str, str]:

@@ -12,6 +12,7 @@ from datetime import UTC, datetime
 from typing import Any, NamedTuple
 
 from pcmklog.report import wording
+from pcmklog.report.picture.palette import paint
 from pcmklog.report.picture.styles import BANDS, LIVES, LOOKS, SEVERITY
 from pcmklog.report.picture.timeline import Figure
 from pcmklog.report.text.cells import measure_width, shorten_to_width
@@ -23,7 +24,7 @@ OPTIONAL = ("findings", "life", "resource")  # lanes that are left out where the
 MANY_LANES = 60
 """A drawing with more lanes than this shows only the main daemons, and daemons and resources with a fault."""
 
-INK, QUIET, RULE, PAPER, GROUND = "#1b2129", "#59636f", "#d9dee4", "#ffffff", "#f1f3f5"
+INK, QUIET, RULE, PAPER, GROUND = map(paint, ("ink", "ink-3", "line", "surface", "page"))
 STEPS_S = (0.001, 0.01, 0.1, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 21600, 43200, 86400)
 
 
@@ -145,7 +146,7 @@ class _Painter:
             TextLabel(12, 18, shorten_to_width(title, self.width // 11), 15, bold=True),
             TextLabel(12, 37, stretch, 11, QUIET),
         ]
-        whole = Scene(self.width, round(height), title)
+        whole = Scene(self.width, round(height), title, has_pale_colours=True)
         paper: list[Shape] = [Box(0, 0, self.width, whole.height, PAPER)]
         whole.shapes = [*paper, *back, *front, *head, *legend]
         return whole
@@ -253,19 +254,21 @@ class _Painter:
             yield Polyline(diamond, LOOKS["ring"].colour, fill=LOOKS["ring"].colour, told=_told(told))
 
     def _bars(self) -> Iterator[Shape]:
-        for place, since, until, look, text, told in sorted(self._shown(), key=lambda bar: [*LOOKS].index(bar[3])):
-            row, style = self.at[place], LOOKS[look]
+        shown = sorted(self._shown(), key=lambda bar: [*LOOKS].index(bar[3]))
+        for place, since, until, look, text, told, colour in shown:
+            row = self.at[place]
             x = self.x(since)
             width = max(self.x(until) - x, 1.5)
-            thick = 3 if look == "dc" else THICK[row.lane["kind"]]
+            thick = 3 if look in ("dc", "running") else THICK[row.lane["kind"]]
             y = row.middle + 4 if look == "dc" else row.middle - thick / 2
-            yield Box(x, y, width, thick, style.colour, style.hatch, PAPER, _told(told))
+            yield _paint_box(Box(x, y, width, thick, PAPER, told=_told(told)), look, colour)
             words = next((words for words in (text, text.split(",")[0]) if words and _wide(words, 10) + 8 < width), "")
             if words:
-                yield TextLabel(x + 4, row.middle - 0.5, words, 10)
+                yield TextLabel(x + 4, row.middle - 0.5, words, 10, PAPER if look == "failed" else INK)
 
     def _shown(self) -> list[list[Any]]:
-        some = [bar for bar in self.figure["bars"] if bar[0] in self.at and self.inside(bar[1], bar[2])]
+        coloured = zip(self.figure["bars"], self.figure["bar_colours"], strict=True)
+        some = [[*bar, colour] for bar, colour in coloured if bar[0] in self.at and self.inside(bar[1], bar[2])]
         return [bar for bar in some if bar[3] != "unknown" or self.at[bar[0]].lane["kind"] == "life"]
 
     def _marks(self) -> Iterator[Shape]:
@@ -369,6 +372,13 @@ class _Painter:
         return shapes, y + 20
 
 
+def _paint_box(box: Box, look: str, colour: int) -> Box:
+    """Return a box in a look, with the shades of a node's colour."""
+    style = LOOKS[look]
+    outline = paint(style.outline, colour) if style.outline else ""
+    return box._replace(fill=paint(style.fill, colour), hatch=style.hatch, ink=outline or PAPER, outline=outline)
+
+
 def _swatch(look: str, x: float, y: float) -> Iterator[Shape]:
     style = LOOKS[look]
     if look in SEVERITY:
@@ -385,7 +395,7 @@ def _swatch(look: str, x: float, y: float) -> Iterator[Shape]:
     elif look == "hole":
         yield Box(x, y - 5, 14, 10, GROUND, "/", "#c3cad2")
     elif look in LIVES or look in BANDS or look in ("lines", "severe"):
-        yield Box(x, y - 5, 14, 10, style.colour, style.hatch)
+        yield _paint_box(Box(x, y - 5, 14, 10, PAPER), look, 0)
 
 
 def _corners(severity: str, x: float, y: float, radius: float = 9) -> tuple[tuple[float, float], ...]:

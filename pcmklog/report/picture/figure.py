@@ -11,6 +11,7 @@ import plotly.graph_objects as go
 from pcmklog.report import use_report_zone
 from pcmklog.report.facts import Report
 from pcmklog.report.picture import timeline
+from pcmklog.report.picture.palette import paint
 from pcmklog.report.picture.styles import BANDS, LIVES, LOOKS, SEVERITY
 
 SYMBOLS = {"critical": "x", "error": "square", "warning": "triangle-up", "info": "circle"}
@@ -44,6 +45,7 @@ def _bars(data: Data, rows: Rows) -> Iterator[go.Bar]:
     """One trace for each look that a life or a band has."""
     for key in (*BANDS, *LIVES):
         found = [bar for bar in data["bars"] if bar[3] == key]
+        colours = [colour for bar, colour in zip(data["bars"], data["bar_colours"], strict=True) if bar[3] == key]
         if found:
             look = LOOKS[key]
             yield go.Bar(
@@ -53,7 +55,11 @@ def _bars(data: Data, rows: Rows) -> Iterator[go.Bar]:
                 x=[max(until - since, 1) for _, since, until, *_ in found],
                 y=[rows[lane] for lane, *_ in found],
                 width=[DC if key == "dc" else THICK[data["lanes"][lane]["kind"]] for lane, *_ in found],
-                marker={"color": look.colour, "pattern": {"shape": look.hatch, "solidity": 0.25}, "line": {"width": 0}},
+                marker={
+                    "color": [paint(look.fill, colour) for colour in colours],
+                    "pattern": {"shape": look.hatch, "solidity": 0.25},
+                    "line": {"color": [paint(look.outline or look.fill, colour) for colour in colours], "width": 1},
+                },
                 hovertext=[_told(told) for *_, told in found],
                 hoverinfo="text",
             )
@@ -114,11 +120,12 @@ def _layout(data: Data, rows: Rows) -> Data:
     names = [*(node["name"] for node in data["nodes"]), "cluster"]  # the lanes of the cluster have the node -1
     stripes = [
         {"type": "rect", "yref": "paper", "y0": 0, "y1": 1, "x0": since, "x1": until, "line": {"width": 0},
-         "fillcolor": LOOKS["hole"].colour, "opacity": 0.06}
+         "fillcolor": paint("edge"), "opacity": 0.06}
         for _, since, until, _ in data["holes"]
     ]  # fmt: skip
     return {
         "height": MARGIN + ROW * len(rows),
+        "plot_bgcolor": paint("surface"),
         "barmode": "overlay",
         "hovermode": "closest",
         "shapes": stripes,

@@ -189,11 +189,12 @@ def find_focus_range(report: Report) -> tuple[int, int] | None:
 def _resources(report: Report) -> dict[str, list[tuple[str, bool]]]:
     """Give by node the resources that ran there, and whether each is shown at first."""
     down = {str(row.get("resource")) for row in services.list_failed_services(report)[:SERVICES]}
-    places = set()
-    for row in facts.get_rows(report, "services"):
-        name = str(row.get("resource"))
-        order = name not in down, str(row.get("parent") or name)
-        places |= {(order, name, str(run.get("node"))) for run in facts.get_rows(row, "runs")}
+    failed = {(row["resource"], row["node"]) for row in facts.get_rows(report, "failed_operations")}
+    rows = facts.get_rows(report, "services")
+    parents = {str(row.get("resource")): row.get("parent") for row in rows}
+    ran = {(str(row.get("resource")), str(run.get("node"))) for row in rows for run in facts.get_rows(row, "runs")}
+    down |= {name for name, _ in failed}
+    places = {((name not in down, str(parents.get(name) or name)), name, node) for name, node in ran | failed}
     found: dict[str, list[tuple[str, bool]]] = {}
     for _, resource, node in sorted(places)[:RESOURCES]:
         found.setdefault(node, []).append((resource, resource in down or len(places) <= FEW_RESOURCES))

@@ -20,6 +20,8 @@ class BarSources:
         for row in facts.get_rows(report, "run_lines"):
             name = row["resource"]
             self._add(row["at"], row, name, services.get(name) or name, f"{row['node']} {name}")
+        for row in facts.get_rows(report, "failed_operations"):
+            self._add(row["at"], row, f"{row['node']} {row['resource']}")
         for row in facts.get_rows(report, "marks"):
             self._add(row.get("at"), row.get("evidence"), f"{row.get('node')} {row.get('lane')}")
 

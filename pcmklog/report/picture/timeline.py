@@ -13,6 +13,7 @@ from itertools import pairwise
 from typing import Any
 
 from pcmklog.report import actions, facts, node_states, order, services, wording
+from pcmklog.report.chart.colours import assign_node_colours
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.node_states import StateInterval
 from pcmklog.report.picture import lanes
@@ -22,6 +23,9 @@ from pcmklog.report.picture.styles import FAMILIES, LIVES, LOOKS
 Figure = dict[str, Any]
 LONGEST = 600
 """A raw line that is shown under the pointer is cut after so many characters."""
+
+BAR_FIELDS = 6
+"""A bar has its lane, begin, end, look, label and tooltip.  At first, the node whose colour it has may follow."""
 
 ENDINGS = {None: "no later stop in these logs", "stopped": "until it was stopped", "failed": "until it failed"}
 ENDINGS |= {"node lost": "until its node was lost", "no quorum": "until quorum was lost"}
@@ -42,7 +46,7 @@ def limit_timeline(whole: Figure, most: int) -> Figure:
     """Return what `build_timeline_data` does, from the result of `build_whole_timeline`."""
     counts = {"bar": len(whole["bars"]), "finding": len(whole["findings"]), "membership": len(whole["rings"])}
     return whole | {
-        **{key: whole[key][:most] for key in ("bars", "rings", "ring_sources", "findings", "fencing")},
+        **{key: whole[key][:most] for key in ("bars", "bar_colours", "rings", "ring_sources", "findings", "fencing")},
         "marks": [*map(_mark, lanes.merge_nearby_marks(whole["marks"], most))],
         "left": {name: count - most for name, count in counts.items() if count > most},
     }
@@ -63,13 +67,19 @@ def build_whole_timeline(report: Report) -> Figure | None:
     room = max((reach[1] - reach[0]) // 50, 1000)
     near = lanes.find_focus_range(report)
     bars = [*_bands(seen, names, spot), *_services(report, spot, reach), *_lives(report, lives, reach[1])]
-    bars += _resources(report, names, spot, reach)
+    bars += (*_resources(report, names, spot, reach), *_list_failed_operations(report, names, spot))
+    bars.sort(key=lambda bar: (bar[3] != "failed", bar[1] - bar[2]))  # a limit drops the shortest, but no failure
+    colours = assign_node_colours(report)
+    owners = [*names, ""]  # the lanes of the cluster have the node -1
     told, edited = _findings(report, names, spot), lanes.list_change_marks(report, spot.get((CLUSTER, "edits", "")))
     rings = [[wording.parse_epoch_ms(row["at"]), _ring(row)] for row in lanes.list_memberships(report)]
     return {
         "all": [reach[0] - room, reach[1] + room],
         "near": near,
-        "nodes": [{"name": wording.flatten_text(name), "note": _note(report, name)} for name in names],
+        "nodes": [
+            {"name": wording.flatten_text(name), "note": _note(report, name), "colour": colours.get(name, 0)}
+            for name in names
+        ],
         "lanes": [
             {
                 "node": lane.node,
@@ -82,12 +92,11 @@ def build_whole_timeline(report: Report) -> Figure | None:
             for lane in rows
         ],
         "order": list(LOOKS),
-        "looks": {
-            key: {"words": look.words, "colour": look.variable, "hatch": look.hatch} for key, look in LOOKS.items()
-        },
+        "looks": {key: look._asdict() for key, look in LOOKS.items()},
         "families": {code: FAMILIES.get(code, "") for code in sorted({row["family"] for row in told})},
         "holes": _holes(report, names, reach),
-        "bars": sorted(bars, key=lambda bar: bar[1] - bar[2]),
+        "bars": [bar[:BAR_FIELDS] for bar in bars],
+        "bar_colours": [colours.get(next(iter(bar[BAR_FIELDS:]), owners[rows[bar[0]].node]), 0) for bar in bars],
         "marks": [*edited, *lanes.list_event_marks(report, lives)],
         "rings": rings,
         "ring_sources": [_locate(row.get("evidence")) for row in lanes.list_memberships(report)],
@@ -135,7 +144,8 @@ def _services(report: Report, spot: dict[tuple[int, str, str], int], reach: tupl
         name = wording.flatten_text(str(row.get("resource")))
         for since, until, nodes in _list_placements(row, reach):
             where = wording.flatten_text(facts.join_names(nodes))
-            yield [lane, since, until, "serving", f"on {where}", [f"{name} ran on {where}"]]
+            host = "" if nodes[1:] else nodes[0]
+            yield [lane, since, until, "serving", f"on {where}", [f"{name} ran on {where}"], host]
         for outage in facts.get_rows(row, "outages"):
             if (began := wording.parse_epoch_ms(outage.get("down"))) is None:
                 continue
@@ -196,6 +206,19 @@ def _resources(
             told += [ENDINGS.get(run.get("ending"), f"ended: {run.get('ending')}")]
             look, label = ("promoted", "promoted") if promoted else ("serving", "")
             yield [lane, *_span(run, reach), look, label, [*map(wording.flatten_text, told)]]
+
+
+def _list_failed_operations(
+    report: Report, names: list[str], spot: dict[tuple[int, str, str], int]
+) -> Iterator[list[Any]]:
+    """Yield a bar for each failed operation, on the lane of its resource on its node."""
+    index = {name: at for at, name in enumerate(names)}
+    for row in facts.get_rows(report, "failed_operations"):
+        lane = spot.get((index.get(row["node"], CLUSTER), "resource", row["resource"]))
+        if lane is not None:
+            label = wording.flatten_text(f"{row['task']} failed")
+            told = wording.flatten_text(f"The {row['task']} operation of {row['resource']} failed on {row['node']}")
+            yield [lane, *map(wording.parse_epoch_ms, (row["at"], row["until"])), "failed", label, [told]]
 
 
 def _lives(report: Report, places: dict[tuple[str, str], int], last: int) -> list[list[Any]]:

@@ -13,6 +13,7 @@ import pytest
 from pcmklog.report.html import page as html
 from pcmklog.report.html.environment import make_anchor
 from tests.support.browser import Browser
+from tests.support.page import LATE_DATABASE, render_sample
 from tests.support.paths import ROOT
 from tests.support.report_large import vast
 from tests.support.report_samples import EVIL, Report, drawn, evil, healthy, minimal, rich
@@ -194,6 +195,22 @@ def test_a_finding_that_lasts_has_a_line_to_its_end(browser: Browser) -> None:
     """
     ends = asked(browser, html.render(report), script)
     assert len(ends) == 2 * len(lasting) > 0
+
+
+@pytest.mark.parametrize("dark", [False, True])
+def test_bars_have_the_colours_of_their_nodes_and_a_failed_start_is_red(browser: Browser, dark: bool) -> None:
+    script = """
+      const token = (name) => getComputedStyle(document.documentElement).getPropertyValue(name).trim();
+      const find = (look) => plot.data.find((one) => one.meta === look);
+      const serving = find('serving');
+      const fills = ['app1', 'app2'].map((node) => [...new Set(
+        serving.marker.color.filter((_, at) => serving.hovertext[at].includes(`ran on ${node}`)))]);
+      const failed = find('failed');
+      return [fills, failed.marker.color, failed.customdata[0][1], ['--fill-1', '--fill-2', '--fault'].map(token)];
+    """
+    fills, failed, place, (first, second, red) = asked(browser, render_sample(LATE_DATABASE), script, dark=dark)
+    assert (fills, failed) == ([[first], [second]], [red])
+    assert place.endswith("app2/var/log/syslog:654")
 
 
 def test_narrow_screens_need_no_scrolling_sideways(browser: Browser) -> None:
