@@ -25,6 +25,7 @@ from pcmklog.report.narrative.prose import be, compose, date, drop_repeats, join
 from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.resources.left_down import list_down_services
 from pcmklog.state.resources.tables import NO_WRITES, Outage
 from pcmklog.state.resources.waits import select_main_waits
 from pcmklog.words import clock, day, display_zone, is_other_day, times
@@ -133,7 +134,7 @@ def _describe_open_outage(
     elif row.cause == NO_WRITES:
         verb, state = "stopped completing writes", "had not recovered"
     elif row.role == "promoted":
-        verb, state = "lost the promoted instance", "still had none"
+        verb, state = "stopped running in the promoted role", f"{was} still not promoted"
     template = f"<subject> {verb}{' on `<node>`' if row.is_partial else ''}<day> <begin><zone>"
     later = ""
     if row.is_removed:
@@ -286,8 +287,11 @@ def _explain_length(case: IncidentContext, row: Outage) -> Iterator[Prose]:
 def _describe_absences(case: IncidentContext) -> Iterator[Prose]:
     """Yield for how long nodes were out of the cluster."""
     incident = case.report.incident
+    began = incident.began or 0.0
     bare = {claim.absence for claim in case.report.returns if claim.lacks_pacemaker}
-    over = [one for one in incident.absences if one.rejoined and one.rejoined > one.noticed and one not in bare]
+    earlier = (away for claim in case.report.impact if isinstance(claim, NoOutage) for away in claim.absences)
+    absences = [one for one in dict.fromkeys((*earlier, *incident.absences)) if (one.rejoined or 0.0) > began]
+    over = [one for one in absences if one.rejoined and one.rejoined > one.noticed and one not in bare]
     for node, (first, *others) in [*group_rows(over, "node").items()][:MAX_SENTENCES]:
         if not others:
             since, until = clock(first.noticed), clock(first.rejoined)
@@ -295,7 +299,8 @@ def _describe_absences(case: IncidentContext) -> Iterator[Prose]:
                 "Node `<node>` was out of the cluster from <since> to <until>", node=node, since=since, until=until
             )
     out = [state.name for state in case.report.state if isinstance(state, NodeEndState) and state.has_failed]
-    if out and incident.is_open and not case.main_outages and not case.is_excerpt:
+    has_service_down = bool(case.main_outages) or bool(out and list_down_services(case.store))
+    if out and incident.is_open and not has_service_down and not case.is_excerpt:
         yield say("The cluster has lost redundancy, because no service can fail over to `<nodes>`", nodes=out)
 
 

@@ -98,12 +98,20 @@ def build_whole_timeline(report: Report) -> Figure | None:
         "bars": [bar[:BAR_FIELDS] for bar in bars],
         "bar_colours": [colours.get(next(iter(bar[BAR_FIELDS:]), owners[rows[bar[0]].node]), 0) for bar in bars],
         "marks": [*edited, *lanes.list_event_marks(report, lives)],
+        "moved_steps": _list_moved_steps(report),
         "rings": rings,
         "ring_sources": [_locate(row.get("evidence")) for row in lanes.list_memberships(report)],
         "findings": told,
         "fencing": _fencing(report, names, spot),
         "density": _densities(report, names),
     }
+
+
+def _list_moved_steps(report: Report) -> list[int]:
+    """Return the times of the steps whose log has whole seconds, so that a fraction only keeps their order."""
+    steps = (step for sequence in facts.get_rows(report, "sequences") for step in facts.get_rows(sequence, "steps"))
+    times = (wording.parse_epoch_ms(step.get("at")) for step in steps if step.get("digits") == 0)
+    return sorted({at for at in times if at and at % 1000})
 
 
 def _note(report: Report, name: str) -> str:

@@ -1,6 +1,5 @@
 /* The traces of the timeline for what lasted: states, runs, failed operations, missing logs and the density of lines. */
-import { formatTime } from "./time.js";
-import { HOVER, makeLabels, writeTooltip } from "./timeline-figure.js";
+import { HOVER, formatMoment, makeLabels, writeTooltip } from "./timeline-figure.js";
 
 /**
  * @typedef {import("./timeline-scene.js").Scene} Scene
@@ -44,7 +43,7 @@ function makeBars(scene, look, boxes) {
 export function drawHoles(scene) {
   const boxes = scene.figure.holes.flatMap(([node, since, until, words]) => {
     const own = scene.lanes.filter((lane) => lane.isShown && lane.node === node && lane.kind !== "name");
-    const text = writeTooltip(scene, `${scene.figure.nodes[node].name}: ${words}`, `${formatTime(since)} to ${formatTime(until)}`);
+    const text = writeTooltip(scene, `${scene.figure.nodes[node].name}: ${words}`, `${formatMoment(since)} to ${formatMoment(until)}`);
     const groups = [false, true].map((isDensity) => own.filter((lane) => (lane.kind === "lines") === isDensity));
     return groups.filter((lanes) => lanes.length).map((lanes) => {
       const [{ top }, last] = [lanes[0], lanes[lanes.length - 1]];
@@ -69,7 +68,7 @@ export function drawDensity(scene) {
       const corners = buckets.filter((bucket) => bucket[column + 1]).flatMap(([number, ...counts]) => {
         const [since, until] = [number, number + 1].map((edge) => strip.began + edge * strip.step);
         const level = floor - Math.max(2, (lane.height - 5) * Math.sqrt(counts[column] / most));
-        const period = `in ${(strip.step / 1000).toPrecision(3)} s from ${formatTime(since)}`;
+        const period = `in ${(strip.step / 1000).toPrecision(3)} s from ${formatMoment(since)}`;
         const text = writeTooltip(scene, scene.figure.nodes[node].name, `${counts[0].toLocaleString("en")} known lines, ${counts[1]} of them severe, ${period}`);
         return [[since, floor, text], [since, level, text], [until, level, text], [until, floor, text], [since, floor, text], [null, null, ""]];
       });
@@ -89,7 +88,7 @@ function* listBoxes(scene) {
     const { isShown, kind, middle } = scene.lanes[place];
     if (!isShown || !scene.isNear(since, until) || (look === "unknown" && kind !== "life")) continue;
     const [begin, end] = sources[index];
-    const text = writeTooltip(scene, head, `${formatTime(since)} to ${formatTime(until)}`, ...lines);
+    const text = writeTooltip(scene, head, `${formatMoment(since)} to ${formatMoment(until)}`, ...lines);
     const box = { since, until, source: begin || end, label, y: middle, thickness: THICKNESS[kind], colour: colours[index], text };
     if (look === "dc") yield [look, { ...box, y: middle + 6, thickness: 2 }];
     else if (kind !== "life" || look === "unknown") yield [look, box];

@@ -1,6 +1,5 @@
 /* The traces of the timeline for what happened at one time: new memberships, steps, key events, changes and fencing. */
-import { formatTime } from "./time.js";
-import { HOVER, makeDecoration, makeLabels, makeMarks, measureText, writeTooltip } from "./timeline-figure.js";
+import { HOVER, formatMoment, makeDecoration, makeLabels, makeMarks, measureText, writeTooltip } from "./timeline-figure.js";
 
 /**
  * @typedef {import("./timeline-scene.js").Scene} Scene
@@ -67,10 +66,11 @@ function separateMarks(scene, singles) {
 }
 
 /** @param {Scene} scene @param {Mark} mark */
-function placeMark(scene, [index, at, until, times, , title, said, place]) {
+function placeMark(scene, [index, at, until, times, look, title, said, place]) {
   const { node, label, middle } = scene.lanes[index];
   const isShared = times > 1;
-  const where = `${scene.figure.nodes[node]?.name ?? "cluster"}, ${label}, ${formatTime(at)}${isShared ? ` to ${formatTime(until)}` : ""}`;
+  const logged = look === "step" && scene.figure.moved_steps.includes(at) ? at - (at % 1000) : at;
+  const where = `${scene.figure.nodes[node]?.name ?? "cluster"}, ${label}, ${formatMoment(logged)}${isShared ? ` to ${formatMoment(until)}` : ""}`;
   const text = writeTooltip(scene, isShared ? `${times}× ${title}` : title, where, said, place);
   return { x: at, y: middle, data: ["line", place, at], text, isShared, colour: scene.getColour(node) };
 }
@@ -130,7 +130,7 @@ export function drawFencing(scene) {
       line: { color, width: 2, dash: look === "fenced" ? "solid" : "dot" },
       marker: { symbol: own.flatMap(() => ["circle", head, "circle"]), size: own.flatMap(() => [4, 11, 0]), color, opacity: 1, line: { width: 0 } },
       customdata: listPoints(([at], arrow) => ["line", arrow.place, at]),
-      hovertext: listPoints(([at], arrow) => writeTooltip(scene, arrow.text, formatTime(at), arrow.told)),
+      hovertext: listPoints(([at], arrow) => writeTooltip(scene, arrow.text, formatMoment(at), arrow.told)),
       hovertemplate: HOVER,
     };
     return own.length ? [trace] : [];

@@ -1,5 +1,6 @@
 /* The data of the timeline, which picture/timeline.py writes into #figure, and the colours and texts of all its parts.
    Times are milliseconds since 1970.  Lanes and nodes are identified by their index, and the cluster is the node -1. */
+import { formatLoggedTime } from "./time.js";
 
 /**
  * @typedef {{node: number, kind: string, label: string, main: boolean, faulty: boolean, height: number}} Lane
@@ -12,7 +13,7 @@
  * @typedef {{words: string, fill: string, outline: string, hatch: string}} Look
  * @typedef {{all: number[], near: number[] | null, nodes: {name: string, note: string, colour: number}[], lanes: Lane[],
  *   order: string[], looks: Record<string, Look>, holes: [node: number, since: number, until: number, words: string][],
- *   bars: Bar[], bar_colours: number[], sources: string[][], marks: Mark[], rings: [at: number, lines: string[]][],
+ *   bars: Bar[], bar_colours: number[], sources: string[][], marks: Mark[], moved_steps: number[], rings: [at: number, lines: string[]][],
  *   ring_sources: string[], findings: Finding[], fencing: Fencing[], density: Density[]}} Figure
  * @typedef {Record<string, any>} Trace What Plotly draws.  Its `meta` is a look, or else says what the trace is for.
  */
@@ -47,6 +48,9 @@ export function readPalette() {
     return `${known.get(token)}${name === "pale" && colour ? PALE : ""}`;
   };
 }
+
+/** A full second has no fraction, because its log almost certainly has none. @param {number} at */
+export const formatMoment = (at) => formatLoggedTime(at, at % 1000 === 0);
 
 /** Plotly reads a kind of HTML, so every foreign text has to go through here. @param {string} text */
 export const escapeText = (text) => String(text).replace(/[&<>"]/gu, (letter) => `&#${letter.charCodeAt(0)};`);

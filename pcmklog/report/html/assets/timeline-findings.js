@@ -1,6 +1,5 @@
 /* The traces of the timeline for findings.  Their shape and colour show the severity. */
-import { formatTime } from "./time.js";
-import { SEVERITIES, makeDecoration, makeMarks, writeTooltip } from "./timeline-figure.js";
+import { SEVERITIES, formatMoment, makeDecoration, makeMarks, writeTooltip } from "./timeline-figure.js";
 import { MAX_ROWS, ROW_HEIGHT } from "./timeline-scene.js";
 
 /**
@@ -40,7 +39,7 @@ function drawSpans(scene, placed, color) {
 function placeMark(scene, { finding, index, row }) {
   const { n, severity, code, rank, where, at, until } = finding;
   const head = `f${n} ${severity} ${code}${rank ? `, first fault ${rank}` : ""}`;
-  const when = `${where}, ${formatTime(at)}${until > at ? ` to ${formatTime(until)}` : ""}`;
+  const when = `${where}, ${formatMoment(at)}${until > at ? ` to ${formatMoment(until)}` : ""}`;
   const text = writeTooltip(scene, head, when, finding.title, finding.said, finding.place, "Click to open its line");
   return { x: at, y: findY(scene, finding.lane, row), data: ["finding", index], text };
 }

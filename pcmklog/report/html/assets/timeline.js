@@ -5,10 +5,10 @@ import { followMoment } from "./axes.js";
 import { openLine } from "./citations.js";
 import { byId, findAll, findTarget, makeButton } from "./dom.js";
 import { findStory } from "./story.js";
-import { formatIso, formatTime } from "./time.js";
+import { formatIso } from "./time.js";
 import { drawBars, drawDensity, drawHoles } from "./timeline-bars.js";
 import { drawEvents, drawFencing, drawMemberships, groupKeyEvents } from "./timeline-events.js";
-import { makeDecoration } from "./timeline-figure.js";
+import { formatMoment, makeDecoration } from "./timeline-figure.js";
 import { CHOICES, Filters } from "./timeline-filters.js";
 import { drawFindings, listFirstFaultNotes } from "./timeline-findings.js";
 import { buildLayout } from "./timeline-layout.js";
@@ -108,7 +108,7 @@ class Timeline {
   choose(index) {
     const { n, severity, code, where, at, title } = this.figure.findings[index];
     this.current = index;
-    byId("told").replaceChildren(`Finding f${n}, ${severity} ${code}, ${where}, ${formatTime(at)}: ${title} `, makeButton("read it", () => this.read(index), "link"));
+    byId("told").replaceChildren(`Finding f${n}, ${severity} ${code}, ${where}, ${formatMoment(at)}: ${title} `, makeButton("read it", () => this.read(index), "link"));
     this.drawSoon();
   }
 
@@ -154,7 +154,11 @@ class Timeline {
 
   /** Without a range in the address, the view is that of the chosen one of several incidents, or of the findings. */
   findFirstView() {
-    const at = Date.parse((document.getElementById("overview") && findStory()?.dataset.at) || "");
+    const story = document.getElementById("overview") && findStory();
+    const at = Date.parse(story?.dataset.at ?? "");
+    /** @type {number[][]} */
+    const knots = story && at ? JSON.parse(findAll(".time-chart [data-scale]", story)[0]?.dataset.scale ?? "[]") : [];
+    if (knots.length === 2) return knots.map(([time]) => time); // the range of its chart, unless that has folds
     return at ? [at - NEAR_MS, at + NEAR_MS] : (this.figure.near ?? this.figure.all);
   }
 
