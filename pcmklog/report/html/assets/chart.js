@@ -28,7 +28,8 @@ const identify = (at, place) => `${Date.parse(at)} ${place}`;
 function findTrack(chart, mark) {
   const lanes = findAll(".chart-lane", chart);
   const lane = lanes.find((one) => mark.node && one.dataset.node === mark.node) ?? lanes[0];
-  return homes.get(chart)?.get(identify(mark.at, mark.place ?? "")) ?? lane.querySelector(":scope > .is-head > .chart-track");
+  const home = homes.get(chart)?.get(identify(mark.at, mark.place ?? ""));
+  return home && !home.closest(".replaced") ? home : lane.querySelector(":scope > .is-head > .chart-track");
 }
 
 /** Move positions in percent apart, each group around its middle, like `spread_marks`. @param {number[]} sorted @param {number} width */

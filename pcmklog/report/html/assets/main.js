@@ -7,6 +7,7 @@ import { byId } from "./dom.js";
 import { listFiles } from "./files.js";
 import { LogView } from "./log.js";
 import { preparePatterns } from "./matching.js";
+import { connectMenus } from "./menus.js";
 import { connectNotes } from "./notes.js";
 import { connectPane } from "./pane.js";
 import { connectSections } from "./report.js";
@@ -14,6 +15,7 @@ import { connectSequences } from "./sequences.js";
 import { connectStory, followUnpacking } from "./story.js";
 import { unpackTable } from "./table.js";
 import { drawTimeline } from "./timeline.js";
+import { connectZones } from "./zones.js";
 
 const MANY_LINES = 100_000;
 
@@ -30,6 +32,8 @@ async function loadLines() {
   return table;
 }
 
+connectZones();
+connectMenus();
 connectStory();
 connectPane();
 connectSearchField();
