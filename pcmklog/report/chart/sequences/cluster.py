@@ -63,7 +63,7 @@ def _build_lanes(store: Store, nodes: Sequence[str], frame: Frame) -> list[LaneD
     lanes = []
     for node in nodes:
         tracks = [build_membership_track(store, node, frame)]
-        clear_quorum_faults(tracks[0])
+        clear_quorum_faults(store, tracks[0], frame)
         if len(nodes) <= MAX_WITH_DAEMONS:
             tracks += build_daemon_tracks(store, node, frame)
         if len(nodes) <= MAX_WITH_RESOURCES:
