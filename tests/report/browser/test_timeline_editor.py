@@ -1,5 +1,7 @@
 """The timeline is edited in the page, and the saved notes give the same timeline in every report."""
 
+from importlib.resources import files
+
 import pytest
 
 from pcmklog import pipeline
@@ -120,3 +122,17 @@ def test_the_edits_of_a_redacted_page_apply_with_its_map(reader, run, tmp_path):
     reader.open(page)
     assert (read_timeline(reader), reader.read(".event-status .problem")) == (edited, [])
     assert "app2" not in page
+
+
+@pytest.mark.parametrize("dark", [False, True])
+def test_the_editor_and_the_menus_are_accessible(reader, dark):
+    reader.open(render_sample(LATE_DATABASE), query="?tab=notes", dark=dark)
+    reader.fill("#notes-cause", "The disk was slow.")
+    add_entry(reader, "10:52:30", "A call.")
+    reader.click(".events tbody tr:nth-child(1) [title^=Hide]")
+    reader.click(".event-status button")
+    reader.click(".timeline-tools > button")
+    reader.evaluate("document.querySelectorAll('.menu').forEach((menu) => { menu.open = true; })")
+    reader.evaluate((files("axe_core_python") / "axe.min.js").read_text("utf-8"))
+    check = "axe.run('#page-tools, .chosen > .line, .of-timeline, #notes')"
+    assert reader.evaluate(f"{check}.then(({{ violations }}) => violations.map((one) => one.id))") == []
