@@ -122,10 +122,15 @@ def _describe_fencing(writer: Writer) -> Text:
     if fencing is None or fencing["is_enabled"] is None:
         return []
     if not fencing["is_enabled"]:
-        return plain("disabled")
+        return plain("disabled at the end of the logs" if _was_fencing_switched(writer.report) else "disabled")
     if devices := fencing["devices"]:
         return [*plain(f"enabled, with device{'s' if devices[1:] else ''} "), *list_names(devices)]
     return plain("enabled, but the CIB has no fence device")
+
+
+def _was_fencing_switched(report: Report) -> bool:
+    edits = (edit for change in facts.get_rows(report, "changes") for edit in change.get("edits") or ())
+    return any(option in str(edit) for edit in edits for option in ("stonith-enabled", "fencing-enabled"))
 
 
 def write_header(writer: Writer) -> list[Block]:

@@ -69,7 +69,7 @@ def _describe_fencings(accounts: Sequence[Account], *, is_all: bool) -> Iterator
     report = accounts[0].writer.report
     has_fencing = facts.get_rows(report, "fencing") or any(map(facts.is_fencing, facts.get_rows(report, "findings")))
     if is_all and not (counts or has_fencing or facts.is_excerpt(report) or facts.has_no_logs(report)):
-        yield plain("No node was fenced.")
+        yield plain("The cluster did not fence any node.")
 
 
 def count_causes(accounts: Sequence[Account], labels: Mapping[str, str]) -> Text:

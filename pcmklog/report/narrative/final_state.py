@@ -145,7 +145,7 @@ def _list_service_states(
             role = " without a promoted instance" if place.state == "unpromoted" else ""
             yield state.name, f"<was> running on `<nodes>`{role}", values
         elif place.state in FATES:
-            yield state.name, "had been stopped on request" if place.state == "stopped" else FATES[place.state], {}
+            yield state.name, FATES[place.state], {}
 
 
 def _list_node_states(

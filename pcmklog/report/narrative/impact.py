@@ -260,7 +260,11 @@ def _describe_fencing(case: IncidentContext) -> Iterator[Prose]:
     elif resets := case.select_findings(load_graph().self_fencings):
         yield [] if resets[0] in opening else findings.word_event(resets[0])
     elif not case.is_excerpt and case.logs_end is not None:
-        yield ["No node was fenced in this incident." if read_fencings(case.store) else "No node was fenced."]
+        yield [
+            "The cluster did not fence any node in this incident."
+            if read_fencings(case.store)
+            else "The cluster did not fence any node."
+        ]
 
 
 def list_consequences(case: IncidentContext) -> list[Prose]:

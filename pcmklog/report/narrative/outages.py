@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from math import inf
 
@@ -122,8 +123,8 @@ def _find_order(case: IncidentContext, row: Outage) -> AnyClaim | None:
 
 
 def has_fault_between(case: IncidentContext, since: float, until: float) -> bool:
-    """Return whether a resource was found in a wrong state between a trigger and a stop, and may explain that stop."""
-    faults = (one for one in case.report.findings if one.resources and one.code in load_story_table()["milestones"])
+    """Return whether something else happened between a trigger and a stop, such as a loss of quorum."""
+    faults = (one for one in case.report.findings if one.code in load_story_table()["milestones"])
     return any(since < (finding.at or 0.0) <= until + 1 and not finding.operation for finding in faults)
 
 
@@ -233,7 +234,9 @@ def _summarize_finished(rows: Sequence[Outage]) -> Prose:
     if not over:
         return []
     kind = "move" if all(row.reason in MOVES for row in over) else "stop"
-    values = {"names": [row.resource for row in over], "length": _spell_lengths(over), "times": times(len(over))}
+    counts = {*Counter(row.resource for row in over).values()}
+    often = times(max(counts)) if len(counts) == 1 else f"{times(len(over))} in total"
+    values = {"names": [row.resource for row in over], "length": _spell_lengths(over), "times": often}
     if not over[1:]:
         return say(f"Separately, an orderly {kind} interrupted `<names>` for <length>", values)
     subject = "orderly moves" if kind == "move" else "orderly stops or moves"

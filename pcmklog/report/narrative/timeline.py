@@ -27,7 +27,7 @@ from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.prose import be, locate, make_sentence, say
 from pcmklog.report.narrative.types import EventLine, Prose
 from pcmklog.report.postmortem.types import Waterfall
-from pcmklog.rules.engine.causes import is_setting
+from pcmklog.rules.engine.causes import is_setting, load_graph
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.resources.tables import NO_WRITES
 from pcmklog.words import NOBODY, format_iso
@@ -169,8 +169,12 @@ def _write_row(case: IncidentContext, entry: StoryEntry) -> EventLine | None:
     subject = entry.subject
     at, line = _locate_entry(case, entry)
     is_inferred = _is_inferred(case, entry, at)
+    is_estimate = isinstance(subject, WentDown) and subject.is_estimate
     if is_inferred and isinstance(subject, observed.Found):
-        at = get_time_of_effect(subject.finding) or at
+        shown, at = at, get_time_of_effect(subject.finding) or at
+        is_estimate = (
+            subject.finding.code not in load_graph().lasting and abs((shown or 0.0) - (at or 0.0)) > SAME_ACT_S
+        )
     node = entry.node or (line.node if line else None)
     text = _word_entry(case, entry, node)
     is_unproven = line is None and isinstance(subject, NodeLeft | observed.NodeReturned)
@@ -184,7 +188,7 @@ def _write_row(case: IncidentContext, entry: StoryEntry) -> EventLine | None:
         "line": locate(line) if line else None,
         "is_milestone": is_fencing or isinstance(subject, WentDown | CameBack),
         "is_cause": entry.kind in ("cause", "repair") and not entry.findings,
-        "is_estimate": isinstance(subject, WentDown) and subject.is_estimate,
+        "is_estimate": is_estimate,
         "is_inferred": is_inferred and line is not None,
     }
 
