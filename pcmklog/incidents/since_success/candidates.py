@@ -203,9 +203,11 @@ def _describe_host_change(host: HostChange) -> Candidate | None:
 
 
 def _name_equivalent(line: str, targets: Sequence[str]) -> value.Act:
-    """Return what a task did.  `tee` and `echo` stand for any edit of a file, so they are not shown as its command."""
-    if line.startswith(("tee ", "echo ")) and len(targets) == 1 and not FURTHER_COMMAND.search(line):
+    """Return what a task did.  `tee` without any input stands for a file whose content was not logged."""
+    if line.startswith("tee ") and len(targets) == 1 and not FURTHER_COMMAND.search(line):
         return value.FileModified(targets[0])
+    if line.startswith("echo "):  # the task sets one line, and leaves the rest of the file
+        line = " >> ".join(line.rsplit(" > ", 1))
     return value.CommandRan(line, is_equivalent=True)
 
 
