@@ -206,6 +206,8 @@ def _name_equivalent(line: str, targets: Sequence[str]) -> value.Act:
     """Return what a task did.  `tee` without any input stands for a file whose content was not logged."""
     if line.startswith("tee ") and len(targets) == 1 and not FURTHER_COMMAND.search(line):
         return value.FileModified(targets[0])
+    if line.startswith("echo "):  # the task sets one line, and leaves the rest of the file
+        line = " >> ".join(line.rsplit(" > ", 1))
     return value.CommandRan(line, is_equivalent=True)
 
 
