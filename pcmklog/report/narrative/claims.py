@@ -33,6 +33,7 @@ from pcmklog.state.host.changes.change import LOGS_REQUESTS
 from pcmklog.words import NOBODY, PLACEHOLDER, clock, fill_placeholders, join_first
 
 MAX_EDITS = 2
+REBOOT_TARGET = "--job-mode=replace-irreversibly reboot.target"
 ANONYMOUS = ("", "somebody")
 NAME_FIELDS = ("target", "need", "unit", "resource", "path", "device", "victim", "program", "source")
 
@@ -41,6 +42,8 @@ def word_command(user: str, text: str, tool: str = "") -> Prose:
     """Return who ran a command, as a clause."""
     if user in ANONYMOUS:
         return compose("<command> was run", command=command(text))
+    if text.endswith(REBOOT_TARGET):  # what `reboot` runs
+        return compose("user `<user>` requested a reboot", user=user)
     is_account = user not in TOOLS.values() and " " not in user
     verb = "began a task with the command" if tool in LOGS_REQUESTS else "ran"
     subject = compose("user `<user>`", user=user) if is_account else unmarked(user)
