@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection, Sequence
+
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.leads.collect import find_leads, read_lead_lines
+from pcmklog.incidents.leads.lead import Lead
 from pcmklog.model import Section
 from pcmklog.query.examined import Examined
 from pcmklog.report.data.lines.applications import is_of_application
@@ -12,8 +15,26 @@ from pcmklog.report.leads import write_lead_rows
 MAX_LEADS = 12  # of each list
 
 
-def collect_leads(done: Examined, report: IncidentReport, *, application_lines: bool) -> Section | None:
-    """Return the best entries of each list; None if the incident has no time."""
+def arrange_changes(leads: Sequence[Lead], own: Collection[object], foreign: Collection[object]) -> list[Lead]:
+    """Return the best changes.  One without a time comes last, unless it names what failed or is the `own` evidence.
+
+    It is left out if it is `foreign`, which means that it is the cause of another incident.
+    """
+
+    def is_unproven(lead: Lead) -> bool:
+        return lead.at is None and lead.proof not in own
+
+    def is_weak(lead: Lead) -> bool:
+        return is_unproven(lead) and all(relation.kind not in ("failed", "error") for relation in lead.relations)
+
+    kept = [lead for lead in leads if not (is_unproven(lead) and lead.proof in foreign)]
+    return sorted(kept[:MAX_LEADS], key=is_weak)
+
+
+def collect_leads(
+    done: Examined, report: IncidentReport, reports: Sequence[IncidentReport], *, application_lines: bool
+) -> Section | None:
+    """Return the best entries of each list for one of the `reports`; None if the incident has no time."""
     whole, incident = done.whole or done, report.incident
     store, findings = whole.find_cluster(incident.root)
     own = {finding.id for finding in findings}
@@ -21,7 +42,10 @@ def collect_leads(done: Examined, report: IncidentReport, *, application_lines: 
     if leads is None:
         return None
     stands = leads.list_stands([one for one in findings if one.id not in incident.findings], report.state)
-    lists = {"changed": leads.changed, "differs": leads.differs, "new": leads.new, "stands": stands}
+    cited = {proof for claim in (*report.cause, *report.nearby) for proof in claim.evidence}
+    causes = {proof for one in reports for claim in one.cause if claim.role == "cause" for proof in claim.evidence}
+    changed = arrange_changes(leads.changed, cited, causes)
+    lists = {"changed": changed, "differs": leads.differs, "new": leads.new, "stands": stands}
     lines = read_lead_lines(store, [lead for found in lists.values() for lead in found[:MAX_LEADS]])
     private = {proof for proof, line in lines.items() if not application_lines and is_of_application(store, line)}
     row: Section = {"incident": incident.id}

@@ -34,7 +34,7 @@ def collect_incident_keys(
             durations.append(collect_durations(store, report, incident, plans.get(incident["id"], ())))
         if not is_excerpt(store):
             with contain_errors(store, "the lists of evidence"):
-                leads.append(collect_leads(done, told, application_lines=application_lines))
+                leads.append(collect_leads(done, told, reports, application_lines=application_lines))
     stores = [part.store for part in done.parts] or [done.store]
     return {
         "leads": [*filter(None, leads)],

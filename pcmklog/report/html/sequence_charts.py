@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import cast
 
 from markupsafe import Markup
 
 from pcmklog.report import facts
+from pcmklog.report.chart.types import Chart
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.html.chart import render_chart
 from pcmklog.report.html.packed_accounts import AccountPacker
@@ -46,7 +48,7 @@ class SequenceCharts:
 
 def render_cluster_chart(writer: Writer) -> Markup:
     """Return the chart of a report without an incident; nothing if the report has none."""
-    chart = writer.report.get("cluster_chart")
+    chart = cast("Chart | None", writer.report.get("cluster_chart"))
     return render_chart(writer, chart, [], key="cluster") if chart else Markup("")
 
 

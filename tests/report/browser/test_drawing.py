@@ -198,7 +198,7 @@ def test_a_finding_that_lasts_has_a_line_to_its_end(browser: Browser) -> None:
 
 
 @pytest.mark.parametrize("dark", [False, True])
-def test_bars_have_the_colours_of_their_nodes_and_a_failed_start_is_red(browser: Browser, dark: bool) -> None:
+def test_bars_have_the_colours_of_their_nodes_and_a_failed_start_is_red(browser: Browser, *, dark: bool) -> None:
     script = """
       const token = (name) => getComputedStyle(document.documentElement).getPropertyValue(name).trim();
       const find = (look) => plot.data.find((one) => one.meta === look);

@@ -16,7 +16,8 @@ from pcmklog.store import Row, Store, once
 UNDER_ETC = compile_lazily(r"(?:^|[/!])(etc/[^!]+)$")
 MAY_BE_SECRET = compile_lazily(r"(?i)shadow|key|secret|pass|cred|token|private|psk|\.crt$|/(?:ssl|pki)/")
 OWN_FILE = compile_lazily(
-    r"(?i)/(?:hostname|machine-id|hostid|adjtime|mailname|mtab|initiatorname\.iscsi)$|/lvm/(?:archive|backup)/"
+    r"(?i)/(?:hostname|machine-id|hostid|adjtime|mailname|mtab|initiatorname\.iscsi|\.updated)$"
+    r"|/lvm/(?:archive|backup)/"
 )
 """Files that identify or describe one machine, and differ for that reason."""
 COMMENTS = ("#", ";")
