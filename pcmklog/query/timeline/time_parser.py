@@ -1,4 +1,4 @@
-"""Times as people write them: `14:00`, `2pm`, `yesterday 14:00`, `2026-11-22 06:59`, `-2h`, `f3`, `10 min before f3`.
+"""Times as people write them: `14:00`, `2pm`, `Nov 22 06:59:03`, `2026-11-22 06:59`, `-2h`, `f3`, `10 min before f3`.
 
 Where no zone is written, the zone of display is meant (`--display-tz`).
 """
@@ -6,6 +6,7 @@ Where no zone is written, the zone of display is meant (`--display-tz`).
 from __future__ import annotations
 
 import re
+from calendar import monthrange
 from collections.abc import Mapping, Sequence
 from datetime import date, datetime, time, timedelta
 from functools import cache
@@ -23,7 +24,11 @@ if TYPE_CHECKING:
 DAY = 86400.0
 UNITS = {"ms": 0.001, "s": 1.0, "sec": 1.0, "second": 1.0, "m": 60.0, "min": 60.0, "minute": 60.0,
          "h": 3600.0, "hour": 3600.0, "d": DAY, "day": DAY}  # fmt: skip
-HELP = "write 14:00, 2pm, yesterday 14:00, 2026-11-22 06:59, -2h (before the end), f3, i1 or 10 min before f3"
+HELP = (
+    "write 14:00, 2pm, yesterday 14:00, 2026-11-22 06:59, Nov 22 06:59:03, -2h (before the end), f3, i1 or "
+    "10 min before f3"
+)
+MONTHS = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
 TIME_OF_DAY = re.compile(
     r"(?P<hour>\d\d?)(?::(?P<minute>\d\d))?(?::(?P<second>\d\d(?:\.\d+)?))?(?: ?(?P<half>[ap]m))?"
     r"(?: ?(?P<zone>Z|UTC|[+-]\d\d:?\d\d))?",
@@ -89,6 +94,7 @@ def _grammar() -> pp.ParserElement:
     time_of_day = rf"(?:(?:{hours}|\d\d?)(?: ?[ap]m\b)|{hours})"
     clock = pp.Regex(rf"{time_of_day}{zone}", re.IGNORECASE)
     word = pp.Regex(rf"(?:today|yesterday)(?: +(?:at +)?{time_of_day}{zone})?(?![a-z])", re.IGNORECASE)
+    syslog = pp.Regex(rf"(?:{'|'.join(MONTHS)}) +\d\d? +{hours}{zone}", re.IGNORECASE)
     finding = pp.Regex(r"[fF]\d+")
     incident = pp.Regex(rf"[iI]\d+|{PREFIX}.*")
     end = pp.one_of("begin end", caseless=True, as_keyword=True)
@@ -96,6 +102,7 @@ def _grammar() -> pp.ParserElement:
         iso.set_parse_action(lambda t: ("iso", t[0]))
         | clock.set_parse_action(lambda t: ("clock", t[0]))
         | word.set_parse_action(lambda t: ("day", t[0].lower()))
+        | syslog.set_parse_action(lambda t: ("syslog", t[0].lower()))
         | finding.set_parse_action(lambda t: ("finding", t[0].lower()))
         | incident.set_parse_action(lambda t: ("incident", t[0]))
         | end.set_parse_action(lambda t: (t[0].lower(),))
@@ -120,12 +127,9 @@ def _resolved(found: tuple[object, ...], text: str, known: TimeContext) -> float
             return (
                 _finding(name, known) if kind == "finding" else date_incident(find_incident(known.incidents, name))[0]
             )
-        case ("clock", str() as clock):
-            return _last_day(clock, text, known)
-        case ("day", str() as words):
-            return _days_ago(words, text, known)
-        case (_, str() as iso):
-            return _absolute(iso, text, known)
+        case (str() as form, str() as written):
+            resolvers = {"clock": _last_day, "day": _days_ago, "syslog": _resolve_syslog_timestamp, "iso": _absolute}
+            return resolvers[form](written, text, known)
     raise PcmklogError(f"'{text}' is not a time: {HELP}.")
 
 
@@ -166,6 +170,21 @@ def _days_ago(words: str, text: str, known: TimeContext) -> float:
     day, _, clock = words.partition(" ")
     date_ = local(known.last, known.zone).date() - timedelta(days=DAYS_AGO[day])
     return _on(date_, clock.strip().removeprefix("at ").strip() or "0:00", text, known)
+
+
+def _resolve_syslog_timestamp(timestamp: str, text: str, known: TimeContext) -> float:
+    """Resolve `dec 26 15:29:40` in the latest year in which the logs cover it, or else in the year nearest to them."""
+    month, day, clock = timestamp.split(maxsplit=2)
+    month_number = MONTHS.index(month) + 1
+    first_year, last_year = local(known.first, known.zone).year, local(known.last, known.zone).year
+    candidates = [
+        _on(date(year, month_number, int(day)), clock, text, known)
+        for year in range(last_year + 1, first_year - 2, -1)
+        if 1 <= int(day) <= monthrange(year, month_number)[1]
+    ]
+    if not candidates:
+        raise PcmklogError(f"'{text}' is not a time: {month.title()} has no day {day}.")
+    return min(candidates, key=lambda at: max(known.first - at, at - known.last, 0))
 
 
 def _on(day: date, clock: str, text: str, known: TimeContext) -> float:

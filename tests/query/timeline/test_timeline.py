@@ -76,6 +76,11 @@ def named(fenced, code):
         ("2026-11-22 20:00 +08:00", 0),
         ("20:00 +08:00", 0),
         ("30s after yesterday 14:00", -79_170),
+        ("Nov 22 12:00:30", 30),
+        ("nov 21 14:00", -79_200),
+        ("Nov 22 12:00:30.250", 30.25),
+        ("Nov 22 20:00:00 +08:00", 0),
+        ("1 min before Nov 22 12:00:00", -60),
     ],
 )
 def test_a_moment_is_written_in_many_ways(written, offset):
@@ -100,6 +105,27 @@ def test_a_time_without_zone_is_in_the_zone_that_is_shown(written, offset):
 )  # fmt: skip
 def test_what_is_no_moment_is_told_in_a_sentence(written, word):
     with pytest.raises(PcmklogError, match=re.escape(word)):
+        parse_time(written, KNOWN)
+
+
+@pytest.mark.parametrize(
+    ("written", "first", "last", "meant"),
+    [
+        ("Dec 31 23:59:00", "2026-12-30", "2027-01-02", "2026-12-31 23:59"),
+        ("Jan  1 00:01:00", "2026-12-30", "2027-01-02", "2027-01-01 00:01"),
+        ("Dec 31 23:59:00", "2027-01-01", "2027-01-02", "2026-12-31 23:59"),
+        ("Mar 05 10:00:00", "2024-01-01", "2026-02-01", "2025-03-05 10:00"),
+        ("Feb 29 10:00:00", "2024-02-01", "2025-06-01", "2024-02-29 10:00"),
+    ],
+)
+def test_a_syslog_timestamp_is_in_the_latest_year_that_the_logs_cover_or_the_nearest(written, first, last, meant):
+    logs = KNOWN._replace(first=parse_time(first, KNOWN), last=parse_time(last, KNOWN))
+    assert parse_time(written, logs) == parse_time(meant, KNOWN)
+
+
+@pytest.mark.parametrize("written", ["Feb 30 10:00:00", "Nov 0 10:00:00", "Nov 22 25:00:00"])
+def test_an_impossible_syslog_timestamp_is_refused(written):
+    with pytest.raises(PcmklogError, match=written):
         parse_time(written, KNOWN)
 
 
