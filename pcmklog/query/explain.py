@@ -29,6 +29,7 @@ from pcmklog.rules.engine.patterns import UNRECOGNISED
 from pcmklog.rules.engine.suppress import Excuse, list_excuses
 from pcmklog.rules.known.matching import Match, NoSetup, Record, is_harmless, match_problems
 from pcmklog.rules.known.table import Problem, list_problems
+from pcmklog.rules.known.wording import search_wording
 from pcmklog.rules.known.words import describe_match, describe_releases, write_check, write_remedy
 from pcmklog.store import Row, Store
 from pcmklog.words import COMMAND, full_stop
@@ -180,6 +181,8 @@ def format_explanation(found: LineExplanation) -> str:
 
 def _judge_harm(found: LineExplanation) -> str:
     """Return whether a line is harmless; nothing if that is not known."""
+    if condition := _find_harmless_condition(found):
+        return f"Only if {condition}."
     if found.matches:
         some = any(one.is_harmless for one in found.matches)
         return "Yes." if is_harmless(found.matches) else "Perhaps: one of its causes is harmless." if some else "No."
@@ -188,6 +191,15 @@ def _judge_harm(found: LineExplanation) -> str:
     if found.excuse.needs_context:
         return f"Only if {found.excuse.reason}; `pcmklog analyze` decides that from the lines around it."
     return f"Yes: {full_stop(found.excuse.reason)}"
+
+
+def _find_harmless_condition(found: LineExplanation) -> str:
+    """Return the condition under which a known problem considers this line harmless, or an empty string."""
+    for match in found.matches:
+        for symptom in match.problem.symptoms:
+            if symptom.harmless_if and search_wording(symptom.text, found.line) is not None:
+                return symptom.harmless_if
+    return ""
 
 
 def _list_problems(matches: Sequence[Match]) -> Rows:

@@ -124,3 +124,10 @@ def test_help_and_rules_need_no_further_word(typed, taken):
 def test_a_command_in_a_line_of_sudo_is_explained(run, command, words):
     line = f"Mar  3 08:14:01 oak sudo[4410]: jana : PWD=/ ; USER=root ; COMMAND=/usr/{command}"
     assert words in " ".join(run("explain", line).stdout.split())
+
+
+@pytest.mark.parametrize(
+    ("line", "verdict"), [("Retransmit List: 1a 1b 1c", "Only if"), ("[TOTEM ] FAILED TO RECEIVE", "No.")]
+)
+def test_a_line_that_is_harmless_in_small_numbers_is_not_called_harmful(run, line, verdict):
+    assert f"harmless  {verdict}" in run("explain", line).stdout

@@ -32,6 +32,7 @@ class Symptom(NamedTuple):
     text: str
     anchor: str
     programs: tuple[str, ...] = ()
+    harmless_if: str = ""  # the condition under which such a line needs no action
 
 
 class Condition(NamedTuple):
@@ -186,7 +187,7 @@ def _read_symptom(entry: Section) -> Symptom:
     text = entry.get("text", "")
     if len(anchor := find_anchor(text)) < MIN_ANCHOR:
         raise entry.error(f"`text` needs {MIN_ANCHOR} characters in a row that are no placeholder")
-    return Symptom(text, anchor, entry.strings("program"))
+    return Symptom(text, anchor, entry.strings("program"), entry.get("harmless_if", ""))
 
 
 def _read_conditions(table: Section, key: str) -> Iterator[Condition]:
