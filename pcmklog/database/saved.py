@@ -1,4 +1,4 @@
-"""Saved databases: an analysed bundle as one DuckDB file, which every command accepts in place of the bundle.
+"""Saved databases: an analysed bundle as one DuckDB file, which most commands accept in place of the bundle.
 
 The file records fingerprints of the code that made its tables.  Tables made by today's code are used as they are;
 others are derived again from the raw events or, if parsing has changed, from the raw text.  Each release reads the

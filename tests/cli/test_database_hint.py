@@ -28,3 +28,12 @@ def test_the_time_to_fill_the_caches_is_allowed_for(monkeypatch, capsys, tmp_pat
     with app.report_errors(debug=True), app.prepare_analysis(ReadOptions(), [tmp_path / "input"]):
         load_cached(tmp_path / "cache", 1, lambda: "table")
     assert capsys.readouterr().err == ""
+
+
+def test_the_reference_says_that_redact_refuses_a_saved_database(run, root, tmp_path):
+    database = tmp_path / "case.db"
+    run("analyze", root / "sample_logs/rules/ORD101/bad", "--database", database, "--output", "-")
+    assert database.exists()
+    assert run("redact", database, "--output", tmp_path / "copy.tar").returncode == 2
+    page = (root / "docs/reference/sql.md").read_text("utf-8")
+    assert "`redact`" in page.split("## Saved databases")[1].split("###")[0]
