@@ -54,11 +54,15 @@ def format_usage_error(error: typer.TyperException) -> str:
     text = error.format_message().replace(": Value error, ", ": ").rstrip(".")
     text = re.sub(r"Input should be a valid integer.*", "it is no whole number", text)
     text = text.replace("Input should be greater than or equal to", "it must be at least")
-    if (unknown := re.search(r"No such command '(.*)'", text)) and (ours := other_words.suggest_command(unknown[1])):
+    if (unknown := re.search(r"No such command '(.*?)'", text)) and (ours := other_words.suggest_command(unknown[1])):
         return f"There is no command {unknown[1]}; `{ours}` does that."
+    context = getattr(error, "ctx", None)
+    option = getattr(error, "option_name", "")
+    if context and (advice := other_words.suggest_options(option, settings.map_long_options(context.command))):
+        return f"There is no option {option}. {advice}"
     if place := settings.find_value_origin(error):
         return f"{text} (from {place})."
-    command = getattr(getattr(error, "ctx", None), "command_path", "") or "pcmklog"
+    command = getattr(context, "command_path", "") or "pcmklog"
     return f"{text} (`{command} --help` lists {'the options' if ' ' in command else 'commands and options'})."
 
 

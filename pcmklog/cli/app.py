@@ -81,7 +81,19 @@ def pcmklog(
         bool, typer.Option("--version", callback=_version, is_eager=True, help="Show the version and exit.")
     ] = False,
 ) -> None:
-    """Analyse Corosync, CMAN and Pacemaker logs: pcmklog customer.tar.gz."""
+    """Analyse the logs of Corosync, CMAN and Pacemaker clusters.
+
+    pcmklog reads the logs and configuration of a cluster, and merges the logs of all nodes into one timeline. It
+    reports which services were down, which nodes were fenced, the probable cause and the recommended actions. It does
+    not change the cluster. The cause can be wrong, so check the cited log lines before you act on the advice.
+
+    The input is called a bundle. A bundle can be a crm_report, hb_report, sosreport or supportconfig archive, a
+    directory, or individual log files. If you give a bundle without a command, pcmklog runs the analyze command.
+
+    A finding is a single fault that pcmklog detected, and an incident is a group of related findings. The output
+    numbers findings f1, f2 and so on, incidents i1, i2, and startups and shutdowns s1, s2. Many commands accept these
+    ids as arguments.
+    """
 
 
 @contextmanager

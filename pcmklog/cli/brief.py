@@ -16,7 +16,8 @@ RARE = frozenset(
 """Parameters that no short help has, but for those of these commands, which have many."""
 CHOICE = ["since", "until", "around", "within", "node", "daemon", "min_severity", "where", "exclude"]
 USUAL = {
-    "analyze": ["local", "formats", "output", "show", "notes", "since", "until", "around", "database", "redact"],
+    "analyze": ["local", "formats", "output", "show", "incident", "since", "until", "around", "database",
+                "display_tz", "redact"],
     "ask": ["command", "dry_run", "real_names", "timeout", "size", "formats", "output", "around"],
     "evidence": ["since", "until", "around", "within", "size", "no_summary", "prompt", "question", "fmt", "redact"],
     "lines": [*CHOICE, "grep", "fmt"],
@@ -26,7 +27,7 @@ USUAL = {
     "transition": ["at", "incident", "fmt"],
     "why": ["at", "incident", "fmt", "display_tz"],
     "timeline": [*CHOICE, "fmt", "output"],
-}
+}  # fmt: skip
 GROUPS = {
     "Analyse": ["analyze", "check", "watch"],
     "Look closer": ["evidence", "sequences", "timeline", "lines", "show", "whois", "why", "transition", "compare",
@@ -38,9 +39,13 @@ GROUPS = {
 
 
 class BriefHelpMixin:
-    """Shortens the help of a command by moving rare options to `--help-all`; list it before the command class."""
+    """Shortens the help of a command by moving rare options and the epilog to `--help-all`.
+
+    List it before the command class.
+    """
 
     name: str | None
+    epilog: str | None
     _all: Any = None
 
     def get_params(self, ctx: Any) -> list[Any]:
@@ -49,8 +54,8 @@ class BriefHelpMixin:
         if self._all is None:
             self._all = copy(known[-1])  # that of the help
             self._all.name, self._all.opts = "help_all", [ALL]
-            self._all.help, self._all.callback = "Show all options and exit.", _show
-        self._all.hidden = not self._rare(known)
+            self._all.help, self._all.callback = "Show the full help with all options.", _show
+        self._all.hidden = not self._rare(known) and not self.epilog
         return [*known, self._all]
 
     def get_help(self, ctx: Any) -> str:
@@ -67,11 +72,18 @@ class BriefHelpMixin:
             self.format_commands(ctx, formatter)  # the program's own commands leave only the usage line for its options
             return
         left_out = [] if ctx.meta.get(ALL) else self._rare(self.get_params(ctx))
+        if left_out:  # `--help` gives its line to a more useful option, since the reader has just typed it
+            left_out += [each for each in self.get_params(ctx) if "--help" in each.opts]
         for parameter in left_out:
             parameter.hidden = True
         super().format_options(ctx, formatter)  # type: ignore[misc]
         for parameter in left_out:
             parameter.hidden = False
+
+    def format_epilog(self, ctx: Any, formatter: Any) -> None:
+        """Write the details after the options, but only for `--help-all`."""
+        if ctx.meta.get(ALL):
+            super().format_epilog(ctx, formatter)  # type: ignore[misc]
 
     def _rare(self, parameters: Sequence[Any]) -> list[Any]:
         usual = USUAL.get(self.name or "")

@@ -29,7 +29,7 @@ NamedArgument = Annotated[
 ]
 """The same where names may stand behind the bundle."""
 RulesOption = Annotated[
-    list[Path], typer.Option("--rules", metavar="DIR", help="Folder with your own rules and messages.")
+    list[Path], typer.Option("--rules", metavar="DIR", help="Load your own rules and messages from DIR.")
 ]
 FileOption = Annotated[
     Path | None,
@@ -37,7 +37,7 @@ FileOption = Annotated[
         "--output",
         "-o",
         metavar="FILE",
-        help="File to write instead of standard output.",
+        help="Write to FILE instead of standard output.",
         callback=lambda file: None if file == Path("-") else file,
     ),
 ]
@@ -46,15 +46,20 @@ IncidentOption = Annotated[
     typer.Option(
         "--incident",
         metavar="ID",
-        help="An incident, such as i1.",
+        help="Select an incident, such as i1.",
         callback=lambda name: None if name is None else PREFIX + name,
     ),
 ]
 """Its value is in the form that is taken for a time or a name."""
 MomentOption = Annotated[
-    str | None, typer.Option("--at", "--around", metavar="TIME", help="A time, finding (f3) or incident (i1).")
+    str | None, typer.Option("--at", "--around", metavar="TIME", help="Select a time, finding (f3) or incident (i1).")
 ]
 DebugOption = Annotated[bool, typer.Option("--debug", help="Show the traceback of an unexpected error.")]
+TIME_HELP = (
+    'TIME can be a time of day (10:56), a date and time ("2019-03-22 10:56 +08:00" or "Dec 26 15:29:40"), a duration '
+    'before the end of the logs (-2h), a finding (f3), an incident (i1), or an offset such as "1 min before f3". '
+    "A time without a zone is in UTC, unless you set --display-tz."
+)
 
 
 class ColourMode(StrEnum):
@@ -66,7 +71,10 @@ class ColourMode(StrEnum):
 
 
 ColorOption = Annotated[
-    ColourMode, typer.Option("--color", "--colour", metavar="WHEN", help="auto, always or never.", show_default=False)
+    ColourMode,
+    typer.Option(
+        "--color", "--colour", metavar="WHEN", help="When to use colours: auto, always or never.", show_default=False
+    ),
 ]
 
 
@@ -79,7 +87,7 @@ class ClusterShell(StrEnum):
 
 ClusterShellOption = Annotated[
     ClusterShell | None,
-    typer.Option("--cluster-shell", metavar="pcs|crmsh", help="Tool for advice, unless a bundle shows one."),
+    typer.Option("--cluster-shell", metavar="pcs|crmsh", help="Use this tool in advice if the logs show none."),
 ]
 
 
@@ -89,33 +97,33 @@ class ReadOptions:
 
     rules: RulesOption = field(default_factory=list)
     messages: Annotated[
-        list[Path], typer.Option("--messages", metavar="DIR", help="Folder with your own messages.")
+        list[Path], typer.Option("--messages", metavar="DIR", help="Load your own message definitions from DIR.")
     ] = field(default_factory=list)
     year: Annotated[
-        int | None, typer.Option("--year", metavar="YEAR", help="Year of the newest timestamp that has no year.")
+        int | None, typer.Option("--year", metavar="YEAR", help="Set the year of the newest timestamp that has none.")
     ] = None
     tz: Annotated[
-        list[str], typer.Option("--tz", metavar="[NODE=]ZONE", help="Time zone for timestamps that have no zone.")
+        list[str], typer.Option("--tz", metavar="[NODE=]ZONE", help="Set the time zone of timestamps that have none.")
     ] = field(default_factory=list)
     offset: Annotated[
         list[str],
-        typer.Option("--offset", metavar="NODE=SECONDS", help="Seconds that a clock was ahead (-3.5: behind)."),
+        typer.Option("--offset", metavar="NODE=SECONDS", help="Correct a clock that was ahead (negative if behind)."),
     ] = field(default_factory=list)
     display_tz: Annotated[
         str | None,
-        typer.Option("--display-tz", metavar="ZONE", help="Show times in UTC, Europe/Berlin, +08:00 or node."),
+        typer.Option("--display-tz", metavar="ZONE", help="Time zone to display: Europe/Berlin, +08:00 or node."),
     ] = None
     cluster_shell: ClusterShellOption = None
     jobs: Annotated[
         int, typer.Option("--jobs", "-j", min=0, metavar="N", help="Number of worker processes.", show_default=False)
     ] = 0
-    no_cache: Annotated[bool, typer.Option("--no-cache", help="Read the bundle again, and cache nothing.")] = False
+    no_cache: Annotated[bool, typer.Option("--no-cache", help="Do not read or write the cache.")] = False
     show_secrets: Annotated[bool, typer.Option("--show-secrets", help="Show passwords instead of hiding them.")] = False
-    redact: Annotated[bool, typer.Option("--redact", help="Replace names and addresses: node1, 192.0.2.1.")] = False
+    redact: Annotated[bool, typer.Option("--redact", help="Replace names and addresses with pseudonyms.")] = False
     names: Annotated[
-        Path | None, typer.Option("--map", metavar="FILE", help="Save the replaced names here, and use them again.")
+        Path | None, typer.Option("--map", metavar="FILE", help="Save the pseudonyms in FILE, and reuse them.")
     ] = None
-    quiet: Annotated[bool, typer.Option("--quiet", "-q", help="No progress bar and no summary.")] = False
+    quiet: Annotated[bool, typer.Option("--quiet", "-q", help="Hide the progress bar and the summary.")] = False
     debug: DebugOption = False
 
 
@@ -131,10 +139,11 @@ class TimeRangeOptions:
     until: Annotated[str | None, typer.Option("--until", metavar="TIME", help="End of the time range.")] = None
     around: Annotated[
         str | None,
-        typer.Option("--around", "--at", metavar="TIME", help="A minute around a time, finding or incident."),
+        typer.Option("--around", "--at", metavar="TIME", help="Select one minute before and after TIME."),
     ] = None
     within: Annotated[
-        str | None, typer.Option("--within", metavar="DURATION", help="Time before and after --around: 30s, 10min.")
+        str | None,
+        typer.Option("--within", metavar="DURATION", help="Change the range of --around, for example to 30s."),
     ] = None
 
 
@@ -149,8 +158,8 @@ class IncidentRangeOptions(TimeRangeOptions):
 class NodeRangeOptions(IncidentRangeOptions):
     """The command-line options that select a time range and nodes."""
 
-    node: Annotated[list[str], typer.Option("--node", metavar="NAME", help="Only this node; may be repeated.")] = field(
-        default_factory=list
+    node: Annotated[list[str], typer.Option("--node", metavar="NAME", help="Show only this node (repeatable).")] = (
+        field(default_factory=list)
     )
 
 
@@ -159,22 +168,22 @@ class FilterOptions(NodeRangeOptions):
     """The command-line options that select log lines by time range, node, daemon, severity and text."""
 
     daemon: Annotated[
-        list[str], typer.Option("--daemon", metavar="NAME", help="Only this daemon or role; may be repeated.")
+        list[str], typer.Option("--daemon", metavar="NAME", help="Show only this daemon or role (repeatable).")
     ] = field(default_factory=list)
     min_severity: Annotated[
         str | None,
         typer.Option(
             "--min-severity",
             metavar="LEVEL",
-            help="Lowest level that is shown: trace ... error.",
+            help="Hide lines below a level, such as warning.",
             autocompletion=lambda: ["trace", "debug", "info", "notice", "warning", "error", "crit"],
         ),
     ] = None
     where: Annotated[
-        str | None, typer.Option("--where", metavar="FILTER", help="'daemon = corosync and text ~ \"FAULTY\"'")
+        str | None, typer.Option("--where", metavar="FILTER", help="Apply a filter, such as 'daemon = corosync'.")
     ] = None
     exclude: Annotated[
-        list[str], typer.Option("--exclude", metavar="REGEX", help="Exclude lines with this text; may be repeated.")
+        list[str], typer.Option("--exclude", metavar="REGEX", help="Hide lines that match (repeatable).")
     ] = field(default_factory=list)
 
 

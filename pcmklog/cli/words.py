@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 from pathlib import Path
 from typing import Any, NoReturn, TypeVar
@@ -34,8 +34,11 @@ OTHERS = {
     "sql BUNDLE": "db queries query select",
     "BUNDLE": "info open report run scan summary",
     "BUNDLE --database FILE": "save session",
+    "BUNDLE --format postmortem": "post-mortem postmortem rca",
 }
 """What other tools call commands that are here too."""
+ZONE_SYNONYMS = frozenset(("--time-zone", "--timezone", "--utc", "--zone"))
+ZONE_OPTIONS = {"display-tz": "the time zone of the output", "tz": "the time zone of log timestamps that have none"}
 
 
 def split_arguments(words: Sequence[str | Path], names: re.Pattern[str] | None = None) -> tuple[list[Path], list[str]]:
@@ -123,3 +126,10 @@ def raise_no_match(names: Sequence[str]) -> NoReturn:
 def suggest_command(word: str) -> str:
     """Return the pcmklog command that corresponds to a command of another tool, or ""."""
     return next((f"pcmklog {ours}" for ours, theirs in OTHERS.items() if word.lower() in theirs.split()), "")
+
+
+def suggest_options(unknown: str, available: Collection[str]) -> str:
+    """Return sentences on the options that serve the purpose of an unknown one; `available` has their long names."""
+    if unknown.lower() not in ZONE_SYNONYMS:
+        return ""
+    return " ".join(f"Use --{name} to set {purpose}." for name, purpose in ZONE_OPTIONS.items() if name in available)

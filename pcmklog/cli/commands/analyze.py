@@ -23,6 +23,7 @@ from pcmklog.cli.app import (
     save_name_map,
 )
 from pcmklog.cli.options import (
+    TIME_HELP,
     BundleArgument,
     ColorOption,
     ColourMode,
@@ -66,7 +67,7 @@ class ReportFormat(StrEnum):
 WITH_TIMELINE = frozenset({ReportFormat.HTML, ReportFormat.JSON, ReportFormat.MD, ReportFormat.POSTMORTEM})
 
 
-@app.command()
+@app.command(epilog=TIME_HELP)
 @expand_option_groups
 def analyze(  # noqa: PLR0913 - one parameter an option
     bundles: BundleArgument = [],  # noqa: B006 - typer copies it
@@ -78,36 +79,39 @@ def analyze(  # noqa: PLR0913 - one parameter an option
     ] = [],  # noqa: B006 - typer copies it
     output: Annotated[
         Path | None,
-        typer.Option("--output", "-o", metavar="DIR|-", help="Folder for the reports, or - for standard output."),
+        typer.Option("--output", "-o", metavar="DIR|-", help="Directory for the reports, or - for standard output."),
     ] = None,
     show: Annotated[bool, typer.Option("--open", help="Open the HTML report in the browser.")] = False,
     no_application_lines: Annotated[
-        bool, typer.Option("--no-application-lines", help="Report application log lines only if they are evidence.")
+        bool, typer.Option("--no-application-lines", help="Omit application log lines unless they are evidence.")
     ] = False,
     notes: Annotated[
-        Path | None, typer.Option(metavar="FILE", help="Put your conclusion first; see pcmklog notes.")
+        Path | None, typer.Option(metavar="FILE", help="Add your own conclusions (see `pcmklog notes`).")
     ] = None,
-    incident: Annotated[str | None, typer.Option(metavar="ID", help="Only this incident, such as i3.")] = None,
-    service: Annotated[str | None, typer.Option(metavar="NAME", help="Only the incidents of this service.")] = None,
+    incident: Annotated[str | None, typer.Option(metavar="ID", help="Report only this incident, such as i3.")] = None,
+    service: Annotated[
+        str | None, typer.Option(metavar="NAME", help="Report only the incidents of this service.")
+    ] = None,
     window: TimeRangeOptions,
     database: Annotated[
-        Path | None, typer.Option(metavar="FILE", help="Save the analysed bundle, or upgrade a saved one.")
+        Path | None, typer.Option(metavar="FILE", help="Save the analysis to FILE, or upgrade a saved database.")
     ] = None,
-    select: Annotated[list[str], typer.Option(metavar="CODES", help="Only these rules or families: ORD,FRK2.")] = [],  # noqa: B006 - typer copies it
+    select: Annotated[
+        list[str], typer.Option(metavar="CODES", help="Run only these rules or families, such as ORD,FRK2.")
+    ] = [],  # noqa: B006 - typer copies it
     ignore: Annotated[list[str], typer.Option(metavar="CODES", help="Ignore these rules or families.")] = [],  # noqa: B006 - typer copies it
     baseline: Annotated[
-        Path | None, typer.Option(metavar="FILE", help="Leave out the findings accepted in this file.")
+        Path | None, typer.Option(metavar="FILE", help="Omit the findings that FILE lists as accepted.")
     ] = None,
     color: ColorOption = ColourMode.AUTO,
     reading: ReadOptions,
 ) -> int:
-    """Analyse a bundle: print a summary, and write reports.
+    """Analyse a bundle, print a summary and write reports.
 
-    BUNDLE is an archive, a folder, log files, - for standard input, or a saved database. Several are read as one
-    cluster, up to 1,000,000 files and 256 GiB unpacked.  TIME is 10:56, "2019-03-22 10:56 +08:00", -2h (before end) or
-    f3.
+    BUNDLE is an archive, a directory, a log file, a saved database, or - for standard input. Several inputs are read as
+    one cluster, up to 1,000,000 files and 256 GiB unpacked. TIME is, for example, 10:56 or -2h.
 
-    Exit status: 0 no errors found, 1 errors found, 2 not analysed or written.
+    Exit status: 0 if no errors were found, 1 if some were, 2 if pcmklog failed.
     """
     with report_errors(debug=reading.debug):
         bundles, window, names = parse_arguments(bundles, window) if bundles else (bundles, window, [])

@@ -38,6 +38,7 @@ from pcmklog.cli.commands.analyze import (
     save_reports,
 )
 from pcmklog.cli.options import (
+    TIME_HELP,
     ColorOption,
     ColourMode,
     IncidentRangeOptions,
@@ -63,14 +64,17 @@ class ModelOptions:
     """The options that say which model is asked, and what it gets."""
 
     command: Annotated[
-        str | None, typer.Option("--with", metavar="COMMAND", help="Reads a prompt and prints the answer.")
+        str | None,
+        typer.Option("--with", metavar="COMMAND", help="Shell command that reads a prompt and prints an answer."),
     ] = None
-    dry_run: Annotated[bool, typer.Option("--dry-run", help="Print what would be sent, and send nothing.")] = False
+    dry_run: Annotated[bool, typer.Option("--dry-run", help="Print the prompt without sending it.")] = False
     real_names: Annotated[bool, typer.Option("--real-names", help="Send names and addresses unchanged.")] = False
-    timeout: Annotated[int, typer.Option(min=1, max=MAX_TIMEOUT_S, metavar="SECONDS", help="Time for each answer.")] = (
-        600
-    )
-    size: Annotated[int | None, typer.Option(metavar="BYTES", help="Maximum size of the evidence (16000).")] = None
+    timeout: Annotated[
+        int, typer.Option(min=1, max=MAX_TIMEOUT_S, metavar="SECONDS", help="Time limit for each answer.")
+    ] = 600
+    size: Annotated[
+        int | None, typer.Option(metavar="BYTES", help="Maximum size of the evidence (default: 16000).")
+    ] = None
 
 
 @dataclass(frozen=True)
@@ -79,14 +83,14 @@ class AnswerOptions:
 
     formats: Annotated[
         list[ReportFormat],
-        typer.Option("--format", "-f", metavar="FORMAT", help="As for analyze; html, json and postmortem."),
+        typer.Option("--format", "-f", metavar="FORMAT", help="Report format (default: html, json and postmortem)."),
     ] = field(default_factory=list)
     output: Annotated[
-        Path | None, typer.Option("--output", "-o", metavar="DIR|-", help="Folder for the notes and reports.")
+        Path | None, typer.Option("--output", "-o", metavar="DIR|-", help="Directory for the notes and reports.")
     ] = None
     show: Annotated[bool, typer.Option("--open", help="Open the HTML report in the browser.")] = False
     no_application_lines: Annotated[
-        bool, typer.Option("--no-application-lines", help="Send and report application lines only as evidence.")
+        bool, typer.Option("--no-application-lines", help="Omit application log lines unless they are evidence.")
     ] = False
     color: ColorOption = ColourMode.AUTO
 
@@ -108,7 +112,7 @@ class AnswerOptions:
         return [*dict.fromkeys([*(self.formats or usual), *([ReportFormat.HTML] if self.show else [])])]
 
 
-@app.command()
+@app.command(epilog=TIME_HELP)
 @expand_option_groups
 def ask(
     context: typer.Context,
@@ -121,10 +125,13 @@ def ask(
 ) -> int:
     """Ask your language model, and check its quotations.
 
-    pcmklog ask BUNDLE "the question" --with COMMAND sends the evidence on the most urgent incident, without passwords
-    and with names replaced.  Add i2 or --around TIME for another one.
+    Example: pcmklog ask BUNDLE "Why did web stop?" --with COMMAND
 
-    Exit status: 0 no errors found, 1 errors found, 2 not analysed or no answer.
+    This sends the evidence for the most urgent incident, without passwords or real names. For another incident, add its
+    id (i2) or --around TIME.
+
+    Exit status: 0 if no errors were found, 1 if there were errors in the cluster, 2 if the analysis failed or the model
+    did not answer.
     """
     with report_errors(debug=reading.debug):
         from pcmklog import analyze, pipeline

@@ -29,11 +29,14 @@ def cache(
 ) -> int:
     """List or clear the cached bundles.
 
-    A bundle is read once, and its logs are kept unmasked in a folder that only you can read: up to 2 GiB, and until
-    the first run after two days without use.  pcmklog cache clear deletes them now.  --no-cache, PCMKLOG_NO_CACHE=1 or
-    the setting no-cache = true turns the cache off.
+    pcmklog caches the logs of a bundle so that later commands run faster. The cached logs still contain their
+    passwords, and only your account can read them. The cache is limited to 2 GiB. When a bundle has not been used for
+    two days, the next run of pcmklog deletes its cached logs.
 
-    Exit status: 0 done, 2 something cannot be deleted.
+    To delete everything now, run `pcmklog cache clear`. To turn the cache off, use --no-cache, set PCMKLOG_NO_CACHE=1,
+    or put `no-cache = true` into the configuration file.
+
+    Exit status: 0 on success, 2 if a cached file cannot be deleted.
     """
     with report_errors(debug=debug):
         from pcmklog.query.cache.folder import list_entries, list_remains, open_folder, remove_entry

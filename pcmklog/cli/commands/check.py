@@ -28,15 +28,16 @@ def check(
     fmt: Annotated[OutputFormat, typer.Option("--format", "-f", help="Output format.")] = OutputFormat.TEXT,
     reading: ReadOptions,
 ) -> int:
-    """Check whether the cluster survives its next failure.
+    """Check whether the cluster can survive a failure.
 
-    pcmklog check BUNDLE
+    This command looks for contradictions and risks in the CIB, corosync.conf and the sbd settings. Examples are a node
+    that no device can fence, inconsistent timeouts and a forgotten ban. For each node, it lists the resources that
+    could not run anywhere if that node failed.
 
-    Looks for contradictions and risks in the CIB, corosync.conf and the sbd settings: a node that no device can
-    fence, inconsistent timeouts, a forgotten ban.  For each node, it lists what could not run anywhere
-    if that node failed.  Individual files are also accepted; checks that need another file are listed.
+    BUNDLE can also be a single configuration file. The output then lists the checks that need other files.
 
-    Exit status: 0 no check failed, 1 a check failed, 2 the bundle cannot be analysed or has no configuration.
+    Exit status: 0 if no check failed, 1 if a check failed, 2 if the bundle cannot be analysed or contains no
+    configuration.
     """
     with report_errors(debug=reading.debug):
         from pcmklog.analyze import check as check_bundle

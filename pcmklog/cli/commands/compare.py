@@ -26,9 +26,11 @@ class OutputFormat(StrEnum):
 def compare(
     bundles: BundleArgument,
     *,
-    sequence: Annotated[str | None, typer.Option(metavar="ID", help="A startup or shutdown of one bundle: s1")] = None,
+    sequence: Annotated[
+        str | None, typer.Option(metavar="ID", help="The startup or shutdown to examine, such as s1.")
+    ] = None,
     other: Annotated[
-        str | None, typer.Option("--with", metavar="ID", help="The startup or shutdown to compare with: s3")
+        str | None, typer.Option("--with", metavar="ID", help="The startup or shutdown to compare it with, such as s3.")
     ] = None,
     fmt: Annotated[
         OutputFormat, typer.Option("--format", "-f", metavar="FORMAT", help="text, md or json.", show_default=False)
@@ -37,11 +39,14 @@ def compare(
 ) -> int:
     """Show what differs between a bad and a good bundle.
 
-    Compares releases, configuration, findings (matched by code and node, not by time), how often nodes were lost and
-    fenced, and the steps of startups and shutdowns side by side.  Use --sequence and --with to compare two startups or
-    shutdowns in one bundle. `pcmklog sequences` lists their ids.
+    `pcmklog compare BAD GOOD` compares the software versions, the configuration, the findings, how often nodes were
+    lost or fenced, and the steps of startups and shutdowns. Findings are matched by rule and node, regardless of their
+    time.
 
-    Exit status: 0 no errors found, 1 errors found on either side, 2 not done.
+    To compare two startups or shutdowns within one bundle, use --sequence and --with. Run `pcmklog sequences` to list
+    their ids.
+
+    Exit status: 0 if no errors were found, 1 if either side has errors, 2 if the comparison could not be completed.
     """
     with report_errors(debug=reading.debug):
         from pcmklog.analyze import compare as compared

@@ -9,7 +9,7 @@ from typing import Annotated
 import typer
 
 from pcmklog.cli.app import FINE, app, build_time_selection, prepare_analysis, report_errors
-from pcmklog.cli.options import IncidentRangeOptions, NamedArgument, ReadOptions, expand_option_groups
+from pcmklog.cli.options import TIME_HELP, IncidentRangeOptions, NamedArgument, ReadOptions, expand_option_groups
 from pcmklog.cli.terminal import use_pager, write_stdout
 from pcmklog.cli.words import parse_arguments
 from pcmklog.model import PcmklogError
@@ -22,14 +22,14 @@ class OutputFormat(StrEnum):
     JSON = "json"
 
 
-@app.command()
+@app.command(epilog=TIME_HELP)
 @expand_option_groups
 def evidence(  # noqa: PLR0913 - one parameter an option
     bundles: NamedArgument,
     *,
     window: IncidentRangeOptions,
     size: Annotated[
-        int | None, typer.Option(metavar="BYTES", help="Maximum size of the text in bytes (16000).", show_default=False)
+        int | None, typer.Option(metavar="BYTES", help="Maximum size of the text (default: 16000).", show_default=False)
     ] = None,
     no_summary: Annotated[bool, typer.Option("--no-summary", help="Only the four lists.")] = False,
     prompt: Annotated[bool, typer.Option("--prompt", help="Add instructions for a language model.")] = False,
@@ -41,10 +41,10 @@ def evidence(  # noqa: PLR0913 - one parameter an option
 ) -> int:
     """List changes, differences, unusual lines and settings.
 
-    pcmklog evidence BUNDLE covers the most urgent incident; add f1 or i2 for another one, or --around TIME if
-    the cluster detected nothing.  Each entry has its file and line.
+    These four lists cite the evidence for the most urgent incident by file and line. To select a different incident,
+    add an id such as i2 or f1. If the cluster did not detect the problem, use --around TIME.
 
-    Exit status: 0 done, 2 the bundle cannot be analysed or an option is wrong.
+    Exit status: 0 on success, 2 if the bundle or an option is invalid.
     """
     with report_errors(debug=reading.debug):
         from pcmklog import analyze

@@ -12,8 +12,15 @@ from pcmklog.cli.options import ClusterShellOption, DebugOption, RulesOption
 from pcmklog.cli.terminal import use_pager, write_stdout
 from pcmklog.model import PcmklogError
 
+DETAILS = (
+    "For a log line, the output also explains its error numbers, and lists the source file and function that "
+    "write the line and the rules that use it. For an option of Pacemaker, Corosync or sbd, it shows the meaning, "
+    "the allowed values and the default in each version. For a guide or goal, it shows the steps and when they "
+    "are safe."
+)
 
-@app.command()
+
+@app.command(epilog=DETAILS)
 def explain(
     words: Annotated[list[str], typer.Argument(metavar="LINE|CODE|NAME", show_default=False, hidden=True)] = [],  # noqa: B006 - typer copies it
     *,
@@ -21,20 +28,17 @@ def explain(
     cluster_shell: ClusterShellOption = None,
     debug: DebugOption = False,
 ) -> int:
-    """Explain a line, rule, problem, agent, option or guide.
+    """Explain a log line, rule, problem, agent or option.
 
-    Shows what the line and its numbers mean, whether it is harmless, its known causes and their fixes, its source file
-    and function, and the rules that use it.  Also shows the rule's page for a code such as ORD101, the description of a
-    known problem given by name, or what is known about an agent such as galera.  For an option of Pacemaker,
-    Corosync or sbd, such as on-fail=block or totem.token, it shows the meaning, the choices and the default by release.
-    For a guide or a goal that the advice names, such as rebuild-replica or node-runs, it shows the steps and when they
-    are safe.
+    Example: pcmklog explain "Forked child 2143 for process cib"
 
-    pcmklog explain "Forked child 2143 for process cib"
+    For a log line, this shows what the line means, whether it is harmless, and its known causes and their fixes.
+    Without an argument, lines are read from standard input, so you can pipe the output of `pcmklog lines` into it.
 
-    Without LINE, lines are read from standard input: pcmklog lines BUNDLE --around f1 | pcmklog explain
+    You can also give a rule code (ORD101), the name of a known problem, an agent (galera), a cluster option
+    (on-fail=block or totem.token), or a guide or goal that the advice mentions (rebuild-replica or node-runs).
 
-    Exit status: 0 recognised, 2 not recognised.
+    Exit status: 0 if the input was recognised, 2 if it was not.
     """
     with report_errors(debug=debug):
         from pcmklog.analyze import load_messages, load_rules

@@ -46,20 +46,21 @@ def export(
     *,
     target: Annotated[
         ExportFormat,
-        typer.Option("--to", "--format", "-f", metavar="FORMAT", help="One of these formats."),
+        typer.Option("--to", "--format", "-f", metavar="FORMAT", help="One of the formats described above."),
     ],
     output: FileOption = None,
     reading: ReadOptions,
 ) -> int:
-    """Write a bundle for Perfetto, Timesketch, lnav and more.
+    """Export a bundle to Perfetto, lnav and other tools.
 
-    pcmklog export BUNDLE --to perfetto -o case.pftrace
+    Example: pcmklog export BUNDLE --to perfetto -o case.pftrace
 
-    perfetto: incidents, resources, startups and states as tracks.  timesketch: every log line and finding as JSON
-    lines.  sarif: the findings with their rules.  sqlite: the views of `pcmklog sql`, for Datasette.  lnav: the
-    merged log with its format; parquet: the views. For these two, --output names a folder for the files.
+    The perfetto format shows incidents, resources, startups and states as tracks. The timesketch format has every log
+    line and finding as JSON Lines, and sarif has the findings with their rules. The sqlite format (for Datasette) and
+    parquet contain the views of `pcmklog sql`. The lnav format is the merged log with a format definition. For lnav and
+    parquet, --output must be a directory.
 
-    Exit status: 0 written, 2 the bundle cannot be analysed or the file cannot be written.
+    Exit status: 0 on success, 2 if the analysis or the export failed.
     """
     with report_errors(debug=reading.debug):
         from shlex import quote

@@ -25,10 +25,12 @@ if TYPE_CHECKING:
     from pcmklog.cli.fleet.sources import BundleSource
     from pcmklog.cli.fleet.work import AddSummary
 
-fleet = BriefTyper(cls=BriefGroup, help="Keep the findings of many bundles; find similar ones.", **PLAIN)
+fleet = BriefTyper(cls=BriefGroup, help="Archive many cases, and search for similar incidents.", **PLAIN)
 app.add_typer(fleet, name="fleet")
 
-ArchiveArgument = Annotated[Path, typer.Argument(metavar="ARCHIVE", help="The folder of the archive.")]
+ArchiveArgument = Annotated[Path, typer.Argument(metavar="ARCHIVE", help="Directory of the archive.")]
+MOST_SIMILAR = 5
+MIN_LIKENESS = 0.1  # unrelated incidents get a few percent from their stack, version and routine messages
 MISSING = (
     "This needs Dask, which comes with the extra `fleet`: run `pipx install --force '.[fleet]'` in the source folder "
     "of pcmklog, or `pip install distributed` in its environment."
@@ -42,24 +44,22 @@ class FleetAddOptions:
 
     customer: Annotated[
         str | None,
-        typer.Option("--customer", metavar="NAME", help="Customer of these bundles; a column in the archive."),
+        typer.Option("--customer", metavar="NAME", help="Record the customer of these bundles."),
     ] = None
     notes: Annotated[
         Path | None,
-        typer.Option("--notes", metavar="FILE", help="Notes to store.  [default: NAME.notes.md beside a bundle]"),
+        typer.Option("--notes", metavar="FILE", help="Notes to store (default: NAME.notes.md, if present)."),
     ] = None
-    by_folder: Annotated[bool, typer.Option("--by-folder", help="Treat the archives in a folder as one bundle.")] = (
+    by_folder: Annotated[bool, typer.Option("--by-folder", help="Treat the archives in a directory as one bundle.")] = (
         False
     )
-    whole: Annotated[bool, typer.Option("--whole", help="Treat each folder that you name as one bundle.")] = False
-    again: Annotated[bool, typer.Option("--again", help="Analyse known bundles again; notes and customers stay.")] = (
+    whole: Annotated[bool, typer.Option("--whole", help="Treat each given directory as one bundle.")] = False
+    again: Annotated[bool, typer.Option("--again", help="Reanalyse known bundles, keeping notes and customers.")] = (
         False
     )
     scheduler: Annotated[
         str | None,
-        typer.Option(
-            "--scheduler", metavar="ADDRESS", help="A running Dask scheduler: tcp://host:8786.  [default: this machine]"
-        ),
+        typer.Option("--scheduler", metavar="ADDRESS", help="Use a running Dask scheduler, such as tcp://host:8786."),
     ] = None
     jobs: Annotated[
         int | None,
@@ -67,7 +67,7 @@ class FleetAddOptions:
     ] = None
     timeout: Annotated[int, typer.Option("--timeout", min=1, metavar="SECONDS", help="How long to wait for Dask.")] = 30
     rules: RulesOption = field(default_factory=list)
-    quiet: Annotated[bool, typer.Option("--quiet", "-q", help="No progress bar and no summary.")] = False
+    quiet: Annotated[bool, typer.Option("--quiet", "-q", help="Hide the progress bar and the summary.")] = False
     debug: DebugOption = False
 
 
@@ -79,17 +79,17 @@ def add(
         typer.Argument(metavar="BUNDLE", show_default=False, hidden=True),
     ],
     *,
-    into: Annotated[Path, typer.Option("--into", metavar="ARCHIVE", help="Folder of the archive; created if missing.")],
+    into: Annotated[Path, typer.Option("--into", metavar="ARCHIVE", help="Archive directory, created if needed.")],
     adding: FleetAddOptions,
 ) -> int:
     """Analyse bundles and add their findings to an archive.
 
-    pcmklog fleet add /srv/cases --into fleet
+    Example: pcmklog fleet add /srv/cases --into fleet
 
-    BUNDLE is a bundle, a folder of bundles, or an address that fsspec supports (s3://...).  Each bundle is analysed
-    once; the command can be stopped and started again at any time.
+    BUNDLE is a bundle, a directory of bundles, or an fsspec URL (s3://...). Known bundles are skipped, so you can
+    interrupt and restart the command.
 
-    Exit status: 0 done, 1 some bundles or notes were left out, 2 not done.
+    Exit status: 0 on success, 1 if bundles or notes were left out, 2 on failure.
     """
     with report_errors(debug=adding.debug):
         if importlib.util.find_spec("distributed") is None:
@@ -169,22 +169,22 @@ def _locate_page(archive: Path) -> Path:
 def forget(
     bundles: Annotated[list[str] | None, typer.Argument(metavar="BUNDLE", show_default=False, hidden=True)] = None,
     *,
-    archive: Annotated[Path, typer.Option("--in", metavar="ARCHIVE", help="The folder of the archive.")],
+    archive: Annotated[Path, typer.Option("--in", metavar="ARCHIVE", help="Directory of the archive.")],
     customer: Annotated[
         str | None,
-        typer.Option("--customer", metavar="NAME", help="Only this customer's bundles; without BUNDLE, all of them."),
+        typer.Option("--customer", metavar="NAME", help="Remove only this customer's bundles, by default all."),
     ] = None,
-    dry_run: Annotated[bool, typer.Option("--dry-run", help="List the bundles, and remove nothing.")] = False,
+    dry_run: Annotated[bool, typer.Option("--dry-run", help="List the bundles without removing them.")] = False,
     debug: DebugOption = False,
 ) -> int:
     """Remove bundles or a customer from an archive.
 
-    pcmklog fleet forget 4711.tar.xz --in fleet
+    Example: pcmklog fleet forget 4711.tar.xz --in fleet
 
-    BUNDLE is a name, path or digest in the archive, or a copy of the bundle.  Its findings and notes are deleted from
-    the files of the archive, which cannot be undone.  The bundle itself is not touched.
+    BUNDLE is the name, path or digest of a bundle in the archive, or a copy of that bundle. Its findings and notes are
+    permanently deleted from the archive. The bundle itself is not changed.
 
-    Exit status: 0 done, 2 not done.
+    Exit status: 0 on success, 2 on failure.
     """
     with report_errors(debug=debug):
         from pcmklog.cli.fleet.archive import Archive
@@ -206,21 +206,25 @@ def forget(
 def like(
     bundles: BundleArgument,
     *,
-    archive: Annotated[Path, typer.Option("--in", metavar="ARCHIVE", help="The folder of the archive.")],
+    archive: Annotated[Path, typer.Option("--in", metavar="ARCHIVE", help="Directory of the archive.")],
     incident: Annotated[
-        str, typer.Option("--incident", metavar="ID", help="The incident to compare; i1 is the most urgent.")
+        str, typer.Option("--incident", metavar="ID", help="The incident to compare (i1 is the most urgent).")
     ] = "i1",
-    most: Annotated[int, typer.Option("--most", "-n", min=1, metavar="N", help="Number of incidents to show.")] = 5,
+    most: Annotated[
+        int | None,
+        typer.Option("--most", "-n", min=1, metavar="N", help="List N incidents, even if they match poorly."),
+    ] = None,
     debug: DebugOption = False,
 ) -> int:
-    """Find incidents similar to an incident in a bundle.
+    """Find archived incidents that resemble a new one.
 
-    pcmklog fleet like customer.tar.xz --in fleet
+    Example: pcmklog fleet like customer.tar.xz --in fleet
 
-    The findings, their causes, the messages, the releases and the stack are compared.  The most similar incidents come
-    first, with the differences and with what their notes concluded.
+    This compares the findings, causes, log messages, software versions and cluster stack. It lists up to five incidents
+    that are at least 10% alike, with their differences and the conclusions from their notes. The most similar incident
+    comes first.
 
-    Exit status: 0 done, 2 not done.
+    Exit status: 0 on success, 2 on failure.
     """
     with report_errors(debug=debug):
         from pcmklog.cli.fleet.archive import Archive
@@ -247,8 +251,9 @@ def like(
             lines = find_similar_lines(known, done, incident)
         gravest = {one.headline for one in done.incidents if one.id == incident}
         quote = next((finding.quote for finding in done.findings if finding.id in gravest), "")
-        found = find_similar_incidents(known, given, number, incident, most, lines=lines, error=quote)
-        write_stdout(format_similar_incidents(given, incident, found, get_terminal_width(100)))
+        found = find_similar_incidents(known, given, number, incident, most or MOST_SIMILAR, lines=lines, error=quote)
+        min_likeness = 0.0 if most else MIN_LIKENESS
+        write_stdout(format_similar_incidents(given, incident, found, get_terminal_width(100), min_likeness))
         return FINE
 
 
@@ -261,12 +266,12 @@ def report(
     ] = None,
     debug: DebugOption = False,
 ) -> int:
-    """Write a page about the most frequent faults.
+    """Write an HTML report on the most frequent faults.
 
-    Shows faults by finding, release, stack, customer and month; what a release made better or worse; and clusters with
-    repeat cases.
+    The report counts faults by finding, software version, cluster stack, customer and month. It also shows which faults
+    became more or less frequent with a version, and which clusters had repeated cases.
 
-    Exit status: 0 done, 2 not done.
+    Exit status: 0 on success, 2 on failure.
     """
     with report_errors(debug=debug):
         from pcmklog.cli.fleet.archive import Archive

@@ -12,7 +12,7 @@ import typer
 
 from pcmklog.cli import words
 from pcmklog.cli.app import FINE, app, build_line_selection, prepare_analysis, report_errors, save_name_map
-from pcmklog.cli.options import FilterOptions, NamedArgument, ReadOptions, expand_option_groups
+from pcmklog.cli.options import TIME_HELP, FilterOptions, NamedArgument, ReadOptions, expand_option_groups
 from pcmklog.cli.terminal import use_pager, write_stdout
 
 
@@ -24,31 +24,31 @@ class OutputFormat(StrEnum):
     CSV = "csv"
 
 
-@app.command()
+@app.command(epilog=TIME_HELP)
 @expand_option_groups
 def lines(  # noqa: PLR0913 - one parameter an option
     bundles: NamedArgument,
     *,
     chosen: FilterOptions,
     grep: Annotated[
-        list[str], typer.Option("--grep", metavar="REGEX", help="Only lines with this text; if repeated, with each.")
+        list[str], typer.Option("--grep", metavar="REGEX", help="Show only lines that match every given REGEX.")
     ] = [],  # noqa: B006 - typer copies it
     unique: Annotated[bool, typer.Option("--unique", help="Show a message once if several logs have it.")] = False,
     source: Annotated[bool, typer.Option("--source", help="Add the source code location of each line.")] = False,
     count: Annotated[
-        str | None, typer.Option("--count", metavar="DURATION", help="Count the lines of each node: 10s, 1min, 1h.")
+        str | None,
+        typer.Option("--count", metavar="DURATION", help="Count each node's lines per interval, such as 1min."),
     ] = None,
     fmt: Annotated[
         OutputFormat, typer.Option("--format", "-f", metavar="FORMAT", help="text, json or csv.", show_default=False)
     ] = OutputFormat.TEXT,
     reading: ReadOptions,
 ) -> int:
-    """Show every log line of all nodes, sorted by time.
+    """Show the log lines of all nodes, sorted by time.
 
-    pcmklog lines BUNDLE vip around f1 shows the lines about a name near a finding.
-    TIME is 10:56, -2h (before end), i1 or "1 min before f3".
+    `pcmklog lines BUNDLE vip around f1` shows lines about vip near finding 1.
 
-    Exit status: 0 done, 2 the bundle cannot be analysed or an option is wrong.
+    Exit status: 0 on success, 2 if the bundle or an option is invalid.
     """
     with report_errors(debug=reading.debug):
         from pcmklog.analyze import lines as found

@@ -13,7 +13,9 @@ from pcmklog.cli.terminal import write_stdout
 
 @app.command()
 def man() -> int:
-    """Show the manual page, or its source if output is piped.
+    """Show the manual page.
+
+    If the output is not a terminal, this command prints the roff source of the page. To install the page, run:
 
     pcmklog man > /usr/local/share/man/man1/pcmklog.1
     """

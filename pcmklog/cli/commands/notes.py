@@ -3,20 +3,21 @@
 from __future__ import annotations
 
 from pcmklog.cli.app import FINE, app, build_time_selection, prepare_analysis, report_errors
-from pcmklog.cli.options import IncidentRangeOptions, NamedArgument, ReadOptions, expand_option_groups
+from pcmklog.cli.options import TIME_HELP, IncidentRangeOptions, NamedArgument, ReadOptions, expand_option_groups
 from pcmklog.cli.terminal import write_stdout
 from pcmklog.cli.words import parse_arguments
 from pcmklog.model import PcmklogError
 
 
-@app.command()
+@app.command(epilog=TIME_HELP)
 @expand_option_groups
 def notes(bundles: NamedArgument, *, window: IncidentRangeOptions, reading: ReadOptions) -> int:
-    """Print a draft for your own conclusion.
+    """Print a template for your own conclusions.
 
-    Save it, fill it in, and run pcmklog analyze BUNDLE --notes FILE.
+    Save the template to a file and fill it in. Then run `pcmklog analyze BUNDLE --notes FILE` to put your conclusions
+    into the reports.
 
-    Exit status: 0 done, 2 the bundle cannot be analysed or an option is wrong.
+    Exit status: 0 on success, 2 if the bundle or an option is invalid.
     """
     with report_errors(debug=reading.debug):
         from pcmklog import analyze

@@ -32,20 +32,22 @@ def redact(
     *,
     output: Annotated[
         Path,
-        typer.Option("--output", "-o", metavar="FILE", help="The new archive: .tar.gz, .tar.bz2, .tar.xz or .tar."),
+        typer.Option("--output", "-o", metavar="FILE", help="Archive to write: .tar, .tar.gz, .tar.bz2 or .tar.xz."),
     ],
     reading: ReadOptions,
 ) -> int:
     """Write a copy of a bundle without names and passwords.
 
-    pcmklog redact customer.tar.xz -o clean.tar.gz
+    Example: pcmklog redact customer.tar.xz -o clean.tar.gz
 
-    Host, cluster, resource and user names, domains, email and network addresses and serial numbers are replaced with
-    node1, cluster1, 192.0.2.1 and so on, consistently in all files; passwords and keys are hidden.  Only logs, cluster
-    configuration and status output are copied; other files are left out and listed.  The copy gives the same findings.
-    Check it before you send it: a name in free text is recognised only by its form or place.
+    Host, cluster, resource and user names, domains, email and network addresses, and serial numbers are replaced with
+    pseudonyms such as node1 and 192.0.2.1, consistently in all files. Passwords and keys are hidden. The copy contains
+    only logs, cluster configuration and status output, and produces the same findings. Omitted files are listed. BUNDLE
+    cannot be a saved database.
 
-    Exit status: 0 done, 2 the bundle cannot be read or the copy cannot be written.
+    Check the copy before you send it, because a name in free text is recognised only by its form or position.
+
+    Exit status: 0 on success, 2 if the bundle cannot be read or copied.
     """
     with report_errors(debug=reading.debug):
         from pcmklog.analyze import load

@@ -34,7 +34,10 @@ def rules_show(
     cluster_shell: ClusterShellOption = None,
     debug: DebugOption = False,
 ) -> None:
-    """Explain one rule: pcmklog rules show ORD101."""
+    """Explain one rule.
+
+    Example: pcmklog rules show ORD101
+    """
     with report_errors(debug=debug):
         from pcmklog.query.explain import describe_rule
         from pcmklog.rule import rules as all_rules
@@ -46,7 +49,10 @@ def rules_show(
 
 @rules_app.command("problems")
 def rules_problems(*, rules: RulesOption = [], debug: DebugOption = False) -> None:  # noqa: B006 - typer copies it
-    """List the known problems; pcmklog explain NAME describes one."""
+    """List the known problems.
+
+    To read about one of them, run `pcmklog explain NAME`.
+    """
     with report_errors(debug=debug):
         from pcmklog.report.wording import flatten_text
         from pcmklog.rule import rules as all_rules

@@ -9,7 +9,7 @@ from typing import Annotated
 import typer
 
 from pcmklog.cli.app import FINE, app, build_time_selection, prepare_analysis, report_errors
-from pcmklog.cli.options import NamedArgument, NodeRangeOptions, ReadOptions, expand_option_groups
+from pcmklog.cli.options import TIME_HELP, NamedArgument, NodeRangeOptions, ReadOptions, expand_option_groups
 from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
 from pcmklog.cli.words import parse_arguments
 from pcmklog.model import PcmklogError
@@ -25,7 +25,7 @@ class OutputFormat(StrEnum):
     MD = "md"
 
 
-@app.command()
+@app.command(epilog=TIME_HELP)
 @expand_option_groups
 def sequences(
     bundles: NamedArgument,
@@ -37,12 +37,13 @@ def sequences(
     ] = OutputFormat.TEXT,
     reading: ReadOptions,
 ) -> int:
-    """List startups and shutdowns, or the steps of one.
+    """List startups and shutdowns, or show the steps of one.
 
-    pcmklog sequences BUNDLE [NODE] has a line for each; a crash shows as a missing shutdown.  With an id such as s3 it
-    shows the steps beside a good sequence, the longest wait, and who forked whom.
+    `pcmklog sequences BUNDLE [NODE]` prints one line for each startup and shutdown. A crash appears as a missing
+    shutdown. Add an id such as s3 to see its steps next to those of a successful startup or shutdown, together with the
+    longest wait and the process tree.
 
-    Exit status: 0 done, 2 the bundle cannot be analysed, or a name or option is wrong.
+    Exit status: 0 on success, 2 if the bundle, a name or an option is invalid.
     """
     with report_errors(debug=reading.debug):
         from pcmklog import analyze

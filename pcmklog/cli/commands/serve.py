@@ -15,11 +15,12 @@ EXIT_S = 1.0  # in which an idle worker ends by itself
 @app.command()
 @expand_option_groups
 def serve(bundles: BundleArgument, *, reading: ReadOptions) -> int:
-    """Connect an assistant via the Model Context Protocol.
+    """Let an AI assistant query a bundle through MCP.
 
-    The server uses standard input and output, and opens no port.
+    This runs a Model Context Protocol (MCP) server. The server communicates through standard input and output, and does
+    not open a network port.
 
-    Exit status: 0 done, 2 the bundle cannot be analysed or an option is wrong.
+    Exit status: 0 on success, 2 if the bundle or an option is invalid.
     """
     with report_errors(debug=reading.debug):  # its end releases the map
         _check_request(bundles, reading)

@@ -12,7 +12,7 @@ from typing import Annotated
 import typer
 
 from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors, save_name_map
-from pcmklog.cli.options import IncidentOption, MomentOption, ReadOptions, expand_option_groups
+from pcmklog.cli.options import TIME_HELP, IncidentOption, MomentOption, ReadOptions, expand_option_groups
 from pcmklog.cli.terminal import use_pager, write_stdout
 from pcmklog.cli.words import split_moment
 from pcmklog.model import PcmklogError
@@ -28,7 +28,7 @@ class OutputFormat(StrEnum):
     JSON = "json"
 
 
-@app.command()
+@app.command(epilog=TIME_HELP)
 @expand_option_groups
 def show(  # noqa: PLR0913 - one parameter an option
     words: Annotated[
@@ -36,7 +36,10 @@ def show(  # noqa: PLR0913 - one parameter an option
     ],
     *,
     context: Annotated[
-        int, typer.Option("--context", "-C", min=0, metavar="N", help="Lines before and after.", show_default=False)
+        int,
+        typer.Option(
+            "--context", "-C", min=0, metavar="N", help="Show N lines before and after LINE.", show_default=False
+        ),
     ] = 5,
     diff: Annotated[bool, typer.Option("--diff", help="Compare the file between the nodes.")] = False,
     at: MomentOption = None,
@@ -46,12 +49,13 @@ def show(  # noqa: PLR0913 - one parameter an option
 ) -> int:
     """Show a cited line, a file, or the configuration.
 
-    pcmklog show BUNDLE node1/messages:812
+    Example: pcmklog show BUNDLE node1/messages:812
 
-    FILE is the end of a path, LINE a number or FROM-TO.  Without FILE the files are listed.  config lists the
-    configuration as `pcs config` does, in the end or at a time.
+    FILE is the last part of a path in the bundle, and LINE is a number or a range such as 10-20. Without FILE, the
+    files of the bundle are listed. The word config shows the cluster configuration in the layout of `pcs config`, as it
+    was at the end of the logs or at the time that you select.
 
-    Exit status: 0 done, 2 the bundle cannot be analysed, or the file or line is missing or cannot be shown.
+    Exit status: 0 on success, 2 if the bundle cannot be analysed, or if the file or line is missing or hidden.
     """
     with report_errors(debug=reading.debug):
         from pcmklog import analyze

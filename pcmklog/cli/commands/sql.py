@@ -37,7 +37,7 @@ class OutputFormat(StrEnum):
 def sql(
     words: Annotated[
         list[str],
-        typer.Argument(metavar="BUNDLE [QUESTION]", show_default=False, hidden=True),
+        typer.Argument(metavar="BUNDLE [QUERY]", show_default=False, hidden=True),
     ],
     *,
     fmt: Annotated[
@@ -47,15 +47,15 @@ def sql(
     output: FileOption = None,
     reading: ReadOptions,
 ) -> int:
-    """Query a bundle: pcmklog sql BUNDLE "from findings".
+    """Query a bundle or a fleet archive with SQL.
 
-    If no query is given, a prompt opens, or queries are read from standard input.  The views are incidents, causes,
-    findings, changes, events, log, nodes, resources, outages, startups, processes, states, fencing and settings;
-    "describe events" lists the columns of one.  docs/reference/sql.md has examples.  You can also query a `pcmklog
-    fleet` archive.
+    Example: pcmklog sql BUNDLE "select * from findings"
 
+    Without a query, pcmklog opens a prompt or reads queries from standard input. The views include incidents, causes,
+    findings, changes, events, log, nodes, resources, outages, startups, processes, states, fencing and settings. To
+    list the columns of a view, use a query such as "describe events". For more examples, see docs/reference/sql.md.
 
-    Exit status: 0 answered, 2 the bundle cannot be analysed or the query is wrong.
+    Exit status: 0 on success, 2 if the bundle or the query is invalid.
     """
     with report_errors(debug=reading.debug):
         from pcmklog.analyze import answers

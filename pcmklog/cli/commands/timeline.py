@@ -12,6 +12,7 @@ import typer
 from pcmklog.cli import words
 from pcmklog.cli.app import FINE, app, build_line_selection, prepare_analysis, report_errors
 from pcmklog.cli.options import (
+    TIME_HELP,
     ColorOption,
     ColourMode,
     FileOption,
@@ -42,30 +43,29 @@ class OutputFormat(StrEnum):
     PNG = "png"
 
 
-@app.command()
+@app.command(epilog=TIME_HELP)
 @expand_option_groups
 def timeline(  # noqa: PLR0913 - one parameter an option
     bundles: NamedArgument,
     *,
     story: Annotated[
-        bool, typer.Option("--story", help="Only the important events of one incident: f1 or i1.")
+        bool, typer.Option("--story", help="Show only the key events of one incident, such as i1.")
     ] = False,
     chosen: FilterOptions,
     fmt: Annotated[
         OutputFormat,
-        typer.Option("--format", "-f", metavar="FORMAT", help="text, csv, json, md, svg, png.", show_default=False),
+        typer.Option("--format", "-f", metavar="FORMAT", help="text, csv, json, md, svg or png.", show_default=False),
     ] = OutputFormat.TEXT,
     output: FileOption = None,
-    width: Annotated[int | None, typer.Option(min=40, metavar="COLUMNS", help="Width of a line.")] = None,
+    width: Annotated[int | None, typer.Option(min=40, metavar="COLUMNS", help="Width of the output.")] = None,
     color: ColorOption = ColourMode.AUTO,
     reading: ReadOptions,
 ) -> int:
     """Show what each node did, side by side on one timeline.
 
-    pcmklog timeline BUNDLE vip around f1 shows the entries about a name near a finding.
-    TIME is 10:56, "2019-03-22 10:56 +08:00", -2h (before end) or f3.
+    For example, `pcmklog timeline BUNDLE vip around f1` shows the events that mention vip within a minute of finding 1.
 
-    Exit status: 0 done, 2 the bundle cannot be analysed or an option is wrong.
+    Exit status: 0 on success, 2 if the bundle or an option is invalid.
     """
     with report_errors(debug=reading.debug):
         from pcmklog.analyze import picture

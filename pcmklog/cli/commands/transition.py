@@ -11,7 +11,7 @@ import typer
 
 from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors
 from pcmklog.cli.names import complete_name
-from pcmklog.cli.options import IncidentOption, MomentOption, ReadOptions, expand_option_groups
+from pcmklog.cli.options import TIME_HELP, IncidentOption, MomentOption, ReadOptions, expand_option_groups
 from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
 from pcmklog.cli.words import NOUNS, split_arguments, split_moment
 from pcmklog.query.incident_names import PREFIX, names_incident
@@ -27,7 +27,7 @@ class OutputFormat(StrEnum):
     XML = "xml"
 
 
-@app.command()
+@app.command(epilog=TIME_HELP)
 @expand_option_groups
 def transition(
     words: Annotated[
@@ -49,13 +49,16 @@ def transition(
 ) -> int:
     """Explain what the scheduler planned, and why.
 
-    pcmklog transition BUNDLE around f3 shows the reasons, each action with its result and, if
-    Pacemaker's crm_simulate is installed, the node scores.  N is a transition number, pe-input-N or last; times have
-    the same format as in `timeline`. Without N or a time, all transitions are listed.  Specify two transitions to see
-    what changed between them. pcmklog transition BUNDLE vip shows why a resource was started, stopped or moved; you can
-    also specify a group, a node or an incident.
+    Example: pcmklog transition BUNDLE around f3
 
-    Exit status: 0 done, 2 the bundle cannot be analysed or has no such transition.
+    This shows the reasons for a transition, and each action with its result. If Pacemaker's crm_simulate is installed,
+    it also shows the node scores.
+
+    N is a transition number, pe-input-N or last. Give two transitions to see what changed between them. Give the NAME
+    of a resource, group, node or incident to see why resources were started, stopped or moved. If you give only the
+    bundle, all transitions are listed.
+
+    Exit status: 0 on success, 2 if the bundle cannot be analysed or does not contain the transition.
     """
     with report_errors(debug=reading.debug):
         from pcmklog.analyze import scheduler_input

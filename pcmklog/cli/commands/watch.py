@@ -44,33 +44,33 @@ def watch(  # noqa: PLR0913 - one parameter an option
         ),
     ] = OutputFormat.TEXT,
     command: Annotated[
-        str | None, typer.Option("--exec", metavar="COMMAND", help="Command to run for each report (passed as JSON).")
+        str | None, typer.Option("--exec", metavar="COMMAND", help="Run COMMAND for each report, passing it as JSON.")
     ] = None,
     since: Annotated[
-        str | None, typer.Option(metavar="TIME", help="Report older incidents too: -2h, 10:56, yesterday.")
+        str | None, typer.Option(metavar="TIME", help="Also report incidents since TIME, such as -2h or 10:56.")
     ] = None,
     settle: Annotated[
         float, typer.Option(metavar="SECONDS", min=0, max=300, help="How long to wait for further lines.")
     ] = 5.0,
     baseline: Annotated[
-        Path | None, typer.Option(metavar="FILE", help="Leave out the findings accepted in this file.")
+        Path | None, typer.Option(metavar="FILE", help="Omit the findings that FILE lists as accepted.")
     ] = None,
-    state: Annotated[Path | None, typer.Option(metavar="FILE", help="File that remembers what was reported.")] = None,
+    state: Annotated[Path | None, typer.Option(metavar="FILE", help="Record the reported incidents in FILE.")] = None,
     display_tz: Annotated[
         str | None, typer.Option(metavar="ZONE", help="Show times in a time zone other than this machine's.")
     ] = None,
     cluster_shell: ClusterShellOption = None,
     color: ColorOption = ColourMode.AUTO,
     rules: RulesOption = [],  # noqa: B006 - typer copies it
-    quiet: Annotated[bool, typer.Option("--quiet", "-q", help="Do not print what is being watched.")] = False,
+    quiet: Annotated[bool, typer.Option("--quiet", "-q", help="Do not list the logs that are being followed.")] = False,
     debug: DebugOption = False,
 ) -> int:
     """Follow a live cluster, and report each new incident.
 
-    LOG is a log file, a folder of logs, or - for standard input; without it, the journal and the cluster logs of this
-    machine are followed.
+    LOG is a log file, a directory of logs, or - for standard input. By default, pcmklog follows the journal and the
+    cluster logs of this machine.
 
-    Exit status: 0 ended by SIGTERM or the end of standard input, 130 by Ctrl-C, 2 nothing can be watched.
+    Exit status: 0 after SIGTERM or at the end of standard input, 130 after Ctrl-C, 2 if there is no log to follow.
     """
     with report_errors(debug=debug):
         from pcmklog.cli.watch.history import IncidentHistory

@@ -36,12 +36,12 @@ def whois(
 ) -> int:
     """Show details of a node, resource, process or finding.
 
-    pcmklog whois BUNDLE node1
+    Example: pcmklog whois BUNDLE node1
 
-    NAME is a node, one of its addresses or ids, a process id, a resource, a finding (f3), an incident (i1), or a
-    startup or shutdown (s3).  The output shows its names, history and findings, and the first and last log line.
+    NAME is the name, address or id of a node, a process id, a resource, a finding (f3), an incident (i1), or a startup
+    or shutdown (s3). The output lists its other names, its history, its findings, and its first and last log lines.
 
-    Exit status: 0 done, 2 the bundle cannot be analysed or nothing in it has this name.
+    Exit status: 0 on success, 2 if the bundle is invalid or NAME is not found.
     """
     with report_errors(debug=reading.debug):
         bundles, rest = split_arguments(words)

@@ -10,7 +10,7 @@ import typer
 
 from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors
 from pcmklog.cli.names import complete_name
-from pcmklog.cli.options import ColourMode, IncidentOption, MomentOption, ReadOptions, expand_option_groups
+from pcmklog.cli.options import TIME_HELP, ColourMode, IncidentOption, MomentOption, ReadOptions, expand_option_groups
 from pcmklog.cli.terminal import get_terminal_width, should_use_colour, use_pager, write_stdout
 from pcmklog.cli.words import NOUNS, TIMES, split_arguments, split_moment
 from pcmklog.model import PcmklogError
@@ -26,7 +26,7 @@ class OutputFormat(StrEnum):
     JSON = "json"
 
 
-@app.command()
+@app.command(epilog=TIME_HELP)
 @expand_option_groups
 def why(
     words: Annotated[
@@ -41,13 +41,13 @@ def why(
 ) -> int:
     """Explain why a resource stopped or a node was fenced.
 
-    pcmklog why BUNDLE vip
+    Example: pcmklog why BUNDLE vip
 
-    BUNDLE may be a single cib.xml or pe-input-N.bz2.  The answer is a chain of reasons, root cause first, with their
-    lines in the CIB, who set them and when, and the commands that remove them.  Without a name, explains everything
-    that is not running or not promoted.  Times use the same format as `timeline`.
+    The answer is a chain of reasons that begins with the root cause. For each setting involved, it shows the line in
+    the CIB, who set it and when, and the command that removes it. Without a name, pcmklog explains every resource that
+    is not running or not promoted. BUNDLE can also be a single cib.xml or pe-input-N.bz2 file.
 
-    Exit status: 0 done, 2 the bundle cannot be analysed or nothing in it has this name.
+    Exit status: 0 on success, 2 if the bundle cannot be analysed or does not contain the name.
     """
     with report_errors(debug=reading.debug):
         bundles, rest = split_arguments(words)

@@ -104,13 +104,16 @@ def _alike(row: Mapping[str, Any], lines: SimilarLines) -> SimilarIncident:
     )
 
 
-def format_similar_incidents(given: Tables, incident: str, found: Sequence[SimilarIncident], width: int) -> str:
-    """Format a list of similar incidents for the terminal."""
+def format_similar_incidents(
+    given: Tables, incident: str, found: Sequence[SimilarIncident], width: int, min_likeness: float = 0.0
+) -> str:
+    """Format a list of similar incidents for the terminal, without those below `min_likeness`."""
     title = next(row["title"] for row in given["incidents"] if row["id"] == incident)
     lines = [*wrap(f"{incident}: {title}", width), ""]
     if not found:
         lines.append("No incident in the archive has anything in common with it.")
-    for number, one in enumerate(found, 1):
+    listed = [one for one in found if round(one.likeness, 2) >= min_likeness]
+    for number, one in enumerate(listed, 1):
         whose = " · ".join(part for part in (one.bundle, one.customer, one.cluster, one.releases) if part)
         lines += wrap(f"{number}. {one.likeness:.0%} alike: {whose}", width, subsequent_indent="   ")
         for label, said in (
@@ -128,4 +131,9 @@ def format_similar_incidents(given: Tables, incident: str, found: Sequence[Simil
         if one.similar_lines:
             lines.append("   Lines here that are like the cited ones:")
             lines += (f"     {flatten_text(line)}" for line in dict.fromkeys(one.similar_lines[:SAID]))
+    if len(listed) < len(found):
+        subject = "The other incidents" if listed else "All incidents"
+        lines += wrap(
+            f"{subject} in the archive are less than {min_likeness:.0%} alike. Use --most N to list them.", width
+        )
     return "\n".join(lines) + "\n"

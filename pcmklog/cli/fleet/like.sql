@@ -5,28 +5,31 @@ create or replace temp macro class_of(reason, causes) as coalesce(reason, case
 end);
 
 -- Each incident as the set of what it had, each trait with its weight; rare traits count more than those of many incidents.
+-- The label is what the reader sees.  Traits that only refine the ranking, such as kinds of claims, have none.
 -- An archive has too many traits to hold them, so each statement streams them from the view.
 create or replace temp view trait as (
   select f.bundle, f.incident, f.code || ' ' || replace(f.name, '-', ' ') as trait,
-    max(case f.severity when 'critical' then 3.0 when 'error' then 2.0 when 'warning' then 1.0 else 0.3 end) as weight
+    max(case f.severity when 'critical' then 3.0 when 'error' then 2.0 when 'warning' then 1.0 else 0.3 end) as weight,
+    replace(f.name, '-', ' ') || ' (' || f.code || ')' as label
   from findings f where f.incident is not null group by f.bundle, f.incident, f.code, f.name
   union all
-  select f.bundle, f.incident, f.cause || ' led to ' || f.code, 2.0 from findings f
+  select f.bundle, f.incident, f.cause || ' led to ' || f.code, 2.0, null from findings f
   where f.incident is not null and f.cause is not null and f.severity <> 'info' group by all
   union all
   select bundle, i.id, unnest([
-    ('began with ' || i.root, 3.0),
-    ('above all ' || i.headline, 2.0),
-    (case when i.cause_rejected is not true then 'cause: ' || class_of(i.reason, i.causes) end, 6.0),
-    ('stack ' || b.stack, 0.5),
-    ('Pacemaker ' || regexp_extract(b.pacemaker, '^\d+\.\d+'), 0.5)
-  ]::struct(trait text, weight double)[], recursive := true)
+    ('began with ' || i.root, 3.0, null),
+    ('above all ' || i.headline, 2.0, null),
+    (case when i.cause_rejected is not true then 'cause: ' || class_of(i.reason, i.causes) end, 6.0,
+      'cause: ' || class_of(i.reason, i.causes)),
+    ('stack ' || b.stack, 0.5, 'stack ' || b.stack),
+    ('Pacemaker ' || regexp_extract(b.pacemaker, '^\d+\.\d+'), 0.5, 'Pacemaker ' || regexp_extract(b.pacemaker, '^\d+\.\d+'))
+  ]::struct(trait text, weight double, label text)[], recursive := true)
   from incidents i left join bundles b using (bundle)
   union all
-  select bundle, id, 'cause: ' || unnest(causes), 4.0 / len(causes) from incidents
+  select bundle, id, 'cause: ' || unnest(causes), 4.0 / len(causes), null from incidents
   where len(causes) > 0 and cause_rejected is not true
   union all
-  select bundle, id, 'message ' || unnest(messages), 0.5 from incidents
+  select bundle, id, 'message ' || unnest(messages), 0.5, null from incidents
 );
 
 create or replace temp table weighed as
@@ -35,7 +38,7 @@ select trait, weight,
 from trait where trait is not null group by trait, weight;
 
 create or replace temp table wanted as
-select trait, worth from trait join weighed using (trait, weight)
+select trait, label, worth from trait join weighed using (trait, weight)
 where bundle = getvariable('bundle') and incident = getvariable('incident');
 
 create or replace temp table overlap as
@@ -82,15 +85,16 @@ set variable shown = (select list(bundle) from most_alike);
 create or replace temp table shown as from trait where list_contains(getvariable('shown'), bundle);
 
 with compared as materialized (
-  select bundle, trait, worth, trait in (select trait from wanted) as common
+  select bundle, trait, label, worth, trait in (select trait from wanted) as common
   from shown join most_alike using (bundle, incident) join weighed using (trait, weight)
 )
 select b.name, b.path, b.customer, b.cluster, b.stack, b.corosync, b.pacemaker, m.incident, i.began, i.title, m.likeness,
   b.bundle, b.case_notes, i.causes is not null as has_causes, m.has_error,
-  (select list(t.trait order by t.worth desc, t.trait) from wanted t
-   where t.trait in (select trait from compared c where c.bundle = b.bundle)) as common,
-  (select list(c.trait order by c.worth desc, c.trait) from compared c where c.bundle = b.bundle and not c.common) as only_there,
-  (select list(t.trait order by t.worth desc, t.trait) from wanted t
-   where t.trait not in (select trait from compared c where c.bundle = b.bundle)) as only_here
+  (select list(t.label order by t.worth desc, t.trait) from wanted t
+   where t.label is not null and t.trait in (select trait from compared c where c.bundle = b.bundle)) as common,
+  (select list(c.label order by c.worth desc, c.trait) from compared c
+   where c.label is not null and c.bundle = b.bundle and not c.common) as only_there,
+  (select list(t.label order by t.worth desc, t.trait) from wanted t
+   where t.label is not null and t.trait not in (select trait from compared c where c.bundle = b.bundle)) as only_here
 from most_alike m join bundles b using (bundle) join incidents i on i.bundle = m.bundle and i.id = m.incident
 order by m.score desc, m.has_notes desc, b.added, b.name, b.bundle

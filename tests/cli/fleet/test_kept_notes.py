@@ -85,6 +85,24 @@ def test_a_masked_unit_is_not_like_a_missing_certificate(archive, run):
     assert "like the cited ones" not in text
 
 
+def test_only_causes_findings_and_versions_are_listed_as_traits(certificate, archive):
+    tables = certificate[1]
+    plain, _ = find_similar_incidents(archive, add_bundle_id("new", tables), "new")
+    findings = {f"{row['name'].replace('-', ' ')} ({row['code']})" for row in tables["findings"]}
+    others = {*plain.common} - findings
+    assert findings & {*plain.common}
+    assert others == {"cause: missing file", "Pacemaker 3.0", f"stack {tables['bundles'][0]['stack']}"}
+
+
+def test_a_weak_match_is_listed_only_on_request(archive, run):
+    bundle = ROOT / "sample_logs/rules/FEN601/bad"
+    asked = run("fleet", "like", bundle, "--in", archive.folder, "--most", "1").stdout
+    assert int(asked.partition("% alike")[0].split()[-1]) < 10
+    usual = run("fleet", "like", bundle, "--in", archive.folder).stdout
+    assert "alike: " not in usual
+    assert "--most" in usual
+
+
 @pytest.mark.parametrize("release", ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"])
 def test_an_earlier_archive_takes_additions_and_keeps_its_rows(release, certificate, tmp_path):
     unpack_sample(STORED / release / "fleet.tar.gz", tmp_path)
