@@ -9,9 +9,9 @@ import pytest
 from tests.support.paths import ROOT
 
 LINES = (ROOT / "docs/reference/accuracy.md").read_text("utf-8").splitlines()
-CELLS = [[cell.strip("* ") for cell in line.split("|")[1:-1]] for line in LINES if line.startswith("| ")]
+CELLS = [[cell.strip("* ").lower() for cell in line.split("|")[1:-1]] for line in LINES if line.startswith("| ")]
 ROWS = {cells[0]: dict(zip(CELLS[0], cells, strict=True)) for cells in CELLS[2:]}
-TRIALS = {"faults": "random faults of known kinds", "databases": "replicated databases"}
+TRIALS = {"faults": "random faults of known kinds", "databases": "faults in replicated databases"}
 
 
 @pytest.mark.parametrize(("name", "subject"), TRIALS.items())
@@ -24,14 +24,14 @@ def test_the_rows_of_trials_have_their_results(name, subject):
         not (false or "outage: missing" in one["verdicts"]) for false, one in zip(is_false, episodes, strict=True)
     )
     expected = {
-        f"cause: {subject}": [traced, total["cause: right"], total["blame: false"]],
-        f"all statements and outages: {subject}": [len(episodes), whole, sum(is_false)],
+        f"cause of {subject}": [traced, total["cause: right"], total["blame: false"]],
+        f"all statements and outages are correct for {subject}": [len(episodes), whole, sum(is_false)],
     }
     for measure, figures in expected.items():
         assert [int(ROWS[measure][column]) for column in ("cases", "right", "wrong")] == figures
-        assert {ROWS[measure]["release"]} == {one["release"] for one in episodes}
+        assert {ROWS[measure]["version"]} == {one["release"] for one in episodes}
     seeds = {re.sub(r"\D", "", one["trial"]) for one in episodes}
-    assert {*re.findall(r"\d{4,}", ROWS[f"cause: {subject}"]["command or method"])} == seeds
+    assert {*re.findall(r"\d{4,}", ROWS[f"cause of {subject}"]["method"])} == seeds
 
 
 @pytest.mark.parametrize("subject", ["a failed startup or shutdown", "other new faults", "a large model names"])

@@ -38,6 +38,8 @@ def explain(
     You can also give a rule code (ORD101), the name of a known problem, an agent (galera), a cluster option
     (on-fail=block or totem.token), or a guide or goal that the advice mentions (rebuild-replica or node-runs).
 
+    `pcmklog explain agents` prints the guide for AI agents.
+
     Exit status: 0 if the input was recognised, 2 if it was not.
     """
     with report_errors(debug=debug):
