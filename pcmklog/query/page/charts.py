@@ -25,9 +25,10 @@ from pcmklog.store import Store
 
 def collect_charts(done: Examined, report: Section, reports: Sequence[IncidentReport]) -> Section:
     """Return the keys `sequence_charts` and `cluster_chart`; unmasked."""
+    is_mere_excerpt = is_excerpt(done.store) and not report["sequences"]
     return {
         "sequence_charts": [*_list_sequence_charts(done, report, reports)],
-        "cluster_chart": None if reports or done.parts or is_excerpt(done.store) else _draw_cluster(done),
+        "cluster_chart": None if reports or done.parts or is_mere_excerpt else _draw_cluster(done),
     }
 
 

@@ -16,14 +16,14 @@ from pcmklog.query.page.files import FileCollector
 from pcmklog.query.page.leads import collect_leads
 from pcmklog.report.data.durations import collect_durations
 from pcmklog.report.data.lines.selection import Place
-from pcmklog.report.data.services import list_run_lines
+from pcmklog.report.data.services import list_failed_operations, list_run_lines
 from pcmklog.report.privacy.redactor import Redactor
 
 
 def collect_incident_keys(
     done: Examined, report: Section, reports: Sequence[IncidentReport], *, application_lines: bool
 ) -> Section:
-    """Return the keys `leads` and `durations` for the detailed incidents, and `run_lines`; unmasked."""
+    """Return `leads` and `durations` for the detailed incidents, `run_lines` and `failed_operations`; unmasked."""
     by_id = {one.incident.id: one for one in reports}
     plans = {row["incident"]: row["plans"] for row in report["transitions"]}
     leads, durations = [], []
@@ -34,12 +34,13 @@ def collect_incident_keys(
             durations.append(collect_durations(store, report, incident, plans.get(incident["id"], ())))
         if not is_excerpt(store):
             with contain_errors(store, "the lists of evidence"):
-                leads.append(collect_leads(done, told, application_lines=application_lines))
+                leads.append(collect_leads(done, told, reports, application_lines=application_lines))
     stores = [part.store for part in done.parts] or [done.store]
     return {
         "leads": [*filter(None, leads)],
         "durations": [*filter(None, durations)],
         "run_lines": [row for store in stores for row in list_run_lines(store)],
+        "failed_operations": [row for store in stores for row in list_failed_operations(store)],
     }
 
 

@@ -25,6 +25,7 @@ from pcmklog.report.facts import Row
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.postmortem.types import Waterfall, WaterfallSequence
 from pcmklog.report.sequences.timing import add_faults, add_host_steps, list_broken_orders
+from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.sequences.record import SequenceRecord
 from pcmklog.store import Store
 
@@ -57,7 +58,7 @@ def build_sequence_chart(
     if failure or facts.is_faulty_sequence(row):
         arrow = _add_faults(store, lane, _describe_orders(marked, waterfall), frame)
     else:
-        clear_quorum_faults(lane.tracks[0])
+        clear_quorum_faults(store, lane.tracks[0], frame)
     if not any(track.periods for track in list_tracks(lane.tracks)):
         return None
     _sort_tree(lane, sequence)
@@ -83,9 +84,11 @@ def _add_faults(store: Store, lane: LaneDraft, orders: Waterfall, frame: Frame) 
     return arrow
 
 
-def clear_quorum_faults(membership: Track) -> None:
-    """Draw a loss of quorum without red, because it is expected while nodes start or stop in an orderly way."""
-    membership.periods = [period._replace(is_fault=False) for period in membership.periods]
+def clear_quorum_faults(store: Store, membership: Track, frame: Frame) -> None:
+    """Draw a loss of quorum without red, because an orderly stop leads to it.  A node that was lost stays red."""
+    absences = (one for one in read_absences(store) if one.node in membership.names and not one.is_planned)
+    if not any(frame.since <= one.left <= frame.until for one in absences):
+        membership.periods = [period._replace(is_fault=False) for period in membership.periods]
 
 
 def _list_times(row: Row) -> Iterator[float]:
