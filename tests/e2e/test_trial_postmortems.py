@@ -78,7 +78,7 @@ def test_full_shared_memory_explains_why_pacemaker_keeps_failing(read):
 def test_all_misnamed_nodes_are_listed_and_the_loss_of_a_node_is_examined(read):
     text = read("trio9102", 14)
     assert "doha.corp.example doha kyiv lima'" in text
-    assert "do not show what caused the first failure" in cut(text, "Summary")
+    assert "do not show why doha went down" in cut(text, "Summary")
     assert "Find out why doha stopped responding" in text
     assert "Node doha went down uncleanly" in read("trio9102", 14, view="text")
 

@@ -349,7 +349,7 @@ def test_a_start_that_is_not_configured_bars_all_nodes():
 def test_markdown_has_the_explained_paste_and_its_lines_stay_text(paste, view):
     report = paste(log((0, "seatd[8]: <b>seat</b> `7` @ann"), (1, RESULT.format("monitor", "not running"))))
     text, explained = render(report, view), report["postmortem"]["paste"]
-    assert r"seatd: \<b\>seat\</b\> \`7\` `@ann`" in text
+    assert "``seatd: <b>seat</b> `7` @ann``" in text
     parts = explained["quoted"][1]["meaning"], *explained["implies"], *explained["ask_for"], *explained["cannot_show"]
     assert [part for part in parts if fold(part).lower() not in fold(text).lower()] == []
 

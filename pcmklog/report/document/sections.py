@@ -64,8 +64,9 @@ def write_changes(account: Account) -> list[Block]:
     return make_section("Changes since this last worked", [*opening, *listed, *closing])
 
 
-def write_findings(account: Account, *, has_nearby: bool = True) -> list[Block]:
-    """Return the sections that follow the root cause."""
+def write_findings(account: Account, *, has_nearby: bool = True, quoted: Sequence[Text] = ()) -> list[Block]:
+    """Return the sections that follow the root cause, without the evidence that was already `quoted`."""
+    evidence = [fact for fact in account.list_evidence() if fact not in [*map(make_paragraphs, quoted)]]
     narrative = account.narrative
     is_rejected = account.is_overruled and not account.incident.get("automatic", {}).get("not_established")
     factors = [] if is_rejected else [*map(account.writer.resolve, narrative["factors"])]
@@ -73,12 +74,15 @@ def write_findings(account: Account, *, has_nearby: bool = True) -> list[Block]:
         factors += list_responses(account.writer, has_times=False)[:1]
     disputed = account.incident["ruled_out"] if account.writer.reader == "engineer" else ()
     rejected = [entry for entry in disputed if entry.get("basis") == NOTES]
+    proof = make_section("Evidence", make_list(evidence))
+    leads_first = account.writer.reader == "engineer" and not account.is_established
     return [
         *write_changes(account),
-        *make_section("Evidence", make_list(account.list_evidence())),
+        *(() if leads_first else proof),
         *make_section("Possible causes", list_texts(account.list_unless_overruled(narrative["possible_causes"]))),
         *make_section("Ruled out", make_list(map(account.writer.write_entry, rejected))),
         *make_section("Contributing factors", list_texts(factors)),
+        *(proof if leads_first else ()),
         *(write_nearby(account) if has_nearby else ()),
     ]
 

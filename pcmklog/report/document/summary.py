@@ -105,7 +105,9 @@ def _explain(account: Account, *, details: bool) -> Iterator[Block]:
     writer = account.writer
     consequences = [] if account.has_noted_impact else map(writer.resolve, account.narrative["consequences"])
     error = writer.resolve(account.narrative["error"]) if _postpones_error(account) else []
-    texts = account.chain, join_texts(error, account.explanation), join_texts(*consequences)
+    deciding = account.list_unless_overruled([account.narrative.get("deciding_error", [])])
+    rule = account.explanation if account.is_established else []  # else the leads matter more, and come first
+    texts = account.chain, join_texts(error, *deciding), rule, join_texts(*consequences)
     yield from make_section("Explanation", make_paragraphs(*texts))
     waterfall = account.incident.get("waterfall")
     if waterfall and waterfall.get("is_first_fault") and not facts.is_excerpt(writer.report):
@@ -114,7 +116,9 @@ def _explain(account: Account, *, details: bool) -> Iterator[Block]:
         comparison = write_comparison(writer.report, waterfall)
     else:
         comparison = []
-    yield from sections.write_findings(account, has_nearby=not details or bool(account.incident["nearby"]))
+    has_nearby = not details or bool(account.incident["nearby"])
+    yield from sections.write_findings(account, has_nearby=has_nearby, quoted=deciding)
+    yield from make_section("Background", make_paragraphs([] if rule else account.explanation))
     yield from comparison
     yield from sections.write_checked_causes(account) if details else ()
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from itertools import takewhile
 from typing import NamedTuple
 
 from markupsafe import Markup
@@ -87,9 +88,18 @@ def _answer_cause(account: Account) -> Answer:
 def write_first_step(account: Account) -> tuple[Text, Sequence[Block]]:
     """Return a heading for the first recommended action, and the beginning of that action."""
     parts = [*_list_plan_parts(account)]
-    for part in parts:
-        if steps := next((block for block in part.blocks if isinstance(block, Items)), None):
-            return _name_first_step(account, part), _shorten_step(steps.items[0])
+    lists = [(part, block) for part in parts for block in part.blocks if isinstance(block, Items)]
+    if lists:
+        part, steps = lists[0]
+        warnings = _count_warnings(account)
+        if 0 < warnings < len(steps.items):  # the repair is shown without its command, which must not skip the warning
+            heading = f"Read the warning{f's in steps 1 to {warnings}' if warnings > 1 else ' in step 1'} first"
+            return plain(heading), _quote_step(steps.items[warnings], warnings + 1, "Then: ")
+        blocks = [*_shorten_step(steps.items[0], steps.first_number or 1)]
+        if lists[1:] and not (account.is_established or account.is_overruled or warnings):
+            later = lists[1][1]
+            blocks += _quote_step(later.items[0], later.first_number or 1, "Then: ")
+        return _name_first_step(account, part), blocks
     needs_none = any(Paragraph(plain(NO_ACTION)) in part.blocks for part in parts)
     return drop_full_stop(plain(NO_ACTION if needs_none else NO_STEP)), []
 
@@ -108,7 +118,24 @@ def _name_first_step(account: Account, part: Section) -> Text:
     return plain(FIND_CAUSE) if is_search else part.heading
 
 
-def _shorten_step(step: Sequence[Block]) -> Sequence[Block]:
+def _count_warnings(account: Account) -> int:
+    """Return with how many warnings the plan begins."""
+    warnings = account.incident.get("precautions", ())
+    return len([*takewhile(lambda step: step in warnings, dict.fromkeys(account.incident["now"]))])
+
+
+def _shorten_step(step: Sequence[Block], number: int) -> Sequence[Block]:
     """Return the first paragraph of a step, and its command only if no warning can follow that."""
     is_whole = len(step) == 2 and isinstance(step[1], Code) and is_short_command(step[1])
-    return step if is_whole else [block for block in step[:1] if isinstance(block, Paragraph)]
+    return step if is_whole else _quote_step(step, number)
+
+
+def _quote_step(step: Sequence[Block], number: int, opening: str = "") -> list[Block]:
+    """Return the first paragraph of a step.  If more follows, it ends with the number of the step, not a colon."""
+    if not step or not isinstance(step[0], Paragraph):
+        return []
+    *rest, last = step[0].text
+    if step[1:] and last.text.endswith(":"):
+        rest += (last._replace(text=last.text.removesuffix(":")), *plain(f" (see step {number})."))
+        return make_paragraphs([*plain(opening), *rest])
+    return make_paragraphs([*plain(opening), *step[0].text])

@@ -25,7 +25,7 @@ from pcmklog.report.narrative.changes import (
     write_changes,
 )
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.report.narrative.evidence import list_evidence
+from pcmklog.report.narrative.evidence import list_evidence, quote_deciding_error
 from pcmklog.report.narrative.final_state import is_restored, write_final_state
 from pcmklog.report.narrative.impact import list_consequences, summarize_downtime, summarize_incidents, write_impact
 from pcmklog.report.narrative.lengths import measure_outage
@@ -72,6 +72,7 @@ def write_narrative(case: IncidentContext, waterfall: Waterfall | None = None) -
         "fenced": case.fencing_operations,
         "is_established": case.cause is not None,
         "cause": write_cause(case),
+        "deciding_error": quote_deciding_error(case),
         "error": write_error(case),
         "leading_change": describe_leading_change(case, has_link=False),
         "explanation": write_explanation(case),

@@ -45,6 +45,17 @@ def list_evidence(case: IncidentContext, waterfall: Waterfall | None) -> list[Pr
     return [*sentences, *order[1:], *_confirm_cause(case)]
 
 
+def quote_deciding_error(case: IncidentContext) -> Prose:
+    """Return the message in which a program reported the established cause; nothing if there is none."""
+    errors = (
+        claim for claim in case.report.cause if isinstance(claim, observed.ProgramLogged) and claim.role == "cause"
+    )
+    error: AnyClaim | None = next(errors, None) if case.cause else None
+    if error is None and case.cause and concluded.is_divergence(case.cause):  # its line is the daemon's message
+        error = case.cause
+    return next((sentence for _, sentence in _word_proofs(case, error)), []) if error else []
+
+
 def _describe_root(case: IncidentContext) -> Iterator[Prose]:
     """Yield the title of the finding that a conclusion restates, because only that has the values of its settings."""
     cause = case.cause

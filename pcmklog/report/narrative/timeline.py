@@ -60,6 +60,7 @@ def list_event_lines(case: IncidentContext, further: Sequence[EventLine] = ()) -
         entries = [*_drop_restated(_list_entries(case, links, has_details=True))]
     entries.sort(key=lambda entry: (round(entry.at or 0.0, 3), ORDER.index(entry.kind)))
     rows = [(entry, row) for entry in entries if (row := _write_row(case, entry))]
+    rows = [(entry, row) for entry, row in rows if not _is_late_boot(entry, entries)]
     rows = [*{_identify(row): (entry, row) for entry, row in reversed(rows)}.values()][::-1]
     milestones = [row for _, row in rows if row["is_milestone"]]
     if len(milestones) > MAX_MILESTONES:  # the table of outages has all
@@ -70,6 +71,14 @@ def list_event_lines(case: IncidentContext, further: Sequence[EventLine] = ()) -
     lines = [row for _, row in rows if id(row) in kept]
     added = [row for row in further if all(row["line"] != other["line"] for other in lines) or not row["line"]]
     return sorted((*added, *lines), key=lambda row: row["at"])
+
+
+def _is_late_boot(entry: StoryEntry, entries: Sequence[StoryEntry]) -> bool:
+    """Return whether a boot was logged only after a failure of that same startup, so that its row would mislead."""
+    if not isinstance(entry.subject, observed.NodeReturned) or entry.subject.absence.rejoined is not None:
+        return False
+    faults = (one for one in entries if isinstance(one.subject, observed.Found) and one.node == entry.node)
+    return any(0 <= (entry.at or 0.0) - (fault.at or 0.0) <= SAME_ACT_S for fault in faults)
 
 
 def _identify(row: EventLine) -> object:
@@ -170,7 +179,11 @@ def _write_row(case: IncidentContext, entry: StoryEntry) -> EventLine | None:
     at, line = _locate_entry(case, entry)
     is_inferred = _is_inferred(case, entry, at)
     is_estimate = isinstance(subject, WentDown) and subject.is_estimate
-    if is_inferred and isinstance(subject, observed.Found):
+    if (
+        is_inferred
+        and isinstance(subject, observed.Found)
+        and subject.finding.code not in load_story_table()["obstacles"]
+    ):
         shown, at = at, get_time_of_effect(subject.finding) or at
         is_estimate = (
             subject.finding.code not in load_graph().lasting and abs((shown or 0.0) - (at or 0.0)) > SAME_ACT_S

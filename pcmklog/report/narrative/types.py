@@ -85,6 +85,7 @@ class Narrative(TypedDict):
     fenced: list[str]
     is_established: bool
     cause: Prose  # or else the first failure
+    deciding_error: NotRequired[Prose]  # the fact of the evidence that quotes the error of an established cause
     error: Prose  # of that failure
     leading_change: Prose  # the first of `changes`, if its link to the failure is strong
     explanation: Prose

@@ -44,6 +44,13 @@ class Placement(NamedTuple):
     is_reset: bool = False
 
 
+def _place_finding(finding: Finding) -> Placement:
+    """Return the entry for the variant of a finding, or else that for its code."""
+    variant = f"{finding.code}:{finding.variant}"
+    codes = packaged.table("pcmklog.report.chart.content", "faults.toml")["code"]
+    return _find_placement(variant if variant in codes else finding.code)
+
+
 @cache
 def _find_placement(code: str) -> Placement:
     table = packaged.table("pcmklog.report.chart.content", "faults.toml")
@@ -54,13 +61,13 @@ def _find_placement(code: str) -> Placement:
 
 def name_finding(finding: Finding) -> str:
     """Return a finding in a few words."""
-    return _find_placement(finding.code).label or finding.name.replace("-", " ").capitalize()
+    return _place_finding(finding).label or finding.name.replace("-", " ").capitalize()
 
 
 def list_resets(case: IncidentContext, node: str) -> Iterator[Period]:
     """Yield the times from the last message of a host that went down uncleanly to its boot."""
     for finding in case.report.findings:
-        if finding.node == node and _find_placement(finding.code).is_reset and finding.at and finding.until:
+        if finding.node == node and _place_finding(finding).is_reset and finding.at and finding.until:
             yield Period("silent", finding.at, finding.until, label("No log messages"), None, node)
 
 
@@ -74,7 +81,7 @@ def add_findings(
     chosen = {finding.id: finding for finding in (*case.path, *report.main_facts, *others) if finding.at is not None}
     anchors = {}
     for finding in [*chosen.values()][:MAX_FINDINGS]:
-        placement = _find_placement(finding.code)
+        placement = _place_finding(finding)
         is_implied = placement.is_reset and finding.node in case.fenced and finding not in case.path
         if placement.row != "none" and not is_implied and (anchor := _add_finding(case, finding, lanes, frame)):
             anchors[finding.id] = anchor
@@ -86,7 +93,7 @@ def _add_finding(
 ) -> Anchor | None:
     at, line = case.locate_event(finding)
     node = finding.node or (line.node if line else None) or next(iter(finding.nodes), "")
-    placement = _find_placement(finding.code)
+    placement = _place_finding(finding)
     lasts = placement.lasts and finding.at is not None and finding.until is not None and finding.until > finding.at
     at = finding.at if placement.is_reset else at
     began, ended = (finding.at, finding.until) if lasts else (at, at)
@@ -117,13 +124,13 @@ def _shows_finding(track: Track, period: Period, finding: Finding, at: float) ->
     distance = min(abs(period.began - at), abs(period.ended - at))
     if isinstance(period.proof, dict):
         return distance <= SAME_MOMENT_S
-    return distance <= SAME_FAULT_S and not _find_placement(finding.code).label
+    return distance <= SAME_FAULT_S and not _place_finding(finding).label
 
 
 def _choose_track(store: Store, lane: LaneDraft, finding: Finding, frame: Frame, at: float) -> Track | None:
     """Return the row of the finding's resource or daemon, or else that of its entry, which is added if necessary."""
     names = [*map(strip_instance, finding.resources)] or [finding.daemon]
-    if not _find_placement(finding.code).lasts and (
+    if not _place_finding(finding).lasts and (
         own := next(
             (track for track in lane.tracks[1:] if not set(names).isdisjoint((*track.names, *track.members))), None
         )
@@ -133,7 +140,7 @@ def _choose_track(store: Store, lane: LaneDraft, finding: Finding, frame: Frame,
         return None
     if finding.operation and finding.resources:
         return lane.add_track(Track("resource", name_all(names), [], tuple(names)))
-    kind = cast("RowKind", _find_placement(finding.code).row)
+    kind = cast("RowKind", _place_finding(finding).row)
     if track := lane.find_track(kind):
         return track
     known = (track for track in build_daemon_tracks(store, lane.node or "", frame) if track.kind == kind)
