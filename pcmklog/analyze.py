@@ -130,24 +130,31 @@ def evidence(
     return answer_evidence(paths, options, name, wanted, summary=summary, question=question).lists
 
 
-def answer_evidence(
-    paths: Sequence[Path], options: Options, name: str | None, wanted: Wanted | None, *, summary: bool, question: str
+def answer_evidence(  # noqa: PLR0913 - one parameter for each option
+    paths: Sequence[Path],
+    options: Options,
+    name: str | None,
+    wanted: Wanted | None,
+    *,
+    summary: bool,
+    question: str,
+    brief_size: int | None = None,
 ) -> EvidenceAnswer:
     """Return what `evidence` does, with the display zone; from the cache if the same was asked before."""
     from pcmklog.query.evidence.kept import EvidenceAnswer, keep_answer, load_answer, name_answer
 
-    key = name_answer(options, name, wanted, summary, question)
+    key = name_answer(options, name, wanted, summary, question, brief_size)
     if key and (kept := load_answer(paths, options, key)):
         return kept
     done = _run_pipeline(paths, **options)
     with closing(done.store):
-        found = collect_evidence(done, options, name, wanted, summary=summary, question=question)
+        found = collect_evidence(done, options, name, wanted, summary=summary, question=question, brief_size=brief_size)
         if key:
             keep_answer(done.store, key, found)
     return EvidenceAnswer(found, done.store.zone)
 
 
-def collect_evidence(
+def collect_evidence(  # noqa: PLR0913 - one parameter for each option
     done: Examined,
     options: Options,
     name: str | None = None,
@@ -155,8 +162,12 @@ def collect_evidence(
     *,
     summary: bool = True,
     question: str = "",
+    brief_size: int | None = None,
 ) -> EvidenceLists:
-    """Return what `evidence` does, from an analysis that stays open."""
+    """Return what `evidence` does, from an analysis that stays open.
+
+    With `brief_size`, the summary is the brief one for a text of that many bytes.
+    """
     from pcmklog import pipeline
     from pcmklog.query.evidence.select import choose_subject, write_evidence
     from pcmklog.report.text.summary import render
@@ -168,6 +179,12 @@ def collect_evidence(
         clean = _redactor_for(done, options)
         found: EvidenceLists = clean(write_evidence(done, choice)) if clean else write_evidence(done, choice)
         found["question"] = clean.text(question) if clean else question
+        if summary and brief_size:
+            from pcmklog.query.evidence.brief import add_brief_summary
+
+            covered = choice.done if name or wanted else pipeline.explain(done)  # a first call lists all incidents
+            report, _ = pipeline.assemble_in_steps(covered, clean, stories=False, every_file=False)
+            return add_brief_summary(found, report, brief_size)
         if summary:
             report, _ = pipeline.assemble_in_steps(choice.done, clean, stories=False, every_file=False)
             found["summary"] = render(report, width=SUMMARY_WIDTH, details=True)
@@ -228,14 +245,27 @@ def picture(paths: Sequence[Path], wanted: Wanted, fmt: str, **options: Unpack[O
     return render_scene(svg.build_report_scene(report, nodes if wanted.nodes else (), span), fmt)
 
 
-def lines(paths: Sequence[Path], wanted: Wanted, **options: Unpack[Options]) -> Iterator[RawLine]:
-    """Iterate over all log lines of a time range in order of time, whether recognised or not."""
+def lines(
+    paths: Sequence[Path], wanted: Wanted, *, short_paths: bool = False, **options: Unpack[Options]
+) -> Iterator[RawLine]:
+    """Iterate over all log lines of a time range in order of time, whether recognised or not.
+
+    With `short_paths`, each file has the shortest name that `show` accepts.
+    """
     from pcmklog.query.timeline import rawlines
 
     done = _open_or_examine(paths, options, wanted.list_words(), shows_findings=False)
     found = rawlines.select_lines(done.store, done.findings, wanted, done.incidents)
     clean = _redactor_for(done, options)
-    return rawlines.redact_lines(found, clean.texts) if clean else found
+    if clean:
+        found = rawlines.redact_lines(found, clean.texts)
+    if short_paths:  # after redaction, which would not recognise a part of a name
+        from pcmklog.query.show.files import list_files
+        from pcmklog.query.timeline.line_paths import shorten_paths
+
+        files = list_files(done.store, {}, clean.texts if clean else list)
+        found = shorten_paths(found, [file.shown for file in files])
+    return found
 
 
 def show(

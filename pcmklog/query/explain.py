@@ -6,6 +6,7 @@ import re
 import shutil
 import textwrap
 from collections.abc import Iterable, Iterator, Sequence
+from importlib.resources import files
 from pathlib import Path
 from typing import NamedTuple
 
@@ -33,6 +34,7 @@ from pcmklog.rules.known.words import describe_match, describe_releases, write_c
 from pcmklog.store import Row, Store
 from pcmklog.words import COMMAND, full_stop
 
+AGENT_GUIDE = "agents"  # the name under which the guide for AI agents is printed
 RULE_CODE = re.compile(r"[A-Za-z]{2,5}\d{3}")
 AGENT_NAME = re.compile(r"[\w:./@-]+")
 LEVEL = re.compile(r"^\s*(?:emerg|alert|crit|error|warning|notice|info|debug): +")  # before a bare message
@@ -116,6 +118,8 @@ def _find_excuse(template: Template | None, message: str, row: Row | None) -> Ex
 def describe_name(text: str, rules: Sequence[Rule], shell: str | None = None) -> str:
     """Return the pages of the known problem, service, rule, guide, runbook and options that a text names, if any."""
     name = text.strip()
+    if name.lower() == AGENT_GUIDE:
+        return files("pcmklog").joinpath("skills/pcmklog/SKILL.md").read_text("utf-8")
     sections = *describe_recovery(name, shell), *describe_options(name)
     pages = (f"{flatten_text(heading)}\n{_format_rows(rows)}" for heading, rows in sections)
     return "\n".join(filter(None, (_describe_subject(name, rules, shell), *pages)))

@@ -4,14 +4,23 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from typing import TypeVar
+from typing import Protocol, TypeVar
 
 from pcmklog.report.postmortem.types import ShortPath
-from pcmklog.store import Row
 
 File = TypeVar("File")
 SEPARATOR = re.compile(r"[/!]")
 GAP = "..."  # stands for some folders
+
+
+class NodeFile(Protocol):
+    """A file of a bundle, with the node that it belongs to."""
+
+    @property
+    def path(self) -> str: ...
+
+    @property
+    def node(self) -> str | None: ...
 
 
 def split_path(path: str) -> list[str]:
@@ -47,7 +56,7 @@ def list_cited_files(part: object) -> Iterator[str]:
             yield from list_cited_files(value)
 
 
-def list_short_paths(sources: Sequence[Row], paths: Iterable[str]) -> Iterator[ShortPath]:
+def list_short_paths(sources: Sequence[NodeFile], paths: Iterable[str]) -> Iterator[ShortPath]:
     """Yield for each path the shortest name that means only that file."""
     for path in dict.fromkeys(filter(None, paths)):
         parts = split_path(path)

@@ -31,6 +31,7 @@ def evidence(  # noqa: PLR0913 - one parameter an option
     size: Annotated[
         int | None, typer.Option(metavar="BYTES", help="Maximum size of the text in bytes (16000).", show_default=False)
     ] = None,
+    brief: Annotated[bool, typer.Option("--brief", help="Print a compact text of 6000 bytes.")] = False,
     no_summary: Annotated[bool, typer.Option("--no-summary", help="Only the four lists.")] = False,
     prompt: Annotated[bool, typer.Option("--prompt", help="Add instructions for a language model.")] = False,
     question: Annotated[
@@ -58,23 +59,29 @@ def evidence(  # noqa: PLR0913 - one parameter an option
             raise PcmklogError("Name one finding or incident, such as f1 or i1.")
         if size is not None and size < text.SMALLEST:
             raise PcmklogError(f"--size takes at least {text.SMALLEST} bytes.")
-        if question and not prompt:
-            raise PcmklogError("--question needs --prompt.")
-        if prompt and fmt is OutputFormat.JSON:
-            raise PcmklogError("--prompt writes text, and cannot be used with --format json.")
+        _check_combination(fmt, question, prompt=prompt, brief=brief)
+        brief_size = (size or text.BRIEF_SIZE) if brief else None
         with prepare_analysis(reading, bundles) as options:
             name, wanted = next(iter(names), None), build_time_selection(window)
             found, zone = analyze.answer_evidence(
-                bundles, options, name, wanted, summary=not no_summary, question=question
+                bundles, options, name, wanted, summary=not no_summary, question=question, brief_size=brief_size
             )
         named = "BUNDLE" if reading.redact or prompt or len(bundles) > 1 else shlex.quote(str(bundles[0]))
         with shown_in(zone):
             if fmt is OutputFormat.JSON:
                 content = json_view.render(found if size is None else text.fit_evidence(found, size, named))
             else:
-                content = text.render_evidence(found, size or text.SIZE, named)
+                content = text.render_evidence(found, brief_size or size or text.SIZE, named, brief=brief)
         if prompt:
             content = write_prompt(content, found["heading"], found["question"])
         with use_pager():
             write_stdout(content)
         return FINE
+
+
+def _check_combination(fmt: OutputFormat, question: str, *, prompt: bool, brief: bool) -> None:
+    if question and not prompt:
+        raise PcmklogError("--question needs --prompt.")
+    if fmt is OutputFormat.JSON and (prompt or brief):
+        option = "--prompt" if prompt else "--brief"
+        raise PcmklogError(f"{option} writes text, and cannot be used with --format json.")

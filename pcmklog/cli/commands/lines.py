@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from dataclasses import replace
 from enum import StrEnum
 from functools import partial
@@ -14,6 +15,7 @@ from pcmklog.cli import words
 from pcmklog.cli.app import FINE, app, build_line_selection, prepare_analysis, report_errors, save_name_map
 from pcmklog.cli.options import FilterOptions, NamedArgument, ReadOptions, expand_option_groups
 from pcmklog.cli.terminal import use_pager, write_stdout
+from pcmklog.model import PcmklogError
 
 
 class OutputFormat(StrEnum):
@@ -34,6 +36,12 @@ def lines(  # noqa: PLR0913 - one parameter an option
         list[str], typer.Option("--grep", metavar="REGEX", help="Only lines with this text; if repeated, with each.")
     ] = [],  # noqa: B006 - typer copies it
     unique: Annotated[bool, typer.Option("--unique", help="Show a message once if several logs have it.")] = False,
+    limit: Annotated[
+        int | None, typer.Option("--limit", metavar="COUNT", min=1, max=sys.maxsize, help="Show only the first lines.")
+    ] = None,
+    short_paths: Annotated[
+        bool, typer.Option("--short-paths", help="Shorten each path to a name that `pcmklog show` accepts.")
+    ] = False,
     source: Annotated[bool, typer.Option("--source", help="Add the source code location of each line.")] = False,
     count: Annotated[
         str | None, typer.Option("--count", metavar="DURATION", help="Count the lines of each node: 10s, 1min, 1h.")
@@ -52,9 +60,12 @@ def lines(  # noqa: PLR0913 - one parameter an option
     """
     with report_errors(debug=reading.debug):
         from pcmklog.analyze import lines as found
+        from pcmklog.query.timeline.line_limit import LineLimit
         from pcmklog.query.timeline.rawlines import drop_copies
         from pcmklog.query.timeline.rawlines import render as shown
 
+        if limit and count:
+            raise PcmklogError("--count counts all lines, so it cannot be used with --limit.")
         if fmt is not OutputFormat.TEXT:
             from pcmklog.query.timeline.line_tables import render_line_table
 
@@ -65,11 +76,16 @@ def lines(  # noqa: PLR0913 - one parameter an option
             shown = partial(render_histogram, span=count)
         bundles, chosen, names = words.parse_arguments(bundles, chosen, takes_names=True)
         with prepare_analysis(reading, bundles) as options:
-            every = found(bundles, replace(build_line_selection(chosen, names, origins=source), grep=grep), **options)
+            wanted = replace(build_line_selection(chosen, names, origins=source), grep=grep)
+            every = found(bundles, wanted, short_paths=short_paths, **options)
             if names:
                 first = next(every, None)
                 every = chain([first], every) if first else words.raise_no_match(names)
+        limiter = LineLimit(limit)
         with use_pager():
-            all(map(write_stdout, shown(drop_copies(every) if unique else every)))
+            all(map(write_stdout, shown(limiter.apply(drop_copies(every) if unique else every))))
+            write_advice = write_stdout if fmt is OutputFormat.TEXT else sys.stderr.write  # a table stays valid
+            if advice := limiter.describe_rest():
+                write_advice(advice)
         save_name_map(reading, options["redact"])
         return FINE

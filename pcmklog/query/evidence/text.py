@@ -30,15 +30,20 @@ SUMMARY_SHARE = 3  # the summary takes at most a third
 BYTES_PER_RULED_OUT = 2_500  # of the whole text
 BYTES_PER_LATER_ACT = 1100
 MAX_INCIDENTS = 6
+BRIEF_SIZE = 6_000  # bytes
+BRIEF_SUMMARY_LIMIT = 0.75  # of the text; a brief summary is fitted already, so this only cuts a very long opening
 
 
-def fit_evidence(found: EvidenceLists, size: int, bundle: str) -> EvidenceLists:
+def fit_evidence(found: EvidenceLists, size: int, bundle: str, *, brief: bool = False) -> EvidenceLists:
     """Return the evidence with the entries that `render_evidence` prints in `size` bytes."""
-    fitted: EvidenceLists = {**found, "summary": _cut_summary(found["summary"], size // SUMMARY_SHARE)}
+    summary_room = int(size * BRIEF_SUMMARY_LIMIT) if brief else size // SUMMARY_SHARE
+    fitted: EvidenceLists = {**found, "summary": _cut_summary(found["summary"], summary_room)}
     fitted["ruled_out"] = found.get("ruled_out", [])[: size // BYTES_PER_RULED_OUT]
     fitted["no_link"] = found.get("no_link", [])[: size // BYTES_PER_RULED_OUT - len(fitted["ruled_out"])]
     fitted["afterwards"] = found.get("afterwards", [])[: size // BYTES_PER_LATER_ACT]
-    writer = _Writer(found, bundle)
+    if brief:
+        fitted["no_link"] = []  # the list of changes has the same entries
+    writer = _BriefWriter(found, bundle) if brief else _Writer(found, bundle)
     empty: EvidenceLists = {**fitted, "changed": [], "differs": [], "new": [], "stands": []}
     empty["left_out"] = {name: len(found[name]) for name in LISTS if found[name]}
     room = size - _measure("\n".join(writer.write_all(empty))) - 4 * len(LISTS) - 1
@@ -57,13 +62,16 @@ def fit_evidence(found: EvidenceLists, size: int, bundle: str) -> EvidenceLists:
     return fitted
 
 
-def render_evidence(found: EvidenceLists, size: int = SIZE, bundle: str = "BUNDLE") -> str:
+def render_evidence(found: EvidenceLists, size: int = SIZE, bundle: str = "BUNDLE", *, brief: bool = False) -> str:
     """Return the text in the bound time zone; `bundle` is how the commands in it name the input."""
-    return "\n".join(_Writer(found, bundle).write_all(fit_evidence(found, size, bundle))) + "\n"
+    writer = _BriefWriter(found, bundle) if brief else _Writer(found, bundle)
+    return "\n".join(writer.write_all(fit_evidence(found, size, bundle, brief=brief))) + "\n"
 
 
 class _Writer:
     """Writes the lines; citations leave out the folder that all of them share."""
+
+    longest_first = LONGEST
 
     def __init__(self, found: EvidenceLists, bundle: str) -> None:
         self._at, self._bundle = found["at"], bundle
@@ -99,7 +107,7 @@ class _Writer:
 
     def write_row(self, place: int, row: LeadRow) -> Iterator[str]:
         """Yield an entry, and the lines below it."""
-        longest = LONGEST if place < FIRST_ENTRIES else SHORTENED
+        longest = self.longest_first if place < FIRST_ENTRIES else SHORTENED
         time = format_timestamp(row["at"], self._at).partition(".")[0] if row["at"] else ""
         source = (row["source"] or "").removeprefix(self._folder)
         parts = (
@@ -130,6 +138,21 @@ class _Writer:
         if len(empty) < len(LISTS):
             yield f"To see the lines around a citation, run `pcmklog show {self._bundle} FILE:LINE`"
             yield f"To add your conclusion to the reports, run `pcmklog notes {self._bundle}`"
+
+
+class _BriefWriter(_Writer):
+    """Writes shorter entries, and only the notes that are specific to this bundle."""
+
+    longest_first = SHORTENED
+
+    def _write_notes(self, found: EvidenceLists) -> Iterator[str]:
+        yield from found["limits"]
+        if found["left_out"]:
+            yield "To see the entries that were left out, raise `--size`."
+        if others := found["other_incidents"]:
+            yield f"For the evidence on another incident ({list_first(others, MAX_INCIDENTS)}), add its id."
+        if found["about"] == "end":
+            yield "If a service failed, add `--around '<time>'`."
 
 
 def _write_title(found: EvidenceLists) -> str:

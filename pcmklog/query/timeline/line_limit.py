@@ -1,0 +1,32 @@
+"""Stop the output of `pcmklog lines` after a number of lines, and say how to get the rest."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from itertools import islice
+
+from pcmklog.ingest.time.raw_lines import RawLine
+from pcmklog.words import format_iso
+
+
+class LineLimit:
+    """Passes on the first lines.  It reads only one line more, because a bundle can have millions."""
+
+    def __init__(self, count: int | None) -> None:
+        self._count = count
+        self._next: RawLine | None = None
+
+    def apply(self, lines: Iterable[RawLine]) -> Iterator[RawLine]:
+        """Yield the lines up to the limit."""
+        rest = iter(lines)
+        yield from islice(rest, self._count)
+        self._next = next(rest, None)
+
+    def describe_rest(self) -> str:
+        """Return a line of advice if `apply` has left out any lines, and otherwise nothing."""
+        if self._next is None:
+            return ""
+        return (
+            f"More lines match, starting at {format_iso(self._next.ts)}. "
+            f"To see them, raise or remove `--limit {self._count}`, or narrow the selection.\n"
+        )

@@ -1,0 +1,116 @@
+"""The guide for AI agents is a valid skill, and its commands work and print little."""
+
+import json
+import re
+import shlex
+
+import pytest
+
+from pcmklog.query.evidence.text import BRIEF_SIZE, SMALLEST
+from tests.support.paths import ROOT, SAMPLES
+
+FILE = ROOT / "pcmklog/skills/pcmklog/SKILL.md"
+GUIDE = FILE.read_text("utf-8")
+COMMANDS = re.findall(r"(?m)^    pcmklog (.+)", GUIDE)
+BUNDLE = SAMPLES / "lab/service_start/unit_left_masked/webproxy-report.tar.gz"
+CITATION = "px-south/journal.log:161"
+CAUSE = "A forgotten mask kept the proxy from starting."
+VALUES = {
+    "<file>:<line>": CITATION,
+    "<regex>": "squid",
+    "<resource>": "proxy-squid",
+    "<time>": "15:29",
+    "<exact words of that line>": "systemctl mask squid",
+    '<cause, or "Not established." and what you suspect>': CAUSE,
+    "<step that removes the cause>": "Unmask the unit.",
+}
+
+
+def fill_in(text):
+    return re.sub("|".join(map(re.escape, VALUES)), lambda found: VALUES[found[0]], text)
+
+
+@pytest.fixture(scope="module")
+def database(run, tmp_path_factory):
+    folder = tmp_path_factory.mktemp("agent")
+    assert run("analyze", BUNDLE, "--database", "case.db", "--format", "text", cwd=folder).returncode == 1
+    return folder / "case.db"
+
+
+def test_the_guide_has_the_front_matter_of_a_skill_and_is_short():
+    before, front, _ = GUIDE.split("---\n", 2)
+    fields = dict(line.split(": ") for line in front.splitlines())
+    assert (before, fields.keys(), fields["name"]) == ("", {"name", "description"}, FILE.parent.name)
+    assert 0 < len(fields["description"]) <= 1024
+    assert len(GUIDE.encode()) <= 2000
+
+
+def test_explain_prints_the_guide_unchanged(run):
+    done = run("explain", "agents")
+    assert (done.returncode, done.stdout) == (0, GUIDE)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("command", [command for command in COMMANDS if "--notes" not in command])
+def test_a_command_of_the_guide_works_and_prints_little(run, database, command):
+    done = run(*(database if word == "<bundle>" else word for word in shlex.split(fill_in(command))))
+    assert (done.returncode, done.stderr) == (0, "")
+    assert "squid" in done.stdout
+    assert len(done.stdout.encode()) <= BRIEF_SIZE
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_true", [True, False])
+def test_the_notes_of_the_guide_give_a_checked_report(run, database, tmp_path, is_true):
+    notes = fill_in(re.search(r"(?s)```markdown\n(.*?)```", GUIDE)[1])
+    (tmp_path / "notes.md").write_text(notes if is_true else notes.replace("mask squid", "mask nginx"))
+    done = run(*(database if word == "<bundle>" else word for word in COMMANDS[-1].split()), cwd=tmp_path)
+    (report,) = (tmp_path / "reports").iterdir()
+    assert done.returncode == 1
+    assert (CITATION not in done.stderr) == is_true
+    assert not is_true or CAUSE in report.read_text("utf-8")
+
+
+@pytest.mark.slow
+def test_the_brief_evidence_cites_a_quoted_line_once(run, database):
+    text = run("evidence", database, "--brief").stdout
+    assert text.count(CITATION) == 1
+    assert "systemctl unmask squid" in text
+
+
+@pytest.mark.slow
+def test_the_size_that_a_cut_summary_suggests_shows_all_sections(run, database):
+    cut = run("evidence", database, "--brief", "--size", SMALLEST).stdout
+    assert len(cut.encode()) <= SMALLEST
+    assert "systemctl unmask squid" not in cut
+    whole = run("evidence", database, "--brief", "--size", re.search(r"--size (\d+)", cut)[1]).stdout
+    assert "systemctl unmask squid" in whole
+    assert not re.search(r"--size \d", whole)
+
+
+@pytest.mark.slow
+def test_a_limit_keeps_the_first_lines_and_says_when_there_are_more(run, database):
+    search = "lines", database, "--grep", "mask", "--unique"
+    every = run(*search).stdout.splitlines()
+    *first, advice = run(*search, "--limit", 1).stdout.splitlines()
+    assert first == every[:1]
+    assert every[1].split()[0] in advice
+    assert run(*search, "--limit", len(every)).stdout.splitlines() == every
+    table = run(*search, "--limit", 1, "--format", "json")
+    assert (len(json.loads(table.stdout)["lines"]), table.stderr.strip()) == (1, advice)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("options", [(), ("--redact",)])
+def test_show_accepts_a_short_path(run, database, tmp_path, options):
+    search = "lines", database, "--grep", "systemctl mask", "--format", "json", "--short-paths", *options
+    line = json.loads(run(*search, cwd=tmp_path).stdout)["lines"][0]
+    assert line["file"] == f"{line['node']}/journal.log"
+    assert (line["node"] == "px-south") == (not options)
+    assert "mask squid" in run("show", database, f"{line['file']}:{line['line']}", *options, cwd=tmp_path).stdout
+
+
+@pytest.mark.parametrize("words", ["lines --limit 0", "lines --limit 5 --count 1min", "evidence --brief --format json"])
+def test_options_that_make_no_sense_are_refused(run, words):
+    done = run(*words.split(), BUNDLE)
+    assert (done.returncode, done.stdout) == (2, "")
