@@ -75,10 +75,8 @@ def test_a_node_that_only_findings_name_has_no_empty_lane() -> None:
 
 def test_what_is_told_by_colour_is_told_by_hatching_too() -> None:
     boxes = [shape for shape in svg.build_report_scene(rich()).shapes if isinstance(shape, Box)]
-    hatches = {shape.fill: shape.hatch for shape in boxes if "killed" in shape.told or "exited by itself" in shape.told}
-    assert len(hatches) == 2
-    assert len(set(hatches.values())) == 2
-    assert all(hatches.values())
+    hatches = [{shape.hatch for shape in boxes if ending in shape.told} for ending in ("killed", "exited by itself")]
+    assert hatches == [{"x"}, {"/"}]
 
 
 @pytest.mark.slow
