@@ -18,9 +18,11 @@ import pytest
 
 from pcmklog.database.store import Store
 from tests.support.forkserver import ForkServer
+from tests.support.omitted_samples import IS_SOURCE_ARCHIVE, asks_for_omitted_sample
 
 LEFT_OUT = "left to `make test-all`"
 OPENS_STORE, STARTS_PROCESS = "opens a store", "starts a process"
+NEEDS_SAMPLE = "needs a sample that the source archive omits"
 PROCESS_EVENTS = frozenset({"subprocess.Popen", "os.fork", "os.forkpty", "os.posix_spawn", "os.system"})
 """The audit events that Python raises before it starts a process."""
 ALL_SLOW = re.compile(r"^pytestmark = .*\bpytest\.mark\.slow\b", re.MULTILINE)
@@ -138,9 +140,11 @@ class QuickTier:
 
         self._patches.enter_context(patch.object(owner, name, guarded))
 
-    def _audit(self, event: str, _arguments: tuple) -> None:
+    def _audit(self, event: str, arguments: tuple) -> None:
         if event in PROCESS_EVENTS:
             self._stop(STARTS_PROCESS)
+        elif IS_SOURCE_ARCHIVE and asks_for_omitted_sample(event, arguments):
+            self._stop(NEEDS_SAMPLE)
 
     def _stop(self, reason: str) -> None:
         if self._is_guarding:
