@@ -28,7 +28,7 @@ def explain(
     known problem given by name, or what is known about an agent such as galera.  For an option of Pacemaker,
     Corosync or sbd, such as on-fail=block or totem.token, it shows the meaning, the choices and the default by release.
     For a guide or a goal that the advice names, such as rebuild-replica or node-runs, it shows the steps and when they
-    are safe.  `pcmklog explain agents` prints the guide for AI agents.
+    are safe.
 
     pcmklog explain "Forked child 2143 for process cib"
 
