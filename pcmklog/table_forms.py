@@ -34,6 +34,7 @@ RULE_TABLE = Keys(
     status=Keys("subject state title severity why advice variant name_is unnamed without_logs superseded_by"),
     variant=Names(Keys("why advice")),
     stack=Keys(**dict.fromkeys(("heartbeat", "proxmox", "rgmanager"), Keys("why advice"))),
+    chart=Keys("row label lasts is_reset variant"),
     statement=Keys("variant role kinds text because"),
     lesson=Keys(
         "variant prevent repair impact risk phrase silent in_cause blind "
@@ -202,7 +203,6 @@ FORMS: dict[str, Form] = {
         implied_by=WORDS,
         open=Keys("begins ends text"),
     ),
-    "report/chart/content/faults.toml": Keys(family=WORDS, code=Names(Keys("row label lasts is_reset"))),
     "report/postmortem/paste_implications.toml": Keys(implication=RECORD, effects=WORDS),
     "report/privacy/identity/free_text.toml": Keys(
         "suffixes weak_suffixes second_levels packages public technical",

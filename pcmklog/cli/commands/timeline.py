@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from enum import StrEnum
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated
+from typing import TYPE_CHECKING, Annotated, cast
 
 import typer
 
@@ -30,6 +30,7 @@ from pcmklog.query.incident_names import INCIDENT_ID
 
 if TYPE_CHECKING:
     from pcmklog.query.options import Options
+    from pcmklog.report.facts import Report
 
 
 class OutputFormat(StrEnum):
@@ -131,7 +132,8 @@ def _render_story(
         incident = story.choose_incident(done, name)
         report, _ = assemble_in_steps(done.keep_incident(incident), None, every_file=False)
         story.add_story_paths(report, done.store.sources)
-        document = story.build_story_document(clean.report(report) if clean else report, incident.id)
+        shown = cast("Report", clean.report(dict(report))) if clean else report
+        document = story.build_story_document(shown, incident.id)
         if fmt is OutputFormat.MD:
             return render_markdown(document, level=2)
         return render_document(document, width, colour=colour)

@@ -101,13 +101,13 @@ def describe_act(change: RankedChange, *, has_place: bool = True) -> Sentence:
     key = _choose_key(change)
     if not has_place:
         opening, key = table["actor"][f"bare-{actor}"], "bare-file" if key == "file" else key
-    fields = {name: field for name, field in change.act._asdict().items() if isinstance(field, str)}
+    values = {name: field for name, field in change.act._asdict().items() if isinstance(field, str)}
     if isinstance(change.act, value.ModuleApplied):
-        fields["targets"] = " ".join(change.act.targets)
+        values["targets"] = " ".join(change.act.targets)
     if isinstance(change.act, value.ClusterConfigured):
-        fields["edits"] = join_first(change.act.edits, MAX_EDITS, "; ")
-    fields |= {"time": clock(change.at), "node": change.node or UNKNOWN_NODE, "user": change.user, "tool": change.tool}
-    return Sentence(fill_placeholders(table["change"][key], {"actor": opening}), fields)
+        values["edits"] = join_first(change.act.edits, MAX_EDITS, "; ")
+    values |= {"time": clock(change.at), "node": change.node or UNKNOWN_NODE, "user": change.user, "tool": change.tool}
+    return Sentence(fill_placeholders(table["change"][key], {"actor": opening}), values)
 
 
 def _choose_key(change: RankedChange) -> str:

@@ -160,9 +160,9 @@ def _list_recorded(store: Store, failed: Failed) -> list[LastSuccess]:
         text = read_cib_text(store, saved.source)
         xml = text.xml.decode("utf-8", "replace") if text else ""
         for match in (match for match in RECORDED_OPERATION.finditer(xml) if key in match[1]):
-            fields = dict(ATTRIBUTE.findall(match[1]))
-            node, changed = fields.get("on_node", ""), fields.get("last-rc-change", "")
-            if node and changed.isdecimal() and (fields.get("rc-code"), fields.get("op-status")) == ("0", "0"):
+            attributes = dict(ATTRIBUTE.findall(match[1]))
+            node, changed = attributes.get("on_node", ""), attributes.get("last-rc-change", "")
+            if node and changed.isdecimal() and (attributes.get("rc-code"), attributes.get("op-status")) == ("0", "0"):
                 at = int(changed) - offsets.get(node, 0.0)
                 proof = Line(saved.source, xml.count("\n", 0, match.start()) + 1)
                 found.setdefault((node, at), LastSuccess(node, at, proof, operation))

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from pcmklog.query.answer_writer import AnswerWriter, render_blocks
 from pcmklog.query.why.chains import Json
-from pcmklog.report.document.actions import HEADING, PREVENT, RESTORE
+from pcmklog.report.document.actions import HEADING
 from pcmklog.report.document.model import (
     Block,
     Fields,
@@ -22,6 +22,7 @@ from pcmklog.report.document.model import (
     make_section,
     plain,
 )
+from pcmklog.report.postmortem.plan_parts import PREVENT, RESTORE
 from pcmklog.report.wording import BEFORE_CHANGES, escape_json_controls, flatten_text
 from pcmklog.words import full_stop, listing
 

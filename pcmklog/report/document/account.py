@@ -153,7 +153,8 @@ def apply_wording(event: EventLine) -> EventLine:
         return event
     parts = enumerate(re.split(r"`([^`]+)`", wording.flatten_text(event["noted_text"])))
     text: Prose = [{"kind": "command" if place % 2 else "unmarked", "text": part} for place, part in parts if part]
-    return event | {"text": text}
+    reworded: EventLine = {**event, "text": text}
+    return reworded
 
 
 def _locate(event: EventLine) -> str:

@@ -34,7 +34,8 @@ class _Plan:
         steps = [*dict.fromkeys(steps)]
         if all(step in self._numbers for step in steps):
             return []
-        first, items = self._count + 1, []
+        first = self._count + 1
+        items: list[Sequence[Block]] = []
         for is_listed, run in groupby(steps, key=lambda step: step in self._numbers):
             own = [*run]
             if not is_listed:

@@ -111,7 +111,7 @@ def _list_rare_lines(account: Account) -> Iterator[Text]:
     shown = _list_quotations(account)
     rows = (row for row in account.incident.get("timeline", ()) if row["kind"] == "line" and row["at"])
     for row in [row for row in rows if row["source"] not in shown][:MAX_NEARBY]:
-        time = wording.format_short_time(writer.report, row["at"])
+        time = wording.format_short_time(writer.report, row["at"] or "")
         node = [*plain(" on "), Piece(row["node"], "name")] if row["node"] else []
         source = f" ({row['source']})" if row["source"] else ""
         yield [*plain(f"At {time}"), *node, *plain(": "), Piece(row["text"], "quote"), *plain(f"{source}.")]

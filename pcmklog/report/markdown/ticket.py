@@ -85,7 +85,9 @@ def _shorten_excerpt(report: Report) -> Report:
 
     postmortem = report["postmortem"]
     paste = postmortem["paste"] | {"quoted": [*map(shorten_row, postmortem["paste"]["quoted"])]}
-    return {**report, "postmortem": postmortem | {"paste": paste}}
+    shortened = postmortem.copy()
+    shortened["paste"] = paste
+    return {**report, "postmortem": shortened}
 
 
 def _head(report: Report) -> Iterator[str]:

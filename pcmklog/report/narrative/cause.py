@@ -64,9 +64,10 @@ def write_cause(case: IncidentContext) -> Prose:
     """Return the cause sentence, or the first failure if the cause is not established."""
     if case.cause is None:
         failure = case.first_failure
-        return make_sentence(findings.word_lesson(failure, "cause")) or findings.word_title(failure, has_quote=False)
+        sentence = findings.word_lesson(failure, "cause") if case.logs_end else []  # of a status, the title has more
+        return make_sentence(sentence) or findings.word_title(failure, has_quote=False)
     causes = list_causes(case)
-    opening = ["There were separate causes."] if causes[1:] and has_several_harms(case.report) else []
+    opening: Prose = ["There were separate causes."] if causes[1:] and has_several_harms(case.report) else []
     open_names = [name for failure in case.report.open_failures for name in failure.resources]
     limit = say("This does not explain the failure of `<names>`", names=open_names) if open_names else []
     return join_sentences([opening, *(word_cause(case, claim) for claim in causes), limit])

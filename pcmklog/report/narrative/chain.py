@@ -165,7 +165,7 @@ def _link_triggers(case: IncidentContext) -> Iterator[_Link]:
         at = coalesce(claim.at, coalesce(case.report.incident.began, -inf))
         move = _describe_move(case, at) if place == len(dated[:MAX_TRIGGERS]) else []
         is_last = place == len(dated[:MAX_TRIGGERS])
-        remark = [EXPOSED] if is_last and _only_exposes(case, claim) else []
+        remark: Prose = [EXPOSED] if is_last and _only_exposes(case, claim) else []
         yield _Link(at, join_sentences([sentence, move, remark]))
 
 

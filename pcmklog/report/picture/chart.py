@@ -31,8 +31,9 @@ from pcmklog.report.document.account import Account, list_accounts
 from pcmklog.report.document.model import Piece, Text, plain, spell_plainly
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
-from pcmklog.report.picture.chart_styles import COLOURS, choose_bar_style, choose_label_colour, get_node_colour, mix
+from pcmklog.report.picture.chart_styles import choose_bar_style, choose_label_colour, get_node_colour
 from pcmklog.report.picture.drawing import WIDTH, Box, Circle, Polyline, Scene, Shape, TextLabel, TextRun
+from pcmklog.report.picture.palette import COLOURS, mix
 
 MARGIN, MAX_NAMES, AXIS_HEIGHT, LINE_HEIGHT = 18, 220, 24, 24  # pixels
 HEADLINE, TITLE, BODY = Font(17, is_bold=True), Font(13, is_bold=True), Font(12)

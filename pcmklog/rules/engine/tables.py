@@ -101,6 +101,7 @@ class StatementEntry(NamedTuple):
     because: str = ""
 
 
+CHART_ROWS = ("membership", "host", "corosync", "pacemaker", "none")
 LESSON_TEXTS = (
     "variant", "prevent", "repair", "impact", "risk", "phrase",
     "event", "cause", "because", "mechanism", "explanation", "possible", "proof", "daemon", "operation",
@@ -130,6 +131,16 @@ class Lesson(NamedTuple):
     also: tuple[str, ...] = ()
     daemon: str = ""
     operation: str = ""
+
+
+class ChartEntry(NamedTuple):
+    """A `[[chart]]` entry: where a chart draws a finding that no other bar shows."""
+
+    row: str
+    label: str = ""
+    lasts: bool = False
+    is_reset: bool = False
+    variant: str = ""
 
 
 class Impact(NamedTuple):
@@ -167,6 +178,7 @@ class RuleTable:
     statements: tuple[StatementEntry, ...] = ()
     lessons: tuple[Lesson, ...] = ()
     declaration: Declaration | None = None
+    chart: tuple[ChartEntry, ...] = ()
 
     def extended(self, other: RuleTable) -> RuleTable:
         """Return this table with the entries of a user's table, which come first."""
@@ -179,6 +191,7 @@ class RuleTable:
             stacks={**self.stacks, **other.stacks},
             statements=(*other.statements, *self.statements),
             lessons=(*other.lessons, *self.lessons),
+            chart=(*other.chart, *self.chart),
             declaration=self.declaration or other.declaration,
         )
 
@@ -313,7 +326,17 @@ def parse_table(data: Mapping[str, Any], where: str, *, thorough: bool) -> RuleT
             tuple(_read_statement(entry) for entry in table.entries("statement")),
             tuple(_read_lesson(entry) for entry in table.entries("lesson")),
             declaration,
+            tuple(_read_chart_entry(entry) for entry in table.entries("chart")),
         )
+
+
+def _read_chart_entry(entry: Section) -> ChartEntry:
+    row = entry.get("row", "")
+    if row not in CHART_ROWS:
+        raise entry.error(f"`row` must be one of {', '.join(CHART_ROWS)}")
+    return ChartEntry(
+        row, entry.get("label", ""), entry.flag("lasts"), entry.flag("is_reset"), entry.get("variant", "")
+    )
 
 
 def _read_declaration(table: Section) -> Declaration | None:

@@ -1,12 +1,10 @@
-"""Add the findings of an incident to the rows that do not show them yet, by the entries of `faults.toml`."""
+"""Add the findings of an incident to the rows that do not show them yet, by the entries of the `[[chart]]` entries of its rule."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
-from functools import cache
-from typing import NamedTuple, cast
+from typing import cast
 
-from pcmklog import packaged
 from pcmklog.model import GRAVE, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report.chart.content.daemons import build_daemon_tracks
@@ -28,35 +26,29 @@ from pcmklog.report.narrative.findings import word_row
 from pcmklog.report.narrative.lengths import count_seconds
 from pcmklog.report.narrative.prose import drop_full_stop, locate
 from pcmklog.report.narrative.types import Prose
+from pcmklog.rules.engine.tables import ChartEntry, find_table
 from pcmklog.store import Store
 
+FAMILY_ROWS = {
+    "CFG": "corosync",
+    "FEN": "membership",
+    "FRK": "pacemaker",
+    "LOG": "none",
+    "MEM": "corosync",
+    "ORD": "pacemaker",
+    "QRM": "membership",
+    "RSC": "pacemaker",
+    "VER": "pacemaker",
+}
 MAX_FINDINGS = 12
 SAME_FAULT_S = 1.5
 TITLES: dict[RowKind, str] = {"host": "Host", "corosync": "Corosync", "pacemaker": "Pacemaker"}
 
 
-class Placement(NamedTuple):
-    """An entry of `faults.toml`."""
-
-    row: str
-    label: str = ""
-    lasts: bool = False
-    is_reset: bool = False
-
-
-def _place_finding(finding: Finding) -> Placement:
-    """Return the entry for the variant of a finding, or else that for its code."""
-    variant = f"{finding.code}:{finding.variant}"
-    codes = packaged.table("pcmklog.report.chart.content", "faults.toml")["code"]
-    return _find_placement(variant if variant in codes else finding.code)
-
-
-@cache
-def _find_placement(code: str) -> Placement:
-    table = packaged.table("pcmklog.report.chart.content", "faults.toml")
-    if code in table["code"]:
-        return Placement(**table["code"][code])
-    return Placement(table["family"].get(code[:3], "host"))
+def _place_finding(finding: Finding) -> ChartEntry:
+    """Return the entry of a rule for the variant of a finding, or else its general one, or else that of its family."""
+    entries = {entry.variant: entry for entry in reversed(find_table(finding.code).chart)}
+    return entries.get(finding.variant) or entries.get("") or ChartEntry(FAMILY_ROWS.get(finding.code[:3], "host"))
 
 
 def name_finding(finding: Finding) -> str:

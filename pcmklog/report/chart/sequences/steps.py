@@ -12,7 +12,7 @@ from pcmklog.report.chart.content.lengths import abbreviate
 from pcmklog.report.chart.content.serialize import list_tracks
 from pcmklog.report.chart.content.tracks import SAME_MOMENT_S, Frame, LaneDraft, Period, Track, label, stack_periods
 from pcmklog.report.facts import Row
-from pcmklog.report.narrative.types import Place
+from pcmklog.report.narrative.types import Place, Prose
 from pcmklog.report.postmortem.types import Waterfall
 from pcmklog.report.sequences.comparison import StepCell, compare_sequences
 from pcmklog.report.sequences.timing import build_timed_sequence
@@ -86,7 +86,7 @@ def add_broken_order(lane: LaneDraft, orders: Waterfall, frame: Frame) -> None:
     for order in orders["broken"][:1]:
         if step := steps.get(order["then"]):
             at, name = parse_time(step["at"]), _name_step(order["then"])
-            labels = [[f'Broken order: "{order["then"]}" before "{order["first"]}"'], ["Broken order"]]
+            labels: list[Prose] = [[f'Broken order: "{order["then"]}" before "{order["first"]}"'], ["Broken order"]]
             period = Period("event", at, at, labels, _locate(step["evidence"]), lane.node, is_fault=True)
             if not _is_shown(lane, period):
                 _add_row(lane, name, period, frame)
