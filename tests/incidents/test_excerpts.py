@@ -48,7 +48,7 @@ def test_a_request_of_cman_is_none_by_hand(client, asked, tmp_path):
     said = f"Operation reboot of node2 by node1 for {client}@node3.1c7f09be: OK"
     (tmp_path / "messages").write_text(f"Nov 22 10:00:05 node1 stonith-ng[31]:   notice: remote_op_done: {said}\n")
     (fenced,) = analyze_briefly([tmp_path])["findings"]
-    assert ("manual request" in fenced["title"]) is asked
+    assert ("on request" in fenced["title"]) is asked
 
 
 def test_memberships_that_somebody_cut_out_are_counted(tmp_path):

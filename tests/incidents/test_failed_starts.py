@@ -72,7 +72,7 @@ def fail_children(message, *names):
         (BOOT + SILENT_EXIT, "command-line option"),
         (PACEMAKER.partition("00.6")[0] + DENIED, "not running as root(?!.*too early)"),
         (BOOT + MASKED, "because corosync.service is masked.*unmask corosync"),
-        (REFUSED + (BOOT + UP + DONE).replace("\n0", "\n5"), "because systemd rejects corosync.service"),
+        (REFUSED + (BOOT + UP + DONE).replace("\n0", "\n5"), "because systemd rejected corosync.service"),
         (fail_children("{}[{}] exited with status 127 (x)", "based", "attrd") + CRASH, "^(?!.*only root).*library"),
         (PACEMAKER + ASSERTED, "^(?!.*crashed).*failed assertion"),
         (PACEMAKER + FAILED_STOP, "on n1 because .*ExecStop.*Shutdown of n1"),

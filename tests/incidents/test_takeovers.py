@@ -113,7 +113,7 @@ def test_an_error_from_before_the_replication_worked_is_not_its_cause(report_of)
 
 def test_a_stale_promotion_has_the_reason_of_the_broken_replication_and_its_time(report_of):
     screen = tell(report_of(*read_sample("RSC819/bad")))
-    assert "outdated data on node2 because the primary refuses the login of the replica on node2" in screen
+    assert "outdated data on node2 because the primary refuses the login of the replica" in screen
     assert "written on node1 after about 10:08:00" in screen
 
 

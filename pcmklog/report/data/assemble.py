@@ -209,8 +209,8 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             "other_stops": [entry for own in stops for entry in describe_others(own)],
             "reactions": _list_reactions(store, stores, incidents, window),
             "expected": [] if incidents else _list_expected(store, stores, findings, window),
+            "span": build_span(stops, incidents, window),
         }
-        postmortem["span"] = build_span(stops, incidents, window)
         narrated = _narrate(
             postmortem,
             {part.name: part.store for part in parts} or {None: store},

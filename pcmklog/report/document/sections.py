@@ -64,7 +64,9 @@ def write_changes(account: Account) -> list[Block]:
     return make_section("Changes since this last worked", [*opening, *listed, *closing])
 
 
-def write_findings(account: Account, *, has_nearby: bool = True, quoted: Sequence[Text] = ()) -> list[Block]:
+def write_findings(
+    account: Account, *, has_nearby: bool = True, has_rare_lines: bool = True, quoted: Sequence[Text] = ()
+) -> list[Block]:
     """Return the sections that follow the root cause, without the evidence that was already `quoted`."""
     evidence = [fact for fact in account.list_evidence() if fact not in [*map(make_paragraphs, quoted)]]
     narrative = account.narrative
@@ -83,17 +85,17 @@ def write_findings(account: Account, *, has_nearby: bool = True, quoted: Sequenc
         *make_section("Ruled out", make_list(map(account.writer.write_entry, rejected))),
         *make_section("Contributing factors", list_texts(factors)),
         *(proof if leads_first else ()),
-        *(write_nearby(account) if has_nearby else ()),
+        *(write_nearby(account, has_rare_lines=has_rare_lines) if has_nearby else ()),
     ]
 
 
-def write_nearby(account: Account) -> list[Block]:
+def write_nearby(account: Account, *, has_rare_lines: bool = True) -> list[Block]:
     """Return the faults and log messages of that time that have no known link to the incident."""
     writer, incident = account.writer, account.incident
     items = [writer.write_entry(entry) for entry in incident["nearby"] if entry["text"] or entry["quote"]]
     related, undated, unlinked = ([], [], []) if account.is_overruled else _sort_key_lines(account)
     items += (make_paragraphs(_write_key_line(writer, entry)) for entry in unlinked)
-    items += map(make_paragraphs, () if unlinked else _list_rare_lines(account))
+    items += map(make_paragraphs, _list_rare_lines(account) if has_rare_lines and not unlinked else ())
     listed = make_list(items)
     closing = make_paragraphs(plain(UNLINKED[len(items) > 1]))
     return [

@@ -117,7 +117,7 @@ def _explain(account: Account, *, details: bool) -> Iterator[Block]:
     else:
         comparison = []
     has_nearby = not details or bool(account.incident["nearby"])
-    yield from sections.write_findings(account, has_nearby=has_nearby, quoted=deciding)
+    yield from sections.write_findings(account, has_nearby=has_nearby, has_rare_lines=False, quoted=deciding)
     yield from make_section("Background", make_paragraphs([] if rule else account.explanation))
     yield from comparison
     yield from sections.write_checked_causes(account) if details else ()

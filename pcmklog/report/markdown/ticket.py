@@ -84,7 +84,8 @@ def _shorten_excerpt(report: Report) -> Report:
         return row if row["is_gravest"] else {**row, "evidence": line}
 
     postmortem = report["postmortem"]
-    paste = postmortem["paste"] | {"quoted": [*map(shorten_row, postmortem["paste"]["quoted"])]}
+    paste = postmortem["paste"].copy()
+    paste["quoted"] = [*map(shorten_row, paste["quoted"])]
     shortened = postmortem.copy()
     shortened["paste"] = paste
     return {**report, "postmortem": shortened}

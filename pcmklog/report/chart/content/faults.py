@@ -1,4 +1,4 @@
-"""Add the findings of an incident to the rows that do not show them yet, by the entries of the `[[chart]]` entries of its rule."""
+"""Add the findings of an incident to the rows that do not show them yet, as the `[[chart]]` of each rule says."""
 
 from __future__ import annotations
 
