@@ -191,7 +191,7 @@ def test_the_overview_has_whole_causes_and_the_figures_of_the_headlines(whole):
 def test_no_repair_is_advised_for_what_has_been_corrected(whole, cause):
     every = whole["postmortem"]["incidents"] + whole["postmortem"]["other_incidents"]
     step, *others = next(one["actions"] for one in every if one["id"] == find_id(whole, cause))
-    assert all(one.startswith("Look for the reason") for one in others)  # the trigger is still unexplained
+    assert all(one.startswith("Check the event log") for one in others)  # the trigger is still unexplained
     assert step.endswith("needs no further action.")
 
 

@@ -172,4 +172,4 @@ def test_earlier_work_is_not_blamed_for_what_later_work_brings_with_it():
     _, screen = read("key-replaced-after-edit")
     assert "because the Corosync authkey was replaced on kyiv" in screen
     assert "corosync-cfgtool -R" not in screen
-    assert re.search(r"Evidence - At 20:07:50 on kyiv, Ansible [^.]*corosync-keygen", screen)
+    assert re.search(r"Evidence - At 20:07:50, Ansible [^.]*corosync-keygen on kyiv", screen)

@@ -30,7 +30,7 @@ from pcmklog.report.customer_steps import adapt_report
 from pcmklog.report.document.account import Account, list_accounts
 from pcmklog.report.document.model import Piece, Text, plain, spell_plainly
 from pcmklog.report.document.writer import Writer
-from pcmklog.report.facts import Report
+from pcmklog.report.facts import Report, list_internal_errors
 from pcmklog.report.picture.chart_styles import choose_bar_style, choose_label_colour, get_node_colour
 from pcmklog.report.picture.drawing import WIDTH, Box, Circle, Polyline, Scene, Shape, TextLabel, TextRun
 from pcmklog.report.picture.palette import COLOURS, mix
@@ -55,7 +55,8 @@ def build_incident_scene(account: Account) -> Scene:
     writer, chart = account.writer, account.incident.get("chart")
     assert chart
     plan = plan_chart(writer, chart, account.list_events(), assign_node_colours(writer.report))
-    return build_chart_scene(plan, flatten_pieces(account.title))
+    warning = plain("Analysis incomplete: " if list_internal_errors(writer.report) else "")
+    return build_chart_scene(plan, flatten_pieces([*warning, *account.title]))
 
 
 def build_chart_scene(plan: ChartPlan, headline: Text) -> Scene:

@@ -369,5 +369,5 @@ def test_causes_from_before_the_time_range_are_marked():
 @pytest.mark.parametrize("view", [html.render, markdown.render])
 def test_no_incident_is_left_out_of_the_beginning(view):
     said = view(many(16)).partition('id="timeline"' if view is html.render else "# Details")[0]
-    said = re.sub(r"</?(?:code|em)>", "", said)
+    said = re.sub(r"</?(?:code|em)>|`", "", said)
     assert all(f"pcmk-{number} was fenced at" in said for number in range(1, 17))
