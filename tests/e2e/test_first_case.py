@@ -81,6 +81,7 @@ def test_the_steps_for_the_open_cause_work_in_a_browser(reader, folder):
         assert {words in pane for words in re.findall(r'"(.+?)"', step)} == {True}, pane
 
     reader.open((folder / "reports" / find_typed(opening)).read_text("utf-8"))
+    reader.click("#pane button", find_labels(leads)[0])
     check_quotations(leads)
 
     reader.click(".chosen [data-place]", find_typed(suspect))
