@@ -30,8 +30,7 @@ class Shot(NamedTuple):
 
 SHOTS = {
     "report.png": Shot("webproxy-report.html", (1400, 900)),
-    # The narrowest window that has the log beside the story: a README shrinks a picture to some 850 pixels.
-    "order.png": Shot("late-database.html", (1100, 666), "app2/var/log/syslog:688"),
+    "order.png": Shot("late-database.html", (1440, 900)),
 }
 
 

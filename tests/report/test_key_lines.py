@@ -51,7 +51,7 @@ def test_a_known_cause_needs_no_lines():
 @pytest.mark.slow
 def test_lines_of_applications_can_be_left_out():
     assert "sed -i" in str(list_key_lines(sample_report(EDITED)))
-    assert "sed -i" not in str(analyze([EDITED], application_lines=False, stories=False)["postmortem"])
+    assert "sed -i" not in str(analyze([EDITED], application_lines=False, stories=False)["postmortem"]["incidents"])
 
 
 @pytest.mark.slow

@@ -29,7 +29,7 @@ from tools.score.trials.views import View
 
 T0 = 1_800_000_000
 SHOP, CACHE = ["shop-web", "shop-ip"], ["cache-kv", "cache-ip"]
-HEADS = ["Incident", "When", "What", "Downtime", "Root cause", "Final state"]
+HEADS = ["Severity", "Incident", "Downtime", "Final state"]
 POSTMORTEM_HEADS = ["No.", "Time (UTC)", "Service down", "Node fenced", "Root cause"]
 CAUSE = "ops ran: nginx -s quit"
 
@@ -170,10 +170,11 @@ class Trial:
         }
 
     def write_formats(self):
+        titles = ("shop failed", "ash was lost")
         rows = [
-            ["", "", one["what"], f"{one['downtime_s']} s", one["cause"], one["state"]]
-            for one in self.postmortem["overview"]
+            ["", f"{title} The root cause is not established.", "shop (40 seconds)", "Recovered"] for title in titles
         ]
+        rows = rows if self.postmortem.get("overview") else []
         cells = "".join(f"<tr><td>{'</td><td>'.join(row)}</td></tr>" for row in [HEADS, *rows])
         table = [
             POSTMORTEM_HEADS,
@@ -472,7 +473,7 @@ def test_of_a_partial_bundle_only_false_statements_count(trial):
     [
         *(("screen", old) for old in ("2 incidents", "lost", "shop", "40", "established", "hung")),
         *(("postmortem", old) for old in ("shop", "40", "`ash`", "established", "hung")),
-        *(("page", old) for old in ("shop", "40", "determined", "recovered")),
+        *(("page", old) for old in ("shop", "40", "established", "Recovered")),
     ],
 )
 def test_a_format_that_differs_from_the_json_is_false(trial, name, old):
@@ -502,7 +503,7 @@ def test_the_readers_understand_the_real_formats(tmp_path):
     }
     lengths = [length for shown in summary.values() for length in OUTAGE_LENGTH.findall(shown["Impact"])]
     assert [shows_duration(length, 235) for length in lengths] == [True, True]
-    assert [[*row] for row in read_page_overview(render(report, "html"))] == [HEADS] * 2
+    assert [[*row][1:5] for row in read_page_overview(render(report, "html"))] == [HEADS] * 2
     assert [[*row][2:] for row in read_markdown_overview(render(report, "postmortem"))] == [POSTMORTEM_HEADS[2:]] * 2
 
 

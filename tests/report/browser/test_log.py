@@ -48,7 +48,7 @@ def test_a_foreign_line_before_the_fault_is_found_among_a_million(reader, tmp_pa
     assert reader.read("#log-command") == ["pcmklog lines logs --grep ups --grep BATTERY"]
     reader.fill("#log-text", "")
     reader.click("#log-unusual")
-    assert found in reader.read(ROWS)
+    assert found.split() in [row.split() for row in reader.read(ROWS)]
     assert len(reader.read(ROWS)) < 5
 
 

@@ -30,18 +30,18 @@ def _read_answers(text: str) -> dict[str, str]:
 
 def read_page_overview(page: str) -> list[dict[str, str]]:
     """Return the rows of the page's table of incidents, each with its cells by heading."""
-    return _read_table(page, {"Incident"})
+    return _read_table(page, "Final state")
 
 
 def read_markdown_overview(postmortem: str) -> list[dict[str, str]]:
     """Return the rows of the post-mortem's table of incidents, each with its cells by heading."""
-    return _read_table(MarkdownIt().enable("table").render(postmortem), {"No.", "Id"})
+    return _read_table(MarkdownIt().enable("table").render(postmortem), "Node fenced")
 
 
-def _read_table(page: str, first_heads: set[str]) -> list[dict[str, str]]:
+def _read_table(page: str, head: str) -> list[dict[str, str]]:
     for table in re.finditer(r"(?s)<table>.*?</table>", page):
         heads, *rows = (_read_cells(row) for row in re.findall(r"(?s)<tr\b.*?</tr>", table[0]))
-        if heads[0] in first_heads:
+        if head in heads:
             return [dict(zip(heads, row, strict=True)) for row in rows]
     return []
 

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from math import inf
 
 from pcmklog.report.document.overview import MAX_SINGLE_ROWS
+from pcmklog.report.wording import UNKNOWN
 from tools.score.cases import Json
 from tools.score.trials.comparison import Comparison, read_downtime_bounds, read_span, read_widest_span
 from tools.score.trials.shown import (
@@ -22,7 +23,8 @@ from tools.score.trials.verdicts import Result, Topic, Verdict, judge_claim
 
 MOMENT_S = 2.0  # bounds that are closer may be shown as one length
 OUTAGE_LENGTH = re.compile(r"(?:was|were) down for ([\w ]+?)(?:, from|, until| at \d)")
-STATES = {"open": "still open", "recovered": "recovered", "unknown": "not known"}
+OPEN_STATES, RECOVERED_STATES = ("Still down", "Not resolved"), ("Recovered",)
+STATES = (*OPEN_STATES, *RECOVERED_STATES, "Not fully recovered", "Outage ended", "Recovery unknown")
 
 
 def check_formats(case: Comparison) -> Iterator[Result]:
@@ -43,10 +45,11 @@ def check_formats(case: Comparison) -> Iterator[Result]:
             objections += _compare_summary(case, incident, narrative, summary[incident["id"]])
         if narrative and len(table) == len(incidents):
             objections += _compare_postmortem_cells(table[number], narrative)
-        for place, row in enumerate(overview):
+        if narrative and len(page) == len(incidents):
+            objections += _compare_page_cells(page[number], incident, narrative)
+        for row in overview:
             if row["ids"][0] == incident["id"]:
                 objections += _compare_row(case, row, sections.get(incident["id"]))
-                objections += _compare_page_cells(page[place], row) if len(page) == len(overview) else ()
         yield judge_claim(Topic.FORMATS, episode.began, incident["id"], "; ".join(objections))
 
 
@@ -70,8 +73,8 @@ def _check_row_counts(case: Comparison, page_rows: int, postmortem_rows: int) ->
     at, rows = case.span.since, len(case.postmortem.get("overview", ()))
     if len(case.list_rows("incidents")) > 1 and not rows:
         yield Result(Topic.FORMATS, Verdict.MISSING, at, "the JSON has no overview")
-    counts = {"page": (page_rows, rows)}
     sections = len(_get_narratives(case))
+    counts = {"page": (page_rows, sections if sections > 1 else 0)}
     has_one_main_incident = "\n## Other incidents\n" in case.output.postmortem
     if 1 < sections <= MAX_SINGLE_ROWS and not has_one_main_incident:
         counts["post-mortem"] = postmortem_rows, sections
@@ -142,19 +145,15 @@ def _measure_bounds(outages: list[Json]) -> tuple[float, float]:
     return least, measure_union(map(read_widest_span, outages)) if is_bounded else inf
 
 
-def _shows_downtime(cell: str, row: Json) -> bool:
-    if row["is_down"] or row["downtime_s"] is None:
-        return shows_duration(cell, None)
-    low, high = read_downtime_bounds(row)
-    return shows_duration(cell, row["downtime_s"]) if high - low <= MOMENT_S else shows_range(cell, low, high)
-
-
-def _compare_page_cells(cells: dict[str, str], row: Json) -> list[str]:
+def _compare_page_cells(cells: dict[str, str], incident: Json, narrative: Json) -> list[str]:
+    event = narrative["event"] if narrative["is_established"] else narrative["title"]
+    is_over = bool(incident["recovered"]) and not incident["open"]
+    wrong_states = OPEN_STATES if is_over else RECOVERED_STATES if incident["open"] else ()
     agrees = {
-        "What": shows_text(cells["What"], row["what"]),
-        "Downtime": _shows_downtime(cells["Downtime"], row),
-        "Root cause": shows_text(cells["Root cause"], row["cause"]),
-        "Final state": cells["Final state"] == STATES[row["state"]],
+        "Incident": shows_prose(cells["Incident"], event)
+        and ("is not established" in cells["Incident"]) != narrative["is_established"],
+        "Downtime": shows_prose(cells["Downtime"], narrative["downtime"] or [UNKNOWN]),
+        "Final state": cells["Final state"] in {*STATES} - {*wrong_states},
     }
     return _list_differences("page", cells, agrees)
 
