@@ -174,7 +174,7 @@ def list_form_keys(form):
             "table",
             (
                 "[[status]]\nsubject = 'node'\nstate = 'x'\ntitle = 'x'\n"
-                "[[statement]]\nrole = 'cause'\ntext = 'x'\n[[lesson]]"
+                "[[statement]]\nrole = 'cause'\ntext = 'x'\n[[lesson]]\n[[chart]]\nrow = 'corosync'"
             ),
             {"heartbeat", "proxmox", "rgmanager"},
         ),

@@ -42,16 +42,21 @@ def take_shot(reader: Reader, shot: Shot) -> Image.Image:
     return Image.open(io.BytesIO(reader.take_screenshot())).convert("RGB")
 
 
+def save_picture(image: Image.Image, name: str) -> None:
+    """Write a picture in few colours, so that it stays small."""
+    image.quantize(256, dither=Image.Dither.NONE).save(GALLERY / name, optimize=True)
+
+
 def main() -> None:
-    """Write the pictures, in few colours, so that they stay small."""
+    """Write the pictures."""
     program = shutil.which("chromium-headless-shell") or shutil.which("chromium")
     assert program, "the gallery needs chromium"
     GALLERY.mkdir(exist_ok=True)
     with tempfile.TemporaryDirectory() as folder, closing(Reader(program, Path(folder))) as reader:
         for name, shot in SHOTS.items():
-            image = take_shot(reader, shot)
-            image.quantize(256, dither=Image.Dither.NONE).save(GALLERY / name, optimize=True)
-    (GALLERY / "timeline.png").write_bytes(picture([BUNDLE], Wanted(), "png"))
+            save_picture(take_shot(reader, shot), name)
+    timeline = Image.open(io.BytesIO(picture([BUNDLE], Wanted(), "png")))
+    save_picture(timeline.convert("RGB"), "timeline.png")
 
 
 if __name__ == "__main__":

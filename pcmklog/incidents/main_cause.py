@@ -181,5 +181,5 @@ def _name_reason(claim: ProgramLogged) -> str:
     reason = found.name if (found := classify_reason(claim.quote)) else None
     path = extract_arguments(claim.quote).get("path")
     of_path = fill_placeholders(find_reason_lesson(reason, "of_path"), {"path": path}) if path else ""
-    clause = of_path or find_reason_lesson(reason, "cause")
+    clause = of_path or (found.cause if found else "") or find_reason_lesson(reason, "cause")
     return clause and clause + f" on {claim.node}" * (claim.node not in (None, NOBODY))

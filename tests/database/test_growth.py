@@ -29,4 +29,5 @@ def test_each_of_many_like_faults_is_an_incident_and_the_jobs_of_its_time_are_re
         (tmp_path / path).write_text("".join(lines))
     with mock.patch.object(cron, "parse_cron_runs", wraps=cron.parse_cron_runs) as parse:
         assert len(analyze([tmp_path])["incidents"]) == faults
-    assert 0 < parse.call_count <= 2 * faults * len(files)
+    readers = 3  # the suspected jobs, the leads, and the changes since the last success each have their own period
+    assert 0 < parse.call_count <= readers * faults * len(files)

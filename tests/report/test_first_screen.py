@@ -20,7 +20,7 @@ CERTIFICATE = SAMPLES / "bundles/corosync3-missing-certificate.tar.xz"
 @pytest.mark.parametrize("bundle", [MASKED, RESET, KILLED, CERTIFICATE], ids=lambda path: path.name)
 def test_a_single_fault_has_its_evidence_and_one_list_of_steps(bundle):
     screen = render(sample_report(bundle), "text")
-    assert re.search(r"(?s)Impact .*\nEvidence\n.*:\d+\)\.\n.*(Restore the service|Prevent a recurrence)\n", screen)
+    assert re.search(r"(?s)Impact .*:\d+\)\.\n.*\nTimeline\n.*(Restore the service|Prevent a recurrence)\n", screen)
     numbers = [*map(int, re.findall(r"(?m)^ +(\d+)\. ", screen.partition("Recommended actions")[2]))]
     assert numbers == [*range(1, max(numbers) + 1)]
     assert re.sub(r"Times are given in .*", "", screen).count("UTC") == 1

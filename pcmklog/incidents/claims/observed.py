@@ -17,6 +17,8 @@ if TYPE_CHECKING:
     from pcmklog.state.resources.tables import Outage
     from pcmklog.state.resources.transitions import Move
 
+CONSUMER_STARTED = "ConsumerStarted"  # the entry for a unit that may have used up a limit
+
 
 # ---------------------------------------------------------------------- what rules report
 
@@ -70,6 +72,7 @@ class HostRecorded(Claim):
 
     text: str
     tool: str = ""
+    job_command: str = ""  # the command line, if the record is that of a scheduled job
 
 
 class Observed(Claim):

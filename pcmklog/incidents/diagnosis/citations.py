@@ -21,7 +21,8 @@ def cite_activity(activity: Activity, role: Role | None, basis: Basis) -> AnyCla
     support = cite(basis, activity.proof, None if activity.is_undated else activity.ts, activity.node)
     if activity.kind == "command" and not activity.is_equivalent:
         return CommandRun(role=role, user=activity.user, quote=activity.subject, tool=activity.tool, **support)
-    return HostRecorded(role=role, text=activity.text, tool=activity.tool, **support)
+    job_command = activity.subject if activity.kind == "job" else ""
+    return HostRecorded(role=role, text=activity.text, tool=activity.tool, job_command=job_command, **support)
 
 
 def cite_change(store: Store, change: Change, role: Role, basis: Basis) -> AnyClaim:

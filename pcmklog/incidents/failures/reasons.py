@@ -73,6 +73,7 @@ class Reason(NamedTuple):
     is_aftermath: bool = False  # a failure of the service leaves this behind
     stops_commands: bool = False  # a fork or exec failed
     item: str = ""  # of limits.conf
+    cause: str = ""  # the words of a service file, which are more specific than those of the class
 
 
 @clear_with_user_software
@@ -217,6 +218,7 @@ def _load_reasons() -> list[Reason]:
             entry.get("is_aftermath", False),
             entry.get("stops_commands", False),
             entry.get("item", ""),
+            entry.get("cause", ""),
         )
         for entry in (*list_service_reasons(), *limits, *packaged.table(PACKAGE, "reasons.toml")["reason"])
         for pattern in filter(None, (entry.get("pattern"), *list_wordings(entry.get("wordings", ""))))

@@ -101,7 +101,8 @@ def write_details(account: Account, interruptions: Sequence[OutageLine] = ()) ->
     outages = [] if account.has_noted_impact else [*narrative["outages"], *interruptions]
     consequences = [] if account.has_noted_impact else map(writer.resolve, narrative["consequences"])
     table = sections.write_outage_table(writer, outages)
-    yield from make_section("Impact", [*table, *make_paragraphs(join_texts(*consequences))])
+    remarks = join_texts(sections.explain_ranges([account]), *consequences)
+    yield from make_section("Impact", [*table, *make_paragraphs(remarks)])
     blocks = [*account.cause, *make_paragraphs(account.explanation), *sections.write_findings(account)]
     if writer.reader == "engineer":
         blocks += sections.write_checked_causes(account)

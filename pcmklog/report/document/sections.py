@@ -32,6 +32,7 @@ from pcmklog.words import NOBODY, join_first
 
 MAX_TIMES = 4  # in one cell
 MAX_NEARBY = 3
+RANGE_REMARK = "A duration is given as a range if the logs do not show exactly when the service went down."
 UNLINKED = (
     "The logs do not show whether this is related to the incident.",
     "The logs do not show whether these are related to the incident.",
@@ -52,6 +53,12 @@ def write_outage_table(writer: Writer, lines: Sequence[OutageLine]) -> list[Bloc
         for line in lines
     ]
     return [Table(("Service", "Down at", "Duration", "Reason"), rows, main_column=3)] if rows else []
+
+
+def explain_ranges(accounts: Sequence[Account]) -> Text:
+    """Return why a duration is a range; nothing if none is."""
+    has_range = any(own.narrative.get("has_range") and not own.has_noted_impact for own in accounts)
+    return plain(RANGE_REMARK) if has_range else []
 
 
 def write_changes(account: Account) -> list[Block]:
@@ -78,10 +85,13 @@ def write_findings(
     rejected = [entry for entry in disputed if entry.get("basis") == NOTES]
     proof = make_section("Evidence", make_list(evidence))
     leads_first = account.writer.reader == "engineer" and not account.is_established
+    changes = write_changes(account)
+    changes_first = bool(narrative["leading_change"]) or not leads_first
     return [
-        *write_changes(account),
+        *(changes if changes_first else ()),
         *(() if leads_first else proof),
         *make_section("Possible causes", list_texts(account.list_unless_overruled(narrative["possible_causes"]))),
+        *(() if changes_first else changes),
         *make_section("Ruled out", make_list(map(account.writer.write_entry, rejected))),
         *make_section("Contributing factors", list_texts(factors)),
         *(proof if leads_first else ()),

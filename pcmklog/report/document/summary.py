@@ -168,6 +168,7 @@ def _write_background(writer: Writer, accounts: Sequence[Account], *, details: b
     yield from background.write_limits(writer, limits)
     yield from background.write_node_remarks(writer) if details else ()
     yield from background.mention_risks(writer) if details else ()
+    yield from make_paragraphs(sections.explain_ranges(accounts), tone="quiet")
     yield from environment.write_time_remarks(writer, has_zones=True)
 
 

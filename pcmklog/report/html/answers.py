@@ -94,7 +94,8 @@ def write_first_step(account: Account) -> tuple[Text, Sequence[Block]]:
         warnings = _count_warnings(account)
         if 0 < warnings < len(steps.items):  # the repair is shown without its command, which must not skip the warning
             heading = f"Read the warning{f's in steps 1 to {warnings}' if warnings > 1 else ' in step 1'} first"
-            return plain(heading), _quote_step(steps.items[warnings], warnings + 1, "Then: ")
+            repair = _quote_step(steps.items[warnings], warnings + 1, "Then: ")
+            return plain(heading), [*_quote_step(steps.items[0], 1), *repair]
         blocks = [*_shorten_step(steps.items[0], steps.first_number or 1)]
         if lists[1:] and not (account.is_established or account.is_overruled or warnings):
             later = lists[1][1]

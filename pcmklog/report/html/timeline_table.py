@@ -27,6 +27,7 @@ ROW = Markup(
     '<tr {attributes}><td class="event-mark">{mark}</td><td class="event-time">{time}</td>'
     '<td class="event-node">{node}</td><td class="event-text">{text}</td><td class="event-source">{source}</td></tr>\n'
 )
+NO_EVENTS = Markup('<p class="no-events">The input does not show when the events of this incident happened.</p>\n')
 FLAGS = ("is_cause", "is_fault", "is_milestone", "is_noted", "is_hidden")
 
 
@@ -43,7 +44,7 @@ def render_timeline(account: Account) -> Markup:
             row, number = next(shown)
         rows.append(_format_row(account, keyed, row, number))
     heads = (Markup('<th scope="col">{}</th>').format(head) for head in table.heads)
-    return TABLE.format(Markup("").join(heads), Markup("").join(rows))
+    return TABLE.format(Markup("").join(heads), Markup("").join(rows)) + (Markup("") if rows else NO_EVENTS)
 
 
 def _format_row(account: Account, keyed: KeyedEvent, row: TableRow, number: int | None) -> Markup:

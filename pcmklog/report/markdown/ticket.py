@@ -23,6 +23,7 @@ from pcmklog.report.markdown.markup import (
     format_table,
 )
 from pcmklog.report.order import LinkedFinding
+from pcmklog.report.postmortem.types import PasteLine
 from pcmklog.report.sequences.timing import TimedSequence, list_timed_sequences
 from pcmklog.words import IN_UTC, display_zone, in_utc, join_first, times
 
@@ -79,7 +80,7 @@ def _write_analysis(report: Report, room: int) -> list[str]:
 def _shorten_excerpt(report: Report) -> Report:
     """Return a report in which only the most severe line of a log excerpt has its full length."""
 
-    def shorten_row(row: Row) -> Row:
+    def shorten_row(row: PasteLine) -> PasteLine:
         line = {**row["evidence"], "text": wording.shorten(row["evidence"]["text"] or "", LINE)}
         return row if row["is_gravest"] else {**row, "evidence": line}
 

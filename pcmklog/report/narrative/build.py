@@ -27,7 +27,13 @@ from pcmklog.report.narrative.changes import (
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.evidence import list_evidence, quote_deciding_error
 from pcmklog.report.narrative.final_state import is_restored, write_final_state
-from pcmklog.report.narrative.impact import list_consequences, summarize_downtime, summarize_incidents, write_impact
+from pcmklog.report.narrative.impact import (
+    has_unexplained_range,
+    list_consequences,
+    summarize_downtime,
+    summarize_incidents,
+    write_impact,
+)
 from pcmklog.report.narrative.lengths import measure_outage
 from pcmklog.report.narrative.outages import list_interruptions, list_outage_lines
 from pcmklog.report.narrative.prose import join_sentences, say
@@ -65,6 +71,7 @@ def write_narrative(case: IncidentContext, waterfall: Waterfall | None = None) -
         "event": event,
         "impact": write_impact(case),
         "consequences": list_consequences(case),
+        "has_range": has_unexplained_range(case),
         "chain": join_sentences([write_chain(case), describe_leading_change(case, has_link=True)]),
         "outages": list_outage_lines(case),
         "downtime": summarize_downtime(case),

@@ -15,8 +15,15 @@ from pcmklog.incidents.main_cause import has_several_harms, name_cause
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.model import Evidence
 from pcmklog.report.narrative import findings
-from pcmklog.report.narrative.chain import list_acts, select_barriers
-from pcmklog.report.narrative.claims import ANONYMOUS, list_names, word_claim, word_explanation, word_link
+from pcmklog.report.narrative.chain import list_acts, select_barriers, select_later_errors
+from pcmklog.report.narrative.claims import (
+    ANONYMOUS,
+    list_names,
+    word_claim,
+    word_explanation,
+    word_link,
+    word_mechanism,
+)
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.prose import (
     add_citation,
@@ -91,17 +98,20 @@ def word_cause(case: IncidentContext, claim: AnyClaim) -> Prose:
         note = make_sentence(unmarked(claim.get_value("note")))
         return join_sentences([say("<opening>, <because>", opening=opening, because=because), note])
     if isinstance(claim, concluded.EffectStands):
-        return join_sentences([sentence, _credit_change(case, claim), word_link(claim)])
+        is_link_in_chain = claim is case.cause and word_link(claim) == word_mechanism(claim)
+        return join_sentences([sentence, _credit_change(case, claim), [] if is_link_in_chain else word_link(claim)])
     return sentence
 
 
 def _credit_change(case: IncidentContext, change: concluded.EffectStands) -> Prose:
-    """Return who made a change, if a log identifies the user or the tool."""
+    """Return who made a change, if a log identifies the user, the tool or the scheduled job."""
     for act in (claim for claim in list_acts(case) if claim.evidence == change.evidence):
         if tool := TOOLS.get(getattr(act, "tool", "")):
             return [f"{tool} made this change."]
         if isinstance(act, observed.CommandRun) and act.user not in ANONYMOUS:
             return say("User `<user>` did this with the command <text>", user=act.user, text=command(act.quote))
+        if isinstance(act, observed.HostRecorded) and act.job_command:
+            return say("A scheduled job did this with the command <text>", text=command(act.job_command))
     return []
 
 
@@ -153,9 +163,9 @@ def list_possible_causes(case: IncidentContext, listed: frozenset[tuple[str, int
     """Return the candidates for an open cause, without those whose lines are `listed` as changes."""
     report = case.report
     is_partly_open = report.open_trigger or report.open_failures or isinstance(case.cause, observed.Found)
-    if case.cause is not None and not is_partly_open:
-        return []
     suspects = sorted(report.select_graded("suspect"), key=_rank_suspect)
+    if case.cause is not None and not is_partly_open:  # a limit that was reached leaves open who used it up
+        suspects = [claim for claim in suspects if claim.family == observed.CONSUMER_STARTED]
     concluded_from = {claim.evidence for claim in suspects if claim.role != "before"}
     suspects = [claim for claim in suspects if claim.role != "before" or claim.evidence not in concluded_from]
     usual = sum(claim.family == concluded.NOT_RULED_OUT for claim in suspects)
@@ -164,7 +174,8 @@ def list_possible_causes(case: IncidentContext, listed: frozenset[tuple[str, int
         line = report.find_line(claim)
         if line is None or (line.file, line.line) not in listed:
             sentences.append(_word_suspect(claim, line))
-    if case.cause is None and not (sentences or listed or case.is_excerpt):
+    has_lead = sentences or listed or find_error(case)
+    if case.cause is None and not (has_lead or case.is_excerpt):
         sentences += _list_usual_causes(case)
     return drop_repeats(sentences)
 
@@ -196,7 +207,8 @@ def _list_usual_causes(case: IncidentContext) -> Iterator[Prose]:
 def list_factors(case: IncidentContext) -> list[Prose]:
     """Return what exposed or prolonged the fault, with the settings that decided how the cluster reacted."""
     report = case.report
-    in_chain = [*select_barriers(case), *(one for one in report.worse if one.finding is report.headline.finding)]
+    in_chain = [*select_barriers(case), *select_later_errors(case).values()]
+    in_chain += (one for one in report.worse if one.finding is report.headline.finding)
     messages = [claim for claim in report.worse if isinstance(claim, observed.ProgramLogged)]
     factors = [claim for claim in report.worse if claim not in (*in_chain, *messages[MAX_MESSAGES:])]
     sentences = [_word_factor(claim, report.find_line(claim)) for claim in factors]

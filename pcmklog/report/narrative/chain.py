@@ -21,6 +21,7 @@ from pcmklog.report.narrative.context import FENCING_RULES, IncidentContext
 from pcmklog.report.narrative.impact import name_nodes_out
 from pcmklog.report.narrative.outages import SECOND_COPY, follows_return, has_fault_between
 from pcmklog.report.narrative.prose import (
+    add_citation,
     be,
     compose,
     drop_full_stop,
@@ -59,8 +60,36 @@ def write_chain(case: IncidentContext) -> Prose:
     failures = _link_failures(case)
     links = [*_link_changes(case), *(_link_triggers(case) if case.report.trigger else _link_restart(case)), *failures]
     links = _insert_responses(_add_cause(case, sorted(links, key=_get_time)), _link_responses(case, failures))
-    sentences = [link.sentence for link in _connect(case, _drop_opening(case, links))]
-    return join_sentences([*sentences, *_describe_end(case), *_describe_doubt(case)])
+    links = _connect(case, _drop_opening(case, links))
+    recovered = _count_links_before_recovery(case, links)
+    before, after = ([link.sentence for link in part] for part in (links[:recovered], links[recovered:]))
+    return join_sentences([*before, *_describe_end(case), *after, *_describe_doubt(case)])
+
+
+def _count_links_before_recovery(case: IncidentContext, links: Sequence[_Link]) -> int:
+    """Return the place of the first operation that failed only after all services were back."""
+    ended = _get_end_of_outages(case)
+    for place, link in enumerate(links):
+        is_operation = link.finding is not None and bool(link.finding.operation)
+        if place and is_operation and not link.is_result and link.at > ended + SAME_MOMENT_S:
+            return place
+    return len(links)
+
+
+def _get_end_of_outages(case: IncidentContext) -> float:
+    return max((coalesce(claim.outage.ended, inf) for claim in case.main_outages), default=inf)
+
+
+def select_later_errors(case: IncidentContext) -> dict[str, observed.ProgramLogged]:
+    """Return the error of each operation of the chain that failed after the first failure, by its finding's id."""
+    errors = [claim for claim in case.report.worse if isinstance(claim, observed.ProgramLogged)]
+    selected: dict[str, observed.ProgramLogged] = {}
+    for finding in _list_failures(case):
+        for error in errors:
+            is_own = (error.node, error.operation) == (finding.node, finding.operation)
+            if is_own and error.resource in finding.resources and error not in selected.values():
+                selected.setdefault(finding.id, error)
+    return selected
 
 
 def _drop_opening(case: IncidentContext, links: Sequence[_Link]) -> Sequence[_Link]:
@@ -248,6 +277,7 @@ def _identify(finding: Finding) -> tuple[object, ...]:
 def _link_failures(case: IncidentContext) -> list[_Link]:
     """Return the failures.  None is placed before the failure that led to it, or within the path to the headline."""
     links: list[_Link] = []
+    errors = select_later_errors(case)
     for finding in _list_failures(case):
         at = coalesce(get_time_of_effect(finding), -inf)
         on_path = case.path[: case.path.index(finding)] if finding in case.path else []
@@ -261,6 +291,9 @@ def _link_failures(case: IncidentContext) -> list[_Link]:
             sentence = make_sentence(findings.word_lesson(finding, "cause")) or sentence
         if SAYS_WHY in finding.extra:  # its title has the reason, which the short event lacks
             sentence = findings.word_title(finding, has_quote=False)
+        if error := errors.get(finding.id):
+            line = case.report.find_line(error)
+            sentence = join_sentences([sentence, add_citation(word_claim(replace(error, at=None), line), line)])
         links.append(_Link(at, sentence, finding))
     return links
 
@@ -388,7 +421,7 @@ def _insert_responses(chain: Sequence[_Link], responses: Iterable[_Link]) -> lis
 def _describe_end(case: IncidentContext) -> Iterator[Prose]:
     """Yield what kept a service down, or how it came back."""
     yield from (make_sentence(name_claim(claim)) for claim in select_barriers(case))
-    ended = max((coalesce(claim.outage.ended, inf) for claim in case.main_outages), default=inf)
+    ended = _get_end_of_outages(case)
     yield from (word_claim(claim) for claim in case.report.repairs[:1] if coalesce(claim.at, inf) <= ended)
     last = {claim.outage.resource: claim.outage for claim in sorted(case.main_outages, key=_get_begin)}
     still_down = {name for row in last.values() if row.ended is None for name in row.resources}

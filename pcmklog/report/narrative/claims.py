@@ -76,6 +76,8 @@ def name_claim(claim: AnyClaim, line: Evidence | None = None) -> Prose:
             return _word_message(claim, line, node=None)
         case observed.PacemakerStarted():
             return compose("Pacemaker started on `<nodes>`", nodes=claim.nodes)
+        case observed.HostRecorded() if claim.job_command and claim.text.endswith(claim.job_command):
+            return [*unmarked(claim.text.removesuffix(claim.job_command)), command(claim.job_command)]
         case observed.NoPlace():
             return _word_barrier(claim)
         case concluded.Concluded():

@@ -53,6 +53,9 @@ def quote_deciding_error(case: IncidentContext) -> Prose:
     error: AnyClaim | None = next(errors, None) if case.cause else None
     if error is None and case.cause and concluded.is_divergence(case.cause):  # its line is the daemon's message
         error = case.cause
+    headline = case.report.headline.finding
+    if error is None and case.cause and headline.quote and not headline.operation:
+        error = cite_finding(headline)  # a daemon has logged why it gave up
     return next((sentence for _, sentence in _word_proofs(case, error)), []) if error else []
 
 

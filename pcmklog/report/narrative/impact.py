@@ -283,15 +283,23 @@ def list_consequences(case: IncidentContext) -> list[Prose]:
     return drop_repeats([*sentences, *_describe_absences(case)])
 
 
+def has_unexplained_range(case: IncidentContext) -> bool:
+    """Return whether the main outage has a range as its duration, and no consequence says why."""
+    rows = (claim.outage for claim in case.main_outages[:1])
+    return any(row.ended and not has_exact_begin(row) and not _ran_while_cut_off(case, row) for row in rows)
+
+
+def _ran_while_cut_off(case: IncidentContext, row: Outage) -> bool:
+    return bool(was_cut_off(row) and row.ended and not case.select_findings(load_graph().pauses))
+
+
 def _explain_length(case: IncidentContext, row: Outage) -> Iterator[Prose]:
-    if was_cut_off(row) and row.ended and not case.select_findings(load_graph().pauses):
+    if _ran_while_cut_off(case, row):
         template = (
             "`<name>` kept running on `<node>` until <time>. The longer duration applies only if the network fault"
             " also kept clients from reaching that node"
         )
         yield say(template, name=row.resource, node=row.source, time=clock(row.began))
-    elif row.ended and not has_exact_begin(row):
-        yield ["A duration is given as a range if the logs do not show exactly when the service went down."]
     waits = select_main_waits(row, case.report.waits.get(row, ()))
     if waits and waits[0].subject not in case.report.root.resources:
         yield unmarked(describe_main_wait(waits))

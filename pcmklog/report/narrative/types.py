@@ -78,6 +78,7 @@ class Narrative(TypedDict):
     event: Prose  # the same without the cause
     impact: Prose
     consequences: list[Prose]  # for the data and the redundancy
+    has_range: NotRequired[bool]  # the duration is a range, because the start of the outage was not logged
     chain: Prose  # how each event led to the next
     outages: list[OutageLine]
     downtime: Prose  # for a table of incidents

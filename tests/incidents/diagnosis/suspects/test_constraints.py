@@ -36,7 +36,7 @@ def test_only_a_tie_that_does_not_order_the_stops_is_loose(order, gaps):
         (
             "placement/exporter_in_group/orders",
             "only because it starts after metrics",
-            "metrics to the end of group orders",
+            "metrics to the end of the group orders",
         ),
     ],
 )

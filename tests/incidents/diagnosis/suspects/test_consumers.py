@@ -17,7 +17,7 @@ def test_two_failures_at_one_limit_get_its_steps_once():
     assert len(report["incidents"]) == 2
     assert "too many clients" in screen
     assert screen.count("Raise max_connections") == screen.count("systemctl stop invoice-workers.service") == 1
-    assert "systemctl start invoice-workers" in screen
+    assert "invoice-workers.service was started" in screen
 
 
 def test_a_unit_that_runs_and_names_a_busy_mount_is_a_clue(tmp_path):
