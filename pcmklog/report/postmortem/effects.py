@@ -54,6 +54,22 @@ FAILBACK = "In the failback to {node}, "
 
 def write_impact(report: IncidentReport) -> list[Entry]:
     """Return the outages, and then what else the incident cost."""
+    outages = _write_outages(report)
+    _mention_failbacks(report, outages)
+    entries = _limit(outages, MAX_OUTAGES, "outage")
+    entries += _write_other_impact(report, has_outages=bool(outages))
+    if outages and report.locked_out:
+        view, first = CLUSTERS_VIEW.format(resource=report.locked_out), entries[0]
+        first["for_customer"], first["brief"] = f"{view} {first['for_customer']}", f"{view} {first['brief']}"
+    elif entries and not outages and (lack := _describe_lost_redundancy(report)):
+        entries[0]["for_customer"] = f"{lack} {_describe_beside_absence(report, entries[0])}".strip()
+    elif outages and (lack := _describe_absences(report)):
+        entries[-1]["for_customer"] = f"{entries[-1].get('for_customer', entries[-1]['text'])} {lack}"
+    return entries
+
+
+def _write_outages(report: IncidentReport) -> list[Entry]:
+    """Return an entry for each outage, with the main outages first."""
     # Services that went down in the same second waited for the same things.
     firsts = {int(claim.outage.began): claim for claim in reversed(report.outages)}.values()
     outages: list[Entry] = []
@@ -63,41 +79,54 @@ def write_impact(report: IncidentReport) -> list[Entry]:
     has_length = not (is_in_headline and _fit_headline(report))
     shared = {} if report.takeovers else _share_sentences(report.main_outages[:MAX_OUTAGES], has_length=has_length)
     for claim in sorted(report.outages, key=lambda claim: id(claim) not in main):
-        parts = describe_parts(claim.outage, report.waits.get(claim.outage, ())) if claim in firsts else ""
-        lead = _introduce_outage(claim, is_main=id(claim) in main)
-        own = (one for one in report.takeovers if _is_part_of(one.takeover.outage, claim.outage))
-        data = [*filter(None, map(describe_claim, own))]
-        full = " ".join(filter(None, (lead + describe_claim(claim), parts, *data)))
-        brief = " ".join((lead + describe_outage_briefly(claim), *data))
-        whole = f"{brief} {explain_range(claim.outage) if claim in firsts and not is_paused else ''}".strip()
-        words: Entry = make_entry(full, basis=claim.basis) | {
-            "for_customer": whole,
-            "brief": shared.get(id(claim), brief),
-        }
+        data = _describe_takeovers(report, claim.outage)
+        words = _write_outage(
+            report, claim, data, is_main=id(claim) in main, is_first=claim in firsts, is_paused=is_paused
+        )
+        words["brief"] = shared.get(id(claim), words["brief"])
         is_mentioned = claim.is_aftermath and claim.outage.ended is not None and bool(main)
-        if is_mentioned or not shared.get(id(claim), brief):  # an earlier sentence has it too
+        if is_mentioned or not words["brief"]:  # an earlier sentence has it too
             omit_from_summary(words)
         if not outages and (wait := _describe_main_wait(report, claim.outage)):
             words["brief"] += f" {wait}"
             words["for_customer"] += f" {wait}"
         is_told = (is_in_headline or not is_lasting(claim.outage)) and not claim.may_have_run
         outages.append(words | {"is_minor": True} if outages and is_told and not data else words)
-    _mention_failbacks(report, outages)
-    entries = _limit(outages, MAX_OUTAGES, "outage")
+    return outages
+
+
+def _write_outage(
+    report: IncidentReport,
+    claim: ServiceDown,
+    takeovers: Sequence[str],
+    *,
+    is_main: bool,
+    is_first: bool,
+    is_paused: bool,
+) -> Entry:
+    """Return an outage's texts, with the waits and the range explained only for the first outage of a second."""
+    parts = describe_parts(claim.outage, report.waits.get(claim.outage, ())) if is_first else ""
+    lead = _introduce_outage(claim, is_main=is_main)
+    full = " ".join(filter(None, (lead + describe_claim(claim), parts, *takeovers)))
+    brief = " ".join((lead + describe_outage_briefly(claim), *takeovers))
+    whole = f"{brief} {explain_range(claim.outage) if is_first and not is_paused else ''}".strip()
+    return make_entry(full, basis=claim.basis) | {"for_customer": whole, "brief": brief}
+
+
+def _describe_takeovers(report: IncidentReport, outage: Row) -> list[str]:
+    """Return the sentences about the takeovers that belong to an outage."""
+    own = (one for one in report.takeovers if _is_part_of(one.takeover.outage, outage))
+    return [*filter(None, map(describe_claim, own))]
+
+
+def _write_other_impact(report: IncidentReport, *, has_outages: bool) -> Iterator[Entry]:
+    """Yield the entries for the impact other than outages."""
     for one in report.impact:
         if not isinstance(one, ServiceDown | PrimaryLost) and (text := describe_claim(one)):
             entry = make_entry(text, basis=one.basis)
             if isinstance(one, NoOutage) and _adds_nothing(one):
                 omit_from_summary(entry)
-            entries.append(entry | {"is_minor": True} if outages and isinstance(one, ServicesMoved) else entry)
-    if outages and report.locked_out:
-        view, first = CLUSTERS_VIEW.format(resource=report.locked_out), entries[0]
-        first["for_customer"], first["brief"] = f"{view} {first['for_customer']}", f"{view} {first['brief']}"
-    elif entries and not outages and (lack := _describe_lost_redundancy(report)):
-        entries[0]["for_customer"] = f"{lack} {_describe_beside_absence(report, entries[0])}".strip()
-    elif outages and (lack := _describe_absences(report)):
-        entries[-1]["for_customer"] = f"{entries[-1].get('for_customer', entries[-1]['text'])} {lack}"
-    return entries
+            yield entry | {"is_minor": True} if has_outages and isinstance(one, ServicesMoved) else entry
 
 
 def _introduce_outage(claim: ServiceDown, *, is_main: bool) -> str:

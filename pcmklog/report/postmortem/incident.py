@@ -82,45 +82,29 @@ def _write_parts(
     explained = not title.events
     cause = [*_write_causes(report, report.cause, is_nearby=False, is_named=explained)]
     _merge_barriers(report.cause, cause)
-    is_diagnosed = report.diagnosis is not None and report.diagnosis.select("cause")
-    has_lines = any(entry["lines"] for entry in cause if entry["finding"]) or (cause and is_diagnosed)
-    proof = _make_entry(report, headline, Sentence(""), has_line=not has_lines)
+    is_diagnosed = report.diagnosis is not None and bool(report.diagnosis.select("cause"))
+    proof = _write_proof(report, cause, is_diagnosed=is_diagnosed)
     evidence: list[Entry] = [proof | {"at": None, "finding": None}] if proof["lines"] else []
-    cause = [entry | {"lines": []} if _only_repeats(entry, proof) else entry for entry in cause]
-    cause = [entry | {"grade": grade} for entry, grade in zip(cause, report.grades, strict=True)]
+    cause = _grade_causes(report, cause, proof)
     failure = [_make_entry(report, headline, Sentence(event))] if explained else []
     trigger = _write_triggers(report)
+    opening = ""  # the id of the finding that opens the headline
     if report.first_failure and not explained:
+        opening = report.first_failure.finding.id
         _leave_to_headline(report, report.first_failure, [*cause, *trigger], evidence)
-        if report.open_trigger and trigger[1:] and trigger[0].get("is_omitted"):
-            omit_from_summary(trigger[-1])  # it would refer to nothing
+        _omit_dangling_doubt(report, trigger)
     facts = [_write_claim(report, cite_finding(finding)) | {"is_main_fact": True} for finding in report.main_facts]
     worse = [_write_aggravation(report, claim) for claim in report.worse]
-    for claim in (claim for claim in report.worse if _keeps_node_out(report, claim)):
-        line = _make_entry(report, claim, Sentence(""), has_line=True)
-        evidence = [line | {"at": None, "finding": None, "is_main_fact": True}]
+    evidence = _write_stuck_node_evidence(report) or evidence
     if report.second_fault and not explained:
-        for entry in (entry for entry in (*facts, *worse) if entry["finding"] == report.second_fault.finding.id):
-            omit_from_summary(entry)
-    heading = _make_entry(report, headline, Sentence(title.text))
-    if title.before or title.after:
-        heading["for_customer"] = title.paragraph
-    if (
-        failure
-        and headline.finding.variant in REPORTING_VARIANTS
-        and any(isinstance(one, NoPlace) for one in report.cause)
-    ):
-        omit_from_summary(failure[0])  # it only lists the causes
+        _omit_finding([*facts, *worse], report.second_fault.finding.id)
+    heading = _write_heading(report, title)
+    if failure and _only_lists_causes(report):
+        omit_from_summary(failure[0])
     if there := _format_local_time(headline.at, local_time):
         (failure[0] if failure else heading)["local_time"] = there
-    quoted = (line["text"] for entry in (*evidence, *cause) for line in entry["lines"])
-    if not is_diagnosed and (numbers := describe_numbers(quoted)):
-        evidence.append(make_entry(numbers))
-    opening = report.first_failure.finding.id if report.first_failure and not explained else ""
-    symptoms = (entry for entry in cause if entry["grade"] == "failure" and entry["finding"] != opening)
-    is_about_headline = any(
-        action.step == report.next_step and action.origin == (headline.finding.code,) for action in report.plan.actions
-    )
+    if not is_diagnosed:
+        evidence += _write_numbers([*evidence, *cause])
     return {
         "id": report.incident.id,
         "number": number,
@@ -131,7 +115,7 @@ def _write_parts(
         "impact": write_impact(report),
         "trigger": trigger,
         "grade": report.grade,
-        "failure": [*failure, *(entry.copy() for entry in symptoms), *facts],
+        "failure": [*failure, *_copy_symptoms(cause, opening), *facts],
         "cause": cause,
         "not_established": _describe_lack(report),
         "open_question": report.open_question,
@@ -147,10 +131,8 @@ def _write_parts(
         "no_link": [_write_dismissed(report, claim) for claim in report.no_link],
         "state": write_states(report, is_alone=is_alone),
         **write_plan(report.plan),  # type: ignore[typeddict-item]  # mypy takes `**` to need the optional keys
-        "steps_of": (headline.finding if is_about_headline else report.root).id,
-        "for_engineer": [
-            step.text for step in report.actions if any(line.startswith("pcmklog ") for line in step.command_lines)
-        ],
+        "steps_of": _find_subject_of_steps(report),
+        "for_engineer": _list_steps_for_engineer(report),
         "verification": report.verification.text if report.verification else "",
         "steps_remark": write_steps_remark(report),
         "prevention": [*report.prevention],
@@ -161,6 +143,79 @@ def _write_parts(
         "timeline_left_out": 0,
         "leads": {},
     }
+
+
+def _write_proof(report: IncidentReport, cause: Sequence[Entry], *, is_diagnosed: bool) -> Entry:
+    """Return the entry that quotes the headline's log line, unless the causes already provide the evidence."""
+    has_lines = any(entry["lines"] for entry in cause if entry["finding"]) or (cause and is_diagnosed)
+    return _make_entry(report, report.headline, Sentence(""), has_line=not has_lines)
+
+
+def _grade_causes(report: IncidentReport, cause: Sequence[Entry], proof: Entry) -> list[Entry]:
+    """Return the causes with their grades, and without log lines that only repeat the proof."""
+    entries = [entry | {"lines": []} if _only_repeats(entry, proof) else entry for entry in cause]
+    return [entry | {"grade": grade} for entry, grade in zip(entries, report.grades, strict=True)]
+
+
+def _omit_dangling_doubt(report: IncidentReport, trigger: Sequence[Entry]) -> None:
+    """Omit the remark that the trigger is unexplained if the summary omits the trigger itself."""
+    if report.open_trigger and trigger[1:] and trigger[0].get("is_omitted"):
+        omit_from_summary(trigger[-1])
+
+
+def _write_stuck_node_evidence(report: IncidentReport) -> list[Entry]:
+    """Return the evidence for the last claim that explains why a node is still out, if there is such a claim."""
+    evidence: list[Entry] = []
+    for claim in report.worse:
+        if _keeps_node_out(report, claim):
+            line = _make_entry(report, claim, Sentence(""), has_line=True)
+            evidence = [line | {"at": None, "finding": None, "is_main_fact": True}]
+    return evidence
+
+
+def _omit_finding(entries: Sequence[Entry], finding_id: str) -> None:
+    """Omit the entries about one finding from the summary."""
+    for entry in entries:
+        if entry["finding"] == finding_id:
+            omit_from_summary(entry)
+
+
+def _write_heading(report: IncidentReport, title: Headline) -> Entry:
+    """Return the title's entry, with the whole paragraph for the customer if the title has further sentences."""
+    heading = _make_entry(report, report.headline, Sentence(title.text))
+    if title.before or title.after:
+        heading["for_customer"] = title.paragraph
+    return heading
+
+
+def _only_lists_causes(report: IncidentReport) -> bool:
+    """Return whether the headline's finding only lists the placement restrictions that are reported as causes."""
+    is_reporting = report.headline.finding.variant in REPORTING_VARIANTS
+    return is_reporting and any(isinstance(one, NoPlace) for one in report.cause)
+
+
+def _write_numbers(entries: Sequence[Entry]) -> list[Entry]:
+    """Return an entry that explains the numbers in the quoted log lines, if any number needs an explanation."""
+    numbers = describe_numbers(line["text"] for entry in entries for line in entry["lines"])
+    return [make_entry(numbers)] if numbers else []
+
+
+def _copy_symptoms(cause: Sequence[Entry], opening: str) -> list[Entry]:
+    """Return copies of the entries that are graded as failures, except for the finding that opens the headline."""
+    return [entry.copy() for entry in cause if entry["grade"] == "failure" and entry["finding"] != opening]
+
+
+def _find_subject_of_steps(report: IncidentReport) -> str:
+    """Return the id of the headline's finding if the next step comes from its rule, or else the root finding's id."""
+    finding = report.headline.finding
+    if any(action.step == report.next_step and action.origin == (finding.code,) for action in report.plan.actions):
+        return finding.id
+    return report.root.id
+
+
+def _list_steps_for_engineer(report: IncidentReport) -> list[str]:
+    """Return the steps that run pcmklog itself."""
+    return [step.text for step in report.actions if any(line.startswith("pcmklog ") for line in step.command_lines)]
 
 
 def _leave_to_headline(report: IncidentReport, first: Found, entries: Sequence[Entry], evidence: list[Entry]) -> None:

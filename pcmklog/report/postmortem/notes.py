@@ -137,14 +137,7 @@ def _conclude(incident: Incident, conclusion: Conclusion, source: str, event: st
     is_overruled = bool(conclusion["rejected"] or conclusion["cause"])
     summary = omit_code(conclusion["summary"])
     title = summary or omit_code(conclusion["cause"]) * conclusion["is_established"]
-    if title and all(entry["finding"] != incident["title"]["finding"] for entry in incident["failure"]):
-        incident["failure"].insert(0, incident["title"] | {"text": event})
-    if title or conclusion["rejected"] or (is_overruled and not incident.get("not_established")):
-        incident["title"] = incident["title"] | {
-            "text": title.replace("`", "") or event,
-            "basis": NOTES if title else None,
-        }
-        incident["title"].pop("for_customer", None)
+    _replace_title(incident, conclusion, title, event, is_overruled=is_overruled)
     if impact := conclusion.get("impact"):
         incident["automatic"]["impact"], incident["impact"] = incident["impact"], [make_entry(impact, basis=NOTES)]
     cited = [*map(_write_citation, conclusion["evidence"])]
@@ -152,12 +145,7 @@ def _conclude(incident: Incident, conclusion: Conclusion, source: str, event: st
         _replace_cause(incident, conclusion, cited)
     else:
         incident["evidence"] += cited
-    has_own_steps = is_overruled and (conclusion["now"] or conclusion["fix"])  # ours might work against them
-    for key in STEPS:
-        incident[key] = conclusion[key] or ([] if conclusion["rejected"] or has_own_steps else incident[key])
-    _keep_precautions(incident, has_our_fix=bool(incident["fix"]) and not conclusion["fix"])
-    incident["actions"] = [*incident["now"], *incident["fix"]]
-    incident["plan"] = list_plan_steps(incident["now"], incident["fix"])
+    _replace_steps(incident, conclusion, is_overruled=is_overruled)
     incident["done"] = [make_entry(text, basis=NOTES) for text in conclusion["actions"]]
     remarks = [conclusion["summary"]] * (summary != conclusion["summary"]) + conclusion["remarks"]  # with its code
     incident["remarks"] = [make_entry(text, basis=NOTES) for text in remarks]
@@ -169,6 +157,28 @@ def _conclude(incident: Incident, conclusion: Conclusion, source: str, event: st
     incident["attribution"] = f"From {source}: {named}. {_describe_check(conclusion['evidence'])}"
     _merge_timeline(incident, conclusion)
     edit_timeline(incident, conclusion)
+
+
+def _replace_title(incident: Incident, conclusion: Conclusion, title: str, event: str, *, is_overruled: bool) -> None:
+    """Use the title from the notes, or only the event if the notes withdraw the automatic explanation."""
+    if title and all(entry["finding"] != incident["title"]["finding"] for entry in incident["failure"]):
+        incident["failure"].insert(0, incident["title"] | {"text": event})
+    if title or conclusion["rejected"] or (is_overruled and not incident.get("not_established")):
+        incident["title"] = incident["title"] | {
+            "text": title.replace("`", "") or event,
+            "basis": NOTES if title else None,
+        }
+        incident["title"].pop("for_customer", None)
+
+
+def _replace_steps(incident: Incident, conclusion: Conclusion, *, is_overruled: bool) -> None:
+    """Use the steps from the notes, and keep the automatic steps that still apply."""
+    has_own_steps = is_overruled and (conclusion["now"] or conclusion["fix"])  # ours might work against them
+    for key in STEPS:
+        incident[key] = conclusion[key] or ([] if conclusion["rejected"] or has_own_steps else incident[key])
+    _keep_precautions(incident, has_our_fix=bool(incident["fix"]) and not conclusion["fix"])
+    incident["actions"] = [*incident["now"], *incident["fix"]]
+    incident["plan"] = list_plan_steps(incident["now"], incident["fix"])
 
 
 def _replace_cause(incident: Incident, conclusion: Conclusion, cited: Sequence[Entry]) -> None:

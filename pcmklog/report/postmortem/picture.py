@@ -88,32 +88,54 @@ class PictureBuilder:
 
     def _follow_node(self, name: str, since: int, until: int) -> Iterator[Period]:
         """Yield the states of a node by its own log, and where that is silent by the logs of its peers."""
-        near = {
-            node: [turn for turn in turns if turn[0] < until and turn[1] > since and turn[2].look != "unknown"]
-            for node, turns in self.views.items()
-        }
-        peers = {member for turns in self.views.values() for *_, view in turns if name in view.members
-                 for member in view.members}  # fmt: skip
+        near = _select_known_views(self.views, since, until)
+        peers = _collect_peers(self.views, name)
         without = self.no_pacemaker.get(name, [])
         unjoined = self.not_joined.get(name, [])
         alive = self.last_seconds.get(name, [])
-        edges = {end for turns in near.values() for turn in turns for end in turn[:2]}
-        edges = edges.union(*without, *unjoined, *alive)
-        for begin, end in pairwise(sorted({since, until, *(edge for edge in edges if since < edge < until)})):
+        for begin, end in _split_period(since, until, near, [*without, *unjoined, *alive]):
             seen = {node: view for node, turns in near.items() for a, b, view in turns if a <= begin < b}
             others = [view.members for node, view in seen.items() if node in peers and node != name and view.members]
             if name in seen:
-                state, text = _describe(seen[name].look, has_pacemaker=not any(a <= begin < b for a, b in without))
-                if state == "well" and any(a <= begin < b for a, b in unjoined):
+                state, text = _describe(seen[name].look, has_pacemaker=not _is_within(begin, without))
+                if state == "well" and _is_within(begin, unjoined):
                     state, text = "degraded", "Pacemaker not joined"
                 yield begin, end, state, text
             elif any(name in members for members in others):
-                is_silent = bool(self.views.get(name)) and not any(a <= begin < b for a, b in alive)
+                is_silent = bool(self.views.get(name)) and not _is_within(begin, alive)
                 yield begin, end, *(("unknown", "no log lines") if is_silent else ("well", "member"))
             elif others:
                 yield begin, end, "down", "out of the cluster"
             elif name in self.views and not peers:
                 yield begin, end, "unknown", "not known"
+
+
+def _select_known_views(views: node_states.Views, since: int, until: int) -> node_states.Views:
+    """Return each node's known membership views that overlap a period."""
+    return {
+        node: [
+            (begin, end, view) for begin, end, view in turns if begin < until and end > since and view.look != "unknown"
+        ]
+        for node, turns in views.items()
+    }
+
+
+def _collect_peers(views: node_states.Views, name: str) -> set[str]:
+    """Return the members of all memberships that included a node."""
+    return {member for turns in views.values() for *_, view in turns if name in view.members for member in view.members}
+
+
+def _split_period(
+    since: int, until: int, views: node_states.Views, spans: Iterable[tuple[int, int]]
+) -> Iterator[tuple[int, int]]:
+    """Split a period wherever a membership view or one of the spans begins or ends."""
+    edges = {end for turns in views.values() for turn in turns for end in turn[:2]}.union(*spans)
+    return pairwise(sorted({since, until, *(edge for edge in edges if since < edge < until)}))
+
+
+def _is_within(at: int, spans: Iterable[tuple[int, int]]) -> bool:
+    """Return whether a time lies in one of the spans."""
+    return any(begin <= at < end for begin, end in spans)
 
 
 def _find_failed_joins(report: Report) -> dict[str, list[tuple[int, int]]]:
