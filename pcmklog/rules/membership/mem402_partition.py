@@ -101,28 +101,42 @@ def _unnoticed(store: Store) -> Iterator[Finding]:
         if not told:
             continue
         first, names = told[0], [event.fields["node"] for event in told if event.fields.get("node")]
-        peers = listing(names) or "A member"
-        lost = [loss for loss in list_unexpected_losses(store) if loss.observer == node and loss.peer in names]
-        before = max((loss for loss in lost if loss.ts < (first.ts or 0.0)), key=lambda loss: loss.ts, default=None)
+        before = _find_last_loss(store, node, names, first.ts or 0.0)
         if before and _find_paused(store, (node, before.peer), before.ts, first.ts or 0.0):
             continue
         if before and before.back <= before.ts:  # it noticed the loss only as they met again
             before = None
-        rejoined = any(event.kind != "node.undead" for event in told)
+        yield _report_reunion(node, names, told, before)
+
+
+def _find_last_loss(store: Store, node: str, peers: Collection[str], until: float) -> MemberLoss | None:
+    """Return the last time before `until` that a node unexpectedly lost one of these peers."""
+    lost = [loss for loss in list_unexpected_losses(store) if loss.observer == node and loss.peer in peers]
+    return max((loss for loss in lost if loss.ts < until), key=lambda loss: loss.ts, default=None)
+
+
+def _report_reunion(node: str, names: list[str], events: list[Event], loss: MemberLoss | None) -> Finding:
+    """Return the finding for peers that came back to a node, which starts at their loss if the logs show the loss."""
+    first, last = events[0], events[-1]
+    peers = listing(names) or "A member"
+    rejoined = any(event.kind != "node.undead" for event in events)
+    if loss is None:
         split = " (split brain)" if rejoined else ""
-        yield Finding(
-            None,
-            f"{peers} came back to {node} at {clock(first.ts)} after a network partition{split}."
-            if before is None
-            else f"Network partition from {clock(before.ts)} to {clock(first.ts)}: {node} and {peers} carried on "
-            "separately.",
-            at=first.ts if before is None else before.ts,
-            until=told[-1].ts if before is not None or told[-1].ts != first.ts else None,
-            evidence=(*(event.id for event in told[:20]), *(() if before is None else before.events)),
-            nodes=tuple(dict.fromkeys((node, *names))),
-            severity=None if rejoined else "error",
-            extra={} if before is None else {"parts": "separate"},
+        title = f"{peers} came back to {node} at {clock(first.ts)} after a network partition{split}."
+    else:
+        title = (
+            f"Network partition from {clock(loss.ts)} to {clock(first.ts)}: {node} and {peers} carried on separately."
         )
+    return Finding(
+        None,
+        title,
+        at=first.ts if loss is None else loss.ts,
+        until=last.ts if loss is not None or last.ts != first.ts else None,
+        evidence=(*(event.id for event in events[:20]), *(() if loss is None else loss.events)),
+        nodes=tuple(dict.fromkeys((node, *names))),
+        severity=None if rejoined else "error",
+        extra={} if loss is None else {"parts": "separate"},
+    )
 
 
 def _just_back(returns: TimeIndex, event: Event) -> bool:

@@ -390,34 +390,23 @@ def _was_fenced(store: Store, peer: str, ts: float) -> bool:
 def _finding(store: Store, moments: list[list[Event]], known: dict[str, str], logged: set[str]) -> Finding:
     group = sorted(moments[0], key=lambda event: (event.ts or 0.0, event.node or "", event.id))
     first, last = group[0].ts or 0.0, moments[-1][-1].ts or 0.0
-    observers = list(dict.fromkeys(event.node for event in group if event.node is not None))
-    peers = dict.fromkeys(_peer(event, known) for event in group if event.fields.get("host"))
-    links = sorted({event.fields["link"] for event in group if event.fields.get("link")})
-    subject = (
-        observers[0] if all(event.kind == "totem.interface_down" for event in group) and len(observers) == 1 else None
-    )
-    if subject:
-        what = f"Corosync's network interface on {subject} went down"
-    elif peers:
-        what = f"Link {listing(links)} {_between(group, known)} went down"
-    else:
-        what = f"Ring {listing(links)} was marked FAULTY on {listing(observers)}"
+    observers, peers, links = _list_observers(group), _list_peers(group, known), _list_links(group)
+    is_of_interface = all(event.kind == "totem.interface_down" for event in group)
+    subject = observers[0] if is_of_interface and len(observers) == 1 else None
+    what = _describe_failure(group, known, subject)
     falls = _count_falls(moments)
     again = f", {times(falls)} until {clock(get_real_time(last))}" if falls > 1 else ""
-    _, down_s = find_disruptions(store).find_mending(group) or (None, inf)
-    logged = {node for node in logged if not find_coverage(store).list_gaps(node, first, first)}
-    silent = len(peers) == 1 and not peers.keys() & logged and down_s > JOINS
-    or_peer = f", unless {next(iter(peers))} itself was down (its logs are missing)" if silent else ""
+    silent = _is_peer_silent(store, group, peers, logged)
+    or_peer = f", unless {peers[0]} itself was down (its logs are missing)" if silent else ""
     fallen = _cards(store).between(observers, first - 10, first + 5)
-    cards = [row.id for row in fallen]
-    card = next((row for row in fallen if row.ts <= first and row.name and not row.name.startswith(OF_GUESTS)), None)
+    card = _find_fallen_card(fallen, first)
     variant = ""
-    if silent and _fencing(store).has(peer := next(iter(peers)), first - EPISODE, first - 0.5):
-        or_peer = f", while {peer} was being fenced"
+    if silent and _fencing(store).has(peers[0], first - EPISODE, first - 0.5):
+        or_peer = f", while {peers[0]} was being fenced"
     elif card:
         or_peer = f", after the interface {card.name} of {card.node} had {card.how}"
     elif silent and not again and _lost(store).between(observers, first - FALLS, first + LEAVES):  # no link was left
-        what = f"{next(iter(peers))} stopped answering {listing(observers)}"
+        what = f"{peers[0]} stopped answering {listing(observers)}"
         or_peer = f": it was down or cut off (link {listing(links)} went down; no logs from that node)"
         variant = "peer-silent"
     return Finding(
@@ -425,13 +414,57 @@ def _finding(store: Store, moments: list[list[Event]], known: dict[str, str], lo
         f"{what} at {clock(get_real_time(first))}{again}{or_peer}.",
         at=get_real_time(first),
         until=get_real_time(last) if last - first > 1 else None,
-        evidence=(*(event.id for event in group), *cards, *(event.id for more in moments[1:] for event in more[:2]))[
-            :40
-        ],
+        evidence=_list_evidence(group, fallen, moments[1:]),
         nodes=tuple(dict.fromkeys((*observers, *peers))),
         variant=variant,
-        extra={"peer": next(iter(peers))} if variant else {},
+        extra={"peer": peers[0]} if variant else {},
     )
+
+
+def _list_observers(group: list[Event]) -> list[str]:
+    """Return the nodes that logged the link failures."""
+    return list(dict.fromkeys(event.node for event in group if event.node is not None))
+
+
+def _list_peers(group: list[Event], known: dict[str, str]) -> list[str]:
+    """Return the nodes at the other end of the failed links."""
+    return list(dict.fromkeys(_peer(event, known) for event in group if event.fields.get("host")))
+
+
+def _list_links(group: list[Event]) -> list[str]:
+    """Return the numbers of the failed links or rings."""
+    return sorted({event.fields["link"] for event in group if event.fields.get("link")})
+
+
+def _describe_failure(group: list[Event], known: dict[str, str], subject: str | None) -> str:
+    """Return a clause that says what failed, which is the interface of node `subject`, a link or a ring."""
+    if subject:
+        return f"Corosync's network interface on {subject} went down"
+    links = listing(_list_links(group))
+    if _list_peers(group, known):
+        return f"Link {links} {_between(group, known)} went down"
+    return f"Ring {links} was marked FAULTY on {listing(_list_observers(group))}"
+
+
+def _is_peer_silent(store: Store, group: list[Event], peers: list[str], logged: set[str]) -> bool:
+    """Return whether the only peer has no logs from that time and the link did not recover immediately."""
+    first = group[0].ts or 0.0
+    _, down_s = find_disruptions(store).find_mending(group) or (None, inf)
+    covered = {node for node in logged if not find_coverage(store).list_gaps(node, first, first)}
+    return len(peers) == 1 and peers[0] not in covered and down_s > JOINS
+
+
+def _find_fallen_card(fallen: list[Row], first: float) -> Row | None:
+    """Return the first named host interface that went down no later than the link did."""
+    return next((row for row in fallen if row.ts <= first and row.name and not row.name.startswith(OF_GUESTS)), None)
+
+
+def _list_evidence(group: list[Event], fallen: list[Row], repeats: list[list[Event]]) -> tuple[int, ...]:
+    """Return the event ids of the first failure, of the interfaces that went down, and of each repetition."""
+    ids = [event.id for event in group]
+    ids += [row.id for row in fallen]
+    ids += [event.id for repeat in repeats for event in repeat[:2]]
+    return tuple(ids[:40])
 
 
 @once

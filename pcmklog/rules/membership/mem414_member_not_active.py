@@ -28,7 +28,7 @@ the cluster does not react to failures at all.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from math import inf
 
@@ -80,56 +80,86 @@ def member_not_active(store: Store) -> Iterator[Finding]:
     left_out = find_left_out(store)
     missed = {start.node for start in list_missed_starts(store)} if left_out else set()  # ORD104 reports these
     yield from (_report_left_out(one) for one in left_out if one.node not in missed)
-    told = {(one.node, "standby" if one.reason in ("standby", *START_STATES) else "offline") for one in left_out}
-    leftovers = find_node_aliases(store) | find_wrong_names(store)  # CFG711 reports their entries
-    told |= {(name, "offline") for name in leftovers}
+    reported = _collect_reported_states(store, left_out)
     facts = list_merged_facts(store)
     if maintenance := _report_maintenance(store):
         yield maintenance
         facts = [fact for fact in facts if fact.name != "maintenance mode"]
     alone = not has_dated_logs(store)
-    yield from () if maintenance else _report_unmanaged(store, "warning" if alone else "info")
-    # A few lines beside the answer do not tell why, unless they are errors, or of a start or a stop.
-    unexplained = alone or (is_excerpt(store) and not store.has(*TURNS) and not store.rows(ERRORS))
+    if not maintenance:
+        yield from _report_unmanaged(store, "warning" if alone else "info")
+    yield from _report_status_facts(store, facts, reported, alone=alone)
+
+
+def _collect_reported_states(store: Store, left_out: Sequence[LeftOut]) -> set[tuple[str, str]]:
+    """Return the pairs of node and state that other findings already cover."""
+    reported = {(one.node, "standby" if one.reason in ("standby", *START_STATES) else "offline") for one in left_out}
+    leftovers = find_node_aliases(store) | find_wrong_names(store)  # CFG711 reports their entries
+    return reported | {(name, "offline") for name in leftovers}
+
+
+def _report_status_facts(
+    store: Store, facts: Sequence[Stated], reported: set[tuple[str, str]], *, alone: bool
+) -> Iterator[Finding]:
+    """Yield what status output shows as inactive and add it to `reported`, where `alone` means without dated logs."""
+    unexplained = alone or _is_uninformative_excerpt(store)
     remote = {fact.host for fact in facts if (fact.name, fact.state) == ("pacemaker_remote", "active")}
     refused = {fact.host for fact in facts if fact.name == "not running"}
     for fact in facts:
-        if (
-            fact.subject == "node"
-            and fact.name not in refused
-            and fact.state in WORDS
-            and fact.action != "guest"
-            and (fact.name, fact.state) not in told
-        ):
-            told.add((fact.name, fact.state))
+        on_host = (fact.host or "", fact.name)
+        if _is_inactive_member(fact) and fact.name not in refused and (fact.name, fact.state) not in reported:
+            reported.add((fact.name, fact.state))
             found = _report_node_state(fact)
             yield replace(found, severity="warning") if alone and fact.state in GONE else found
         elif (fact.subject, fact.name) == ("warning", "maintenance mode"):
-            found = _finding(None, "The whole cluster was in maintenance mode", fact)
-            found = replace(found, advice=get_advice("MEM414", "in-maintenance"))
-            yield replace(found, severity="warning", variant="in-maintenance") if alone else found
-        elif (fact.subject, fact.name) == ("warning", "not running"):
-            if (fact.host or "", fact.name) in told:
-                continue
-            told.add((fact.host or "", fact.name))
-            where = f" on {fact.host}" if fact.host else ""
-            what = f"The cluster was not running{where}"
-            if is_excerpt(store) and any(row.role == "log" for row in store.sources):
-                what = f"{what}, or could not be reached"  # its daemons log, and may refuse the connection
-            found = _report_not_running(what, fact)
-            yield replace(found, severity="error") if unexplained else found
-        elif (
-            fact.subject == "unit"
-            and fact.state == "inactive"
-            and fact.name in STACK
-            and (fact.host or alone)
-            and fact.host not in remote
-            and (fact.host or "", fact.name) not in told
-        ):
-            told.add((fact.host or "", fact.name))
-            where = f" on {fact.host}" if fact.host else ""
-            found = _report_not_running(f"{fact.name} was not running{where}", fact)
-            yield found if fact.host else replace(found, severity="warning")
+            yield _report_maintenance_status(fact, alone=alone)
+        elif (fact.subject, fact.name) == ("warning", "not running") and on_host not in reported:
+            reported.add(on_host)
+            yield _report_unreachable_cluster(store, fact, unexplained=unexplained)
+        elif _is_inactive_stack_unit(fact, remote, alone=alone) and on_host not in reported:
+            reported.add(on_host)
+            yield _report_inactive_unit(fact)
+
+
+def _is_uninformative_excerpt(store: Store) -> bool:
+    """Return whether the input is a log excerpt without an error, a startup or a shutdown that explains the status."""
+    return is_excerpt(store) and not store.has(*TURNS) and not store.rows(ERRORS)
+
+
+def _is_inactive_member(fact: Stated) -> bool:
+    """Return whether status output shows a node, other than a guest node, in a state that this rule reports."""
+    return fact.subject == "node" and fact.state in WORDS and fact.action != "guest"
+
+
+def _is_inactive_stack_unit(fact: Stated, remote: set[str | None], *, alone: bool) -> bool:
+    """Return whether status output shows an inactive unit of the cluster stack on a host that should run the unit."""
+    if fact.subject != "unit" or fact.state != "inactive" or fact.name not in STACK:
+        return False
+    return bool(fact.host or alone) and fact.host not in remote
+
+
+def _report_maintenance_status(fact: Stated, *, alone: bool) -> Finding:
+    """Return the finding for status output that shows the whole cluster in maintenance mode."""
+    found = _finding(None, "The whole cluster was in maintenance mode", fact)
+    found = replace(found, advice=get_advice("MEM414", "in-maintenance"))
+    return replace(found, severity="warning", variant="in-maintenance") if alone else found
+
+
+def _report_unreachable_cluster(store: Store, fact: Stated, *, unexplained: bool) -> Finding:
+    """Return the finding for a command that could not reach the cluster."""
+    where = f" on {fact.host}" if fact.host else ""
+    what = f"The cluster was not running{where}"
+    if is_excerpt(store) and any(row.role == "log" for row in store.sources):
+        what = f"{what}, or could not be reached"  # its daemons log, and may refuse the connection
+    found = _report_not_running(what, fact)
+    return replace(found, severity="error") if unexplained else found
+
+
+def _report_inactive_unit(fact: Stated) -> Finding:
+    """Return the finding for an inactive unit of the cluster stack."""
+    where = f" on {fact.host}" if fact.host else ""
+    found = _report_not_running(f"{fact.name} was not running{where}", fact)
+    return found if fact.host else replace(found, severity="warning")
 
 
 def _report_unmanaged(store: Store, severity: str) -> Iterator[Finding]:

@@ -49,15 +49,20 @@ def expected_votes_differ(store: Store) -> Iterator[Finding]:
         return
     plain = (config for config in configs if config.nodes and not config.is_on("two_node") and not config.has_device)
     if wrong := [config for config in plain if _get_expected(config) != config.node_votes]:
-        expected, total = _get_expected(wrong[0]) or 0, wrong[0].node_votes
-        where = f" on {listing(_list_owners(wrong))}" if wrong[0].file.node else ""
-        finding = _finding(
-            f"expected_votes is {expected}{where}, but the configured nodes have {total} votes.",
-            wrong,
-            None if expected > total else "warning",
-        )
-        variant = "cman-total" if all(config.is_cman for config in wrong) else "wrong-total"
-        yield replace(finding, variant=variant, extra={"total": str(total)})
+        yield _report_wrong_total(wrong)
+
+
+def _report_wrong_total(wrong: list[CorosyncConfig]) -> Finding:
+    """Return the finding for files whose expected votes differ from the votes in their own node list."""
+    expected, total = _get_expected(wrong[0]) or 0, wrong[0].node_votes
+    where = f" on {listing(_list_owners(wrong))}" if wrong[0].file.node else ""
+    finding = _finding(
+        f"expected_votes is {expected}{where}, but the configured nodes have {total} votes.",
+        wrong,
+        None if expected > total else "warning",
+    )
+    variant = "cman-total" if all(config.is_cman for config in wrong) else "wrong-total"
+    return replace(finding, variant=variant, extra={"total": str(total)})
 
 
 def _get_expected(config: CorosyncConfig) -> int | None:

@@ -129,14 +129,8 @@ def _are_together(a: Row, b: Row) -> bool:
 
 
 def _finding(store: Store, pairs: list[tuple[Row, Row]], symptoms: list[Row]) -> Finding:
-    began = min(max(a.began or 0.0, b.began or 0.0) for a, b in pairs)
-    ends = [min(a.ended or inf, b.ended or inf) for a, b in pairs]
-    ended = None if inf in ends else max(ends)
-    nodes: dict[str, list[str]] = {}
-    for life, _ in pairs:
-        held = nodes.setdefault(FAMILIES[life.stack], [])
-        if life.node not in held:
-            held.append(life.node)
+    began, ended = _find_period(pairs)
+    nodes = _group_nodes_by_family(pairs)
     told = ", ".join(f"{listing(held)} ran {family}" for family, held in nodes.items())
     all_nodes = tuple(dict.fromkeys(node for held in nodes.values() for node in held))
     proof = [row.id for node in all_nodes for row in store.rows(PROOF, node)]
@@ -151,3 +145,21 @@ def _finding(store: Store, pairs: list[tuple[Row, Row]], symptoms: list[Row]) ->
         evidence=(*(row.id for row in seen[:4]), *proof, *(row.id for row in seen[4:12])),
         nodes=all_nodes,
     )
+
+
+def _find_period(pairs: list[tuple[Row, Row]]) -> tuple[float, float | None]:
+    """Return when different stacks first and last ran together, with no end if they still do."""
+    began = min(max(a.began or 0.0, b.began or 0.0) for a, b in pairs)
+    ends = [min(a.ended or inf, b.ended or inf) for a, b in pairs]
+    ended = None if inf in ends else max(ends)
+    return began, ended
+
+
+def _group_nodes_by_family(pairs: list[tuple[Row, Row]]) -> dict[str, list[str]]:
+    """Return the nodes that ran each family of cluster stacks."""
+    nodes: dict[str, list[str]] = {}
+    for life, _ in pairs:
+        held = nodes.setdefault(FAMILIES[life.stack], [])
+        if life.node not in held:
+            held.append(life.node)
+    return nodes
