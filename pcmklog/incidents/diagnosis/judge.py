@@ -177,22 +177,35 @@ class _Trial:
         is_sudden = self.entry.is_sudden
         if verdict.end.at <= (harm.alive if is_sudden and harm.alive and not self.is_undated else harm.at):
             return verdict._replace(refutation="undone")
-        if harm.alive is None:
-            followed = bool(harm.find_last_good(anywhere=self.is_shared or hit.strength >= Strength.BREAKS))
-            followed |= hit.change.kind in OF_STOPS and any(one.at < self.made for one in harm.starts)
-        else:
-            followed = acted >= harm.alive - (self.entry.delay_s or REACTION_S) * (
-                not is_sudden or self.entry.delay_s is not None or (harm.kind, hit.need.part) == ("run", "pid")
-            )
+        followed = self._is_followed_by_failure(hit, acted)
         is_overdue = harm.alive is not None and not followed and (is_sudden or hit.strength < Strength.BREAKS)
         if is_overdue or (hit.strength is Strength.TOUCHES and acted < harm.at - DAY_S):
             return verdict._replace(refutation="too early")
-        is_unread = harm.alive is not None and not (verdict.load or fits or hit.need.part in EXECUTED)
-        if self.change.kind == "written" and (
-            is_unread or (harm.alive and hit.change.kind == "unit-written" and self.is_undated)
-        ):
+        if self._was_not_loaded(verdict, hit):
             return verdict._replace(refutation="not loaded")
         return verdict._replace(ties=Ties(fits=fits, named=bool(hit.word), followed=followed))
+
+    def _is_followed_by_failure(self, hit: Hit, acted: float) -> bool:
+        """Return whether the first use after the change, which took effect at `acted`, is the use that failed."""
+        harm = self.harm
+        if harm.alive is None:
+            has_worked = bool(harm.find_last_good(anywhere=self.is_shared or hit.strength >= Strength.BREAKS))
+            stopped_it = hit.change.kind in OF_STOPS and any(one.at < self.made for one in harm.starts)
+            return has_worked or stopped_it
+        may_be_delayed = (
+            not self.entry.is_sudden or self.entry.delay_s is not None or (harm.kind, hit.need.part) == ("run", "pid")
+        )
+        delay_s = (self.entry.delay_s or REACTION_S) if may_be_delayed else 0.0
+        return acted >= harm.alive - delay_s
+
+    def _was_not_loaded(self, verdict: Verdict, hit: Hit) -> bool:
+        """Return whether the change wrote a file that the running service is not known to have read."""
+        if self.change.kind != "written":
+            return False
+        may_be_read = verdict.load or hit.strength is Strength.FITS or hit.need.part in EXECUTED
+        if self.harm.alive is not None and not may_be_read:
+            return True
+        return bool(self.harm.alive and hit.change.kind == "unit-written" and self.is_undated)
 
     def _test_control(self, verdict: Verdict, hit: Hit) -> Verdict:
         """It is not the state that worked before, nor one that works on a peer; it has a tie if only peers lack it."""

@@ -52,33 +52,80 @@ def advise_change(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure: 
     change, is_cause, about = best.change, best.role == "cause", failure.finding if failure else harm.name
     values = {"target": change.target, "path": change.target, "user": harm.name, "place": change.node or ""}
     is_of_network = harm.kind == "link" and hits[0].need.part not in ("process", "pid")
-    is_gone = all(one.repair.state == "gone" and one.repair.by for one in verdicts)
-    if is_cause and not is_of_network and (is_gone or (change.value and best.repair.by)):
-        at = max(one.repair.at for one in verdicts if one.repair.by)
-        entry = "was-undone" if is_gone else "was-changed-again"
-        remedy = make_remedy(entry, about, values | {"time": clock(at), "place": harm.nodes[0]})
-        yield replace(remedy, prevention=get_entry(hits[0].change.kind).prevent)
+    is_in_force = best.end.at == inf
+    if is_cause and not is_of_network and _was_superseded(verdicts):
+        yield _report_superseded(harm, verdicts, hits[0], about, values)
     elif is_of_network:
         yield _advise_network(case, harm, verdicts, failure)
     elif failure is None:
-        yield from [replace(make_remedy(change.kind, change.target, values), restores=False)] * (best.end.at == inf)
+        remedy = make_remedy(change.kind, change.target, values)
+        if is_in_force:
+            yield replace(remedy, restores=False)
     elif change.value and hits[0].need.part == "old value" and failure.resource:
         yield advise_following(change.value, failure.finding, failure.resource)
     elif change.value:
-        remedy = advise_restore(change.value, failure.finding, case.load_cib(), is_sure=is_cause and best.end.at == inf)
+        remedy = advise_restore(change.value, failure.finding, case.load_cib(), is_sure=is_cause and is_in_force)
         yield _offer_missing(failure, remedy, change)
-    elif is_cause and (change.activity.kind == "job" or change.kind == "swept"):
+    elif is_cause and _is_recurring(change):
         yield _mark_missed(_advise_sparing(failure, harm, hits[0]), hits[0])
-    elif is_cause and (best.end.at == inf or best.end.by or get_entry(change.kind).is_sudden):
-        left = next((one for one in verdicts if one.repair.state != "gone"), best)
-        hit = left.hit or hits[0]
-        special = get_entry(f"{hit.change.kind}-{harm.name.lower()}")
-        for one in _advise_undo(failure, harm, hit):
-            remedy = replace(one, step=special.step or one.step, prevention=special.prevent or one.prevention)
-            yield _mention_repair(_mark_missed(_offer_missing(failure, remedy, hit.change), hit), left, harm)
-    elif best.end.at == inf and hits[0].strength > Strength.TOUCHES and change.kind != "installed":
-        check = make_remedy("check-effect", about, values)
-        yield replace(check, step=get_entry(hits[0].change.kind).test or check.step)
+    elif is_cause and _needs_undoing(best):
+        yield from _advise_remaining_damage(failure, harm, verdicts, hits[0])
+    elif is_in_force and _is_worth_checking(change, hits[0]):
+        yield _advise_check(hits[0], about, values)
+
+
+def _is_undone(verdicts: Sequence[Verdict]) -> bool:
+    """Return whether later changes removed every effect of a suspect."""
+    return all(one.repair.state == "gone" and one.repair.by for one in verdicts)
+
+
+def _was_superseded(verdicts: Sequence[Verdict]) -> bool:
+    """Return whether a suspect was undone, or the value that the suspect set was changed again."""
+    best = verdicts[0]
+    return _is_undone(verdicts) or bool(best.change.value and best.repair.by)
+
+
+def _is_recurring(change: Change) -> bool:
+    """Return whether a scheduled job or a periodic cleanup made the change."""
+    return change.activity.kind == "job" or change.kind == "swept"
+
+
+def _needs_undoing(verdict: Verdict) -> bool:
+    """Return whether a change is still in force, lasted until another change ended it, or took effect suddenly."""
+    return bool(verdict.end.at == inf or verdict.end.by or get_entry(verdict.change.kind).is_sudden)
+
+
+def _is_worth_checking(change: Change, hit: Hit) -> bool:
+    """Return whether a change, other than an installation, does more than touch something that is needed."""
+    return hit.strength > Strength.TOUCHES and change.kind != "installed"
+
+
+def _report_superseded(
+    harm: Harm, verdicts: Sequence[Verdict], hit: Hit, about: str | Finding, values: dict[str, str]
+) -> Remedy:
+    """Return the step that says when the cause was undone or changed again."""
+    at = max(one.repair.at for one in verdicts if one.repair.by)
+    entry = "was-undone" if _is_undone(verdicts) else "was-changed-again"
+    remedy = make_remedy(entry, about, values | {"time": clock(at), "place": harm.nodes[0]})
+    return replace(remedy, prevention=get_entry(hit.change.kind).prevent)
+
+
+def _advise_remaining_damage(
+    failure: Failure, harm: Harm, verdicts: Sequence[Verdict], first_hit: Hit
+) -> Iterator[Remedy]:
+    """Yield the steps that undo the first effect that has not been repaired, or else the best verdict's effect."""
+    left = next((one for one in verdicts if one.repair.state != "gone"), verdicts[0])
+    hit = left.hit or first_hit
+    special = get_entry(f"{hit.change.kind}-{harm.name.lower()}")
+    for one in _advise_undo(failure, harm, hit):
+        remedy = replace(one, step=special.step or one.step, prevention=special.prevent or one.prevention)
+        yield _mention_repair(_mark_missed(_offer_missing(failure, remedy, hit.change), hit), left, harm)
+
+
+def _advise_check(hit: Hit, about: str | Finding, values: dict[str, str]) -> Remedy:
+    """Return the step that checks the effect of a suspected change."""
+    check = make_remedy("check-effect", about, values)
+    return replace(check, step=get_entry(hit.change.kind).test or check.step)
 
 
 def _offer_missing(failure: Failure, remedy: Remedy, change: Change) -> Remedy:

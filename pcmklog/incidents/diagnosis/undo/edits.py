@@ -26,22 +26,33 @@ def advise_revert(
     store: Store, finding: Finding, edit: Change, errors: Sequence[str], *, has_reason: bool
 ) -> Iterator[Remedy]:
     """Yield how to take an edit back on all nodes that have it; without its old text, a known reason says more."""
-    same = [effect for effect in read_effects(store) if (effect.kind, effect.target) == (edit.kind, edit.target)]
-    last = {effect.node: effect for effect in same if not (effect.is_comment or _only_deletes(effect, edit))}
-    nodes = [node for node, effect in last.items() if node and effect.activity.subject == edit.activity.subject]
-    if edit.activity.kind == "file":
-        nodes = sorted({one.node for one in (edit, *list_twins(store, edit)) if one.node})
+    nodes = _list_edited_nodes(store, edit)
     text = read_shown_substitution(store, get_command(edit))
     if has_reason and not (text.old and text.new):
         return
-    places = (place for place in map(extract_arguments, errors) if place.get("path") == edit.target)
-    number = next((int(place["line"][:9]) for place in places if "line" in place), None)
+    number = _find_line_number(errors, edit.target)
     undo = invert_edit(text, [_read_copy(store, node, edit.target) for node in nodes], number)
     is_everywhere = len(nodes) > 1 and all(row.name in nodes for row in store.table("node"))
     if undo.words == "written" and is_everywhere:
         undo = Undo("written-everywhere")
     values = {"path": edit.target, "files": edit.target, "old": text.old, "new": text.new, "word": text.new}
     yield make_undo(undo, finding, values | {"place": listing(nodes) or edit.node or "the node"})
+
+
+def _list_edited_nodes(store: Store, edit: Change) -> list[str]:
+    """Return the nodes on which the file has this edit."""
+    same = [effect for effect in read_effects(store) if (effect.kind, effect.target) == (edit.kind, edit.target)]
+    last = {effect.node: effect for effect in same if not (effect.is_comment or _only_deletes(effect, edit))}
+    nodes = [node for node, effect in last.items() if node and effect.activity.subject == edit.activity.subject]
+    if edit.activity.kind == "file":
+        nodes = sorted({one.node for one in (edit, *list_twins(store, edit)) if one.node})
+    return nodes
+
+
+def _find_line_number(errors: Sequence[str], path: str) -> int | None:
+    """Return the first line number that the error messages report for a file."""
+    places = (place for place in map(extract_arguments, errors) if place.get("path") == path)
+    return next((int(place["line"][:9]) for place in places if "line" in place), None)
 
 
 def _only_deletes(other: Change, edit: Change) -> bool:
