@@ -48,23 +48,19 @@ def _merge(rows: Sequence[Outage]) -> Outage:
     resources = tuple(dict.fromkeys(row.resource for row in rows))
     is_coarse = first.is_coarse or last.is_coarse
     seconds = None if last.ended is None else last.ended - first.began
-    firsts = {row.resource: row for row in reversed(rows)}.values()  # later stops follow a failed start
     requested = min(filter(None, (row.requested for row in rows)), default=None)
-    before_start = (row for row in firsts if row.began <= coalesce(requested, inf) + REACTION_S)
-    stops = [row.stopped for row in before_start if row.stopped is not None and row.source == first.source]
-    if any(map(is_stop_unfinished, firsts)):
-        stops = [row.noticed for row in firsts if row.cause == "node lost" and row.noticed][:1]  # the loss ended a stop
+    stopped = _find_last_stop(rows, requested)
     waiting = max(rows, key=lambda row: coalesce(row.stalled, -inf))
     return first._replace(
         resource=first.parent if first.parent and len(resources) > 1 else first.resource,
-        role="started" if any(row.role == "started" and not row.is_partial for row in rows) else first.role,
+        role="started" if _is_wholly_stopped(rows) else first.role,
         cause=next((row.cause for row in rows if row.cause not in ("stopped", "recovery")), first.cause),
         earliest=first.earliest and min(coalesce(row.earliest, inf) for row in rows),
         latest=min(row.latest for row in rows),
         ended=last.ended,
         target=last.target,
         seconds=float(round(seconds)) if is_coarse and seconds is not None else seconds,
-        stopped=max(stops, default=None),
+        stopped=stopped,
         fenced=next((row.fenced for row in rows if row.fenced is not None), None),
         requested=requested,
         stalled=waiting.stalled,
@@ -77,6 +73,21 @@ def _merge(rows: Sequence[Outage]) -> Outage:
         starting_on=next((row.starting_on for row in rows if row.starting_on), None),
         members=tuple(rows),
     )
+
+
+def _find_last_stop(rows: Sequence[Outage], requested: float | None) -> float | None:
+    """Return when the last resource had stopped before the start that was requested at `requested`."""
+    firsts = {row.resource: row for row in reversed(rows)}.values()  # later stops follow a failed start
+    before_start = (row for row in firsts if row.began <= coalesce(requested, inf) + REACTION_S)
+    stops = [row.stopped for row in before_start if row.stopped is not None and row.source == rows[0].source]
+    if any(map(is_stop_unfinished, firsts)):
+        stops = [row.noticed for row in firsts if row.cause == "node lost" and row.noticed][:1]  # the loss ended a stop
+    return max(stops, default=None)
+
+
+def _is_wholly_stopped(rows: Sequence[Outage]) -> bool:
+    """Return whether any resource had no running instance, and did not merely lack a promoted instance."""
+    return any(row.role == "started" and not row.is_partial for row in rows)
 
 
 class Length(NamedTuple):

@@ -27,7 +27,7 @@ from pcmklog.state.resources.tables import NO_SERVICES
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MCP, read_runs
 from pcmklog.state.status.pasted import map_pasted_states
-from pcmklog.store import Store
+from pcmklog.store import Row, Store
 from pcmklog.words import natural
 
 SAME_LOSS_S = 5.0  # between the loss of the quorum, its finding, and the leaving of the last voter
@@ -59,15 +59,8 @@ def _list_services(
 ) -> Iterator[ServiceEndState]:
     """Yield the state of the resources that were down or failed; members of a group in one state share a claim."""
     services = {row.resource: row for row in store.table("service")}
-    affected: dict[str, dict[str, None]] = {}
-    for incident in incidents:
-        failed = (strip_instance(name) for one in incident.findings for name in by_id[one].resources)
-        for name in (*(row.resource for row in incident.outages), *failed):
-            if name in services and services[name].form not in NO_SERVICES:
-                affected.setdefault(name, {})[incident.id] = None
-    faults = {(row.resource, row.began) for one in incidents for row in one.outages}
-    requested = {name for name, row in find_requested_stops(store).items() if (name, row.began) not in faults}
-    places = find_places(store) | {name: Place("stopped") for name in requested}
+    affected = _map_affected_services(services, incidents, by_id)
+    places = _find_final_places(store, incidents)
     alike: dict[tuple[str, Place], list[str]] = {}
     for name in (one for one in affected if places[one].tool or one not in map_pasted_states(store)):
         alike.setdefault((services[name].parent or name, places[name]), []).append(name)
@@ -86,6 +79,26 @@ def _list_services(
                 incidents=tuple(dict.fromkeys(one for resource in resources for one in affected[resource])),
                 **cite("not in the logs" if place.state == "unknown" else "logged", last.event, last.since),
             )
+
+
+def _map_affected_services(
+    services: Mapping[str, Row], incidents: Sequence[Incident], by_id: Mapping[str, Finding]
+) -> dict[str, dict[str, None]]:
+    """Return the ids of the incidents in which each service was down or failed, as ordered dictionary keys."""
+    affected: dict[str, dict[str, None]] = {}
+    for incident in incidents:
+        failed = (strip_instance(name) for one in incident.findings for name in by_id[one].resources)
+        for name in (*(row.resource for row in incident.outages), *failed):
+            if name in services and services[name].form not in NO_SERVICES:
+                affected.setdefault(name, {})[incident.id] = None
+    return affected
+
+
+def _find_final_places(store: Store, incidents: Sequence[Incident]) -> dict[str, Place]:
+    """Return where each resource runs in the end, or that it was stopped on request outside these incidents."""
+    faults = {(row.resource, row.began) for one in incidents for row in one.outages}
+    requested = {name for name, row in find_requested_stops(store).items() if (name, row.began) not in faults}
+    return find_places(store) | {name: Place("stopped") for name in requested}
 
 
 def _list_nodes(store: Store, incidents: Sequence[Incident], by_id: Mapping[str, Finding]) -> Iterator[NodeEndState]:

@@ -334,6 +334,11 @@ class _Parts:
                 basis="not in the logs",
                 searched=LogSpan((), self.incident.began, self.incident.ended),
             )
+        yield from self._list_risks()
+        yield from self._doubt_survivor()
+
+    def _list_risks(self) -> Iterator[RuleStates]:
+        """Yield the risks that the findings' rules describe, beginning with the headline's risk."""
         risks = {text: one for one in (self.headline, *self.findings) if (text := describe_risk(one))}
         for text, finding in [*risks.items()][:MAX_RISKS]:
             is_unsaid = finding.severity == "info" and finding is not self.headline  # no other part has a note
@@ -341,7 +346,6 @@ class _Parts:
                 text=f"{finding.title} {text}" if is_unsaid else text,
                 **cite("inferred", next(iter(finding.evidence), None)),
             )
-        yield from self._doubt_survivor()
 
     def _may_have_run(self, outage: Outage) -> bool:
         """Return whether only a failed stop makes an outage, or an agent that could not even be run."""

@@ -34,6 +34,7 @@ from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.passages import choose_passages
 from pcmklog.rules.advice.plan import Action, Plan, is_risky, plan_actions
 from pcmklog.rules.engine import causes
+from pcmklog.state.hazards import Hazard
 from pcmklog.state.history.change import Change
 from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.placement.history import find_input
@@ -65,11 +66,8 @@ def add_actions(
     actions = note("complete_actions", complete_actions(store, report, actions))
     if report.since_success:
         actions = note("add_change_steps", add_change_steps(store, report, actions))
-    asked = report.diagnosis.tests if report.diagnosis else ()
-    rendered = ((claim, render_step(store, report.root, test.step, test.values)) for claim, test in asked if test.step)
-    tests = tuple((claim, step._replace(goals=())) for claim, step in rendered if step and step.text)
-    is_tested = any(is_risky(step) for _, step in tests)
-    at_stake = [own for own in state.hazards if own.copies and (is_tested or _has_parted(report, own.copies))]
+    tests = _render_tests(store, report)
+    at_stake = _list_hazards_at_stake(report, state, tests)
     failed = {own.name: own.state.state for own in report.state if isinstance(own, NodeEndState) and own.has_failed}
     confined = [action._replace(resources=_list_reached(report, action)) for action in actions]
     attrd = {own.node for own in report.findings if own.severity in GRAVE and get_role(own.daemon) == "attrd"}
@@ -83,6 +81,21 @@ def add_actions(
     prevention = tuple(choose_passages(lesson, partial(is_possible, state)) for lesson in report.prevention)
     verification = advise_verification(store, report, plan.actions)
     return replace(report, tests=tests, plan=plan, verification=verification, prevention=prevention)
+
+
+def _render_tests(store: Store, report: IncidentReport) -> tuple[tuple[AnyClaim, AdviceStep], ...]:
+    """Return each suspect with the step that would confirm it or rule it out."""
+    asked = report.diagnosis.tests if report.diagnosis else ()
+    rendered = ((claim, render_step(store, report.root, test.step, test.values)) for claim, test in asked if test.step)
+    return tuple((claim, step._replace(goals=())) for claim, step in rendered if step and step.text)
+
+
+def _list_hazards_at_stake(
+    report: IncidentReport, state: FinalState, tests: Sequence[tuple[AnyClaim, AdviceStep]]
+) -> list[Hazard]:
+    """Return the hazards to replicated data that matter because a test is risky or the copies have parted."""
+    is_tested = any(is_risky(step) for _, step in tests)
+    return [own for own in state.hazards if own.copies and (is_tested or _has_parted(report, own.copies))]
 
 
 def _start_stopped_cluster(

@@ -31,24 +31,44 @@ def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndS
     end = f" because {because}." if because else "."
     claims = [claim for claim in outages if claim.is_of_fault and not claim.outage.is_partial]
     is_doubted = all(claim.may_have_run for claim in claims)
-    rows = [claim.outage for claim in claims]
-    rows = [row for row in rows if row.sign != "silence"]
-    ends = [one for one in states if isinstance(one, observed.ServiceEndState)]
-    down = {name for one in ends if one.place.state in ("down", "unpromoted") for name in one.resources}
-    rows = [row for row in rows if not any(carries(row, other) for other in rows)]
-    still = [row for row in rows if row.ended is None and down.intersection(row.resources)]
+    rows = _select_distinct_outages(claims)
+    still = _select_still_down(rows, states)
     if not (names := [*dict.fromkeys(row.resource for row in still or rows)]):
         return ""
     who, is_plural = list_first(names, MAX_NODES), len(names) > 1
     if still:
-        is_promotion = all(row.role == "promoted" for row in still)
-        state = "without a promoted instance" if is_promotion else "blocked and may be down" if is_doubted else "down"
+        state = _name_lasting_state(still, is_doubted=is_doubted)
         return f"{who} {'are' if is_plural else 'is'} {state}{end}"
-    if any(None in (row.seconds, row.earliest) or not row.is_end_seen for row in rows):
+    if not all(map(_has_known_length, rows)):
         return ""
     if len(rows) > len(names):
         return f"{who} {'were' if is_plural else 'was'} down {'repeatedly' if is_plural else times(len(rows))}{end}"
     return _describe_lengths(rows) + end if any((row.seconds or 0.0) >= MOMENT_S for row in rows) else ""
+
+
+def _select_distinct_outages(claims: Sequence[observed.ServiceDown]) -> list[Row]:
+    """Return the outages, except those inferred from silence and those of a promoted role within a group's outage."""
+    rows = [claim.outage for claim in claims if claim.outage.sign != "silence"]
+    return [row for row in rows if not any(carries(row, other) for other in rows)]
+
+
+def _select_still_down(rows: Sequence[Row], states: Iterable[EndState]) -> list[Row]:
+    """Return the outages without an end whose resources are down or unpromoted in the final state."""
+    ends = [one for one in states if isinstance(one, observed.ServiceEndState)]
+    down = {name for one in ends if one.place.state in ("down", "unpromoted") for name in one.resources}
+    return [row for row in rows if row.ended is None and down.intersection(row.resources)]
+
+
+def _name_lasting_state(rows: Sequence[Row], *, is_doubted: bool) -> str:
+    """Return the words for the state of services whose outages have not ended."""
+    if all(row.role == "promoted" for row in rows):
+        return "without a promoted instance"
+    return "blocked and may be down" if is_doubted else "down"
+
+
+def _has_known_length(outage: Row) -> bool:
+    """Return whether the logs show both the beginning and the end of an outage."""
+    return None not in (outage.seconds, outage.earliest) and bool(outage.is_end_seen)
 
 
 def _describe_lengths(rows: Sequence[Row]) -> str:

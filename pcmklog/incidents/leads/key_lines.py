@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import islice
 from math import inf
 
@@ -58,13 +58,30 @@ def choose_key_lines(
         Lead(first, 0.0, store.event(proof).ts if isinstance(proof, int) else None, first.node, proof)
         for proof in first.evidence[:1]
     ]
-    told = (claim for claim in report.list_reasons() if claim.role not in ("before", "clue"))
-    cited = [proof for claim in told if not claim.finding for proof in claim.evidence[:1]]
-    known, sieve = {*cited, *(lead.proof for lead in failure)}, _Sieve(store, leads)
+    known = {*_list_cited(report), *(lead.proof for lead in failure)}
     until = (first.at or inf) + SAME_ACT_S if report.grade == "cause" else inf  # the rest is explained
+    ranked: list[tuple[int, Lead]] = []
+    for name, found in _list_candidates(store, leads).items():
+        new = (lead for lead in found if lead.proof not in known and (lead.at or -inf) <= until)
+        ranked += enumerate(islice((lead for lead in new if not _is_echo(store, lead)), SHARES[name]))
+    if report.grade == "cause" and all(_is_of_cluster(lead) for _, lead in ranked):
+        return []
+    ranked.sort(key=lambda pair: (pair[0], -pair[1].score))  # the best of each list, before the second of any
+    return sorted(_share_room([*failure, *(lead for _, lead in ranked)]), key=lambda lead: lead.at or -inf)
+
+
+def _list_cited(report: IncidentReport) -> list[object]:
+    """Return the first piece of evidence of each reason that the report states without a finding."""
+    reasons = (claim for claim in report.list_reasons() if claim.role not in ("before", "clue"))
+    return [proof for claim in reasons if not claim.finding for proof in claim.evidence[:1]]
+
+
+def _list_candidates(store: Store, leads: Leads) -> dict[str, Iterable[Lead]]:
+    """Return the relevant leads under the names that `SHARES` uses."""
+    sieve = _Sieve(store, leads)
     lines = [line for lead in leads.new if sieve.is_telling(lead) for line in _split_burst(lead)]
     lines = [line for line in lines if not sieve.is_routine_of_peer(line)]
-    lists = {
+    return {
         "programs": (lead for lead in lines if not _is_of_cluster(lead)),
         "agent": _list_last_words(store, leads, {lead.proof for lead in lines}),
         "cluster": (lead for lead in lines if _is_of_cluster(lead)),
@@ -72,14 +89,6 @@ def choose_key_lines(
         "differs": filter(sieve.is_telling, leads.differs),
         "stands": filter(sieve.is_telling, leads.list_doubts()),
     }
-    ranked: list[tuple[int, Lead]] = []
-    for name, found in lists.items():
-        new = (lead for lead in found if lead.proof not in known and (lead.at or -inf) <= until)
-        ranked += enumerate(islice((lead for lead in new if not _is_echo(store, lead)), SHARES[name]))
-    if report.grade == "cause" and all(_is_of_cluster(lead) for _, lead in ranked):
-        return []
-    ranked.sort(key=lambda pair: (pair[0], -pair[1].score))  # the best of each list, before the second of any
-    return sorted(_share_room([*failure, *(lead for _, lead in ranked)]), key=lambda lead: lead.at or -inf)
 
 
 def _list_last_words(store: Store, leads: Leads, known: Collection[object]) -> Iterator[Lead]:

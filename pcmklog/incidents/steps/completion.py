@@ -48,27 +48,44 @@ def complete_actions(store: Store, report: IncidentReport, chosen: Sequence[Acti
     barriers = _undo_harms(store, report, list_barriers(store, report), [*ways_back, *chosen])
     if any(one.restores and has_goal(one.step, FAILURE_CLEARED) for one in chosen):
         strays = [one._replace(restores=True) for one in strays]
-    given = [one.step.command_lines for one in ways_back if one.step.commands]
-    chosen = [one for one in chosen if one.step.command_lines not in given]
+    chosen = _drop_same_commands(chosen, ways_back)
     copies = _undo_harms(store, report, list_second_copies(report), chosen)
     actions = [*copies, *(one._replace(is_stopgap=True) for one in ways_back), *chosen, *strays]
     started = list_started(actions)
     if not any(one.step.has_guide and one.restores for one in actions):
         actions += _advise_starts(store, report, started)
     actions += [*advise_on_stack(store, report, [*actions, *barriers])] if report.diagnosis else []
-    can_wait = not any(map(is_lasting, report.incident.outages))  # then no move is risked before the repair
-    if any(one.restores and (can_wait or has_goal(one.step, FAILURE_CLEARED)) for one in barriers):
+    if _must_repair_first(report, barriers):
         actions[:1] = [one._replace(restores=one.restores or one.step.effect != "reads") for one in actions[:1]]
     closing = [*barriers]
     is_unsure = _is_end_unsure(report, actions, started)
     if (strays or ways_back or barriers or is_unsure) and (
         step := render_step(store, report.root, get_step("verify"), {})
     ):
-        is_urgent = any(one.restores for one in (*actions, *barriers)) or not is_unsure
-        is_urgent &= not any(one.step.commands and one.step.effect != "reads" and not one.restores for one in actions)
+        is_urgent = _is_verification_urgent(actions, barriers, is_unsure=is_unsure)
         closing.append(Action(step, restores=is_urgent and not is_restored(store, report), stage=Stage.FOLLOW_UP))
     waiting = advise_on_hung_shutdown(store, report) if report.diagnosis else ()
     return [*waiting, *actions, *closing]
+
+
+def _drop_same_commands(chosen: Sequence[Action], others: Sequence[Action]) -> list[Action]:
+    """Return the chosen actions, except those that have the same commands as one of the other actions."""
+    given = [one.step.command_lines for one in others if one.step.commands]
+    return [one for one in chosen if one.step.command_lines not in given]
+
+
+def _must_repair_first(report: IncidentReport, barriers: Sequence[Action]) -> bool:
+    """Return whether the repair has to precede a step that restores service by lifting a barrier."""
+    can_wait = not any(map(is_lasting, report.incident.outages))  # then no move is risked before the repair
+    return any(one.restores and (can_wait or has_goal(one.step, FAILURE_CLEARED)) for one in barriers)
+
+
+def _is_verification_urgent(actions: Sequence[Action], barriers: Sequence[Action], *, is_unsure: bool) -> bool:
+    """Return whether the verification belongs to the steps that restore service, because no change comes later."""
+    has_later_change = any(one.step.commands and one.step.effect != "reads" and not one.restores for one in actions)
+    if has_later_change:
+        return False
+    return any(one.restores for one in (*actions, *barriers)) or not is_unsure
 
 
 def advise_verification(store: Store, report: IncidentReport, actions: Sequence[Action]) -> AdviceStep | None:
