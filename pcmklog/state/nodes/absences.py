@@ -6,7 +6,7 @@ This is the one account of lost nodes.  Questions, fail-overs, outages and the s
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import count
 from math import inf
 from typing import Literal, NamedTuple
@@ -200,31 +200,46 @@ def _list_joins(store: Store) -> Iterator[Row]:
     signs = [(row.node, row.back) for row in list_departures(store)]
     views = group_intervals(store, "members")
     for observer, own in views.items():
-        before: set[str] = set()
-        for view in own:
-            now = set() if view.value in NO_VALUE else set(view.value.split(", "))
-            if len(now) > 1:
-                signs += [(node, view.since) for node in now - (before if len(before) > 1 else set())]
-            before = now
+        signs += _list_new_members(own)
         # A node that starts alone is a cluster once it has quorum.
         if len(store.table("node")) == 1 or all(", " not in view.value for view in own[-1:]):
-            restarts = [run.began for run in read_runs(store) if (run.node, run.role) == (observer, "messaging")]
-            last = max(filter(None, restarts), default=inf)
-            quorate = (
-                one for one in group_intervals(store, "quorum")[observer] if one.value == "yes" and one.since >= last
-            )
-            signs += [(observer, one.since) for one in quorate if not _is_apart(store, observer, one.since)][:1]
+            signs += [(observer, at) for at in _list_quorate_times(store, observer)[:1]]
         signs += [(observer, at) for at in _list_starts_before_first_peer(store, observer, own)]
     for node, own in group_intervals(store, "dc").items():  # where the lines of Corosync are missing
         signs += [(node, interval.since) for interval in own if node not in views and interval.value not in NO_VALUE]
-    for event in store.events("node.state", "node.status"):
-        if (
-            event.node not in views
-            and get_first_field(event, "state") == "member"
-            and get_first_field(event, "node") != event.node
-        ):
-            signs.append((get_first_field(event, "node"), event.ts))
+    signs += _list_reported_members(store, views)
     return (make_row(id=number, node=node, ts=ts) for number, (node, ts) in enumerate(signs) if ts is not None)
+
+
+def _list_new_members(views: Sequence[Row]) -> list[tuple[str, float]]:
+    """Return each node with the time when it appeared in an observer's membership of several nodes."""
+    found: list[tuple[str, float]] = []
+    before: set[str] = set()
+    for view in views:
+        now = set() if view.value in NO_VALUE else set(view.value.split(", "))
+        if len(now) > 1:
+            found += [(node, view.since) for node in now - (before if len(before) > 1 else set())]
+        before = now
+    return found
+
+
+def _list_quorate_times(store: Store, node: str) -> list[float]:
+    """Return when a node gained quorum after its last Corosync start, unless it was separated from the cluster."""
+    restarts = [run.began for run in read_runs(store) if (run.node, run.role) == (node, "messaging")]
+    last = max(filter(None, restarts), default=inf)
+    quorate = (one for one in group_intervals(store, "quorum")[node] if one.value == "yes" and one.since >= last)
+    return [one.since for one in quorate if not _is_apart(store, node, one.since)]
+
+
+def _list_reported_members(store: Store, with_views: Collection[str]) -> list[tuple[str, float | None]]:
+    """Return the peers that Pacemaker reported as members, with the times, on nodes that have no membership views."""
+    return [
+        (get_first_field(event, "node"), event.ts)
+        for event in store.events("node.state", "node.status")
+        if event.node not in with_views
+        and get_first_field(event, "state") == "member"
+        and get_first_field(event, "node") != event.node
+    ]
 
 
 def _list_starts_before_first_peer(store: Store, node: str, views: Sequence[Row]) -> list[float]:

@@ -222,32 +222,46 @@ class _LossDater:
         noticed = self._find_noticed(signs, is_unseen=unseen_since is not None)
         silence = self._find_silence(signs, noticed)
         missed = silence.by if silence else noticed  # a later line shows that the node outlived its loss
-        last = self._find_last_line(signs, coalesce(silence and silence.began, missed) if search else None)
+        search_from = coalesce(silence and silence.began, missed) if search else None
+        last = self._find_last_line(signs, search_from)
         if missed and noticed and off and self._has_risen(node, noticed, off):  # its later lines are of a new boot
             signs = signs._replace(boot=None, departure=row and row._replace(back=noticed))
-            last = self._find_last_line(signs, coalesce(silence and silence.began, missed) if search else None)
+            last = self._find_last_line(signs, search_from)
         is_planned = bool(row and row.is_planned)
         is_cut_off = off is not None and self._was_cut_off(node, missed, last)
         if missed is not None and not is_planned and not is_cut_off and not self._has_survived(node, missed, last):
             onset = self._date_silence(signs, silence, missed, last)
             onset = onset.no_later_than(signs.boot.ts) if signs.boot else onset
             since = max(onset.ts, coalesce(last, -inf))
-        elif off is not None and not (row and is_planned and off - row.ts > FENCING_S):
+        elif off is not None and not _has_left_long_before(row, off):
             onset = self._date_reset(signs, off, last)
             since = coalesce(onset.earliest, onset.ts)
-            if is_cut_off:  # so were its clients
-                onset = onset._replace(earliest=last)
-            elif paused := self._find_pause(node, since):
-                onset = onset._replace(earliest=paused)
-            elif silence and self._tokens.has(node, silence.expired - SLACK_S, silence.expired + SLACK_S):
-                # It lost its peers as they lost it: clients may have been cut off as well.
-                onset = onset._replace(earliest=min(since, coalesce(silence.began, silence.expired)))
+            onset = self._widen_reset(node, onset, silence, last, is_cut_off=is_cut_off)
         else:
             return NodeLoss(node, row.ts, None, row.event, last) if row and not self._is_managed(row) else None
-        observers = {row.observer} if row else {*self._nodes}
-        noticed = noticed if noticed is None or noticed >= since - FENCING_S else None  # it ran on for long
-        onset = onset._replace(noticed=noticed, is_coarse=self._precise.isdisjoint(observers))
+        onset = self._add_observation(onset, row, noticed, since)
         return NodeLoss(node, min(since, onset.latest), onset, signs.event, last, missed, unseen_since)
+
+    def _widen_reset(
+        self, node: str, onset: Onset, silence: _Silence | None, last: float | None, *, is_cut_off: bool
+    ) -> Onset:
+        """Return the onset of a reset, with an earlier bound if clients may have lost the node before the reset."""
+        since = coalesce(onset.earliest, onset.ts)
+        if is_cut_off:  # so were its clients
+            return onset._replace(earliest=last)
+        if paused := self._find_pause(node, since):
+            return onset._replace(earliest=paused)
+        if silence and self._tokens.has(node, silence.expired - SLACK_S, silence.expired + SLACK_S):
+            # It lost its peers as they lost it: clients may have been cut off as well.
+            return onset._replace(earliest=min(since, coalesce(silence.began, silence.expired)))
+        return onset
+
+    def _add_observation(self, onset: Onset, departure: Departure | None, noticed: float | None, since: float) -> Onset:
+        """Return the onset with the time when the cluster noticed the loss and the precision of the observers' logs."""
+        observers = {departure.observer} if departure else {*self._nodes}
+        if noticed is not None and noticed < since - FENCING_S:  # it ran on for long
+            noticed = None
+        return onset._replace(noticed=noticed, is_coarse=self._precise.isdisjoint(observers))
 
     def _has_risen(self, node: str, noticed: float, off: float) -> bool:
         """Return whether a lost node was silent until it started Corosync anew, and was fenced only then."""
@@ -398,3 +412,8 @@ class _LossDater:
         if off - earliest <= SLACK_S and signs.fencing:
             return Onset.seen(earliest, "fencing", signs.event)
         return Onset.between(earliest, off, "fencing" if signs.fencing else "last line", signs.event)
+
+
+def _has_left_long_before(departure: Departure | None, off: float) -> bool:
+    """Return whether a node left as planned, too long before it was off for fencing to explain the departure."""
+    return bool(departure and departure.is_planned and off - departure.ts > FENCING_S)

@@ -197,10 +197,7 @@ def _describe_absent(
     node = absence.node
     others = (one.last_ts for one in store.table("node") if one.name != node and one.last_ts is not None)
     if absence.booted is not None:
-        since = absence.booted - REBOOT_S
-        runs = (run and run.how == "running" and coalesce(run.began, -inf) >= since for run in (corosync, pacemaker))
-        views = (view for view in group_intervals(store, "members").get(node, ()) if view.since >= since)
-        is_alone = all(runs) and any(view.value not in NO_VALUE and ", " not in view.value for view in views)
+        is_alone = _runs_alone(store, node, absence.booted - REBOOT_S, corosync, pacemaker)
         is_waiting = is_alone and _waits_for_silent_peers(store, absence, absence.booted)
         return NodeState(node, "separated" if is_alone else "booted", absence, is_waiting=is_waiting)
     if absence.fenced is None and corosync is not None:
@@ -217,3 +214,12 @@ def _describe_absent(
             return NodeState(node, "stopped", absence, max(ends, default=None))  # Pacemaker may have ended last
     # Only the log of a peer that goes on would show that it rejoined.
     return NodeState(node, "down" if max(others, default=-inf) >= absence.left else "unknown", absence)
+
+
+def _runs_alone(
+    store: Store, node: str, since: float, corosync: DaemonRunRow | None, pacemaker: DaemonRunRow | None
+) -> bool:
+    """Return whether a node has started Corosync and Pacemaker since a time and formed a membership of its own."""
+    runs = (run and run.how == "running" and coalesce(run.began, -inf) >= since for run in (corosync, pacemaker))
+    views = (view for view in group_intervals(store, "members").get(node, ()) if view.since >= since)
+    return all(runs) and any(view.value not in NO_VALUE and ", " not in view.value for view in views)

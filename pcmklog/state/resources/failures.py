@@ -17,7 +17,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.onset import read_timeout
 from pcmklog.state.resources.complaints import DEFAULT_TASK, find_task, list_complaints
 from pcmklog.state.resources.operations import ResourceOperation, select_operations
-from pcmklog.state.resources.reasons import CODE_NAME, find_reasons, find_undated_reason, shorten_message
+from pcmklog.state.resources.reasons import CODE_NAME, FailureReason, find_reasons, find_undated_reason, shorten_message
 from pcmklog.store import Row, Store, once
 from pcmklog.words import clock, day
 
@@ -281,21 +281,12 @@ def _is_failure(row: ResourceOperation) -> bool:
 
 def _explain_failures(store: Store, told: Sequence[tuple[str, _Group]]) -> Iterator[Failure]:
     """Yield each failure with its reason and the lines around it."""
-    dated = _select_series_starts(told)
-    asked = [(told[n][1].ts or 0.0, told[n][0], told[n][1].rows[0].name, _get_task(told[n][1])) for n in dated]
-    said = dict(zip(dated, find_reasons(store, asked), strict=True))
-    said |= {
-        n: find_undated_reason(store, group.rows[0].name, group.rows[0].id)
-        for n, (_, group) in enumerate(told)
-        if group.ts is None
-    }
+    said = _find_agent_reasons(store, told)
     for n, (node, group) in enumerate(told):
         first, rows = group.rows[0], group.rows
-        given = next((r.reason for r in rows if r.reason and not r.reason.startswith(OF_TIMEOUTS)), "")
-        results = (_spell_status(store, r) for r in rows if r.status not in GENERIC_STATUSES and not r.status.isdigit())
-        result = next(results, "") or ("not running" if any(r.kind == "resource.not_running" for r in rows) else "")
-        late = any(r.kind.endswith(".timed_out") or "timed out" in f"{r.status} {r.reason}".lower()
-                   or "did not complete" in r.reason for r in rows)  # fmt: skip
+        given = _find_exit_reason(rows)
+        result = _find_specific_result(store, rows)
+        late = any(map(_reports_timeout, rows))
         agent = said[n].reason if n in said and first.task != DECLARED else ""
         events = [row.id for row in rows[:8]] + [*(said[n].events if n in said else ())]
         given = "" if late and shorten_message(given).lower() in GENERIC_STATUSES else shorten_message(given)
@@ -309,6 +300,41 @@ def _explain_failures(store: Store, told: Sequence[tuple[str, _Group]]) -> Itera
             timeout_s=next(filter(None, (read_timeout(row.timeout_text) for row in rows if row.timed_out)), None),
             result=result or _find_generic_result(rows),
         )  # fmt: skip
+
+
+def _find_agent_reasons(store: Store, groups: Sequence[tuple[str, _Group]]) -> dict[int, FailureReason]:
+    """Return what the agents logged, by position in `groups`, for undated failures and the first ones of a series."""
+    dated = _select_series_starts(groups)
+    asked = [(groups[n][1].ts or 0.0, groups[n][0], groups[n][1].rows[0].name, _get_task(groups[n][1])) for n in dated]
+    said = dict(zip(dated, find_reasons(store, asked), strict=True))
+    said |= {
+        n: find_undated_reason(store, group.rows[0].name, group.rows[0].id)
+        for n, (_, group) in enumerate(groups)
+        if group.ts is None
+    }
+    return said
+
+
+def _find_exit_reason(rows: Sequence[ResourceOperation]) -> str:
+    """Return the first exit reason that the executor did not generate for a timeout."""
+    return next((row.reason for row in rows if row.reason and not row.reason.startswith(OF_TIMEOUTS)), "")
+
+
+def _find_specific_result(store: Store, rows: Sequence[ResourceOperation]) -> str:
+    """Return the first result that is neither generic nor a bare number."""
+    specific = (row for row in rows if row.status not in GENERIC_STATUSES and not row.status.isdigit())
+    if result := next((_spell_status(store, row) for row in specific), ""):
+        return result
+    return "not running" if any(row.kind == "resource.not_running" for row in rows) else ""
+
+
+def _reports_timeout(row: ResourceOperation) -> bool:
+    """Return whether a log message says that the operation timed out."""
+    return (
+        row.kind.endswith(".timed_out")
+        or "timed out" in f"{row.status} {row.reason}".lower()
+        or "did not complete" in row.reason
+    )
 
 
 def _find_generic_result(rows: Sequence[ResourceOperation]) -> str:

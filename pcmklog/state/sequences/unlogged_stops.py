@@ -25,21 +25,31 @@ def end_unlogged_stops(store: Store, runs: Sequence[DaemonRun]) -> None:
     lost = [run for run in runs if _lacks_end(run, starts)]
     if not lost:
         return
-    stopped = (run for run in runs if run.role == MCP and run.how == "stopped" and run.stopping is not None)
-    ends = TimeIndex(make_row(id=run.id, node=run.node, ts=run.ended, stopping=run.stopping) for run in stopped)
+    ends = _index_pacemaker_stops(runs)
     for run in lost:
         mcp = None if run.ended is None else ends.first(run.node, run.ended - FOLLOWS_S, run.ended + FOLLOWS_S)
         if not (mcp := mcp or _find_last_stop(run, starts, ends)):
             continue
-        of_host, of_units = _index_signs(store)
-        # A Corosync that logged the begin of its stop and no end may have hung.
-        sign = of_units.first(run.node, mcp.ts, mcp.ts + FOLLOWS_S) if run.stopping is None else None
-        if sign := sign or of_host.first(run.node, mcp.stopping - HOST_SHUTDOWN_S, mcp.ts + FOLLOWS_S):
+        if sign := _find_stop_sign(store, run, mcp):
             run.how, run.ended, run.events["ended"] = "stopped", max(run.ended or mcp.ts, mcp.ts, sign.ts), sign.id
     mended = {run.id for run in lost if run.how == "stopped"}
     for run in runs:
         if run.role == MESSAGING and run.parent in mended:
             run.parent = None
+
+
+def _index_pacemaker_stops(runs: Sequence[DaemonRun]) -> TimeIndex:
+    """Return the orderly shutdowns of Pacemaker, indexed by node and by the time when they ended."""
+    stopped = (run for run in runs if run.role == MCP and run.how == "stopped" and run.stopping is not None)
+    return TimeIndex(make_row(id=run.id, node=run.node, ts=run.ended, stopping=run.stopping) for run in stopped)
+
+
+def _find_stop_sign(store: Store, run: DaemonRun, mcp: Row) -> Row | None:
+    """Return the event that shows a unit's stop or the host's shutdown around the time when Pacemaker stopped."""
+    of_host, of_units = _index_signs(store)
+    # A Corosync that logged the begin of its stop and no end may have hung.
+    sign = of_units.first(run.node, mcp.ts, mcp.ts + FOLLOWS_S) if run.stopping is None else None
+    return sign or of_host.first(run.node, mcp.stopping - HOST_SHUTDOWN_S, mcp.ts + FOLLOWS_S)
 
 
 def _lacks_end(run: DaemonRun, starts: TimeIndex) -> bool:

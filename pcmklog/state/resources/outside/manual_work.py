@@ -38,10 +38,7 @@ class ManualWork(NamedTuple):
 
 def map_manual_work(store: Store, cib: Cib) -> dict[str, list[ManualWork]]:
     """Return the commands for each resource in order of time.  Of equal commands on a node, only the last is kept."""
-    owners: dict[str, list[str]] = {}
-    for resource in cib.resources.values():
-        for name in _list_storage(resource):
-            owners.setdefault(name, []).append(resource.id)
+    owners = _map_storage_owners(cib)
     if not owners:
         return {}
     commands = (own for own in read_administration(store) if own.kind == "command")
@@ -52,7 +49,7 @@ def map_manual_work(store: Store, cib: Cib) -> dict[str, list[ManualWork]]:
         effects = list_effects(activity)
         for effect in (effect for effect in effects if effect.kind == "unmounted"):
             unmounts.setdefault((effect.node, _normalise(effect.target)), effect.ts)
-        if effects and all(effect.kind in IMMEDIATE and not effect.is_recursive for effect in effects):
+        if _has_only_immediate_effects(effects):
             continue
         names = _list_touched(activity, effects)
         if not (resources := {resource for name in names for resource in _find_owners(owners, name)}):
@@ -64,6 +61,20 @@ def map_manual_work(store: Store, cib: Cib) -> dict[str, list[ManualWork]]:
         for touched in resources:
             found.setdefault(touched, []).append(work)
     return {resource: works[::-1] for resource, works in found.items()}
+
+
+def _map_storage_owners(cib: Cib) -> dict[str, list[str]]:
+    """Return the ids of the resources that use each path or device."""
+    owners: dict[str, list[str]] = {}
+    for resource in cib.resources.values():
+        for name in _list_storage(resource):
+            owners.setdefault(name, []).append(resource.id)
+    return owners
+
+
+def _has_only_immediate_effects(effects: Sequence[Change]) -> bool:
+    """Return whether a command has known effects, all of which finish immediately and leave the data unchanged."""
+    return bool(effects) and all(effect.kind in IMMEDIATE and not effect.is_recursive for effect in effects)
 
 
 def _describe_work(store: Store, activity: Activity, effects: Sequence[Change]) -> ManualWork:
