@@ -38,6 +38,7 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.words import clock, format_iso, join_first, listing, natural, told_on
 
 if TYPE_CHECKING:
+    from pcmklog.incidents.incident_report import IncidentReport
     from pcmklog.store import Store
 
 END_S = 60.0  # before the end of the logs, which is the focus where nothing was found
@@ -100,7 +101,29 @@ def _rank_evidence(done: Examined, choice: Choice) -> EvidenceLists:
     own = [finding for finding in findings if finding.id in ids]
     known = {finding.id for finding in findings}
     focus = _make_focus(store, choice, findings, [one for one in done.incidents if one.root in known])
-    found: EvidenceLists = {
+    found = _make_empty_lists(done, choice, own, focus)
+    leads = Leads(store, focus or focus_on_span(0.0, 0.0, (), own), FOR_EVIDENCE)
+    reports = (choice.done.reports or ()) if own else ()
+    states = [state for report in reports for state in report.state]
+    stands = leads.list_stands([finding for finding in findings if finding.id not in ids], states)
+    lists: dict[ListName, list[Lead]] = {
+        "changed": leads.changed,
+        "differs": leads.differs,
+        "new": leads.new,
+        "stands": stands,
+    }
+    with told_on(focus.onset if focus else None):
+        for name, ranked in lists.items():
+            found[name] = write_lead_rows(ranked, read_lead_lines(store, ranked))
+        found["ruled_out"], found["no_link"] = _describe_dismissed(reports)
+        found["afterwards"] = [*_list_afterwards(store, choice.incident, done.incidents)] if choice.incident else []
+    found["limits"] = [*map(describe_limit, leads.limits)]
+    return found
+
+
+def _make_empty_lists(done: Examined, choice: Choice, own: Sequence[Finding], focus: Focus | None) -> EvidenceLists:
+    """Return the answer with its subject and time range, and with lists that are still empty."""
+    return {
         "about": choice.about,
         "heading": _write_heading(own, choice.incident) if choice.incident else "",
         "at": None if focus is None else format_iso(choice.span[0] if choice.span else focus.onset),
@@ -113,24 +136,14 @@ def _rank_evidence(done: Examined, choice: Choice) -> EvidenceLists:
         "changed": [], "differs": [], "new": [], "stands": [], "ruled_out": [], "no_link": [], "afterwards": [],
         "left_out": {}, "limits": [],
     }  # fmt: skip
-    leads = Leads(store, focus or focus_on_span(0.0, 0.0, (), own), FOR_EVIDENCE)
-    states = [state for report in choice.done.reports or () for state in report.state] if own else []
-    stands = leads.list_stands([finding for finding in findings if finding.id not in ids], states)
-    lists: dict[ListName, list[Lead]] = {
-        "changed": leads.changed,
-        "differs": leads.differs,
-        "new": leads.new,
-        "stands": stands,
-    }
-    with told_on(focus.onset if focus else None):
-        for name, ranked in lists.items():
-            found[name] = write_lead_rows(ranked, read_lead_lines(store, ranked))
-        diagnoses = [report.diagnosis for report in choice.done.reports or () if report.diagnosis and own]
-        found["ruled_out"] = [describe_claim(claim) for diagnosis in diagnoses for claim in diagnosis.refuted]
-        found["no_link"] = [describe_claim(claim) for diagnosis in diagnoses for claim in diagnosis.no_link]
-        found["afterwards"] = [*_list_afterwards(store, choice.incident, done.incidents)] if choice.incident else []
-    found["limits"] = [*map(describe_limit, leads.limits)]
-    return found
+
+
+def _describe_dismissed(reports: Sequence[IncidentReport]) -> tuple[list[str], list[str]]:
+    """Return the sentences about what the diagnoses ruled out, and about what they could not link to the failure."""
+    diagnoses = [report.diagnosis for report in reports if report.diagnosis]
+    ruled_out = [describe_claim(claim) for diagnosis in diagnoses for claim in diagnosis.refuted]
+    no_link = [describe_claim(claim) for diagnosis in diagnoses for claim in diagnosis.no_link]
+    return ruled_out, no_link
 
 
 def _list_afterwards(store: Store, incident: Incident, incidents: Sequence[Incident]) -> Iterator[str]:

@@ -116,16 +116,9 @@ def add_origins(store: Store, entries: Sequence[Row]) -> list[dict[str, Any]]:
 
 def _describe_sequence(done: Examined, report: Report, row: SequenceRecord, entries: Sequence[Row]) -> dict[str, Any]:
     name, by_id = f"s{row.id}", {entry["id"]: entry for entry in entries}
-    peers = next((part.nodes for part in done.parts if row.node in part.nodes), None)
     waterfalls = (incident["waterfall"] for incident in report["postmortem"]["incidents"])
     waterfall = next((chart for chart in waterfalls if chart and chart["failing"]["id"] == name), None)
-    if waterfall:
-        good = waterfall["good"]["id"] if waterfall["good"] else None
-    else:
-        marked = {one["id"] for one in report["sequences"] if one["faults"]}
-        without = {one.id for one in list_sequences(done.store) if one.name in marked}
-        last = find_last_good(done.store, row, peers, without)
-        good = f"s{last.id}" if last else None
+    good = _find_good_id(done, report, row, waterfall)
     table = compare_with_good(report, name, good, waterfall)
     assert table
     own, *others = add_origins(done.store, [by_id[walk.sequence["id"]] for walk in table.walks])
@@ -150,6 +143,17 @@ def _describe_sequence(done: Examined, report: Report, row: SequenceRecord, entr
             if finding["id"] in own["findings"]
         ],
     }
+
+
+def _find_good_id(done: Examined, report: Report, row: SequenceRecord, waterfall: Row | None) -> str | None:
+    """Return the id of the good sequence in the waterfall chart, or without a chart the last one without faults."""
+    if waterfall:
+        return waterfall["good"]["id"] if waterfall["good"] else None
+    peers = next((part.nodes for part in done.parts if row.node in part.nodes), None)
+    marked = {one["id"] for one in report["sequences"] if one["faults"]}
+    without = {one.id for one in list_sequences(done.store) if one.name in marked}
+    last = find_last_good(done.store, row, peers, without)
+    return f"s{last.id}" if last else None
 
 
 def _describe_divergence(done: Examined, entry: Row, table: ComparisonTable) -> dict[str, Any] | None:
