@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import resource
 import sys
-from collections.abc import Sequence
-from contextlib import suppress
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, suppress
 from typing import Any
 
 import duckdb
@@ -106,9 +106,18 @@ def tune_for_queries(connection: duckdb.DuckDBPyConnection, memory: MemoryLimit,
         connection.execute("set disabled_optimizers = 'compressed_materialization,statistics_propagation'")
 
 
-def is_single_threaded(connection: duckdb.DuckDBPyConnection) -> bool:
-    """Return whether queries run in the calling thread alone, as those of a small bundle do."""
-    return connection.execute("select current_setting('threads')").fetchall() == [(1,)]
+@contextmanager
+def pause_threads(connection: duckdb.DuckDBPyConnection) -> Iterator[None]:
+    """End DuckDB's own threads while the block runs, so that the process can be forked."""
+    (threads,) = connection.execute("select current_setting('threads')").fetchall()[0]
+    if threads == 1:
+        yield
+        return
+    connection.execute("set threads = 1")
+    try:
+        yield
+    finally:
+        connection.execute(f"set threads = {threads}")
 
 
 def has_spilled(connection: duckdb.DuckDBPyConnection) -> bool:

@@ -37,12 +37,16 @@ def compute_beside(store: Store, compute: Callable[[], object]) -> Iterator[None
 
 
 def _start_helper(store: Store, compute: Callable[[], object]) -> tuple[int, int] | None:
-    """Return the pid of a helper and the pipe from it; None unless the store is small, and no other thread is left."""
-    if count_processors() < 2 or not tuning.is_single_threaded(store.connection):
+    """Return the pid of a helper and the pipe from it; None unless the store is in memory, and no thread is left."""
+    if count_processors() < 2 or tuning.has_spilled(store.connection):
         return None
     store.join_background()
-    if tuning.has_spilled(store.connection) or count_threads() > 1:
-        return None
+    with tuning.pause_threads(store.connection):
+        can_fork = count_threads() == 1 and not tuning.has_spilled(store.connection)
+        return _fork(store, compute) if can_fork else None
+
+
+def _fork(store: Store, compute: Callable[[], object]) -> tuple[int, int] | None:
     reading, writing = os.pipe()
     try:
         if (pid := os.fork()) == 0:

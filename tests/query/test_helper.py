@@ -15,9 +15,11 @@ from pcmklog.query.helper import compute_beside
 from pcmklog.store import Store
 store = Store()
 store.tune_for_queries()
-with compute_beside(store, lambda: store.results.get("x", lambda: {})):
+store.connection.execute("set threads = {threads}")
+with compute_beside(store, lambda: store.results.get("x", lambda: {work})):
     pass
 print(store.results.get("x", lambda: "computed here"))
+assert store.connection.execute("select current_setting('threads')").fetchall() == [({threads},)]
 """
 
 
@@ -31,8 +33,10 @@ print(store.results.get("x", lambda: "computed here"))
         ("os.kill(os.getpid(), 9)", "computed here"),
     ],
 )
-def test_its_results_arrive_or_are_computed_here(work, result):
-    command, environment = [sys.executable, "-c", SCRIPT.format(work)], os.environ | {"OPENBLAS_NUM_THREADS": "1"}
+@pytest.mark.parametrize("threads", [1, 2])
+def test_its_results_arrive_or_are_computed_here(work, result, threads):
+    command = [sys.executable, "-c", SCRIPT.format(work=work, threads=threads)]
+    environment = os.environ | {"OPENBLAS_NUM_THREADS": "1"}
     done = subprocess.run(command, env=environment, capture_output=True, text=True, check=True)
     assert (done.stdout, done.stderr) == (f"{result}\n", "")
 

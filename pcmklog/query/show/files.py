@@ -15,6 +15,7 @@ Clean = Callable[[Sequence[str]], list[str]]
 SECRET_KIND = "key or password file"  # noqa: S105 - a label
 SOME_SOURCES = "from source where path in (select unnest(?::varchar[]))"
 LAST_LINES = "select source, max(first_line + lines - 1) as last from chunk group by source"
+SOME_LAST_LINES = f"from ({LAST_LINES}) where source in (select unnest(?::integer[]))"
 
 
 class StoredFile(NamedTuple):
@@ -32,7 +33,8 @@ def list_files(
     """Return the files in the order of the bundle, and then the links to them; or `only` some paths."""
     rows = store.table("source") if only is None else store.rows(SOME_SOURCES, sorted(only))
     sources = {row.path: row for row in sorted(rows, key=lambda row: row.id)}
-    stored = {row.source: int(row.last) for row in store.rows(LAST_LINES)}
+    ends = store.rows(LAST_LINES) if only is None else store.rows(SOME_LAST_LINES, [row.id for row in rows])
+    stored = {row.source: int(row.last) for row in ends}
     linked = {path: sources[target] for path, target in links.items() if path not in sources and target in sources}
     owners = _map_folder_owners(sources) if linked else {}
     files = sources | linked
