@@ -87,6 +87,8 @@ def _name_barriers(reasons: Sequence[Reason]) -> str:
         return f"{nodes} are in standby"
     if kinds == {"ban"} and all(one.role == STARTED for one in reasons):
         return f"location constraints forbid a start on {nodes}"
+    if kinds == {"rule"} and len({one.subject for one in reasons}) == 1:
+        return f"a rule of location constraint {reasons[0].subject} excludes {nodes}"
     return f"no node was left to run on: {'; '.join(one.text for one in reasons)}" if reasons else ""
 
 

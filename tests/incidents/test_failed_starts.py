@@ -98,3 +98,16 @@ def fail_children(message, *names):
 def test_the_screen_names_where_the_start_diverged(tmp_path, lines, said):
     bundle(tmp_path, {"n1/etc/corosync/corosync.conf": FILE})
     assert re.search(said, read_screen(tmp_path, lines, is_whole=True))
+
+
+@pytest.mark.parametrize(("ready", "is_isolated"), [("00.3", True), ("11.0", False)])
+def test_isolation_is_suspected_only_if_corosync_was_ready_during_the_attempts(tmp_path, ready, is_isolated):
+    lines = [
+        f"{ready} corosync[70]:   [MAIN  ] Corosync Cluster Engine 3.1.7 starting up",
+        f"{ready} corosync[70]:   [MAIN  ] Completed service synchronization, ready to provide service.",
+        "00.5 systemd[1]: Started pacemaker.service - Pacemaker High Availability Cluster Manager.",
+        "00.6 pacemakerd[80]:  notice: Additional logging available in /var/log/pacemaker/pacemaker.log",
+        "15.7 pacemakerd[80]:  crit: Could not connect to Corosync CMAP: CS_ERR_LIBRARY",
+    ]
+    log = "\n".join(sorted(lines, key=lambda line: line[:4])) + end_unit("pacemaker", 69, "15.8")
+    assert ("PrivateNetwork" in read_screen(tmp_path, log, is_whole=True)) == is_isolated

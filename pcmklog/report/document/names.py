@@ -18,7 +18,9 @@ TOKEN = compile_lazily(r'"[^"]*"|[\w/@*<][\w./@:=+*<>%-]*')
 OBVIOUS_NAME = compile_lazily(
     r"/[\w.*<-][^:]*"  # a path
     r"|[\w.@:-]+=\S+"  # a setting with its value
-    r"|[\w@.-]+\.(?:service|target|mount|socket|timer|conf|xml|cf|so[.\d]*)"
+    r"|(?:[A-Z][A-Za-z]+)="  # a setting of a systemd unit
+    r"|(?:eth|bond|ens|eno)\d[\w.]*"  # a network interface
+    r"|[\w@.-]+\.(?:service|target|mount|socket|timer|conf|xml|cf|lcrso|so[.\d]*)"
     r"|\d{1,3}(?:\.\d{1,3}){3}(?:[/:]\d+)?"
     r"|(?:ocf|lsb|systemd|stonith):[\w:@.-]+"
     r"|[A-Za-z][A-Za-z\d.-]*_[\w.-]+"  # an option or a program, such as two_node

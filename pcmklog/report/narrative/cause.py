@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
@@ -13,9 +13,10 @@ from pcmklog.incidents.grades import ACTS, is_symptom
 from pcmklog.incidents.lessons import find_lesson
 from pcmklog.incidents.main_cause import has_several_harms, name_cause
 from pcmklog.incidents.sentences import describe_claim
-from pcmklog.model import Evidence
+from pcmklog.incidents.story.entry import load_story_table
+from pcmklog.model import Evidence, Finding
 from pcmklog.report.narrative import findings
-from pcmklog.report.narrative.chain import list_acts, select_barriers, select_later_errors
+from pcmklog.report.narrative.chain import list_acts, list_chained_failures, select_barriers, select_later_errors
 from pcmklog.report.narrative.claims import (
     ANONYMOUS,
     list_names,
@@ -208,7 +209,8 @@ def list_factors(case: IncidentContext) -> list[Prose]:
     """Return what exposed or prolonged the fault, with the settings that decided how the cluster reacted."""
     report = case.report
     in_chain = [*select_barriers(case), *select_later_errors(case).values()]
-    in_chain += (one for one in report.worse if one.finding is report.headline.finding)
+    chained = [report.headline.finding, *list_chained_failures(case)]
+    in_chain += (one for one in report.worse if _repeats_failure(one, chained))
     messages = [claim for claim in report.worse if isinstance(claim, observed.ProgramLogged)]
     factors = [claim for claim in report.worse if claim not in (*in_chain, *messages[MAX_MESSAGES:])]
     sentences = [_word_factor(claim, report.find_line(claim)) for claim in factors]
@@ -219,6 +221,12 @@ def list_factors(case: IncidentContext) -> list[Prose]:
             sentence = unmarked(describe_decision(told.decision, told.resources), names)
             sentences.append(add_citation(sentence, next(map(report.read_line, proofs), None)))
     return drop_repeats(sentences)
+
+
+def _repeats_failure(claim: AnyClaim, chained: Sequence[Finding]) -> bool:
+    """Return whether a factor says no more than the chain, whose findings are given with the headline first."""
+    is_obstacle = isinstance(claim, observed.Found) and claim.finding.code in load_story_table()["obstacles"]
+    return claim.finding is chained[0] or (is_obstacle and any(claim.finding is finding for finding in chained))
 
 
 def _word_factor(claim: AnyClaim, line: Evidence | None) -> Prose:

@@ -84,7 +84,7 @@ def select_later_errors(case: IncidentContext) -> dict[str, observed.ProgramLogg
     """Return the error of each operation of the chain that failed after the first failure, by its finding's id."""
     errors = [claim for claim in case.report.worse if isinstance(claim, observed.ProgramLogged)]
     selected: dict[str, observed.ProgramLogged] = {}
-    for finding in _list_failures(case):
+    for finding in list_chained_failures(case):
         for error in errors:
             is_own = (error.node, error.operation) == (finding.node, finding.operation)
             if is_own and error.resource in finding.resources and error not in selected.values():
@@ -246,7 +246,7 @@ def began_with_failback(case: IncidentContext) -> bool:
     return any(follows_return(case.store, row, target) for row, target in moves)
 
 
-def _list_failures(case: IncidentContext) -> list[Finding]:
+def list_chained_failures(case: IncidentContext) -> list[Finding]:
     """Return the failures that a reader needs, without those that the response of the cluster covers."""
     report, graph = case.report, load_graph()
     more = [report.second_fault.finding] if report.second_fault else []
@@ -278,7 +278,7 @@ def _link_failures(case: IncidentContext) -> list[_Link]:
     """Return the failures.  None is placed before the failure that led to it, or within the path to the headline."""
     links: list[_Link] = []
     errors = select_later_errors(case)
-    for finding in _list_failures(case):
+    for finding in list_chained_failures(case):
         at = coalesce(get_time_of_effect(finding), -inf)
         on_path = case.path[: case.path.index(finding)] if finding in case.path else []
         causes = [

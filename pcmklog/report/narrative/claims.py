@@ -76,14 +76,19 @@ def name_claim(claim: AnyClaim, line: Evidence | None = None) -> Prose:
             return _word_message(claim, line, node=None)
         case observed.PacemakerStarted():
             return compose("Pacemaker started on `<nodes>`", nodes=claim.nodes)
-        case observed.HostRecorded() if claim.job_command and claim.text.endswith(claim.job_command):
-            return [*unmarked(claim.text.removesuffix(claim.job_command)), command(claim.job_command)]
         case observed.NoPlace():
             return _word_barrier(claim)
         case concluded.Concluded():
             return word_entry(claim, "text")
         case _:
-            return unmarked(describe_claim(claim).removesuffix("."), list_names(claim))
+            return _word_other_claim(claim)
+
+
+def _word_other_claim(claim: AnyClaim) -> Prose:
+    """Return a claim in the words of its reader.  The command line of a scheduled job is marked as a command."""
+    if isinstance(claim, observed.HostRecorded) and claim.job_command and claim.text.endswith(claim.job_command):
+        return [*unmarked(claim.text.removesuffix(claim.job_command)), command(claim.job_command)]
+    return unmarked(describe_claim(claim).removesuffix("."), list_names(claim))
 
 
 def word_claim(claim: AnyClaim, line: Evidence | None = None) -> Prose:

@@ -56,6 +56,8 @@ def _list_states(store: Store, node: str, attempt: Attempt, first: Trouble) -> I
     run = find_last_run(store, node, MESSAGING, first.line.ts + BEFORE_S)
     if run and run.how == "running" and run.ready and run.ready >= attempt.at - BEFORE_S:
         yield "corosync_runs"
+        if run.ready <= first.line.ts - AT_ONCE_S:  # pacemakerd gives up five seconds after its last attempt to connect
+            yield "corosync_was_ready"
 
 
 def _compare_cibs(store: Store, node: str, other: str) -> dict[str, str]:

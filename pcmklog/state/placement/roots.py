@@ -137,7 +137,7 @@ def blame_location(cib: Cib, resource: Resource, location: Location, node: str) 
         tested = tuple(name for name in dict.fromkeys([*names, rule.get("score-attribute")]) if name)
         names = [name for name in tested if not name.startswith("#")]
         actual = [f"{name}={attributes[name].value}" if name in attributes else f"no {name}" for name in names]
-        how, values = f"{how} through the rule `{describe_rule(rule)}`", listing(actual)
+        how, values = f'{how} through the rule "{describe_rule(rule)}"', listing(actual)
         ids = (location.id, rule.id, *attributes.ids(*names))
     return Reason(
         "rule" if location.rule else "ban",

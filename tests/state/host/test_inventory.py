@@ -6,6 +6,7 @@ import pytest
 
 from pcmklog.analyze import analyze, load
 from pcmklog.parsers.inventory.network import parse_announcement
+from pcmklog.state.host.boots.unit_hosts import list_unit_hosts
 from pcmklog.state.host.collected.inventory import Inventory, find_inventory
 from pcmklog.state.host.network.bound_addresses import list_bound_addresses
 from pcmklog.state.host.peers.peer_files import compare_peer_files
@@ -139,3 +140,10 @@ def test_each_run_of_corosync_has_its_address(saved):
     first, second = list_bound_addresses(saved, "n1")
     assert (first.address, first.is_loopback, [peer for peer, _ in first.peers]) == ("192.0.2.1", False, ["192.0.2.2"])
     assert (second.address, second.is_loopback, second.link, second.run_began) == ("127.0.1.1", True, 0, NOON + 1200)
+
+
+@pytest.mark.slow
+def test_a_unit_is_meant_to_run_where_the_process_list_has_its_program(tmp_path):
+    store = loaded(tmp_path, NODES | {"n1/sysstats.txt": COLLECTED["crm_report"]["sysstats.txt"]})
+    assert list_unit_hosts(store, "queued.service") == {"n1"}
+    assert list_unit_hosts(store, "queue.service") == set()

@@ -7,15 +7,17 @@ from math import inf
 from pcmklog.state.host.actions.activities import read_effects
 from pcmklog.state.host.boots.unit_states import map_unit_states
 from pcmklog.state.host.boots.units import read_last_unit_changes
+from pcmklog.state.host.collected.inventory import find_inventory
 from pcmklog.store import Store
 
 
 def list_unit_hosts(store: Store, unit: str) -> set[str]:
-    """Return the nodes on which a unit is enabled or, without a list that has the unit, was started or stopped."""
+    """Return the nodes on which a unit is enabled or, without a list that has the unit, is known to have run."""
     names = {unit, f"{unit}.service", unit.removesuffix(".service")}
     changes = read_last_unit_changes(store, inf).values()
     descriptions = {change.description for change in changes if change.unit in names and change.description}
     hosts = {change.node for change in changes if change.name in names or change.name in descriptions}
+    hosts |= _list_process_hosts(store, unit.removesuffix(".service"))
     for node, states in map_unit_states(store).items():
         listed = [states[name].is_enabled for name in names if name in states]
         if node and any(listed):
@@ -23,6 +25,12 @@ def list_unit_hosts(store: Store, unit: str) -> set[str]:
         elif node and listed:
             hosts.discard(node)
     return hosts
+
+
+def _list_process_hosts(store: Store, program: str) -> set[str]:
+    """Return the nodes whose collected process list has a program of this name."""
+    lists = {row.name: find_inventory(store, row.name).processes or () for row in store.table("node")}
+    return {node for node, processes in lists.items() if any(process.program == program for process in processes)}
 
 
 def is_disabled_on_any_node(store: Store, unit: str) -> bool:
