@@ -92,7 +92,9 @@ def _name_small(account: Account) -> str:
 def write_summary(account: Account, impact: Text) -> list[Block]:
     """Return the paragraphs of the section Summary."""
     attribution = account.incident.get("attribution", "")
-    return [*make_paragraphs(impact, account.chain), *make_paragraphs(plain(attribution), tone="quiet")]
+    is_cause_untold = account.is_established and not (account.chain or account.is_overruled)
+    chain = overview.describe_cause_briefly(account) if is_cause_untold else account.chain
+    return [*make_paragraphs(impact, chain), *make_paragraphs(plain(attribution), tone="quiet")]
 
 
 def write_details(account: Account, interruptions: Sequence[OutageLine] = ()) -> Iterator[Block]:

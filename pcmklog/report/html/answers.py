@@ -92,9 +92,9 @@ def write_first_step(account: Account) -> tuple[Text, Sequence[Block]]:
     if lists:
         part, steps = lists[0]
         warnings = _count_warnings(account)
-        if 0 < warnings < len(steps.items):  # the repair is shown without its command, which must not skip the warning
+        if 0 < warnings < len(steps.items):  # the repair is shown without its command, and never skips a warning
             heading = f"Read the warning{f's in steps 1 to {warnings}' if warnings > 1 else ' in step 1'} first"
-            repair = _quote_step(steps.items[warnings], warnings + 1, "Then: ")
+            repair = _quote_step(steps.items[1], 2, "Then: ") if warnings == 1 else []
             return plain(heading), [*_quote_step(steps.items[0], 1), *repair]
         blocks = [*_shorten_step(steps.items[0], steps.first_number or 1)]
         if lists[1:] and not (account.is_established or account.is_overruled or warnings):
@@ -137,6 +137,9 @@ def _quote_step(step: Sequence[Block], number: int, opening: str = "") -> list[B
         return []
     *rest, last = step[0].text
     if step[1:] and last.text.endswith(":"):
-        rest += (last._replace(text=last.text.removesuffix(":")), *plain(f" (see step {number})."))
+        rest += (
+            last._replace(text=last.text.removesuffix(":")),
+            *plain(f", as shown in step\N{NO-BREAK SPACE}{number}."),
+        )
         return make_paragraphs([*plain(opening), *rest])
     return make_paragraphs([*plain(opening), *step[0].text])

@@ -252,6 +252,7 @@ def list_chained_failures(case: IncidentContext) -> list[Finding]:
     more = [report.second_fault.finding] if report.second_fault else []
     more += [*report.main_facts, *filter(None, [report.prolonging]), *case.select_findings(graph.failed_fencings)[:1]]
     more += [finding for finding in report.findings if finding.operation and finding.severity != "info"]
+    more += case.select_findings([SECOND_COPY])[:1]
     if not (case.main_outages or case.fenced):
         more += [finding for finding in case.consequences if findings.word_lesson(finding, "event")][:1]
     chosen: list[Finding] = []
@@ -285,7 +286,9 @@ def _link_failures(case: IncidentContext) -> list[_Link]:
             link for link in links if link.finding and (link.finding.id in finding.caused_by or link.finding in on_path)
         ]
         if causes:
-            at = max(at, *(link.at for link in links if link in causes or link.finding in case.path))
+            is_later_fault = not finding.operation  # an operation has its own exact time
+            earlier = (link for link in links if link in causes or (is_later_fault and link.finding in case.path))
+            at = max(at, *(link.at for link in earlier))
         sentence = findings.word_event(finding)
         if finding is case.report.prolonging or finding.code in load_story_table()["obstacles"]:
             sentence = make_sentence(findings.word_lesson(finding, "cause")) or sentence

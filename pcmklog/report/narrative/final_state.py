@@ -6,11 +6,12 @@ from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 
 from pcmklog.database.rows import coalesce
-from pcmklog.incidents.claims.observed import NodeEndState, ServiceEndState
+from pcmklog.incidents.claims.observed import NodeEndState, SecondaryMissing, ServiceEndState
 from pcmklog.incidents.end_states import sort_end_states
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE
+from pcmklog.report.narrative.outages import SECOND_COPY
 from pcmklog.report.narrative.prose import be, compose, join_sentences, list_names, list_prose, make_sentence, say
 from pcmklog.report.narrative.types import Outcome, Prose
 from pcmklog.rules.advice.final_state import read_final_state
@@ -22,6 +23,7 @@ from pcmklog.words import NOBODY, clock
 
 MAX_CLAUSES = 6  # on services, and as many on nodes
 MAX_NAMES = 12
+SAME_MOMENT_S = 1.0
 FATES = {
     "down": "<was> not running",
     "unpromoted": "had no promoted instance",
@@ -60,9 +62,12 @@ def _join_clauses(clauses: Sequence[Prose]) -> Iterator[Prose]:
 
 
 def is_restored(store: Store, reports: Sequence[IncidentReport]) -> bool:
-    """Return whether everything that some incidents hit is known to be back, and nothing else is down."""
+    """Return whether everything that some incidents hit is known to be back, and nothing is down or may be damaged."""
     states = (state for report in reports for state in (*report.state, *report.also_out))
     has_recovered = all(report.incident.recovery.fact.is_yes for report in reports)
+    ran_twice = any(finding.code == SECOND_COPY for report in reports for finding in report.findings)
+    if ran_twice or judge_outcome(store, reports)[0] != "recovered":
+        return False
     is_complete = not is_excerpt(store) and not list_down_services(store)
     all_members = all(state == "member" for state in read_final_state(store).nodes.values())
     return has_recovered and is_complete and all_members and all(state.is_well for state in states)
@@ -76,7 +81,9 @@ def judge_outcome(store: Store, reports: Sequence[IncidentReport]) -> tuple[Outc
     if any(report.incident.is_open for report in reports):
         return "open", ["The problem is not resolved."]
     if any(is_setting(report.root) and report.root.at is None for report in reports):
-        return "open", ["The problem is not resolved, because the collected configuration still has this fault."]
+        return "open", ["The problem is not resolved. The configuration in the bundle still has this fault."]
+    if any(isinstance(claim, SecondaryMissing) for report in reports for claim in report.impact):
+        return "partial", ["The cluster has not fully recovered, because a secondary is missing."]
     recovered = [report.incident.recovered for report in reports if _is_seen_recovered(report)]
     if len(recovered) == len(reports):
         return "recovered", [f"The cluster had recovered by {clock(max(filter(None, recovered)))}."]
@@ -108,8 +115,13 @@ def _is_seen_recovered(report: IncidentReport) -> bool:
     is_of_service = any(finding.resources and finding.severity in GRAVE for finding in report.findings)
     if (is_of_service and not report.state) or report.root.variant == "left-out":
         return False
-    is_well = all(state.is_well for state in report.state)
-    return is_well and report.incident.recovery.fact.is_yes and report.incident.recovered is not None
+    recovered = report.incident.recovered
+    if recovered is None or not report.incident.recovery.fact.is_yes:
+        return False
+    failed_probes = (finding for finding in report.findings if finding.operation == "probe" and finding.at)
+    if any(recovered <= coalesce(probe.at, inf) + SAME_MOMENT_S for probe in failed_probes):
+        return False  # the service merely kept running on another node
+    return all(state.is_well for state in report.state)
 
 
 def _group_clauses(states: Iterable[tuple[str, str, dict[str, str | Sequence[str]]]]) -> Iterator[Prose]:

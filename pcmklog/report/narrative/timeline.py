@@ -113,7 +113,7 @@ def list_sequence_begin(waterfall: Waterfall | None) -> list[EventLine]:
     row: EventLine = {
         "at": step["at"],
         "node": None if sequence["node"] == NOBODY else sequence["node"],
-        "text": [f"{STACK_START}."],
+        "text": ["Corosync began its startup."],
         "line": {key: line[key] for key in ("node", "file", "line")},
         "is_milestone": False,
         "is_cause": False,
@@ -132,7 +132,8 @@ def _is_event(case: IncidentContext, finding: Finding, *, is_detail: bool) -> bo
         return False  # every fencing operation takes its node out of the cluster
     fenced_at = min((one.at for one in case.fencings if one.at and one.node == finding.node), default=inf)
     is_aftermath = finding.code in load_story_table()["consequences"] and fenced_at < (finding.at or 0.0)
-    if (is_aftermath or is_setting(finding)) and finding not in case.path:
+    is_standing_obstacle = finding.code in load_story_table()["obstacles"] and bool(finding.nodes[1:])
+    if (is_aftermath or is_standing_obstacle or is_setting(finding)) and finding not in case.path:
         return False
     is_milestone = finding.code in load_story_table()["milestones"]
     return not is_detail or is_milestone or finding in case.path or finding in case.fencings

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from pcmklog.rules.engine.tables import LineEntry, RuleTable
 
-SCOPES = {"any": "any log", "paste": "a paste", "excerpt": "an excerpt", "undated": "a paste without times"}
+SCOPES = {"any": "any log", "paste": "pasted text", "excerpt": "an excerpt", "undated": "pasted text without times"}
 
 
 def describe_detectors(find: object, detect_status: object, table: RuleTable) -> Iterator[str]:

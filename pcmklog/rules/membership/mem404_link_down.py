@@ -395,7 +395,7 @@ def _finding(store: Store, moments: list[list[Event]], known: dict[str, str], lo
     subject = observers[0] if is_of_interface and len(observers) == 1 else None
     what = _describe_failure(group, known, subject)
     falls = _count_falls(moments)
-    again = f", {times(falls)} until {clock(get_real_time(last))}" if falls > 1 else ""
+    again = f" ({times(falls)} in total, last at {clock(get_real_time(last))})" if falls > 1 else ""
     silent = _is_peer_silent(store, group, peers, logged)
     or_peer = f", unless {peers[0]} itself was down (its logs are missing)" if silent else ""
     fallen = _cards(store).between(observers, first - 10, first + 5)

@@ -254,7 +254,7 @@ def _reason(signs: list[Row]) -> str:
     words = {
         "node.shutdown_blocked": "{rsc} could not be stopped",
         "resource.timed_out": "the stop of {rsc} timed out",
-        "child.forced": "{child} did not respond and had to be terminated",
+        "child.forced": "{child} did not respond, so it was sent a signal to terminate it",
         "child.killed_unresponsive": "{child} did not respond and was killed",
         "child.waiting": "it had to wait for {child}",
         "controller.stop_escalated": "the controller did not stop until a second signal or its timer forced it to",

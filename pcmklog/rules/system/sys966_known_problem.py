@@ -1,7 +1,7 @@
 """A line is a symptom of a known problem.
 
 ## What it finds
-In a paste, a line that a known problem fits and that no other rule reports, such as the error of a command.
+In pasted text, a line that a known problem fits and that no other rule reports, such as the error of a command.
 Beside another fault, the problem is named in the diagnosis of that one. An error of a tool or an exception of an agent
 is quoted even if no problem fits it, and so is an error that the file of its service explains.
 
@@ -51,7 +51,7 @@ COVERING_COPIED_ERROR = ("RSC801", "RSC802", "RSC803", "SYS966")
 
 @rule("SYS966", "known-problem", "error")
 def known_problem(_store: Store) -> Iterator[Finding]:
-    """Nothing; `detect_last` searches a paste after all other rules."""
+    """Nothing; `detect_last` searches pasted text after all other rules."""
     return iter(())
 
 

@@ -46,12 +46,14 @@ def plugin_load_failed(store: Store) -> Iterator[Finding]:
         block = _block(configured, row)
         ver = block[1] if block else ""
         asked = (
-            f" with ver: {ver}, which does not exist," if row.name == "pacemaker" and ver not in ("", "0", "1") else ""
+            f" The configuration has ver: {ver}, which does not exist."
+            if row.name == "pacemaker" and ver not in ("", "0", "1")
+            else ""
         )
         reason = f": {row.reason}" if row.reason else ""
         yield Finding(
             row.node,
-            f"Corosync on {row.node} could not load the service engine '{row.name}'{asked} at {clock(row.ts)}{reason}.",
+            f"Corosync on {row.node} could not load the service engine '{row.name}' at {clock(row.ts)}{reason}.{asked}",
             at=row.ts,
             evidence=(row.id, *(block[0] if block else ())),
             variant="wrong-ver" if asked else "not-installed" if row.name == "pacemaker" else "",
