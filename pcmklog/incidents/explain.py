@@ -296,9 +296,7 @@ def _list_second_copies(store: Store, report: IncidentReport) -> Iterator[RuleSt
     if taken and not any(isinstance(claim, RuleStates) for claim in report.impact):
         names, peers = (listing(getattr(run, key) for run in taken) for key in ("resource", "node"))
         text = f"{peers} started {names} at {clock(taken[0].since)}, but {node} logged no stop"
-        yield RuleStates(
-            text=f"{text}, so a second copy may be running there.", **cite("inferred", taken[0].since_event)
-        )
+        yield RuleStates(text=f"{text}, so a second copy may run there.", **cite("inferred", taken[0].since_event))
 
 
 def _would_show_outage(store: Store, incident: Incident) -> bool:

@@ -137,9 +137,7 @@ def _quote_step(step: Sequence[Block], number: int, opening: str = "") -> list[B
         return []
     *rest, last = step[0].text
     if step[1:] and last.text.endswith(":"):
-        rest += (
-            last._replace(text=last.text.removesuffix(":")),
-            *plain(f", as shown in step\N{NO-BREAK SPACE}{number}."),
-        )
+        reference = plain(f", as shown in step\N{NO-BREAK SPACE}{number}.")
+        rest += (last._replace(text=last.text.removesuffix(":")), *reference)
         return make_paragraphs([*plain(opening), *rest])
     return make_paragraphs([*plain(opening), *step[0].text])

@@ -45,11 +45,8 @@ def plugin_load_failed(store: Store) -> Iterator[Finding]:
     for row in store.rows(FAILED):
         block = _block(configured, row)
         ver = block[1] if block else ""
-        asked = (
-            f" The configuration has ver: {ver}, which does not exist."
-            if row.name == "pacemaker" and ver not in ("", "0", "1")
-            else ""
-        )
+        is_unknown_version = row.name == "pacemaker" and ver not in ("", "0", "1")
+        asked = f" The configuration has ver: {ver}, which does not exist." if is_unknown_version else ""
         reason = f": {row.reason}" if row.reason else ""
         yield Finding(
             row.node,

@@ -28,7 +28,7 @@ def link_up(link):
         ({0: LINK, 1: link_up(1)}, "went down at 10:00:00; it was up again within 1 s."),
         ({0: LINK, 1: link_up(0)}, "unless node 2 itself was down (its logs are missing)."),
         ({0: FAULTY, 1: RECOVERED, 60: FAULTY, 62: RECOVERED}, "; it recovered within 2 s each time."),
-        ({0: FAULTY, 1: RECOVERED, 60: FAULTY}, "twice until 10:01:00."),
+        ({0: FAULTY, 1: RECOVERED, 60: FAULTY}, "(twice in total, last at 10:01:00)."),
         ({0: BANNER, 1: REFUSED, 90: BANNER, 91: FORMED}, "; a later start succeeded at 10:01:31."),
         ({0: BANNER, 1: REFUSED, 90: BANNER}, "its main configuration)."),
         ({0: UNCONNECTED, 96: ACCEPTED}, "; the cluster connected to it at 10:01:36."),
