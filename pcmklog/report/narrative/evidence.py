@@ -10,6 +10,7 @@ from pathlib import PurePosixPath
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.conclusions import describe_grounds
 from pcmklog.incidents.grades import ACTS, is_symptom
+from pcmklog.incidents.main_cause import name_cause
 from pcmklog.incidents.story.links import cite_finding
 from pcmklog.model import Evidence, Line
 from pcmklog.report import wording
@@ -51,6 +52,8 @@ def quote_deciding_error(case: IncidentContext) -> Prose:
         claim for claim in case.report.cause if isinstance(claim, observed.ProgramLogged) and claim.role == "cause"
     )
     error: AnyClaim | None = next(errors, None) if case.cause else None
+    if error is not None and error is case.cause and not name_cause(error):  # the cause and the chain already quote it
+        return []
     if error is None and case.cause and concluded.is_divergence(case.cause):  # its line is the daemon's message
         error = case.cause
     headline = case.report.headline.finding
