@@ -87,7 +87,7 @@ def name_claim(claim: AnyClaim, line: Evidence | None = None) -> Prose:
 def _word_other_claim(claim: AnyClaim) -> Prose:
     """Return a claim in the words of its reader.  The command line of a scheduled job is marked as a command."""
     if isinstance(claim, observed.HostRecorded) and claim.job_command and claim.text.endswith(claim.job_command):
-        return [*unmarked(claim.text.removesuffix(claim.job_command)), command(claim.job_command)]
+        return [*unmarked(claim.text.removesuffix(claim.job_command)), *command(claim.job_command)]
     return unmarked(describe_claim(claim).removesuffix("."), list_names(claim))
 
 

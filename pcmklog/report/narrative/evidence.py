@@ -57,7 +57,7 @@ def quote_deciding_error(case: IncidentContext) -> Prose:
     if error is None and case.cause and concluded.is_divergence(case.cause):  # its line is the daemon's message
         error = case.cause
     headline = case.report.headline.finding
-    if error is None and case.cause and headline.quote and not headline.operation:
+    if error is None and case.cause and headline.quote and not (headline.operation or headline.is_of_line):
         error = cite_finding(headline)  # a daemon has logged why it gave up
     return next((sentence for _, sentence in _word_proofs(case, error)), []) if error else []
 
