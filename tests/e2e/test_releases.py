@@ -52,6 +52,7 @@ RELEASES = {
     "0.6.0": Release(STORED / "0.6.0", STORED / "0.2.0"),
     "0.7.0": Release(STORED / "0.7.0", STORED / "0.2.0"),
     "0.8.0": Release(STORED / "0.8.0", STORED / "0.2.0"),
+    "0.9.0": Release(STORED / "0.9.0", STORED / "0.2.0"),
 }
 WITH_FILES = [name for name, release in RELEASES.items() if release.files]
 

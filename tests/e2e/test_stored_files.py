@@ -77,10 +77,20 @@ def test_notes_still_open_whole(run):
     check_notes(json.loads(run("analyze", BUNDLE, *options).stdout)["case_notes"])
 
 
-@pytest.mark.parametrize("release", ["0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"])
+@pytest.mark.parametrize("release", ["0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0"])
 def test_a_fleet_archive_still_has_its_notes(run, tmp_path, release):
     unpack_sample(STORED / release / "fleet.tar.gz", tmp_path)
     question = "select case_notes from bundles where case_notes is not null"
     (row,) = json.loads(run("sql", tmp_path / "fleet", question, "--format", "json").stdout)
     check_notes(json.loads(row["case_notes"]))
     assert "The switch port of node3 was shut down." in run("fleet", "like", BUNDLE, "--in", tmp_path / "fleet").stdout
+
+
+def test_notes_still_edit_the_timeline(run):
+    bundle = STORED.parent / "bundles/corosync3-missing-certificate.tar.xz"
+    done = run("analyze", bundle, "--notes", STORED / "0.9.0/notes.md", "--format", "postmortem", "--output", "-")
+    timeline = done.stdout.partition("## Timeline")[2].partition("## Final state")[0]
+    assert done.stderr == ""
+    assert "04211337" in done.stdout
+    assert "for a kernel update" in timeline
+    assert ("web2/syslog:146" in timeline, "web2/syslog:140" in timeline) == (True, False)
