@@ -11,7 +11,7 @@ from math import inf
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
-from pcmklog.incidents.claims.observed import CONSUMER_STARTED, observe
+from pcmklog.incidents.claims.observed import observe
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Condition, judge_condition
@@ -54,7 +54,7 @@ def _list_new_units(failure: Failure) -> Iterator[Suspect]:
     units = [unit for unit in foreign if find_phase(store, unit.node, unit.ts) is None]
     for unit in units if len(units) <= MAX_UNITS else ():
         support = cite("same time", unit.proof, unit.ts, unit.node)
-        claim = observe(CONSUMER_STARTED, support, name=unit.name, seconds=f"{first - unit.ts:.0f}")
+        claim = observe("ConsumerStarted", support, name=unit.name, seconds=f"{first - unit.ts:.0f}")
         yield Suspect(NOTED, [claim], [make_remedy("curb-consumer", unit.name, {"unit": unit.name, "node": unit.node})])
 
 
