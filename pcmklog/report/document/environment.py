@@ -8,7 +8,7 @@ from pcmklog.report import facts, wording
 from pcmklog.report.document.model import Block, Fields, Piece, Text, join_texts, make_paragraphs, make_section, plain
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
-from pcmklog.words import NOBODY, listing, natural
+from pcmklog.words import NOBODY, NODE_TIME, listing, natural
 
 PRODUCTS = ("pacemaker", "corosync", "cman")
 MAX_NODES = 16
@@ -143,6 +143,8 @@ def write_header(writer: Writer) -> list[Block]:
     period = describe_period(report)
     has_logs = all(facts.get_section(report, "bundle").get("span") or [None])
     when = f"{'Logs from' if has_logs else 'Input from'} {period}." if period else ""
+    if period and not has_logs and (zone := wording.get_zone_name()) != NODE_TIME.name:
+        when += f" Times are given in {zone}."
     return make_paragraphs(join_texts([*subject, Piece(".")] if subject else [], plain(when)), tone="quiet")
 
 
