@@ -27,8 +27,6 @@ where s.format in ('cib.xml', 'older CIB') or s.id in (select source from settin
 group by s.id, s.lines
 """
 """Each with the line at which its configuration has ended."""
-IS_ANALYSED = "select 1 from duckdb_tables() where table_name = 'node'"
-"""The changes of the CIB are only known once the nodes and their times are."""
 CONTEXT = compile_lazily(r"\S{1,20}\s{0,3}\Z")
 CONTEXT_CHARS = 23
 
@@ -96,7 +94,9 @@ def _read_changes(store: Store) -> Iterator[tuple[str, str]]:
     """Yield the old and the new values; a change that has only an id is read under each name of that id."""
     values: dict[str, set[str]] = defaultdict(set)
     names: dict[str, set[str]] = defaultdict(set)
-    for update in list_updates(store) if store.one(IS_ANALYSED) else ():
+    # A query of DuckDB's catalogue would also touch the cache's database, which another thread may be failing to write.
+    is_analysed = "node" in store.relations  # the changes are only known once the nodes and their times are
+    for update in list_updates(store) if is_analysed else ():
         for edit in (inner for outer in update.edits for inner in (outer, *outer.inside)):
             if edit.tag in ("nvpair", "recipient"):
                 values[edit.id].update(filter(None, (edit.values.get("value"), (edit.old or {}).get("value"))))
