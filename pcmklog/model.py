@@ -269,6 +269,8 @@ class AdviceStep(NamedTuple):
     has_guide: bool = False  # it leaves the recovery to one
     template: str = ""  # of a step that reads a log, until it is known which logs the bundle has
     additions: tuple[str, ...] = ()  # its last lines, on what else the change needs in this cluster
+    instructions: tuple[str, ...] = ()  # its own lines, without the commands, places and cautions that rendering adds
+    instructions_to_change: int = 0  # how many of them lead up to and include its first change
 
 
 KNOWN_LINE = "known-line"

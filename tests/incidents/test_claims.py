@@ -12,7 +12,7 @@ from pcmklog.analyze import build_report, examine
 from pcmklog.incidents.claims.base import LogSpan
 from pcmklog.incidents.claims.observed import Observed
 from pcmklog.incidents.findings.saved import load_saved_findings
-from pcmklog.model import Line
+from pcmklog.model import AdviceStep, Line
 from pcmklog.query import timeline
 from pcmklog.report.postmortem.types import LABELS
 from pcmklog.state.config import changes
@@ -174,9 +174,7 @@ def test_saved_steps_have_their_command_lines_and_load_without_them(log):
         assert re.findall(r"(?m)^ *`(.*)`$", step.text) == list(step.command_lines)
     assert load_saved_findings(done.store)[0].steps == steps
     done.store.execute("update finding set steps = ?", json.dumps([step[:4] for step in steps]))
-    assert load_saved_findings(done.store)[0].steps == tuple(
-        step._replace(command_lines=(), effect="", changes=(), goals=(), template="", additions=()) for step in steps
-    )
+    assert load_saved_findings(done.store)[0].steps == tuple(AdviceStep(*step[:4]) for step in steps)
 
 
 @pytest.mark.slow

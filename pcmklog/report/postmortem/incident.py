@@ -42,6 +42,7 @@ from pcmklog.incidents.story.links import cite_finding
 from pcmklog.model import SEVERITIES, Line
 from pcmklog.report import wording
 from pcmklog.report.postmortem.effects import count_rest, write_impact, write_states, write_steps_remark
+from pcmklog.report.postmortem.key_steps import list_key_steps
 from pcmklog.report.postmortem.numbers import describe_numbers
 from pcmklog.report.postmortem.plan_parts import list_plan_steps
 from pcmklog.report.postmortem.types import Entry, Incident, Steps, make_entry, omit_from_summary
@@ -131,6 +132,7 @@ def _write_parts(
         "no_link": [_write_dismissed(report, claim) for claim in report.no_link],
         "state": write_states(report, is_alone=is_alone),
         **write_plan(report.plan),  # type: ignore[typeddict-item]  # mypy takes `**` to need the optional keys
+        "key_steps": list_key_steps(report),
         "steps_of": _find_subject_of_steps(report),
         "for_engineer": _list_steps_for_engineer(report),
         "verification": report.verification.text if report.verification else "",

@@ -15,6 +15,14 @@ class PlanStep(TypedDict):
     part: Literal["restore", "prevent"]
 
 
+class KeyStep(TypedDict):
+    """A step in the outline of a plan.  A `repair` removes the cause or looks for it."""
+
+    step: str  # as in `actions`
+    summary: str  # without commands
+    role: Literal["warning", "repair", "task"]
+
+
 def list_plan_steps(restoring: Iterable[str], preventing: Iterable[str]) -> list[PlanStep]:
     """Return the steps of both parts in the order in which they are taken."""
     return [

@@ -7,7 +7,7 @@ from typing import Any, Literal, NotRequired, TypedDict
 
 from pcmklog.report.chart.types import Chart
 from pcmklog.report.narrative.types import ClusterNarrative, EventLine, Narrative, Prose
-from pcmklog.report.postmortem.plan_parts import PlanStep
+from pcmklog.report.postmortem.plan_parts import KeyStep, PlanStep
 
 Part = Literal[
     "impact", "trigger", "failure", "cause", "suspects", "evidence", "nearby", "worse", "related", "ruled_out", "state",
@@ -282,6 +282,7 @@ class Steps(TypedDict):
     now: list[str]  # restores the service or the redundancy
     fix: list[str]  # finds or removes the cause, where that is another step
     plan: NotRequired[list[PlanStep]]  # `actions`, each with its part
+    key_steps: NotRequired[list[KeyStep]]  # the outline of the automatic plan
     precautions: NotRequired[list[str]]  # the warnings, without which no later step may be shown
     closing_steps: NotRequired[list[str]]  # those that take the place of a runbook
     required_steps: NotRequired[int]  # how many of the first `actions` a short view has to show

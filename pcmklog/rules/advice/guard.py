@@ -28,7 +28,7 @@ from typing import Any, NamedTuple
 
 from pcmklog import packaged
 from pcmklog.model import PcmklogError
-from pcmklog.rules.advice.passages import choose_passages
+from pcmklog.rules.advice.passages import PASSAGE, choose_passages
 from pcmklog.rules.advice.runbook import load_guides
 from pcmklog.rules.advice.table import EFFECTS, LOGS
 from pcmklog.table_keys import read_record
@@ -141,6 +141,12 @@ def continue_sentence(opening: str, step: str) -> str:
         return step
     mark = found[0] if (found := MARK.match(step)) and found[1] else ""
     text = step.removeprefix(mark)
+    if passage := PASSAGE.match(text):  # the sentence begins either in that passage or after it
+        circumstance, wording, alternative = passage.groups("")
+        rest = text[passage.end() :]
+        if not alternative and "[if-" not in rest:
+            kept, dropped = (continue_sentence(opening, own) for own in (wording + rest, rest))
+            return f"{mark}[if-{circumstance}]{kept}[else]{dropped}[end]"
     return f"{mark}{opening} {text[:1].lower()}{text[1:]}"
 
 

@@ -27,6 +27,7 @@ class HazardEntry(NamedTuple):
 
     clause: str
     step: str
+    summary: str
     before_repairs: bool = False
     stopgap: str = ""
     decision: str = ""
@@ -105,6 +106,11 @@ def write_warning(hazard: Hazard, state: FinalState) -> list[AdviceStep]:
     if stopgap := get_entry(hazard, state).stopgap:
         warning += render_template(stopgap, state.environment, values)
     return warning
+
+
+def summarize_warning(hazard: Hazard, state: FinalState) -> str:
+    """Return the warning of a hazard in one sentence."""
+    return fill_text(get_entry(hazard, state).summary, _list_values(hazard).get)
 
 
 def write_decision(hazard: Hazard, state: FinalState) -> str:

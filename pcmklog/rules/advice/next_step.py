@@ -33,6 +33,8 @@ def join_steps(steps: Sequence[AdviceStep]) -> AdviceStep:
         changes=tuple(change for step in steps for change in step.changes),
         is_harmless=all(step.is_harmless or step.effect == "reads" for step in steps),
         goals=tuple(goal for step in steps for goal in step.goals),
+        instructions=tuple(line for step in steps for line in step.instructions),
+        instructions_to_change=sum(len(step.instructions) for step in steps),
     )
 
 

@@ -17,7 +17,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.edits import MAY_UNFENCE
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.guard import LOSES_DATA
-from pcmklog.rules.advice.hazard_steps import get_entry, is_dormant, load_words, write_warning
+from pcmklog.rules.advice.hazard_steps import get_entry, is_dormant, load_words, summarize_warning, write_warning
 from pcmklog.rules.advice.next_step import join_steps, prefix_step
 from pcmklog.rules.advice.recovery import (
     Recovery,
@@ -67,6 +67,7 @@ class Action(NamedTuple):
     origin: tuple[str, ...] = ()  # the entries of the catalogue, the rule or the runbook that it is from
     resources: tuple[str, ...] = ()  # to which its effect is confined
     is_preamble: bool = False  # it only leads up to the next step
+    warning: str = ""  # if its step warns of a hazard, the same in one sentence
 
 
 class Plan(NamedTuple):
@@ -343,9 +344,13 @@ def _only_prepares(action: Action) -> bool:
 
 
 def _warn(hazards: Iterable[Hazard], state: FinalState, stage: Stage, *, restores: bool) -> list[Action]:
-    steps = (step for hazard in hazards for step in write_warning(hazard, state))
     origin = "hazard" if stage == Stage.HAZARD else "goal"
-    return [Action(step, restores=restores, stage=stage, origin=(origin,)) for step in steps]
+    actions = []
+    for hazard in hazards:
+        for place, step in enumerate(write_warning(hazard, state)):
+            warning = "" if place else summarize_warning(hazard, state)  # the later steps answer the warning
+            actions.append(Action(step, restores=restores, stage=stage, origin=(origin,), warning=warning))
+    return actions
 
 
 def _close(withheld: Sequence[Ruling], warned: Sequence[Hazard], state: FinalState, *, restores: bool) -> list[Action]:

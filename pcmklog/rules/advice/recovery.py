@@ -11,7 +11,7 @@ from pcmklog.rules.advice.cautions import Cautions, choose_wording
 from pcmklog.rules.advice.conditions import ANNOUNCEMENTS, CHECKS, needs_respawn
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState
-from pcmklog.rules.advice.guard import continue_sentence
+from pcmklog.rules.advice.guard import CAUTION, continue_sentence
 from pcmklog.rules.advice.hazard_steps import load_words, render_template
 from pcmklog.rules.advice.interruptions import map_hosts
 from pcmklog.rules.advice.preparations import list_preparations
@@ -289,7 +289,12 @@ def _render(template: str, goal: Goal, notes: str, environment: Environment) -> 
     """Return the first step of a runbook, with the condition of its goal, and the notes before its commands."""
     sentence, *commands = (continue_sentence("<when>,", template) if goal.get("when") else template).split("\n")
     text = "\n".join((f"{sentence[:-1]}. <notes>{sentence[-1]}" if notes else sentence, *commands))
-    return render_template(text, environment, {**list_values(goal), "notes": notes.replace("`", "'").removesuffix(".")})
+    values = {**list_values(goal), "notes": notes.replace("`", "'").removesuffix(".")}
+    steps = render_template(text, environment, values)
+    if notes.startswith(CAUTION):
+        plain = render_template(sentence, environment, values)
+        return [step._replace(instructions=own.instructions) for step in steps for own in plain]
+    return steps
 
 
 def name_hazards(sentence: str, kinds: Iterable[str], conjunction: str) -> str:

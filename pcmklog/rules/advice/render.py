@@ -440,12 +440,15 @@ class _Renderer:
         elif code:
             self._add_literal(step, code, line[: line.index("`")])
         else:
+            sentences = self._fill_text(strip_marks(line), self.lookup)
+            if sentences.strip():
+                step.add_instruction(sentences.strip())
             for mark in list_marks(line):
                 step.add_effect(mark.effect, is_harmless=mark.damage == HARMLESS)
             step.changes += (("", "", "") for mark in list_marks(line) if mark.effect != "reads")
             step.place, line = None, strip_marks(line)
             step.is_safe &= not line.lstrip().startswith(f"{DANGER} ")  # as the author of a rule may write
-            step.lines.append(self._fill_text(line, self.lookup))
+            step.lines.append(sentences)
 
     def _try_edits(self, step: StepDraft, spelling: Spelling, lookup: Lookup) -> Forecast:
         """Return what a command would do after the earlier ones of its step, and note in the step if it is refused."""

@@ -19,6 +19,8 @@ class StepDraft:
     notes: list[str] = field(default_factory=list)
     cautions: list[str] = field(default_factory=list)  # for its risks; they are among its lines
     additions: list[str] = field(default_factory=list)  # what else this cluster needs; they end the step
+    instructions: list[str] = field(default_factory=list)
+    instructions_to_change: int = 0
     place: str | None = None  # of the command in the last line; None below a sentence
     references: int = 0  # the number of commands below the current sentence
     warning: str = ""  # of the last command
@@ -42,7 +44,15 @@ class StepDraft:
             changes=tuple(self.changes),
             is_harmless=bool(self.harmless) and all(self.harmless),
             additions=tuple(line.strip() for line in self.additions),
+            instructions=tuple(self.instructions),
+            instructions_to_change=self.instructions_to_change if self.changes else 0,
         )
+
+    def add_instruction(self, line: str) -> None:
+        """Note a line of the template, before its own effects are noted."""
+        self.instructions.append(line)
+        if not self.changes:
+            self.instructions_to_change = len(self.instructions)
 
     def add_effect(self, effect: str, *, is_harmless: bool) -> None:
         """Note the effect of a sentence or a command."""
