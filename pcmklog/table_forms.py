@@ -165,7 +165,7 @@ FORMS: dict[str, Form] = {
     ),
     "incidents/since_success/subsystems.toml": Keys("harmless minor incidental deferred", subsystem=RECORD),
     "incidents/story/story.toml": Keys(
-        "consequences milestones responses obstacles inferred unexplained",
+        "consequences milestones responses obstacles inferred unexplained fencing_causes",
         reactions=Names(Keys("links unless text needs_outage")),
     ),
     "ingest/catalog/meanings.toml": Keys(subjects=WORDS, wordings=WORDS, kinds=Names(WORDS)),

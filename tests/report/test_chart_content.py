@@ -128,6 +128,12 @@ def test_a_mismatch_shows_both_startups_with_their_versions():
     assert ([lane["kind"] for lane in chart["lanes"]], chart["bands"]) == (["service", "node", "node"], [])
 
 
+def test_a_service_that_runs_twice_is_red():
+    chart = get_chart("rules/RSC806/bad-left-running")
+    bars = [bar for lane in chart["lanes"] if lane["kind"] == "service" for bar in lane["rows"][0]["bars"]]
+    assert {bar.get("is_fault") for bar in bars if spell(bar["labels"][0]).endswith("at the same time")} == {True}
+
+
 def test_a_respawn_loop_is_one_bar():
     row = find_row(get_chart("daemons/library-moved.tar.xz"), "n1", "pacemaker-schedulerd")
     assert list_bars(row, "fault") == [("fault", "31:44", "31:45", "Started and failed 101 times")]

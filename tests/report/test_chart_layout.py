@@ -105,6 +105,30 @@ def test_a_pause_is_folded_sooner_than_an_outage(seconds, is_outage, folds):
     assert [fold.is_idle for fold in scale.folds] == [not is_outage] * folds
 
 
+@pytest.mark.parametrize(("outage", "folds"), [((10_000, 90_000), 0), ((2000, 9000), 1)])
+def test_a_wait_is_folded_beside_an_outage_but_not_within_it(outage, folds):
+    wait = (10_000, 90_000)
+    assert len(ChartScale((0, 100_000), wait, [wait], [outage]).folds) == folds
+
+
+def read_labels(content, events=()):
+    planned = plan(content, events)
+    labels = fit_row(planned.list_rows()[-1], planned.scale, 1000).labels
+    return {spell_plainly(label.text): label.alignment for label in labels}
+
+
+def test_a_short_operation_and_a_mark_without_a_bar_are_named_beside_them():
+    track = row("web", "resource", "web", bar("operation", 2, 2.1, "n1", "Start"))
+    events = [event(8, "n1", "The job began."), event(15, "n1", "A text that is too long for its room. " * 9)]
+    labels = read_labels(chart(0, 20, lane("node", "n1", track)), events)
+    assert labels == {"Start": "start", "The job began": "start"}
+
+
+def test_a_label_before_a_fault_is_short():
+    fault = bar("event", 19.9, 19.9, "n1", "Corosync was stopped while Pacemaker was running", "Lost", is_fault=True)
+    assert read_labels(chart(0, 20, lane("node", "n1", row("web", "resource", "web", fault)))) == {"Lost": "end"}
+
+
 def test_an_outage_of_days_keeps_its_label_and_shows_both_dates():
     service = row("web", "service", "`web`", bar("fault", 10, 260_000, None, "Down for 3 days"))
     planned = plan(chart(0, 260_010, lane("service", None, service), bands=[(10, 260_000)]))

@@ -230,7 +230,9 @@ def _write_axis_label(label: AxisLabel) -> Element:
 
 
 def _write_label(label: Label) -> Element:
-    looks = _list_looks(colour=label.colour, is_fault=label.is_fault, has_backdrop=label.has_backdrop)
+    looks = _list_looks(
+        colour=label.colour, is_fault=label.is_fault, has_backdrop=label.has_backdrop, is_of_mark=label.is_of_mark
+    )
     left = f"calc({label.x:g}% + {label.offset:g}px)" if label.offset else f"{label.x:g}%"
     classes = f"chart-label in-{label.style} at-{label.alignment} {looks}"
     repeats_tooltip = label.style not in ("callout", "note")

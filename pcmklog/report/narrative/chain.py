@@ -369,7 +369,8 @@ def _explain_failure(cause: AnyClaim, failure: Finding, mechanism: Prose, *, fol
 def _explains_failure(case: IncidentContext) -> bool:
     """Return whether the cause is that of the first failure, and not only of the harm that followed."""
     is_of_harm = bool(case.report.diagnosis and case.report.diagnosis.is_trigger) or case.report.prolonging is not None
-    return not is_of_harm and not isinstance(case.cause, observed.NoPlace | concluded.TookOverUnfenced)
+    is_response = case.is_caused_by_fencing or isinstance(case.cause, observed.NoPlace | concluded.TookOverUnfenced)
+    return not (is_of_harm or is_response)
 
 
 def _find_explained(case: IncidentContext, chain: Sequence[_Link]) -> int | None:

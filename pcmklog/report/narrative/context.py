@@ -27,6 +27,7 @@ from pcmklog.words import natural
 FENCING_RULES = "FEN"  # how their codes begin
 MOMENT_AFTER_S = 0.001  # puts a row below that of its cause
 SAME_TIME_S = 1.0
+LAST_LINES_S = 5.0  # by which the logs of the nodes of a bundle usually end apart
 NOT_DONE = ("pending", "lost-race")  # the variants of a fencing operation that is not known to have been carried out
 
 
@@ -131,6 +132,11 @@ class IncidentContext:
         first = self.report.first_failure
         return first.finding if first else self.path[0]
 
+    @property
+    def is_caused_by_fencing(self) -> bool:
+        """Whether the root cause is a fencing operation, such as two nodes that fenced each other."""
+        return self.cause is not None and self.cause.family in load_story_table()["fencing_causes"]
+
     @cached_property
     def cause(self) -> AnyClaim | None:
         """The root cause, if it is established.  An error that only gives a reason for a failure is not one."""
@@ -142,3 +148,9 @@ class IncidentContext:
             cause = next(iter(report.select_graded("cause")), root)
         is_unexplained = isinstance(cause, Found) and cause.finding.variant in load_story_table()["unexplained"]
         return None if is_unexplained else cause
+
+
+def lasts_to_end(store: Store, finding: Finding) -> bool:
+    """Return whether the logs end before they could show that the state of a finding is over."""
+    end = find_coverage(store).find_end()
+    return end is not None and end - coalesce(finding.until, -inf) <= LAST_LINES_S

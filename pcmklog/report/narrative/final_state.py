@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
 from math import inf
 
 from pcmklog.database.rows import coalesce
@@ -11,16 +11,19 @@ from pcmklog.incidents.end_states import sort_end_states
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE
+from pcmklog.report.narrative.context import lasts_to_end
 from pcmklog.report.narrative.outages import SECOND_COPY
 from pcmklog.report.narrative.prose import be, compose, join_sentences, list_names, list_prose, make_sentence, say
 from pcmklog.report.narrative.types import Outcome, Prose
 from pcmklog.rules.advice.final_state import read_final_state
-from pcmklog.rules.engine.causes import is_setting
+from pcmklog.rules.engine.causes import is_setting, load_graph
 from pcmklog.state.resources.left_down import list_down_services
 from pcmklog.state.resources.tables import Outage
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, clock
 
+Clause = tuple[str, str, dict[str, str | Sequence[str]]]
+"""A service or node, the template of its predicate, and the values for that template."""
 MAX_CLAUSES = 6  # on services, and as many on nodes
 MAX_NAMES = 12
 SAME_MOMENT_S = 1.0
@@ -50,6 +53,15 @@ def write_final_state(store: Store, reports: Sequence[IncidentReport]) -> Prose:
     return join_sentences(
         [judge_outcome(store, reports)[1], *_join_clauses(clauses), *_list_remarks(store, reports, nodes)]
     )
+
+
+def describe_unrecovered(report: IncidentReport, named_nodes: Container[str]) -> Prose:
+    """Return the nodes of an incident that are not back, without `named_nodes`, and services that may run twice."""
+    states = sort_end_states(state for state in report.state if not state.is_well)
+    nodes = [state for state in states if isinstance(state, NodeEndState) and state.name not in named_nodes]
+    doubled = [state for state in states if isinstance(state, ServiceEndState) and state.second_copy_on]
+    clauses = [*_group_clauses(_list_affected_services(doubled)), *_group_clauses(_list_affected_nodes(nodes))]
+    return join_sentences(_join_clauses(clauses))
 
 
 def _join_clauses(clauses: Sequence[Prose]) -> Iterator[Prose]:
@@ -82,12 +94,21 @@ def judge_outcome(store: Store, reports: Sequence[IncidentReport]) -> tuple[Outc
         return "open", ["The problem is not resolved."]
     if any(is_setting(report.root) and report.root.at is None for report in reports):
         return "open", ["The problem is not resolved. The configuration in the bundle still has this fault."]
-    if any(isinstance(claim, SecondaryMissing) for report in reports for claim in report.impact):
+    if _lacks_secondary(reports):
         return "partial", ["The cluster has not fully recovered, because a secondary is missing."]
     recovered = [report.incident.recovered for report in reports if _is_seen_recovered(report)]
     if len(recovered) == len(reports):
         return "recovered", [f"The cluster had recovered by {clock(max(filter(None, recovered)))}."]
-    return "unknown", [] if is_excerpt(store) else ["The logs do not show whether the problem is resolved."]
+    return _judge_without_recovery(store, reports)
+
+
+def _judge_without_recovery(store: Store, reports: Sequence[IncidentReport]) -> tuple[Outcome, Prose]:
+    if is_excerpt(store):
+        return "unknown", []
+    states = (report.headline.finding for report in reports if report.headline.finding.code in load_graph().lasting)
+    if any(lasts_to_end(store, finding) for finding in states):
+        return "open", ["The problem is not resolved."]
+    return "unknown", ["The logs do not show whether the problem is resolved."]
 
 
 def _judge_outages(store: Store, reports: Sequence[IncidentReport], rows: Sequence[Outage]) -> tuple[Outcome, Prose]:
@@ -98,6 +119,8 @@ def _judge_outages(store: Store, reports: Sequence[IncidentReport], rows: Sequen
     is_several = sum(bool(report.outages) for report in reports) > 1
     outage = "the outage of `<names>`" if is_several else "the outage"
     if lasting := [row.resource for row in unfinished if down.intersection(row.resources)]:
+        if all(state.may_run_on for state in services if not down.isdisjoint(state.resources)):
+            return "open", ["The problem is not resolved."]  # a blocked service may still be running
         return "down", say(f"{outage} is not over", names=lasting)
     if unknown := [row.resource for row in unfinished if not running.issuperset(row.resources)]:
         return "unknown", say(f"The logs do not show whether {outage} is over", names=unknown)
@@ -105,9 +128,21 @@ def _judge_outages(store: Store, reports: Sequence[IncidentReport], rows: Sequen
         noun = "outages" if is_several else "outage"
         return "ended", [f"The {noun} ended, but not all services were running afterwards."]
     verdict = "All outages are over" if is_several else "The outage is over"
-    if all(state.is_well for report in reports for state in report.state):
+    is_at_risk = _lacks_secondary(reports) or any(_needs_caution(report) for report in reports)
+    if all(state.is_well for report in reports for state in report.state) and not is_at_risk:
         return "recovered", [f"{verdict}."]
     return "partial", [f"{verdict}, but the cluster has not fully recovered."]
+
+
+def _needs_caution(report: IncidentReport) -> bool:
+    """Return whether a recovery is still due that has a hazard, such as copies of the data that differ."""
+    return any(action.warning and action.restores for action in report.plan.actions)
+
+
+def _lacks_secondary(reports: Sequence[IncidentReport]) -> bool:
+    """Return whether a primary is still alone at the end of the logs."""
+    impacts = (claim for report in reports for claim in report.impact)
+    return any(isinstance(claim, SecondaryMissing) and claim.alone.until is None for claim in impacts)
 
 
 def _is_seen_recovered(report: IncidentReport) -> bool:
@@ -124,7 +159,7 @@ def _is_seen_recovered(report: IncidentReport) -> bool:
     return all(state.is_well for state in report.state)
 
 
-def _group_clauses(states: Iterable[tuple[str, str, dict[str, str | Sequence[str]]]]) -> Iterator[Prose]:
+def _group_clauses(states: Iterable[Clause]) -> Iterator[Prose]:
     """Yield one clause for all names that have the same template and values."""
     alike: dict[str, tuple[str, dict[str, str | Sequence[str]], list[str]]] = {}
     for name, template, values in states:
@@ -139,13 +174,15 @@ def _group_clauses(states: Iterable[tuple[str, str, dict[str, str | Sequence[str
         yield compose("the JSON report has the state of `<names>`", names=rest)
 
 
-def _list_service_states(
-    store: Store, states: Sequence[ServiceEndState]
-) -> Iterator[tuple[str, str, dict[str, str | Sequence[str]]]]:
+def _list_service_states(store: Store, states: Sequence[ServiceEndState]) -> Iterator[Clause]:
     covered = {name for state in states for name in state.resources}
     for service in list_down_services(store):
         if service.fate in FATES and covered.isdisjoint(service.resources):
             yield service.name, FATES[service.fate], {}
+    yield from _list_affected_services(states)
+
+
+def _list_affected_services(states: Sequence[ServiceEndState]) -> Iterator[Clause]:
     for state in states:
         place = state.place
         values: dict[str, str | Sequence[str]] = {"nodes": place.nodes, "promoted": place.promoted}
@@ -163,12 +200,8 @@ def _list_service_states(
             yield state.name, FATES[place.state], {}
 
 
-def _list_node_states(
-    store: Store, states: Sequence[NodeEndState]
-) -> Iterator[tuple[str, str, dict[str, str | Sequence[str]]]]:
-    for claim in states:
-        if not claim.is_premature and (template := _name_node_state(claim)):
-            yield claim.name, template, {"daemon": claim.state.lacks} if "<daemon>" in template else {}
+def _list_node_states(store: Store, states: Sequence[NodeEndState]) -> Iterator[Clause]:
+    yield from _list_affected_nodes(states)
     if is_excerpt(store):
         return
     final, known = read_final_state(store), {claim.name for claim in states}
@@ -178,6 +211,12 @@ def _list_node_states(
         if state in UNCONCERNED and node not in known
     )
     yield from ((node, "<was> in standby mode", {}) for node in _list_standby(store) if _is_member(node, states))
+
+
+def _list_affected_nodes(states: Sequence[NodeEndState]) -> Iterator[Clause]:
+    for claim in states:
+        if not claim.is_premature and (template := _name_node_state(claim)):
+            yield claim.name, template, {"daemon": claim.state.lacks} if "<daemon>" in template else {}
 
 
 def _name_node_state(claim: NodeEndState) -> str:

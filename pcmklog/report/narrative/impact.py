@@ -31,7 +31,6 @@ from pcmklog.state.resources.tables import NO_WRITES, Outage
 from pcmklog.state.resources.waits import select_main_waits
 from pcmklog.words import clock, day, display_zone, is_other_day, times
 
-NOTABLE_S = 60  # a shorter time until the end of the logs says more about the logs than about the fault
 NO_OUTAGE = "The logs show no service outage from this fault."
 OUTAGE_UNKNOWN = "The logs do not show whether a service was down."
 MAX_SERVICES = 4
@@ -138,7 +137,6 @@ def _describe_open_outage(
     elif row.role == "promoted":
         verb, state = "stopped running in the promoted role", f"{was} still not promoted"
     template = f"<subject> {verb}{' on `<node>`' if row.is_partial else ''}<day> <begin><zone>"
-    later = ""
     if row.is_removed:
         template += f" and {was} removed from the configuration"
     elif claim.status:
@@ -146,14 +144,18 @@ def _describe_open_outage(
     elif row.unseen_on:
         template += ". The logs do not show whether another node took over"
     elif case.is_still_down(row) and not row.is_partial:
-        seconds = count_seconds(row.latest, case.logs_end) if case.logs_end else 0
-        later = f", {spell_duration(seconds)} later" if seconds >= 1 else ""
-        template += f" and {state} at the end of the logs<later>"
+        template += f" and {state} at the end of the logs{_spell_time_to_end(case, row.latest)}"
     else:
         template += ", and the logs do not show a recovery"
-    values = {"begin": spell_begin(row), "later": later, "node": row.source}
+    values = {"begin": spell_begin(row), "node": row.source}
     sentence = say(template, values, subject=subject, day=dating.day, zone=dating.zone)
     return join_sentences([sentence, *_qualify_outage(claim)])
+
+
+def _spell_time_to_end(case: IncidentContext, at: float) -> str:
+    """Return the words that follow "the end of the logs" and say how long after a time that was."""
+    seconds = count_seconds(at, case.logs_end) if case.logs_end else 0
+    return f", {spell_duration(seconds)} later" if seconds >= 1 else ""
 
 
 def spell_begin(row: Outage) -> str:
@@ -183,10 +185,15 @@ def _describe_repeats(case: IncidentContext, claims: Sequence[ServiceDown], dati
     total = spell_total(rows)
     if last.ended is not None:
         template += " between <began> and <ended><zone>" + (", for <total> in total" if total else "")
-    elif case.is_still_down(last):
-        template += ", first at <began><zone>. The last outage began <last> and lasted until the end of the logs"
     else:
-        template += ", first at <began><zone>. The last outage began <last>, and the logs do not show a recovery"
+        template += ", first at <began><zone>"
+        if total := spell_total(rows[:-1]):
+            template += ". The earlier outages lasted <total> in total" if rows[2:] else ". That outage lasted <total>"
+        template += ". The last outage began <last>"
+        if case.is_still_down(last):
+            template += f" and lasted until the end of the logs{_spell_time_to_end(case, last.latest)}"
+        else:
+            template += ", and the logs do not show a recovery"
     values = {"began": clock(rows[0].began), "ended": clock(last.ended), "last": spell_begin(last), "total": total}
     return say(template, values, subject=name_services(rows), day=dating.day, zone=dating.zone)
 
@@ -210,8 +217,7 @@ def _describe_nodes_out(case: IncidentContext) -> Prose:
     nodes, at = name_nodes_out(case), case.first_failure.at
     if not nodes or at is None:
         return []
-    dating, seconds = _Dating(at, is_first=True), count_seconds(at, case.logs_end or at)
-    length = f" ({spell_duration(seconds)})" if seconds >= NOTABLE_S else ""
+    dating, length = _Dating(at, is_first=True), _spell_time_to_end(case, at)
     template = "Node `<nodes>` could not run services from <time><zone><day> until the end of the logs<length>"
     return say(template, nodes=nodes, day=dating.day, time=clock(at), zone=dating.zone, length=length)
 
@@ -238,6 +244,11 @@ def _describe_no_outage(case: IncidentContext) -> Iterator[Prose]:
             yield unmarked(describe_claim(replace(claim, effect="")))
         elif not claim.is_vacuous:
             yield [NO_OUTAGE if claim.are_services_logged else OUTAGE_UNKNOWN]
+        elif not case.is_excerpt:
+            lone = (other.alone for other in case.report.impact if isinstance(other, SecondaryMissing))
+            for primary in lone:
+                template = "The logs show no outage of the primary of `<name>` on `<node>`"
+                yield say(template, name=primary.resource, node=primary.node)
 
 
 def _describe_fencing(case: IncidentContext) -> Iterator[Prose]:
@@ -300,13 +311,20 @@ def _explain_length(case: IncidentContext, row: Outage) -> Iterator[Prose]:
             " also kept clients from reaching that node"
         )
         yield say(template, name=row.resource, node=row.source, time=clock(row.began))
-    waits = select_main_waits(row, case.report.waits.get(row, ()))
-    if waits and waits[0].subject not in case.report.root.resources:
-        yield unmarked(describe_main_wait(waits))
+    yield describe_delay(case)
 
 
-def _describe_absences(case: IncidentContext) -> Iterator[Prose]:
-    """Yield for how long nodes were out of the cluster."""
+def describe_delay(case: IncidentContext) -> Prose:
+    """Return what the cluster waited for during most of the main outage, unless that is the failed resource."""
+    for row in (claim.outage for claim in case.main_outages[:1]):
+        waits = select_main_waits(row, case.report.waits.get(row, ()))
+        if waits and waits[0].subject not in case.report.root.resources:
+            return unmarked(describe_main_wait(waits))
+    return []
+
+
+def describe_returned_nodes(case: IncidentContext) -> Iterator[Prose]:
+    """Yield for how long nodes were out of the cluster before they rejoined."""
     incident = case.report.incident
     began = incident.began or 0.0
     bare = {claim.absence for claim in case.report.returns if claim.lacks_pacemaker}
@@ -319,6 +337,12 @@ def _describe_absences(case: IncidentContext) -> Iterator[Prose]:
             yield say(
                 "Node `<node>` was out of the cluster from <since> to <until>", node=node, since=since, until=until
             )
+
+
+def _describe_absences(case: IncidentContext) -> Iterator[Prose]:
+    """Yield for how long nodes were out of the cluster, and what it means that some still are."""
+    yield from describe_returned_nodes(case)
+    incident = case.report.incident
     failed = [state.name for state in case.report.state if isinstance(state, NodeEndState) and state.has_failed]
     out = _drop_active(case, failed)
     if active := [node for node in failed if node not in out]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 
+from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import concluded, observed
 from pcmklog.incidents.first_failure import is_restated
 from pcmklog.incidents.grades import ACTS
@@ -22,8 +23,8 @@ from pcmklog.incidents.story.links import cite_finding
 from pcmklog.model import GRAVE, Evidence, Finding
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.chain import find_move_target
-from pcmklog.report.narrative.claims import name_claim, word_act, word_entry
-from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.claims import name_claim, word_act, word_because, word_entry
+from pcmklog.report.narrative.context import MOMENT_AFTER_S, IncidentContext
 from pcmklog.report.narrative.prose import be, locate, make_sentence, say
 from pcmklog.report.narrative.types import EventLine, Prose
 from pcmklog.report.postmortem.types import Waterfall
@@ -70,7 +71,32 @@ def list_event_lines(case: IncidentContext, further: Sequence[EventLine] = ()) -
     kept = {*map(id, milestones), *(id(row) for _, row in others[:room])}
     lines = [row for _, row in rows if id(row) in kept]
     added = [row for row in further if all(row["line"] != other["line"] for other in lines) or not row["line"]]
-    return sorted((*added, *lines), key=lambda row: row["at"])
+    return sorted((*_list_missing_cause(case, [*added, *lines]), *added, *lines), key=lambda row: row["at"])
+
+
+def _list_missing_cause(case: IncidentContext, rows: Sequence[EventLine]) -> list[EventLine]:
+    """Return a row for the root cause, if it was logged before the first failure and no row shows it."""
+    cause, failed = case.cause, get_time_of_effect(case.first_failure)
+    if cause is None or isinstance(cause, observed.Found) or any(row["is_cause"] for row in rows):
+        return []
+    proofs = [proof for proof in cause.evidence[:1] if isinstance(proof, int)]
+    logged = next((event.ts for event in case.store.known(set(proofs)).values()), None)
+    line, text = case.report.find_line(cause), word_because(cause)
+    if cause.at is None or logged is None or failed is None or line is None or not text:
+        return []
+    is_event = abs(logged - cause.at) <= SAME_ACT_S and cause.at < failed - SAME_ACT_S
+    if not is_event or any(row["line"] == locate(line) for row in rows) or (at := format_iso(cause.at)) is None:
+        return []
+    row: EventLine = {
+        "at": at,
+        "node": None if line.node == NOBODY else line.node,
+        "text": make_sentence(text),
+        "line": locate(line),
+        "is_milestone": False,
+        "is_cause": True,
+        "is_estimate": False,
+    }
+    return [row]
 
 
 def _is_late_boot(entry: StoryEntry, entries: Sequence[StoryEntry]) -> bool:
@@ -189,6 +215,8 @@ def _write_row(case: IncidentContext, entry: StoryEntry) -> EventLine | None:
         is_estimate = (
             subject.finding.code not in load_graph().lasting and abs((shown or 0.0) - (at or 0.0)) > SAME_ACT_S
         )
+    if isinstance(subject, observed.Found) and at is not None:
+        at = _follow_causes(case, subject.finding, at)
     node = entry.node or (line.node if line else None)
     text = _word_entry(case, entry, node)
     is_unproven = line is None and isinstance(subject, NodeLeft | observed.NodeReturned)
@@ -206,6 +234,15 @@ def _write_row(case: IncidentContext, entry: StoryEntry) -> EventLine | None:
         "is_fault": isinstance(subject, observed.Found) and subject.finding.severity in GRAVE,
         "is_inferred": is_inferred and line is not None,
     }
+
+
+def _follow_causes(case: IncidentContext, finding: Finding, at: float) -> float:
+    """Return the time of a row.  A wait is dated by its beginning, but is no fault before what prolonged it."""
+    if finding.code not in (*load_graph().lasting, *load_story_table()["obstacles"]):
+        return at
+    causes = (one for one in case.report.findings if one.id in finding.caused_by and not is_setting(one))
+    began = min(filter(None, (case.locate_event(one)[0] for one in causes)), default=-inf)
+    return began + MOMENT_AFTER_S if at <= began <= coalesce(finding.until, at + SAME_ACT_S) else at
 
 
 def _is_inferred(case: IncidentContext, entry: StoryEntry, at: float | None) -> bool:

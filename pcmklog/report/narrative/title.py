@@ -67,7 +67,8 @@ def _name_harm(case: IncidentContext) -> Prose:
         return []
     cause = case.cause.finding if case.cause else None
     outage = [] if cause and not case.fenced and _follows_moves(case, cause) else _name_outage(case)
-    if not case.fenced or (outage and cause and cause.code.startswith(FENCING_RULES) and cause in case.path):
+    is_fencing_finding = cause is not None and cause.code.startswith(FENCING_RULES) and cause in case.path
+    if not case.fenced or (outage and (is_fencing_finding or case.is_caused_by_fencing)):
         return outage
     fencing = compose("`<nodes>` <was> fenced", nodes=case.fenced, was=be(case.fenced))
     rows = [claim.outage for claim in case.main_outages]

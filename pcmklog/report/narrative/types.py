@@ -66,9 +66,11 @@ class Brief(TypedDict):
 
     outcome: Outcome
     impact_heading: Prose
+    further_impact: NotRequired[Prose]  # what prolonged the outage, lost redundancy, and what has not recovered
     cause_heading: Prose
     cause: Prose  # only the main cause, or else the first failure
     line: Place | None  # that shows it
+    first_failure: NotRequired[Prose]  # unless `cause` is about it
 
 
 class Narrative(TypedDict):

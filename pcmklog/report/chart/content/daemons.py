@@ -113,17 +113,25 @@ def _stack_lives(store: Store, node: str, lives: Sequence[_Life], frame: Frame) 
     loops = [own for own in series if len(own) >= MIN_LOOP and _is_short_failure(own[0])]
     single = [life for own in series if own not in loops for life in own]
     phases = (period for life in single for period in _list_phases(life))
-    return stack_periods(frame, _list_running(store, node, single), phases, _list_ends(single), map(_draw_loop, loops))
+    return stack_periods(
+        frame,
+        _list_running(store, node, single),
+        phases,
+        _list_ends(single),
+        (_draw_loop(loop, single) for loop in loops),
+    )
 
 
 def _is_short_failure(life: _Life) -> bool:
     return life.run.how in FAULTS and life.until - life.since <= SHORT_RUN_S
 
 
-def _draw_loop(lives: Sequence[_Life]) -> Period:
+def _draw_loop(lives: Sequence[_Life], others: Sequence[_Life]) -> Period:
     """Return one bar for the runs of a daemon that failed each time it was started."""
     first = lives[0].run
-    labels = label(f"Started and failed {len(lives)} times", f"Failed {len(lives)} times")
+    follows_failure = any(one.run.how in FAULTS and 0 <= lives[0].since - one.until <= SHORT_RUN_S for one in others)
+    count = f"{len(lives)} more times" if follows_failure else f"{len(lives)} times"
+    labels = label(f"Started and failed {count}", f"Failed {count}")
     proof = coalesce(first.refused_event, first.ended_event, first.last_event)
     return Period("fault", lives[0].since, max(life.until for life in lives), labels, proof, first.node)
 

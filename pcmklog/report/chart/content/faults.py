@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import cast
 
 from pcmklog.model import GRAVE, Finding
+from pcmklog.parsers.daemons import get_family
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report.chart.content.daemons import build_daemon_tracks
 from pcmklog.report.chart.content.lengths import abbreviate
@@ -21,7 +22,7 @@ from pcmklog.report.chart.content.tracks import (
     stack_periods,
 )
 from pcmklog.report.chart.types import RowKind
-from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.context import IncidentContext, lasts_to_end
 from pcmklog.report.narrative.findings import word_row
 from pcmklog.report.narrative.lengths import count_seconds
 from pcmklog.report.narrative.prose import drop_full_stop, locate
@@ -101,7 +102,8 @@ def _add_finding(
         track.periods.remove(shown)  # the finding says more
     labels: list[Prose] = [drop_full_stop(word_row(finding, node)), [name_finding(finding)]]
     if lasts:
-        labels[0] = [f"{placement.label} for {abbreviate(count_seconds(began, ended))}"]
+        length = abbreviate(count_seconds(began, ended))
+        labels[0] = [f"{placement.label} for {f'at least {length}' if lasts_to_end(case.store, finding) else length}"]
     period = Period(
         "waiting" if lasts else "event", began, ended, labels, locate(line) if line else None, node, is_fault=True
     )
@@ -133,6 +135,8 @@ def _choose_track(store: Store, lane: LaneDraft, finding: Finding, frame: Frame,
     if finding.operation and finding.resources:
         return lane.add_track(Track("resource", name_all(names), [], tuple(names)))
     kind = cast("RowKind", _place_finding(finding).row)
+    if kind == "pacemaker" and get_family(finding.daemon) == "corosync":
+        kind = "corosync"
     if track := lane.find_track(kind):
         return track
     known = (track for track in build_daemon_tracks(store, lane.node or "", frame) if track.kind == kind)

@@ -122,7 +122,8 @@ def _list_sequence_times(case: IncidentContext, waterfall: Waterfall | None) -> 
     """Yield further times that the chart includes if they are not far away."""
     report = case.report
     yield from filter(None, (report.incident.began, report.incident.ended, report.headline.finding.until))
-    if any(case.is_still_down(claim.outage) for claim in report.outages) and case.logs_end:
+    is_lasting = report.incident.is_open or any(case.is_still_down(claim.outage) for claim in report.outages)
+    if is_lasting and case.logs_end:
         yield case.logs_end
     if waterfall:
         broken = {name for order in waterfall["broken"] for name in (order["first"], order["then"])}

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from math import inf
 
+from pcmklog.database.rows import coalesce
 from pcmklog.report.chart.content.daemons import build_daemon_tracks
 from pcmklog.report.chart.content.faults import list_resets
 from pcmklog.report.chart.content.fencing import build_fencing_track, find_actor, select_fencings
@@ -14,7 +15,16 @@ from pcmklog.report.chart.content.host import build_host_track
 from pcmklog.report.chart.content.membership import build_membership_track
 from pcmklog.report.chart.content.orders import list_units
 from pcmklog.report.chart.content.resources import build_resource_tracks
-from pcmklog.report.chart.content.tracks import ArrowDraft, Frame, LaneDraft, Period, Track, group_alike, merge_tracks
+from pcmklog.report.chart.content.tracks import (
+    ArrowDraft,
+    Frame,
+    LaneDraft,
+    Period,
+    Track,
+    group_alike,
+    label,
+    merge_tracks,
+)
 from pcmklog.report.chart.content.units import build_unit_track
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.rules.engine.causes import is_mismatch, load_graph
@@ -25,6 +35,7 @@ from pcmklog.words import natural
 MAX_EXPANDED = 3
 MAX_MERGED_LANES = 2
 EXIT_S = 10.0  # in which the daemons exit after they have lost Corosync
+EARLIER_S = 2.0  # by which the logs of two nodes may disagree on when an incident began
 MAX_OTHERS = 64  # nodes whose history is drawn
 PLUGIN_VERSIONS = {"plugin-v0": "ver: 0", "plugin-v1": "ver: 1"}
 
@@ -57,6 +68,17 @@ def calm_lanes(case: IncidentContext, lanes: Mapping[str, LaneDraft], arrows: Se
         tracks = lanes[loss.node].tracks if loss.node and loss.node in lanes else []
         for track in (track for track in tracks if track.kind == "daemon"):
             track.periods = [_calm_exit(period, loss.at or inf) for period in track.periods]
+    began = coalesce(case.report.incident.began, -inf)
+    for track in (track for lane in lanes.values() for track in lane.tracks if track.kind == "daemon"):
+        track.periods = [_calm_earlier_end(period, began) for period in track.periods]
+
+
+def _calm_earlier_end(period: Period, incident_began: float) -> Period:
+    """Return the end of a daemon as no fault if it came before the incident, so that it is not taken for the cause."""
+    if period.kind != "event" or not period.is_fault or period.began >= incident_began - EARLIER_S:
+        return period
+    labels = label("<end>, before this incident", end=period.labels[0])
+    return period._replace(labels=[*labels, *period.labels], is_fault=False)
 
 
 def _calm_exit(period: Period, corosync_ended: float) -> Period:

@@ -7,6 +7,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce
+from pcmklog.report.chart.content.daemons import cite_any_daemon
 from pcmklog.report.chart.content.history import SpanIndex, find_extent, find_logged, index_sequences
 from pcmklog.report.chart.content.tracks import (
     Frame,
@@ -77,13 +78,17 @@ def list_running(
     common: list[Period] | None = None
     for resource in resources:
         stays = _index_stays(store).select((resource, node, role), frame)
-        own = stack_periods(frame, (period for period in map(_draw_stay, stays) if period.proof is not None))
+        periods = (_draw_stay(store, stay) for stay in stays)
+        own = stack_periods(frame, (period for period in periods if period.proof is not None))
         common = own if common is None else [*intersect_periods(own, [Frame(one.began, one.ended) for one in common])]
     return common or []
 
 
-def _draw_stay(stay: _Stay) -> Period:
+def _draw_stay(store: Store, stay: _Stay) -> Period:
+    """Return a run.  If only the CIB shows it, the evidence is the log of its node, which has no operation for it."""
     proof = coalesce(stay.run.since_event, stay.run.until_event, stay.run.stopped_event)
+    if proof is None and stay.run.until is None:
+        proof = cite_any_daemon(store, stay.run.node, Frame(stay.since, stay.until))
     return Period("running", stay.since, stay.until, label("Running"), proof, stay.run.node)
 
 

@@ -7,8 +7,9 @@ from itertools import pairwise
 
 from pcmklog.incidents.claims.observed import ServiceDown
 from pcmklog.incidents.downtime import merge_outages
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report.chart.content.history import find_extent
-from pcmklog.report.chart.content.lengths import abbreviate_outage, compress
+from pcmklog.report.chart.content.lengths import abbreviate, abbreviate_outage, compress
 from pcmklog.report.chart.content.resources import Subject, index_outages, list_running
 from pcmklog.report.chart.content.tracks import (
     Frame,
@@ -23,7 +24,8 @@ from pcmklog.report.chart.content.tracks import (
     stack_periods,
 )
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.report.narrative.lengths import has_exact_begin, measure_outage
+from pcmklog.report.narrative.lengths import count_seconds, has_exact_begin, measure_outage
+from pcmklog.report.narrative.outages import SECOND_COPY
 from pcmklog.report.narrative.types import Prose
 from pcmklog.state.resources.tables import FAULTS, MOVES, NO_WRITES, Outage, index_services
 from pcmklog.store import Store
@@ -101,7 +103,10 @@ def _build_track(case: IncidentContext, subject: Subject, frame: Frame) -> Track
     own = {(one.resource, one.role, one.began_event) for one in case.report.resource_outages}
     rows = (one for name in subject.resources for one in index_outages(case.store).select(name, frame))
     others = merge_outages(one for one in rows if (one.resource, one.role, one.began_event) not in own)
+    doubled = {strip_instance(name) for one in case.select_findings([SECOND_COPY]) for name in one.resources}
     places = _list_places(case.store, subject, frame)
+    if not doubled.isdisjoint(subject.resources):
+        places = map(_mark_second_copy, places)
     periods = stack_periods(
         frame,
         places,
@@ -135,6 +140,14 @@ def _combine_nodes(periods: Sequence[Period], verb: str) -> Iterator[Period]:
             node = nodes[0] if len(nodes) == 1 else None
             labels = label(template, *(["`<nodes>`"] if node else []), nodes=nodes)
             yield Period("state", began, ended, labels, active[-1].proof, node)
+
+
+def _mark_second_copy(period: Period) -> Period:
+    """Return a period in red if a service that may run only once ran on several nodes in it."""
+    if period.node is not None:
+        return period
+    labels = [*label("<place> at the same time", place=period.labels[0]), *period.labels, *label("Running twice")]
+    return period._replace(kind="waiting", labels=labels, is_fault=True)
 
 
 def _mark_recoveries(periods: Sequence[Period], claims: Sequence[ServiceDown]) -> Iterator[Period]:
@@ -176,8 +189,14 @@ def _word_outage(case: IncidentContext, claim: ServiceDown) -> list[Prose]:
     if outage.is_partial:
         loss = f"{loss} on `<node>`"
     if outage.ended is None:
-        is_lasting = case.is_still_down(outage)
-        return label(*[f"{loss} until the end of the logs"] * is_lasting, loss, node=outage.source)
+        if not case.is_still_down(outage):
+            return label(loss, node=outage.source)
+        lasting = f"{loss} until the end of the logs"
+        seconds = count_seconds(outage.latest, case.logs_end) if case.logs_end else 0
+        if seconds < 1:
+            return label(lasting, loss, node=outage.source)
+        least = f"at least {abbreviate(seconds)}"
+        return label(f"{lasting}, for {least}", f"{loss} for {least}", loss, node=outage.source)
     if length := abbreviate_outage(outage):
         compact = compress(length)
         return label(f"{loss} for {length}", length[0].upper() + length[1:], compact, node=outage.source)

@@ -18,6 +18,7 @@ from pcmklog.report.chart.layout.measure import (
 from pcmklog.report.chart.layout.model import (
     CALLOUT_PADDING,
     MARK_RADIUS,
+    SAME_MOMENT_MS,
     Alignment,
     Callout,
     ChartPlan,
@@ -29,7 +30,7 @@ from pcmklog.report.chart.layout.model import (
 )
 from pcmklog.report.chart.layout.scale import ChartScale
 from pcmklog.report.chart.layout.space import Extent, list_gaps, locate_bar, span, surround
-from pcmklog.report.document.model import Text, plain
+from pcmklog.report.document.model import Text, drop_full_stop, plain
 
 PADDING, END_PADDING = 6, 3  # pixels before and after a label
 MARK_DISTANCE = 22
@@ -37,7 +38,10 @@ STROKE_RADIUS = 3
 TIGHT_PADDING = 2  # on each side of a label that fills its bar
 CALLOUT_MARGIN = 4
 MAX_DISTANCE = 3 * MARK_DISTANCE  # from a bar to a label beside it
+MAX_LABEL_BEFORE = 170  # pixels; a longer label before a bar would make its event look earlier
+MAX_MARK_LABEL = 560  # pixels
 BACKGROUNDS = ("running", "state", "silent")  # bars over which the label of another bar may lie
+SOLIDS = ("operation", "fault", "event")  # bars over which it never may
 NAME_INDENT, DEPTH_INDENT, MAX_DEPTH = 34, 12, 3
 NAME_GAP, TOGGLE_WIDTH = 7, 14
 MIN_NAMES_WIDTH = 132
@@ -114,8 +118,15 @@ def fit_row(row: PlacedRow, scale: ChartScale, width: float) -> FittedRow:
     if row.note:
         labeller.add(labeller.propose_notes())
     labelled = [place for place, bar in enumerate(row.bars) if bar.labels and bar.kind != "running"]
-    for place in sorted(labelled, key=lambda place: (not row.bars[place].is_fault, row.bars[place].kind != "event")):
-        labeller.add(labeller.propose_bar_labels(place))
+    labelled.sort(key=lambda place: (not row.bars[place].is_fault, row.bars[place].kind != "event"))
+    for place in (place for place in labelled if row.bars[place].kind not in BACKGROUNDS):
+        labeller.add(labeller.propose_bar_labels(place), place)
+    for mark in marks:
+        labeller.add(labeller.propose_mark_labels(mark))
+    for place in (place for place in labelled if row.bars[place].kind in BACKGROUNDS):
+        labeller.add(labeller.propose_bar_labels(place), place)
+    for place in (place for place in labelled if row.bars[place].kind == "operation"):
+        labeller.add(labeller.propose_short_operation(place))
     return FittedRow(marks, labeller.labels)
 
 
@@ -131,11 +142,13 @@ class _Labeller:
         self._marks = [mark.x for mark in marks]
         self._taken = [surround(x, MARK_RADIUS - 2, width) for x in self._marks]
         self._taken += [surround(stroke.x, STROKE_RADIUS, width) for stroke in row.strokes]
+        self._named: set[int] = set()  # the bars that have a label
         self.labels: list[Label] = []
 
-    def add(self, proposals: Iterator[Label]) -> None:
-        """Take the first proposal, if there is one."""
+    def add(self, proposals: Iterator[Label], bar: int | None = None) -> None:
+        """Take the first proposal, if there is one.  `bar` is the place of the bar that it names."""
         if label := next(proposals, None):
+            self._named.update(() if bar is None else [bar])
             left, right = label.locate(self._width)
             pairs = zip(self._row.bars, self._bars, strict=True)
             behind = [bar.kind for bar, extent in pairs if extent.left < right and extent.right > left]
@@ -162,7 +175,8 @@ class _Labeller:
             needed = measure_text(text, font) + 2 * (CALLOUT_PADDING + CALLOUT_MARGIN)
             gaps = [gap for gap in list_gaps(line, self._taken) if gap.width >= needed]
             yield from (self._align(label, gap, "middle") for gap in sorted(gaps, key=lambda gap: -gap.width))
-            yield from self._propose_beside(label._replace(style="beside"), line, self._bars)
+            yield from self._propose_after(label._replace(style="beside"), line, self._bars)
+            yield from self._propose_before(label._replace(style="beside"), line, self._bars)
 
     def propose_notes(self) -> Iterator[Label]:
         for avoided in (self._folds, []):
@@ -185,17 +199,56 @@ class _Labeller:
             for texts in groups:
                 yield from (label for text in texts for label in self._propose_inside(bar, text, gaps))
                 for text in texts if may_lie_beside else ():
-                    yield from self._propose_beside(_make_side_label(bar, text), extent, self._boxes)
+                    yield from self._propose_after(_make_side_label(bar, text), extent, self._boxes)
+        for text in _select_short(bar.labels) if may_lie_beside else ():
+            yield from self._propose_before(_make_side_label(bar, text), extent, self._boxes)
         if bar.is_fault:
             yield from self._propose_last_resorts(bar, extent)
+
+    def propose_short_operation(self, place: int) -> Iterator[Label]:
+        """Yield a position directly after an operation that is too short for its label."""
+        bar, extent = self._row.bars[place], self._bars[place]
+        neighbours = (self._row.bars[other] for other in self._named if extent.left - self._bars[other].right < PADDING)
+        is_repeat = any(other.left < bar.left and other.labels[-1] == bar.labels[-1] for other in neighbours)
+        has_failed = any(other.is_fault and bar.began <= other.began <= bar.ended for other in self._row.bars)
+        if place not in self._named and not (is_repeat or has_failed):
+            labels = self._propose_after(_make_side_label(bar, bar.labels[-1]), extent, [*self._boxes, *self._taken])
+            yield from (label for label in labels if not self._is_crowded(label))
+
+    def _is_crowded(self, label: Label) -> bool:
+        """Return whether a label ends so near to another bar that it could be taken for the label of that bar."""
+        right = label.locate(self._width)[1]
+        return any(0 <= other.left - right < MARK_DISTANCE / 2 for other in (*self._boxes, *self._taken))
+
+    def propose_mark_labels(self, mark: Mark) -> Iterator[Label]:
+        """Yield the text of an event after its mark, unless a labelled bar already shows that event."""
+        if mark.is_outside or self._row.kind == "service" or self._is_explained(mark):
+            return
+        after = Extent(mark.x * self._width / 100 + MARK_RADIUS - 2, self._width, mark.x, 100)
+        gap = next(list_gaps(after, [*self._boxes, *self._taken]), None)
+        if gap is None or gap.left > after.left + 1:
+            return
+        font, text = FAULT_LABEL if mark.is_fault else LABEL, tuple(drop_full_stop(mark.text))
+        if text and measure_text(text, font) <= min(gap.width - MARK_DISTANCE, MAX_MARK_LABEL):
+            label = Label(text, 0, 0, "start", font, "beside", mark.is_fault, is_of_mark=True)
+            yield self._align(label, gap, "start")
+
+    def _is_explained(self, mark: Mark) -> bool:
+        for bar in (self._row.bars[place] for place in self._named):
+            if min(abs(bar.began - mark.at), abs(bar.ended - mark.at)) < SAME_MOMENT_MS:
+                return True
+        return False
 
     def _propose_last_resorts(self, bar: PlacedBar, extent: Extent) -> Iterator[Label]:
         """Yield further positions for the label of a fault, which matters more than any other."""
         boxes = [own for other, own in zip(self._row.bars, self._bars, strict=True) if other.kind != "running"]
-        for label in (_make_side_label(bar, text) for text in bar.labels):
-            yield from self._propose_beside(label, extent, boxes)
-            if bar.kind in ("fault", "event"):
-                yield from self._propose_beside(label, extent, [], skipped=self._boxes)
+        for text in bar.labels:
+            yield from self._propose_after(_make_side_label(bar, text), extent, boxes)
+        for text in _select_short(bar.labels):
+            yield from self._propose_before(_make_side_label(bar, text), extent, boxes)
+        if bar.kind in ("fault", "event"):  # in a wait or a planned period, which the label may cover
+            solid = [own for other, own in zip(self._row.bars, self._bars, strict=True) if other.kind in SOLIDS]
+            yield from self._propose_after(_make_side_label(bar, bar.labels[-1]), extent, solid)
 
     def _propose_inside(self, bar: PlacedBar, text: Text, gaps: Iterable[Extent]) -> Iterator[Label]:
         is_solid = bar.kind == "fault"
@@ -208,27 +261,32 @@ class _Labeller:
             follows_mark = gap.left_x in self._marks and (gap.left_x - bar.left) * self._width / 100 > MAX_DISTANCE / 2
             yield self._align(label, gap, "middle" if is_tight or is_outage or follows_mark else "start")
 
-    def _propose_beside(
-        self, label: Label, extent: Extent, boxes: Sequence[Extent], skipped: Sequence[Extent] = ()
-    ) -> Iterator[Label]:
-        """Yield positions after and before a range.  Marks and `skipped` may lie in between, but `boxes` may not."""
-        taken = [*self._taken, *skipped]
+    def _propose_after(self, label: Label, extent: Extent, boxes: Sequence[Extent]) -> Iterator[Label]:
+        """Yield positions after a range.  Marks may lie in between, but `boxes` may not."""
         needed = measure_text(label.text, label.font) + PADDING + END_PADDING
         after = next(list_gaps(Extent(extent.right, self._width, extent.right_x, 100), boxes), None)
         if after and after.left <= extent.right + 1:
-            for gap in list_gaps(after, taken):
+            for gap in list_gaps(after, self._taken):
                 if gap.width >= needed and gap.left - extent.right <= MAX_DISTANCE:
                     yield self._align(label, gap, "start")
+
+    def _propose_before(self, label: Label, extent: Extent, boxes: Sequence[Extent]) -> Iterator[Label]:
+        needed = measure_text(label.text, label.font) + PADDING + END_PADDING
         before = [*list_gaps(Extent(0, extent.left, 0, extent.left_x), boxes)]
         if before and before[-1].right >= extent.left - 1:
-            for gap in reversed([*list_gaps(before[-1], taken)]):
+            for gap in reversed([*list_gaps(before[-1], self._taken)]):
                 if gap.width >= needed and extent.left - gap.right <= MAX_DISTANCE:
                     yield self._align(label, gap, "end")
 
 
+def _select_short(labels: Sequence[Text]) -> Sequence[Text]:
+    """Return the labels that may be drawn before their bar."""
+    return [text for text in labels if measure_text(text, FAULT_LABEL) <= MAX_LABEL_BEFORE] or labels[-1:]
+
+
 def _list_unsuitable(label: Label) -> Sequence[str]:
     """Return the kinds of bars on which a label would be hard to read, or would seem to be their own."""
-    return BACKGROUNDS if label.style == "beside" else ("running", "silent")
+    return (*BACKGROUNDS, "waiting", "planned") if label.style == "beside" else ("running", "silent")
 
 
 def _get_width(extent: Extent) -> float:

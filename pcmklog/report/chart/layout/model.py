@@ -15,6 +15,7 @@ ROW_HEIGHT, HEAD_HEIGHT, CALLOUT_HEIGHT, LANE_PADDING = 24, 28, 30, 5  # pixels
 MARK_RADIUS = 12  # with the ring that separates a mark from its background
 MIN_BAR_WIDTH = 3
 CALLOUT_PADDING = 10
+SAME_MOMENT_MS = 1000  # a log can have whole seconds
 
 Direction = Literal["up", "down", "left", "right"]
 Alignment = Literal["start", "middle", "end"]
@@ -105,6 +106,7 @@ class Label(NamedTuple):
     is_fault: bool = False
     colour: int = 0
     has_backdrop: bool = False  # it lies on a line or on hatching
+    is_of_mark: bool = False  # it repeats the event of a mark, which an author can hide or reword
 
     def locate(self, width: float) -> tuple[float, float]:
         """Return its edges in pixels, on an axis of the given width."""

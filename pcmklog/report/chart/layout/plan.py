@@ -9,6 +9,7 @@ from pcmklog.report.chart.layout.arrows import End, Route, draw_arrows
 from pcmklog.report.chart.layout.measure import LABEL, measure_text
 from pcmklog.report.chart.layout.model import (
     HEAD_HEIGHT,
+    SAME_MOMENT_MS,
     ChartPlan,
     LegendEntry,
     Mark,
@@ -38,7 +39,6 @@ LEGEND = {
     "outside": "Outside this period",
 }
 ACTIVE_KINDS = ("operation", "waiting", "fault")
-SAME_MOMENT_MS = 1000  # a log can have whole seconds
 NOTE_PADDING = 24  # pixels
 
 
@@ -91,8 +91,8 @@ def _make_scale(chart: Chart, events: Iterable[EventLine]) -> ChartScale:
     moments = [at for period in (*map(_read_period, bars), *outages) for at in period]
     moments += [_read_time(end["at"]) for arrow in chart["arrows"] for end in (arrow["source"], arrow["target"])]
     moments += [_read_time(event["at"]) for event in events]
-    active = [*outages, *(_read_period(bar) for bar in bars if bar["kind"] in ACTIVE_KINDS)]
-    return ChartScale(_read_period(chart), moments, active)
+    active = [_read_period(bar) for bar in bars if bar["kind"] in ACTIVE_KINDS]
+    return ChartScale(_read_period(chart), moments, active, outages)
 
 
 class _Planner:
@@ -200,11 +200,18 @@ def _find_matching_row(lanes: Iterable[PlacedLane], mark: Mark, *, needs_line: b
         for bar in row.bars:
             distance = min(abs(bar.began - mark.at), abs(bar.ended - mark.at))
             has_line = bool(mark.place) and bar.place == mark.place
-            if has_line or (distance < SAME_MOMENT_MS and not needs_line):
+            if has_line or (distance < SAME_MOMENT_MS and not needs_line and not _is_of_other_daemon(row, mark)):
                 is_alike = (bar.is_fault or row.is_fault) == mark.is_fault
-                rank = (not has_line, distance // 100, not is_alike, -DRAWING_ORDER.index(bar.kind))
+                is_uptime = row.kind == "host" and bar.kind in ("running", "silent")  # it cites any line of its time
+                rank = (not has_line, is_uptime, distance // 100, not is_alike, -DRAWING_ORDER.index(bar.kind))
                 candidates.append((rank, row))
     return min(candidates, key=lambda candidate: candidate[0])[1] if candidates else None
+
+
+def _is_of_other_daemon(row: PlacedRow, mark: Mark) -> bool:
+    """Return whether a row is that of some daemons, and the event of a mark has only other names."""
+    own, named = ([piece.text for piece in text if piece.kind == "name"] for text in (row.title, mark.text))
+    return row.kind == "daemon" and bool(named) and not any(name.endswith(tuple(own)) for name in named)
 
 
 def _list_legend(lanes: Iterable[PlacedLane]) -> list[LegendEntry]:

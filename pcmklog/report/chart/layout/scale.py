@@ -12,7 +12,9 @@ Period = tuple[int, int]
 
 MIN_IDLE_MS = 20_000
 IDLE_RATIO = 0.25  # to the rest of the axis: an idle period is folded if it exceeds a fifth of the whole
-ACTIVE_RATIO = 1.5  # the length of an outage or a wait is worth seeing, so it is folded only if it dwarfs the rest
+ACTIVE_RATIO = 1.5  # the length of an operation or a wait is worth seeing, so it is folded only if it dwarfs the rest
+OUTAGE_RATIO = 3.0  # that of an outage even more
+BESIDE_OUTAGE_RATIO = 0.6  # for a wait before or after an outage
 FOLD_COST_MS = 30_000  # for each fold (half for the first), so that a few evenly spread events remain on a plain axis
 MAX_FOLDS = 8
 FOLD_WIDTH = 2.4  # percent
@@ -37,11 +39,13 @@ class ChartScale:
     All periods that are not folded have the same scale, so the lengths of bars can be compared.
     """
 
-    def __init__(self, period: Period, moments: Iterable[int], active: Sequence[Period] = ()) -> None:
+    def __init__(
+        self, period: Period, moments: Iterable[int], active: Sequence[Period] = (), outages: Sequence[Period] = ()
+    ) -> None:
         self.began, self.ended = period[0], max(period[1], period[0] + MIN_LENGTH_MS)
         times = sorted({self.began, self.ended, *(at for at in moments if self.began < at < self.ended)})
         self.has_fractions = any(at % 1000 for at in times[1:-1])  # of a second
-        folds = _choose_folds(times, active)
+        folds = _choose_folds(times, active, outages)
         edges = [self.began, *(edge for fold in folds for edge in (fold.began, fold.ended)), self.ended]
         self.stretches: list[Period] = [*zip(edges[::2], edges[1::2], strict=True)]
         self.percent_per_ms = (100 - FOLD_WIDTH * len(folds)) / sum(end - begin for begin, end in self.stretches)
@@ -62,7 +66,7 @@ class ChartScale:
         return began < self.ended and ended > self.began
 
 
-def _choose_folds(times: Sequence[int], active: Sequence[Period]) -> list[Fold]:
+def _choose_folds(times: Sequence[int], active: Sequence[Period], outages: Sequence[Period]) -> list[Fold]:
     """Return the longest periods between two times, as many as are long compared with what then remains."""
     gaps = sorted((gap for gap in pairwise(times) if gap[1] - gap[0] > MIN_IDLE_MS), key=lambda gap: gap[0] - gap[1])
     if len(times) <= 2:
@@ -71,13 +75,25 @@ def _choose_folds(times: Sequence[int], active: Sequence[Period]) -> list[Fold]:
     rest = times[-1] - times[0]
     passed: list[Fold] = []
     for began, ended in gaps[:MAX_FOLDS]:
-        is_idle = not any(begin <= began and ended <= end for begin, end in active)
-        passed.append(Fold(began, ended, is_idle))
+        passed.append(Fold(began, ended, is_idle=not _lies_within((began, ended), (*active, *outages))))
         remaining = times[-1] - times[0] - sum(fold.ended - fold.began for fold in passed)
         compared = remaining + FOLD_COST_MS * (len(passed) - 0.5)
-        if all(fold.ended - fold.began > compared * (IDLE_RATIO if fold.is_idle else ACTIVE_RATIO) for fold in passed):
+        if all(fold.ended - fold.began > compared * _choose_ratio(fold, outages) for fold in passed):
             folds, rest = [*passed], remaining
     return sorted(_leave_margins(fold, rest) for fold in folds)
+
+
+def _lies_within(inner: Period, periods: Iterable[Period]) -> bool:
+    return any(begin <= inner[0] and inner[1] <= end for begin, end in periods)
+
+
+def _choose_ratio(fold: Fold, outages: Sequence[Period]) -> float:
+    """Return how long a period must be to be folded.  If there is an outage, any other wait makes room for it."""
+    if _lies_within((fold.began, fold.ended), outages):
+        return OUTAGE_RATIO
+    if fold.is_idle:
+        return IDLE_RATIO
+    return BESIDE_OUTAGE_RATIO if outages else ACTIVE_RATIO
 
 
 def _leave_margins(fold: Fold, rest: int) -> Fold:

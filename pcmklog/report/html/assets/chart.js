@@ -104,6 +104,10 @@ export function redrawMarks(chart, marks) {
       track?.append(element);
     });
   }
+  for (const label of findAll(".chart-label.is-of-mark", chart)) {
+    const words = label.textContent;
+    label.hidden = !placed.some(({ mark, track }) => track === label.parentElement && mark.text.replace(/\.$/u, "") === words);
+  }
   hideCoveredLabels(chart);
 }
 

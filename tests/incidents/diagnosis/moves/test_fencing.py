@@ -12,8 +12,20 @@ from tests.incidents.diagnosis.scenes import (
 )
 from tests.rules.checks.cibs import primitive
 from tests.support.diagnosis import line
+from tests.support.reports import analyze_briefly
 
 FIRST, SECOND = Side("n1", frozenset({"n2"}), 100, 101), Side("n2", frozenset({"n1"}), 101, 102)
+
+
+def list_race_lines():
+    lines = []
+    for node, target in (("n1", "n2"), ("n2", "n1")):
+        lines += [*start_corosync(10, node), *form_ring(1999, node, node[1], f" left: {target[1]}")]
+        lines += [
+            *ask_for_fencing(2000, node, target),
+            line(2030, "kernel: Linux version 6.1.0-9-amd64 (gcc 12) #1 SMP", node),
+        ]
+    return lines
 
 
 def test_crossing_requests_are_a_race():
@@ -53,15 +65,15 @@ def make_device(name, hosts, **parameters):
     ids=["shared", "own", "delayed", "no CIB"],
 )
 def test_the_report_advises_a_delay_only_where_there_is_none(tmp_path, devices, is_undelayed, step):
-    lines = []
-    for node, target in (("n1", "n2"), ("n2", "n1")):
-        lines += [*start_corosync(10, node), *form_ring(1999, node, node[1], f" left: {target[1]}")]
-        lines += [
-            *ask_for_fencing(2000, node, target),
-            line(2030, "kernel: Linux version 6.1.0-9-amd64 (gcc 12) #1 SMP", node),
-        ]
-    told = tell(tmp_path, *lines, resources=devices, files=write_corosync_conf())
+    told = tell(tmp_path, *list_race_lines(), resources=devices, files=write_corosync_conf())
     (race,) = (text for text in told.said("cause") if "n1 and n2 fenced each other" in text)
     assert "10:33:20, in the same second" in race
     assert ("No fencing delay" in race) == is_undelayed
     assert step in told.steps
+
+
+def test_a_race_does_not_explain_the_failure_that_led_to_it(tmp_path):
+    tell(tmp_path, *list_race_lines(), resources=None, files=write_corosync_conf())
+    chain = analyze_briefly([tmp_path], jobs=1)["postmortem"]["incidents"][0]["narrative"]["chain"]
+    words = "".join(part if isinstance(part, str) else part["text"] for part in chain)
+    assert "The root cause was that n1 and n2 fenced each other." in words
