@@ -9,10 +9,11 @@ import pytest
 from pcmklog.report.document.account import list_accounts
 from pcmklog.report.document.model import Code, spell_plainly
 from pcmklog.report.document.writer import Writer
-from pcmklog.report.html import answers
+from pcmklog.report.html import action_outline, answers
 from pcmklog.report.html.headline import find_outcome, format_headline
 from pcmklog.report.html.packed_accounts import AccountPacker
 from tests.support.page import FENCED, LATE_DATABASE, analyze_sample
+from tests.support.paths import SAMPLES
 
 pytestmark = pytest.mark.slow
 
@@ -52,17 +53,71 @@ def test_the_outcome_and_the_headings_follow_the_narrative(name, outcome, is_est
     assert read_words(format_headline(account)) == spell_plainly(account.title)
 
 
-@pytest.mark.parametrize(("ending", "has_command"), [("", True), ("\nCaution: this stops the service.", False)])
-def test_a_command_is_never_shown_without_the_text_that_follows_it(ending, has_command):
-    account = change_incident(FENCED, now=[f"Restart it:\n`systemctl restart web`{ending}"])
-    _, blocks = answers.write_first_step(account)
-    assert any(isinstance(block, Code) for block in blocks) == has_command
+def read_outline(account):
+    heading, lists = action_outline.outline_actions(account)
+    steps = {items.first_number: block for items in lists for block in items.items[0]}
+    assert not any(isinstance(block, Code) for block in steps.values())
+    return spell_plainly(heading), {number: spell_plainly(block.text) for number, block in steps.items()}
+
+
+def read_answers(name):
+    return [read_words(answer.content) for answer in answers.list_answers(get_account(analyze_sample(name)))]
+
+
+def find_lab_bundle(case):
+    return next((SAMPLES / "lab").glob(f"*/{case}/*.tar*")).relative_to(SAMPLES)
+
+
+def test_a_step_that_has_no_summary_is_shown_without_its_command():
+    account = change_incident(FENCED, now=["Restart it:\n`systemctl restart web`\nCaution: this stops the service."])
+    assert read_outline(account)[1] == {1: "Restart it, as shown below."}
 
 
 def test_a_precaution_is_the_first_answer():
     warning = "Do not start the service yet, because the copies of its data may differ."
-    heading, (paragraph,) = answers.write_first_step(change_incident(FENCED, now=[warning], precautions=[warning]))
-    assert (spell_plainly(heading), spell_plainly(paragraph.text)) == (answers.READ_WARNING, warning)
+    account = change_incident(FENCED, now=[warning], precautions=[warning])
+    assert read_outline(account) == (action_outline.READ_WARNING, {1: warning})
+
+
+def test_the_outline_has_the_quickest_recovery_and_then_the_repair():
+    heading, steps = read_outline(get_account(analyze_sample(find_lab_bundle("removed_keyword"))))
+    assert heading == "Restore the service and remove the cause"
+    assert steps[1].endswith("take that node out of standby mode.")
+    assert steps[2].startswith("Correct or remove line 2 of /etc/haproxy/haproxy.cfg on lb2")
+
+
+def test_copies_that_differ_are_no_recovery_and_their_warning_leads():
+    account = get_account(analyze_sample(find_lab_bundle("drbd_split_brain")))
+    heading, steps = read_outline(account)
+    assert (find_outcome(account), heading) == ("partial", "Read the warning in step 1 first")
+    assert steps[1].startswith("Do not repair, clean up or promote r0")
+
+
+@pytest.mark.parametrize(
+    ("case", "answer", "sentence"),
+    [
+        ("guest_kernel_paused", 0, "The recovery was delayed by 34 s while the cluster waited for the fencing of"),
+        ("old_primary_locked", 0, "ledger-db has had no secondary since 19:00:38."),
+        ("all_paths_lost", 0, "At the end of the logs, scans1 had not rejoined the cluster."),
+        ("tmp_cleaner_deletes_socket", 1, "The first failure was at 16:03:04, when sales-db failed a health check"),
+        ("old_listen_address", 1, "At 15:28:39, shop-web failed to start on web-02."),  # it was down before
+        ("service_enabled_at_boot", 0, "The cluster found queue-redis running on more than one node"),
+    ],
+)
+def test_the_answers_have_what_the_headline_omits(case, answer, sentence):
+    assert sentence in read_answers(find_lab_bundle(case))[answer]
+
+
+def test_a_blocked_service_that_may_be_running_is_not_called_down():
+    account = get_account(analyze_sample("daemons/stop-fails-unfenced.tar.bz2"))
+    assert "is blocked and may be down" in spell_plainly(account.title)
+    assert find_outcome(account) == "open"
+
+
+def test_a_logged_cause_has_a_row_in_the_timeline():
+    account = get_account(analyze_sample(find_lab_bundle("deployment_stops_service")))
+    causes = [account.writer.resolve(event["text"]) for event in account.list_events() if event["is_cause"]]
+    assert [*map(spell_plainly, causes)] == ["nginx was stopped outside the cluster."]
 
 
 def test_a_report_of_an_earlier_release_has_answers_too():

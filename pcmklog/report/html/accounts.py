@@ -7,6 +7,7 @@ from which assets/customer.js makes the customer's copy.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from itertools import islice
 from typing import Any, Literal, NamedTuple
 
 from markupsafe import Markup
@@ -110,6 +111,14 @@ class PageAccounts:
         if accounts[1:] or not self.writer.postmortem["summary"]:
             return []
         return postmortem.describe_final_state(self.writer, accounts)
+
+    def summarize_all_incidents(self) -> Text:
+        """Return the totals of a report with several incidents, if services were down in more than one of them."""
+        with_outages = (account for account in self.accounts.values() if account.narrative["outages"])
+        narrative = self.writer.postmortem.get("narrative")
+        if not narrative or len([*islice(with_outages, 2)]) < 2:
+            return []
+        return self.writer.resolve(narrative["totals"])
 
     def render_chart(self, incident: str) -> Markup:
         """Return the chart of an incident; nothing if the report has none."""

@@ -13,7 +13,8 @@ from pcmklog.report.document.account import Account
 from pcmklog.report.document.model import Text, end_sentence, join_texts, make_paragraphs, plain
 from pcmklog.report.document.postmortem import describe_final_state
 from pcmklog.report.html.accounts import PageAccounts
-from pcmklog.report.html.answers import Answer, make_answer, write_first_step
+from pcmklog.report.html.action_outline import outline_actions
+from pcmklog.report.html.answers import Answer, make_answer
 from pcmklog.report.html.document import format_text
 from pcmklog.report.html.headline import OUTCOMES, Tag, find_outcome
 from pcmklog.report.html.time_scale import TimeScale
@@ -103,8 +104,8 @@ def list_answers(document: PageAccounts) -> list[Answer]:
 
 
 def _answer_urgent(account: Account) -> Answer:
-    """Return the title of an incident and, if it is not over, its first step, which is worded for an engineer."""
-    step = write_first_step(account)[1] if find_outcome(account) in ("down", "open", "partial") else []
+    """Return the title of an incident and, if it is not over, its key steps, which are worded for an engineer."""
+    step = outline_actions(account)[1] if find_outcome(account) in ("down", "open", "partial") else []
     answer = make_answer("Most urgent incident", "of-urgent", account.title, [])
     if not step:
         return answer

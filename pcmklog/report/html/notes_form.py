@@ -10,7 +10,7 @@ from pcmklog.report.chart.marks import MAX_MARKS
 from pcmklog.report.document.account import Account
 from pcmklog.report.document.model import drop_full_stop, spell_plainly
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.html import answers
+from pcmklog.report.html import action_outline, answers
 from pcmklog.report.html.accounts import ROW_CLASSES, SUBSECTION_CLASSES
 from pcmklog.report.postmortem import note_phrases
 from pcmklog.report.postmortem.anchors import write_heading
@@ -31,8 +31,8 @@ WORDS = {
     "remarks": HEADINGS["of-remarks"],
     "authorsCause": answers.AUTHORS_CAUSE,
     "notEstablished": answers.NOT_ESTABLISHED,
-    "noStep": answers.NO_STEP,
-    "readWarning": answers.READ_WARNING,
+    "noStep": action_outline.NO_STEP,
+    "readWarning": action_outline.READ_WARNING,
     "namedNotes": f"Parts of this account are from {note_phrases.NAMED_NOTES}.",
     "unnamedNotes": f"Parts of this account are from {note_phrases.UNNAMED_NOTES}.",
     "quotation": QUOTATION_OPENING,
