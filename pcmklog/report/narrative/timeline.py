@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 
-from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import concluded, observed
 from pcmklog.incidents.first_failure import is_restated
 from pcmklog.incidents.grades import ACTS
@@ -38,6 +37,7 @@ MIN_ROWS = 4  # with fewer, minor findings get rows too
 MAX_MILESTONES = 40
 STACK_START = "Corosync started"  # a step of a waterfall
 SAME_ACT_S = 2.0
+USUAL_WAIT_S = 10.0  # a wait that lasted longer than this was a fault in itself
 REJOINING = """
 select id from event where kind = 'node.state' and (fields->>'state') = 'member' and (fields->>'node') = ?
   and ts between ? and ? order by ts, id limit 1
@@ -242,7 +242,7 @@ def _follow_causes(case: IncidentContext, finding: Finding, at: float) -> float:
         return at
     causes = (one for one in case.report.findings if one.id in finding.caused_by and not is_setting(one))
     began = min(filter(None, (case.locate_event(one)[0] for one in causes)), default=-inf)
-    return began + MOMENT_AFTER_S if at <= began <= coalesce(finding.until, at + SAME_ACT_S) else at
+    return began + MOMENT_AFTER_S if at <= began <= at + USUAL_WAIT_S else at
 
 
 def _is_inferred(case: IncidentContext, entry: StoryEntry, at: float | None) -> bool:
