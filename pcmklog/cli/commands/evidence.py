@@ -31,7 +31,7 @@ def evidence(  # noqa: PLR0913 - one parameter an option
     size: Annotated[
         int | None, typer.Option(metavar="BYTES", help="Maximum size of the text (default: 16000).", show_default=False)
     ] = None,
-    brief: Annotated[bool, typer.Option("--brief", help="Print a compact text of 6000 bytes.")] = False,
+    brief: Annotated[bool, typer.Option("--brief", help="Print a compact text of 8000 bytes.")] = False,
     no_summary: Annotated[bool, typer.Option("--no-summary", help="Only the four lists.")] = False,
     prompt: Annotated[bool, typer.Option("--prompt", help="Add instructions for a language model.")] = False,
     question: Annotated[

@@ -72,7 +72,7 @@ def describe_subject(subject: object) -> str:  # noqa: C901, PLR0911, PLR0912 - 
         case leads.ValuesDiffer():
             return _describe_values(subject)
         case leads.BootDiffers():
-            parts = (("started", subject.added), ("did not start", subject.missing))
+            parts = (("started", subject.added), ("did not successfully start", subject.missing))
             said = " and ".join(f"{verb} {list_first(names, MAX_UNITS)}" for verb, names in parts if names)
             return f"unlike the boot before, this one {said}"
         case leads.Configured():

@@ -6,13 +6,14 @@ from collections.abc import Sequence
 
 from pcmklog.query.evidence.text import LISTS
 from pcmklog.query.evidence.types import EvidenceLists
+from pcmklog.report.document.actions import HEADING as ACTIONS
 from pcmklog.report.document.brief import build_brief, has_established_cause, list_quoted_lines
 from pcmklog.report.document.model import Block, Document, Section, spell_plainly
 from pcmklog.report.facts import Report
 from pcmklog.report.text.document import render_document
 
 UNWRAPPED = 100_000  # cells of a line, because wrapping only adds indentation
-SHARE_WITH_CAUSE, SHARE_WITHOUT_CAUSE = 0.68, 0.5  # of the text; the lists matter more if the cause is unknown
+SHARE_WITH_CAUSE, SHARE_WITHOUT_CAUSE = 0.7, 0.6  # of the text; the lists matter more if the cause is unknown
 ROUNDED_TO = 1_000  # bytes
 
 
@@ -20,14 +21,20 @@ def add_brief_summary(found: EvidenceLists, report: Report, size: int) -> Eviden
     """Return the evidence with a summary that leaves room for the lists in `size` bytes.
 
     A section is printed whole or not at all, so that no step appears without its warning.
+    The recommended actions get their room before all other sections.
     """
     blocks = build_brief(report)
     share = SHARE_WITH_CAUSE if has_established_cause(report) else SHARE_WITHOUT_CAUSE
     room = int(size * share) - _measure([block for block in blocks if not isinstance(block, Section)])
+    actions = [block for block in blocks if isinstance(block, Section) and spell_plainly(block.heading) == ACTIONS]
+    if (for_actions := _measure(actions)) <= room:  # a reader who lacks them has to call again
+        room -= for_actions
+    else:
+        actions = []
     kept: list[Block] = []
     omitted: list[str] = []
     for block in blocks:
-        if isinstance(block, Section):
+        if isinstance(block, Section) and block not in actions:
             if (needed := _measure([block])) > room:
                 omitted.append(spell_plainly(block.heading))
                 continue

@@ -30,7 +30,7 @@ SUMMARY_SHARE = 3  # the summary takes at most a third
 BYTES_PER_RULED_OUT = 2_500  # of the whole text
 BYTES_PER_LATER_ACT = 1100
 MAX_INCIDENTS = 6
-BRIEF_SIZE = 6_000  # bytes
+BRIEF_SIZE = 8_000  # bytes
 BRIEF_SUMMARY_LIMIT = 0.75  # of the text; a brief summary is fitted already, so this only cuts a very long opening
 
 
