@@ -103,7 +103,7 @@ class History(NamedTuple):
     list_absences: Callable[[Iterable[str], float, float], list[Absence]] = lambda *_: []
     load_ties: Callable[[], Ties] = dict
     load_services: Callable[[], ServiceHistory] = lambda: ServiceHistory({}, {})
-    lasting: frozenset[str] = frozenset()  # the findings that keep a node out, or a second copy running, up to the end
+    lasting: frozenset[str] = frozenset()  # the findings that keep a node or clients out, or a second copy running
     barred: Sequence[Outage] = ()
     is_device: Callable[[str], bool] = lambda _resource: False  # for fencing
     date_by_request: Callable[[Outage], Outage] = lambda outage: outage
@@ -124,7 +124,8 @@ def find_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
     )
     of_stack = (one for one in findings if not one.code.startswith("SYS"))  # a stopped node may fill its disk, too
     lasting = {} if is_excerpt(store) else find_lasting_faults(store, of_stack)
-    unresolved = frozenset(_list_second_copy_findings(store, findings)).union(*lasting.values())
+    unreachable = [one.id for one in findings if one.code in causes.load_graph().unreachable]
+    unresolved = frozenset(_list_second_copy_findings(store, findings)).union(unreachable, *lasting.values())
     return group_findings(findings, history._replace(lasting=unresolved, barred=list_barred(store)))
 
 

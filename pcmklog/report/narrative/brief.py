@@ -47,7 +47,7 @@ def write_brief(case: IncidentContext) -> Brief:
     heading: Prose = []
     if outcome == "recovered":
         heading = _name_recovery(case)
-    elif outcome == "open":
+    elif outcome == "open" and not case.select_findings(load_graph().unreachable):
         heading = [NOT_RESOLVED]
     cause, line = _write_main_cause(case)
     return {

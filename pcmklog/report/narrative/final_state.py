@@ -89,7 +89,9 @@ def judge_outcome(store: Store, reports: Sequence[IncidentReport]) -> tuple[Outc
     """Return whether some incidents are over, as a value and as a sentence."""
     rows = [claim.outage for report in reports for claim in report.outages]
     if rows:
-        return _judge_outages(store, reports, rows)
+        outcome, verdict = _judge_outages(store, reports, rows)
+        unreachable = [] if outcome in ("down", "open") else _describe_unreachable(reports)
+        return ("open", unreachable) if unreachable else (outcome, verdict)
     if any(report.incident.is_open for report in reports):
         return "open", ["The problem is not resolved."]
     if any(is_setting(report.root) and report.root.at is None for report in reports):
@@ -100,6 +102,14 @@ def judge_outcome(store: Store, reports: Sequence[IncidentReport]) -> tuple[Outc
     if len(recovered) == len(reports):
         return "recovered", [f"The cluster had recovered by {clock(max(filter(None, recovered)))}."]
     return _judge_without_recovery(store, reports)
+
+
+def _describe_unreachable(reports: Sequence[IncidentReport]) -> Prose:
+    """Return that the problem continues if a service is running where clients do not reach it."""
+    findings = [one for report in reports for one in report.findings if one.code in load_graph().unreachable]
+    names = [name for finding in findings for name in finding.resources]
+    verb = "cannot" if all(finding.severity in GRAVE for finding in findings) else "may be unable to"
+    return say(f"The problem is not resolved, because clients {verb} reach `<names>`", names=names) if names else []
 
 
 def _judge_without_recovery(store: Store, reports: Sequence[IncidentReport]) -> tuple[Outcome, Prose]:

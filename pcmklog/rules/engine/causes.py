@@ -122,6 +122,7 @@ class Graph(NamedTuple):
     left_running: tuple[str, ...]
     fail_counts: tuple[str, ...]
     of_data: tuple[str, ...]
+    unreachable: tuple[str, ...]
     leading: tuple[str, ...]
     link_losses: tuple[str, ...]
     same_event: tuple[str, ...]

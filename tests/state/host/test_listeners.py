@@ -6,9 +6,11 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.model import Line
+from pcmklog.report import render
 from pcmklog.state.host.network.listeners import compare_listeners
 from pcmklog.state.host.peers.peer_files import FileLine
 from tests.support.paths import SAMPLES
+from tests.support.reports import sample_report
 
 
 @pytest.mark.parametrize(
@@ -40,3 +42,14 @@ def test_the_advice_has_nothing_that_is_the_peers_own_or_secret(tmp_path):
     assert "line 1 of node1's file (bind), but with node2's own address 192.0.2.2 in place of node1's" in advice
     assert not [value for value in ("192.0.2.1", "node-id") if value in advice]
     assert not [value for value in ("marzipan", "nougat") if value in str(report)]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("case", ["packaged_redis_conf", "service_port_closed"])
+def test_a_service_that_clients_cannot_reach_has_not_recovered(case):
+    report = sample_report(next(SAMPLES.glob(f"lab/*/{case}/*.tar*")))
+    summary = " ".join(render(report, "text").split())
+    assert report["incidents"][0]["open"]
+    assert "The problem is not resolved, because clients" in summary
+    assert "No action is needed" not in summary
+    assert report["postmortem"]["incidents"][0]["now"]
