@@ -144,6 +144,9 @@ def test_every_view_has_the_backup_and_the_guide_but_no_cleanup(run, tmp_path):
     locked = write_files(own_agent, tmp_path / "locked", COLLECTED)
     views = write_views(run, locked, tmp_path, ("md", "html", "postmortem", "json"))
     report = json.loads(views.pop("json"))
+    outline, _, views["html"] = views["html"].partition("Show all steps, cautions and commands")
+    assert_in_order(outline, "the copies of the data may differ", "Back up", "rebuild-replica")  # it has no commands
+    assert not CLEANUP.search(outline)
     single = report["verdict"]["next"], report["incidents"][0]["diagnosis"]["fix"]
     advice = [finding["advice"] for finding in report["findings"] if "failure-cleared" in finding["advice"]]
     assert advice
