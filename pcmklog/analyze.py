@@ -181,10 +181,12 @@ def collect_evidence(  # noqa: PLR0913 - one parameter for each option
         found["question"] = clean.text(question) if clean else question
         if summary and brief_size:
             from pcmklog.query.evidence.brief import add_brief_summary
+            from pcmklog.query.show.files import list_files
 
             covered = choice.done if name or wanted else pipeline.explain(done)  # a first call lists all incidents
             report, _ = pipeline.assemble_in_steps(covered, clean, stories=False, every_file=False)
-            return add_brief_summary(found, report, brief_size)
+            files = list_files(done.store, {}, clean.texts if clean else list)
+            return add_brief_summary(found, report, brief_size, [file.shown for file in files])
         if summary:
             report, _ = pipeline.assemble_in_steps(choice.done, clean, stories=False, every_file=False)
             found["summary"] = render(report, width=SUMMARY_WIDTH, details=True)

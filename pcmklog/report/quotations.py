@@ -20,6 +20,15 @@ HOST_AND_PROGRAM = re.compile(
     r" +(?!(?i:error|fatal|warn|warning) )\w[\w.-]* (?P<program>kernel|[^\s\[:]+(?=\[))(?:\[\d+\])?: "
 )
 PID_AND_ROLE = re.compile(r"\[?|\d+:[A-Z] ")  # all that may stand before the timestamp of a message
+BOOKKEEPING = re.compile(r'(?: (?:transition-key|transition-magic|call-id|queue-time|op-digest)="[^"]*")+')  # of a CIB
+DETAIL = re.compile(r" \| (?:[\w-]+=|graph action |action \d+$).*")  # what Pacemaker's detail log has for developers
+ROUTINE_LEVEL = re.compile(r"^([\w-]+: )(?:notice|info): ")
+
+
+def condense_line(line: str) -> str:
+    """Return the program and the message of a log line, without routine levels and the details for developers."""
+    message = describe_recorded_operation(line) or format_message(DETAIL.sub("", BOOKKEEPING.sub(" …", line)))
+    return ROUTINE_LEVEL.sub(r"\1", message)
 
 
 def format_message(line: str | None) -> str:

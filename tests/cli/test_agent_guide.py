@@ -96,6 +96,41 @@ def test_the_recommended_actions_are_the_last_section_to_be_omitted(run):
     assert "Omitted sections: " in summary
 
 
+def test_brief_lines_have_each_message_once_and_can_be_cited(run, database):
+    search = "lines", database, "--grep", "Result of start operation for proxy-squid on px-south"
+    day, line = run(*search, "--brief").stdout.splitlines()
+    assert len(run(*search, "--unique").stdout.splitlines()) > 1
+    assert re.fullmatch(r"\d{4}-\d\d-\d\d \(UTC\)", day)
+    _, citation, message = line.split(" ", 2)
+    assert message.startswith("pacemaker-controld: ")
+    assert "Result of start operation for proxy-squid" in run("show", database, citation).stdout
+
+
+@pytest.mark.slow
+def test_the_command_that_caused_a_failure_is_no_action_after_it(run):
+    bundle = next(SAMPLES.glob("lab/*/database_shut_down_by_hand/*.tar*"))
+    before, _, after = run("evidence", bundle, "--brief").stdout.partition("# Actions after the failure")
+    assert "mariadb-admin shutdown" in before
+    assert "mariadb-admin shutdown" not in after
+
+
+@pytest.mark.slow
+def test_brief_lines_say_that_there_are_more(run, database):
+    _, *lines, advice = run("lines", database, "--brief").stdout.splitlines()
+    assert (len(lines), "`--limit 20`" in advice) == (20, True)
+    assert run("lines", database, "--brief", "--format", "json").returncode == 2
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("options", [(), ("--redact",)])
+def test_the_lists_of_the_brief_evidence_have_short_paths(run, tmp_path, options):
+    bundle = next(SAMPLES.glob("lab/*/panic_without_console/*.tar*"))
+    lists = run("evidence", bundle, "--brief", *options, cwd=tmp_path).stdout.partition("\nEvidence for ")[2]
+    assert "system.journal:" in lists
+    assert "/var/log/" not in lists
+
+
+@pytest.mark.slow
 def test_a_limit_keeps_the_first_lines_and_says_when_there_are_more(run, database):
     search = "lines", database, "--grep", "mask", "--unique"
     every = run(*search).stdout.splitlines()

@@ -42,6 +42,7 @@ def lines(  # noqa: PLR0913 - one parameter an option
     short_paths: Annotated[
         bool, typer.Option("--short-paths", help="Shorten each path to a name that `pcmklog show` accepts.")
     ] = False,
+    brief: Annotated[bool, typer.Option("--brief", help="Show up to 20 distinct messages in a compact form.")] = False,
     source: Annotated[bool, typer.Option("--source", help="Add the source code location of each line.")] = False,
     count: Annotated[
         str | None,
@@ -60,13 +61,18 @@ def lines(  # noqa: PLR0913 - one parameter an option
     """
     with report_errors(debug=reading.debug):
         from pcmklog.analyze import lines as found
+        from pcmklog.query.timeline.brief_lines import BRIEF_LIMIT, condense_lines, render_briefly
         from pcmklog.query.timeline.line_limit import LineLimit
         from pcmklog.query.timeline.rawlines import drop_copies
         from pcmklog.query.timeline.rawlines import render as shown
 
         if limit and count:
             raise PcmklogError("--count counts all lines, so it cannot be used with --limit.")
-        if fmt is not OutputFormat.TEXT:
+        if brief and (count or source or fmt is not OutputFormat.TEXT):
+            raise PcmklogError("--brief writes compact text, so it cannot be used with --count, --source or --format.")
+        if brief:
+            shown, limit, short_paths = render_briefly, limit or BRIEF_LIMIT, True
+        elif fmt is not OutputFormat.TEXT:
             from pcmklog.query.timeline.line_tables import render_line_table
 
             shown = partial(render_line_table, fmt=fmt, span=count)
@@ -82,6 +88,7 @@ def lines(  # noqa: PLR0913 - one parameter an option
                 first = next(every, None)
                 every = chain([first], every) if first else words.raise_no_match(names)
         limiter = LineLimit(limit)
+        every = condense_lines(every) if brief else every
         with use_pager():
             all(map(write_stdout, shown(limiter.apply(drop_copies(every) if unique else every))))
             write_advice = write_stdout if fmt is OutputFormat.TEXT else sys.stderr.write  # a table stays valid

@@ -6,10 +6,14 @@ from collections.abc import Sequence
 
 from pcmklog.query.evidence.text import LISTS
 from pcmklog.query.evidence.types import EvidenceLists
+from pcmklog.query.show.types import BundleFile
 from pcmklog.report.document.actions import HEADING as ACTIONS
 from pcmklog.report.document.brief import build_brief, has_established_cause, list_quoted_lines
 from pcmklog.report.document.model import Block, Document, Section, spell_plainly
 from pcmklog.report.facts import Report
+from pcmklog.report.paths import list_short_paths
+from pcmklog.report.postmortem.types import LeadRow
+from pcmklog.report.quotations import condense_line
 from pcmklog.report.text.document import render_document
 
 UNWRAPPED = 100_000  # cells of a line, because wrapping only adds indentation
@@ -17,14 +21,15 @@ SHARE_WITH_CAUSE, SHARE_WITHOUT_CAUSE = 0.7, 0.6  # of the text; the lists matte
 ROUNDED_TO = 1_000  # bytes
 
 
-def add_brief_summary(found: EvidenceLists, report: Report, size: int) -> EvidenceLists:
+def add_brief_summary(found: EvidenceLists, report: Report, size: int, files: Sequence[BundleFile]) -> EvidenceLists:
     """Return the evidence with a summary that leaves room for the lists in `size` bytes.
 
     A section is printed whole or not at all, so that no step appears without its warning.
     The recommended actions get their room before all other sections.
     """
     blocks = build_brief(report)
-    share = SHARE_WITH_CAUSE if has_established_cause(report) else SHARE_WITHOUT_CAUSE
+    has_cause = has_established_cause(report)
+    share = SHARE_WITH_CAUSE if has_cause else SHARE_WITHOUT_CAUSE
     room = int(size * share) - _measure([block for block in blocks if not isinstance(block, Section)])
     actions = [block for block in blocks if isinstance(block, Section) and spell_plainly(block.heading) == ACTIONS]
     if (for_actions := _measure(actions)) <= room:  # a reader who lacks them has to call again
@@ -44,11 +49,28 @@ def add_brief_summary(found: EvidenceLists, report: Report, size: int) -> Eviden
     if omitted:
         enough = (int(_measure(blocks) / share) // ROUNDED_TO + 1) * ROUNDED_TO
         summary += f"Omitted sections: {', '.join(omitted)}. To see them, use `--size {enough}`.\n"
-    brief: EvidenceLists = {**found, "summary": summary}
+    brief: EvidenceLists = {**found, "summary": summary, "has_cause": has_cause}
     quoted = set(list_quoted_lines(kept))
     for name in LISTS:
-        brief[name] = [row for row in found[name] if row["lines"] or row["source"] not in quoted]
+        rows = [row for row in found[name] if row["lines"] or row["source"] not in quoted]
+        brief[name] = _condense_rows(rows, files)
     return brief
+
+
+def _condense_rows(rows: Sequence[LeadRow], files: Sequence[BundleFile]) -> list[LeadRow]:
+    """Return entries with short paths, and without the headers of the log lines below them."""
+    paths = [line["file"] for row in rows for line in row["lines"]]
+    paths += (row["source"].rpartition(":")[0] for row in rows if row["source"])
+    short = {found["path"]: found["short"] for found in list_short_paths(files, paths)}
+    condensed: list[LeadRow] = []
+    for row in rows:
+        path, colon, number = (row["source"] or "").rpartition(":")
+        lines = [
+            line | {"file": short.get(line["file"], line["file"]), "text": condense_line(line["text"])}
+            for line in row["lines"]
+        ]
+        condensed.append({**row, "source": f"{short.get(path, path)}{colon}{number}" or None, "lines": lines})
+    return condensed
 
 
 def _render(blocks: Sequence[Block]) -> str:

@@ -116,7 +116,9 @@ def _rank_evidence(done: Examined, choice: Choice) -> EvidenceLists:
         for name, ranked in lists.items():
             found[name] = write_lead_rows(ranked, read_lead_lines(store, ranked))
         found["ruled_out"], found["no_link"] = _describe_dismissed(reports)
-        found["afterwards"] = [*_list_afterwards(store, choice.incident, done.incidents)] if choice.incident else []
+        found["afterwards"] = (
+            [*_list_afterwards(store, choice.incident, own, done.incidents)] if choice.incident else []
+        )
     found["limits"] = [*map(describe_limit, leads.limits)]
     return found
 
@@ -146,10 +148,14 @@ def _describe_dismissed(reports: Sequence[IncidentReport]) -> tuple[list[str], l
     return ruled_out, no_link
 
 
-def _list_afterwards(store: Store, incident: Incident, incidents: Sequence[Incident]) -> Iterator[str]:
+def _list_afterwards(
+    store: Store, incident: Incident, findings: Sequence[Finding], incidents: Sequence[Incident]
+) -> Iterator[str]:
     """Yield the rare commands that changed something after the failure, and the changes of the CIB without one."""
-    if (since := incident.began) is None:
+    if incident.began is None:
         return
+    failures = (finding.at for finding in findings if finding.at is not None and finding.severity != "info")
+    since = max(incident.began, min(failures, default=incident.began))  # an outage can begin with its cause
     ended = incident.recovered or incident.ended or since
     later = (max(one.began - REACTION_S, ended) for one in incidents if one.began and one.began > ended)
     until = inf if incident.is_open else min([ended + AFTERWARDS_S, *later])

@@ -31,6 +31,7 @@ BYTES_PER_RULED_OUT = 2_500  # of the whole text
 BYTES_PER_LATER_ACT = 1100
 MAX_INCIDENTS = 6
 BRIEF_SIZE = 8_000  # bytes
+LISTS_SHARE_WITH_CAUSE = 0.22  # of a brief text
 BRIEF_SUMMARY_LIMIT = 0.75  # of the text; a brief summary is fitted already, so this only cuts a very long opening
 
 
@@ -43,10 +44,13 @@ def fit_evidence(found: EvidenceLists, size: int, bundle: str, *, brief: bool = 
     fitted["afterwards"] = found.get("afterwards", [])[: size // BYTES_PER_LATER_ACT]
     if brief:
         fitted["no_link"] = []  # the list of changes has the same entries
+        fitted["afterwards"] = fitted["afterwards"][: size // BYTES_PER_RULED_OUT]
     writer = _BriefWriter(found, bundle) if brief else _Writer(found, bundle)
     empty: EvidenceLists = {**fitted, "changed": [], "differs": [], "new": [], "stands": []}
     empty["left_out"] = {name: len(found[name]) for name in LISTS if found[name]}
     room = size - _measure("\n".join(writer.write_all(empty))) - 4 * len(LISTS) - 1
+    if found.get("has_cause"):
+        room = min(room, int(size * LISTS_SHARE_WITH_CAUSE))
     counts, full = dict.fromkeys(LISTS, 0), set()
     entries = ((place, name, row) for name in LISTS for place, row in enumerate(found[name]))
     for place, name, row in sorted(

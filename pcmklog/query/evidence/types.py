@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Literal, TypedDict
+from typing import Literal, NotRequired, TypedDict
 
 from pcmklog.report.postmortem.types import LeadRow
 
@@ -23,6 +23,7 @@ class EvidenceLists(TypedDict):
     zone: str
     question: str  # the user's, masked and redacted like the rest
     summary: str
+    has_cause: NotRequired[bool]  # a brief summary states the root cause, so the lists matter less
     unread: str  # which logs could not be read
     other_incidents: list[str]
     changed: list[LeadRow]

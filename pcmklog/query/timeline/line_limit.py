@@ -28,5 +28,5 @@ class LineLimit:
             return ""
         return (
             f"More lines match, starting at {format_iso(self._next.ts)}. "
-            f"To see them, raise or remove `--limit {self._count}`, or narrow the selection.\n"
+            f"To see them, raise `--limit {self._count}`, or narrow the selection.\n"
         )

@@ -24,16 +24,13 @@ from pcmklog.report.document.names import collect_names, mark_names
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.narrative.types import Prose, Span
 from pcmklog.report.postmortem.types import NOTES, Entry, Postmortem
-from pcmklog.report.quotations import describe_command_zone, describe_recorded_operation, format_message, format_quote
+from pcmklog.report.quotations import condense_line, describe_command_zone, format_quote
 from pcmklog.words import COMMAND
 
 Reader = Literal["customer", "engineer"]
 """An engineer has the bundle and pcmklog, and so can use the ids of incidents and findings."""
 MAX_QUOTE = 300  # characters; the citation leads to the rest
-BOOKKEEPING = re.compile(r'(?: (?:transition-key|transition-magic|call-id|queue-time|op-digest)="[^"]*")+')  # of a CIB
-DETAIL = re.compile(r" \| (?:[\w-]+=|graph action ).*")  # what Pacemaker's detail log has for developers
 PROCESS_IDS = re.compile(r"^(?:\[(?:[\d-]+|pid [^]]+|core:\w+)\] )+")  # with which some programs begin a message
-ROUTINE_LEVEL = re.compile(r"^([\w-]+: )(?:notice|info): ")
 
 
 def _make_quote(message: str) -> Piece:
@@ -101,9 +98,7 @@ class Writer:
 
     def quote_line(self, line: Row) -> Piece:
         """Return the program and the message of a line."""
-        raw = line.get("text") or ""
-        message = describe_recorded_operation(raw) or format_message(DETAIL.sub("", BOOKKEEPING.sub(" …", raw)))
-        return _make_quote(ROUTINE_LEVEL.sub(r"\1", message))
+        return _make_quote(condense_line(line.get("text") or ""))
 
     def refer(self, text: Text, finding: str | None) -> Text:
         """Return a sentence with the id and the code of its finding, which an engineer can look up."""
