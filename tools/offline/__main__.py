@@ -129,7 +129,12 @@ def try_archive(archive: Path, scratch: Path) -> None:
     (launcher,) = scratch.glob("*/pcmklog")
     commands: list[list[str | Path]] = [[launcher]]
     if platform.machine() == "x86_64" and shutil.which("qemu-x86_64"):
-        commands.append(["qemu-x86_64", "-cpu", "kvm64", launcher.parent / "python/bin/python3", "-I", "-m", "pcmklog"])
+        emulated: list[str | Path] = ["qemu-x86_64", "-cpu", "kvm64", launcher.parent / "python/bin/python3", "-I"]
+        if os.environ.get("OPENBLAS_CORETYPE"):  # NumPy then uses that processor's instructions, also under emulation
+            sys.stderr.write("OPENBLAS_CORETYPE is set: only DuckDB is tried on an old processor.\n")
+            run(*emulated, "-c", "import duckdb; duckdb.sql('select 1').fetchall()")
+        else:
+            commands.append([*emulated, "-m", "pcmklog"])
     for start in commands:
         command = [*start, "analyze", SAMPLE, "--output", scratch / "reports"]
         done = subprocess.run(command, check=False, capture_output=True, text=True, cwd=scratch)  # noqa: S603
