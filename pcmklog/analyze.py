@@ -181,8 +181,11 @@ def collect_evidence(  # noqa: PLR0913 - one parameter for each option
         found["question"] = clean.text(question) if clean else question
         if summary and brief_size:
             from pcmklog.query.evidence.brief import add_brief_summary
+            from pcmklog.query.evidence.unranked import collect_unranked
             from pcmklog.query.show.files import list_files
 
+            if unranked := collect_unranked(done, choice):
+                found["unranked"] = clean(unranked) if clean else unranked
             covered = choice.done if name or wanted else pipeline.explain(done)  # a first call lists all incidents
             report, _ = pipeline.assemble_in_steps(covered, clean, stories=False, every_file=False)
             files = list_files(done.store, {}, clean.texts if clean else list)

@@ -74,7 +74,7 @@ def test_the_notes_of_the_guide_give_a_checked_report(run, database, tmp_path, i
 @pytest.mark.slow
 def test_the_brief_evidence_cites_a_quoted_line_once(run, database):
     text = run("evidence", database, "--brief").stdout
-    assert text.count(CITATION) == 1
+    assert text.partition("# Logged commands")[0].count(CITATION) == 1
     assert "systemctl unmask squid" in text
 
 
@@ -109,9 +109,21 @@ def test_brief_lines_have_each_message_once_and_can_be_cited(run, database):
 @pytest.mark.slow
 def test_the_command_that_caused_a_failure_is_no_action_after_it(run):
     bundle = next(SAMPLES.glob("lab/*/database_shut_down_by_hand/*.tar*"))
-    before, _, after = run("evidence", bundle, "--brief").stdout.partition("# Actions after the failure")
+    before, _, after = run("evidence", bundle).stdout.partition("# Actions after the failure")
     assert "mariadb-admin shutdown" in before
     assert "mariadb-admin shutdown" not in after
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("options", [(), ("--redact",)])
+def test_an_open_cause_comes_with_all_commands_and_the_log_before_the_failure(run, tmp_path, options):
+    bundle = next(SAMPLES.glob("lab/*/database_vanishes/*.tar*"))
+    text = run("evidence", bundle, "--brief", *options, cwd=tmp_path).stdout
+    commands, _, log = text.partition("# Logged commands (all ")[2].partition("\n# ")
+    assert "journalctl --vacuum-time=30d" in commands
+    assert "runuser: pam_unix(runuser-l:session): session closed" in log
+    assert "pacemaker-" not in log
+    assert ("my1" in text) == (not options)
 
 
 @pytest.mark.slow

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from pcmklog.query.evidence.text import LISTS
-from pcmklog.query.evidence.types import EvidenceLists
+from pcmklog.query.evidence.types import EvidenceLists, UnrankedRow
 from pcmklog.query.show.types import BundleFile
 from pcmklog.report.document.actions import HEADING as ACTIONS
 from pcmklog.report.document.brief import build_brief, has_established_cause, list_quoted_lines
@@ -51,10 +51,20 @@ def add_brief_summary(found: EvidenceLists, report: Report, size: int, files: Se
         summary += f"Omitted sections: {', '.join(omitted)}. To see them, use `--size {enough}`.\n"
     brief: EvidenceLists = {**found, "summary": summary, "has_cause": has_cause}
     quoted = set(list_quoted_lines(kept))
+    if unranked := found.get("unranked"):
+        commands, log = (_shorten_paths(rows, files) for rows in (unranked["commands"], unranked["log"]))
+        brief["unranked"] = {**unranked, "commands": commands, "log": [] if has_cause else log}
+        if commands:
+            brief["afterwards"] = []  # the list of commands has them
     for name in LISTS:
         rows = [row for row in found[name] if row["lines"] or row["source"] not in quoted]
         brief[name] = _condense_rows(rows, files)
     return brief
+
+
+def _shorten_paths(rows: Sequence[UnrankedRow], files: Sequence[BundleFile]) -> list[UnrankedRow]:
+    short = {found["path"]: found["short"] for found in list_short_paths(files, (row["file"] for row in rows))}
+    return [{**row, "file": short.get(row["file"], row["file"])} for row in rows]
 
 
 def _condense_rows(rows: Sequence[LeadRow], files: Sequence[BundleFile]) -> list[LeadRow]:

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping
 from typing import get_args
 
 from pcmklog.query.evidence.types import EvidenceLists, ListName
+from pcmklog.query.evidence.unranked_text import fit_unranked, write_unranked
 from pcmklog.report.postmortem.types import LeadRow
 from pcmklog.report.wording import flatten_text, format_timestamp
 from pcmklog.words import list_first
@@ -31,7 +32,7 @@ BYTES_PER_RULED_OUT = 2_500  # of the whole text
 BYTES_PER_LATER_ACT = 1100
 MAX_INCIDENTS = 6
 BRIEF_SIZE = 8_000  # bytes
-LISTS_SHARE_WITH_CAUSE = 0.22  # of a brief text
+LISTS_SHARE, LISTS_SHARE_WITH_CAUSE = 0.3, 0.2  # of a brief text
 BRIEF_SUMMARY_LIMIT = 0.75  # of the text; a brief summary is fitted already, so this only cuts a very long opening
 
 
@@ -47,10 +48,16 @@ def fit_evidence(found: EvidenceLists, size: int, bundle: str, *, brief: bool = 
         fitted["afterwards"] = fitted["afterwards"][: size // BYTES_PER_RULED_OUT]
     writer = _BriefWriter(found, bundle) if brief else _Writer(found, bundle)
     empty: EvidenceLists = {**fitted, "changed": [], "differs": [], "new": [], "stands": []}
+    empty.pop("unranked", None)
     empty["left_out"] = {name: len(found[name]) for name in LISTS if found[name]}
     room = size - _measure("\n".join(writer.write_all(empty))) - 4 * len(LISTS) - 1
-    if found.get("has_cause"):
-        room = min(room, int(size * LISTS_SHARE_WITH_CAUSE))
+    if unranked := found.get("unranked"):
+        fitted["unranked"] = fit_unranked(unranked, found["at"], room, size)
+        room -= _measure("\n".join(write_unranked(fitted["unranked"], found["at"]))) + 1
+        listed = {f"{row['file']}:{row['line']}" for row in fitted["unranked"]["commands"]}
+        found = {**found, "changed": [row for row in found["changed"] if row["source"] not in listed]}
+    if brief:
+        room = min(room, int(size * (LISTS_SHARE_WITH_CAUSE if found.get("has_cause") else LISTS_SHARE)))
     counts, full = dict.fromkeys(LISTS, 0), set()
     entries = ((place, name, row) for name in LISTS for place, row in enumerate(found[name]))
     for place, name, row in sorted(
@@ -99,6 +106,8 @@ class _Writer:
             if total:
                 yield from ("", f"# {HEADINGS[name]} ({len(found[name])} of {total})")
                 yield from (line for place, row in enumerate(found[name]) for line in self.write_row(place, row))
+        if unranked := found.get("unranked"):
+            yield from write_unranked(unranked, self._at)
         if later := found.get("afterwards"):
             yield from ("", "# Actions after the failure", *(f"- {_shorten(text, SHORTENED)}" for text in later))
         if ruled_out := found["ruled_out"]:
@@ -150,6 +159,7 @@ class _BriefWriter(_Writer):
     longest_first = SHORTENED
 
     def _write_notes(self, found: EvidenceLists) -> Iterator[str]:
+        yield "The ranked lists do not repeat what another section quotes."
         yield from found["limits"]
         if found["left_out"]:
             yield "To see the entries that were left out, raise `--size`."

@@ -9,6 +9,24 @@ from pcmklog.report.postmortem.types import LeadRow
 ListName = Literal["changed", "differs", "new", "stands"]
 
 
+class UnrankedRow(TypedDict):
+    """A command or a log line."""
+
+    at: str | None
+    node: str | None
+    file: str
+    line: int
+    text: str
+
+
+class UnrankedLists(TypedDict):
+    """The latest commands and the last log lines before a failure, both in order of time."""
+
+    commands: list[UnrankedRow]
+    command_count: int
+    log: list[UnrankedRow]
+
+
 class EvidenceLists(TypedDict):
     """The evidence for an incident, a finding or a span of time; each list has its best entry first.
 
@@ -24,6 +42,7 @@ class EvidenceLists(TypedDict):
     question: str  # the user's, masked and redacted like the rest
     summary: str
     has_cause: NotRequired[bool]  # a brief summary states the root cause, so the lists matter less
+    unranked: NotRequired[UnrankedLists]  # only in the brief text
     unread: str  # which logs could not be read
     other_incidents: list[str]
     changed: list[LeadRow]
