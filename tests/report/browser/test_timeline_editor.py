@@ -136,3 +136,10 @@ def test_the_editor_and_the_menus_are_accessible(reader, dark):
     reader.evaluate((files("axe_core_python") / "axe.min.js").read_text("utf-8"))
     check = "axe.run('#page-tools, .chosen > .line, .of-timeline, #notes')"
     assert reader.evaluate(f"{check}.then(({{ violations }}) => violations.map((one) => one.id))") == []
+
+
+def test_the_chart_drops_our_words_for_an_entry_that_was_reworded(reader):
+    reader.open(render_sample(LATE_DATABASE))
+    assert "Corosync began its startup" in reader.read(".chosen .chart-label")
+    reword_entry(reader, 2, "The node came back")
+    assert "Corosync began its startup" not in reader.read(".chosen .chart-label")
