@@ -43,8 +43,10 @@ def take_shot(reader: Reader, shot: Shot) -> Image.Image:
 
 
 def save_picture(image: Image.Image, name: str) -> None:
-    """Write a picture in few colours, so that it stays small."""
-    image.quantize(256, dither=Image.Dither.NONE).save(GALLERY / name, optimize=True)
+    """Write a picture in few colours, so that it stays small.  The default method would turn the pale bands white."""
+    image.quantize(256, Image.Quantize.MAXCOVERAGE, kmeans=3, dither=Image.Dither.NONE).save(
+        GALLERY / name, optimize=True
+    )
 
 
 def main() -> None:
