@@ -132,7 +132,8 @@ def try_archive(archive: Path, scratch: Path) -> None:
         emulated: list[str | Path] = ["qemu-x86_64", "-cpu", "kvm64", launcher.parent / "python/bin/python3", "-I"]
         if os.environ.get("OPENBLAS_CORETYPE"):  # NumPy then uses that processor's instructions, also under emulation
             sys.stderr.write("OPENBLAS_CORETYPE is set: only DuckDB is tried on an old processor.\n")
-            run(*emulated, "-c", "import duckdb; duckdb.sql('select 1').fetchall()")
+            query = "import pcmklog, duckdb; duckdb.sql('select 1').fetchall()"  # pcmklog chooses the build of DuckDB
+            run(*emulated, "-c", query)
         else:
             commands.append([*emulated, "-m", "pcmklog"])
     for start in commands:
