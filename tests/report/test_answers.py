@@ -98,6 +98,7 @@ def test_copies_that_differ_are_no_recovery_and_their_warning_leads():
     [
         ("guest_kernel_paused", 0, "The recovery was delayed by 34 s while the cluster waited for the fencing of"),
         ("old_primary_locked", 0, "ledger-db has had no secondary since 19:00:38."),
+        ("packaged_corosync_conf", 0, "Node portal-b was due to be fenced"),
         ("all_paths_lost", 0, "At the end of the logs, scans1 had not rejoined the cluster."),
         ("tmp_cleaner_deletes_socket", 1, "The first failure was at 16:03:04, when sales-db failed a health check"),
         ("old_listen_address", 1, "At 15:28:39, shop-web failed to start on web-02."),  # it was down before

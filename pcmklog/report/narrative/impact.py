@@ -259,11 +259,11 @@ def _describe_fencing(case: IncidentContext) -> Iterator[Prose]:
         is_said = count == 1 and any(finding in case.fencings for finding in opening)
         often = f" {times(count)}{' in all' if case.fenced[1:] else ''}" if count > len(case.fenced) else ""
         yield [] if is_said else say(f"Node `<nodes>` <was> fenced{often}", nodes=case.fenced, was=be(case.fenced))
-    elif pending := [finding.node for finding in case.fencings if finding.node]:
+    elif pending := [*dict.fromkeys(finding.node for finding in case.fencings if finding.node)]:
         yield say(
             "Node `<nodes>` <was> due to be fenced, but the logs do not show the result",
             nodes=pending,
-            was=be([*{*pending}]),
+            was=be(pending),
         )
     elif failed:
         is_said = any(finding.code in load_graph().failed_fencings for finding in opening)

@@ -144,9 +144,9 @@ def continue_sentence(opening: str, step: str) -> str:
     if passage := PASSAGE.match(text):  # the sentence begins either in that passage or after it
         circumstance, wording, alternative = passage.groups("")
         rest = text[passage.end() :]
-        if not alternative and "[if-" not in rest:
-            kept, dropped = (continue_sentence(opening, own) for own in (wording + rest, rest))
-            return f"{mark}[if-{circumstance}]{kept}[else]{dropped}[end]"
+        if not alternative and rest[:1].isalpha():
+            kept, dropped = f"{wording[:1].lower()}{wording[1:]}{rest[0]}", rest[0].lower()
+            return f"{mark}{opening} [if-{circumstance}]{kept}[else]{dropped}[end]{rest[1:]}"
     return f"{mark}{opening} {text[:1].lower()}{text[1:]}"
 
 

@@ -7,7 +7,9 @@ from pcmklog.rules.advice.hazard_steps import render_template
 from pcmklog.rules.advice.next_step import prefix_step
 from pcmklog.rules.advice.passages import choose_passages
 from pcmklog.rules.advice.summaries import HAS_CAUTION, summarize_step
+from tests.support.paths import RULE_SAMPLES
 from tests.support.plans import ENVIRONMENT
+from tests.support.reports import sample_report
 
 LONG_CHECK = "[reads] " + "Read the log of the service. " * 10
 
@@ -49,3 +51,11 @@ def test_an_omitted_caution_is_announced():
 def test_a_condition_continues_a_step_that_begins_with_a_passage(has_services, words):
     step = continue_sentence("If it is off,", "[changes] [if-services]Make sure. [end]Power it on.")
     assert choose_passages(step, lambda _: has_services) == f"[changes] If it is off, {words}"
+
+
+@pytest.mark.slow
+def test_a_conditional_runbook_is_printed_without_the_marks_of_its_passages():
+    first, *_ = sample_report(RULE_SAMPLES / "SYS964/bad")["postmortem"]["incidents"][0]["actions"]
+    assert "If the node is meant to run, make sure that no unit" in first
+    assert "If node2 is off, power it on. The logs do not show" in first
+    assert "[" not in first
