@@ -154,8 +154,7 @@ def _list_afterwards(
     """Yield the rare commands that changed something after the failure, and the changes of the CIB without one."""
     if incident.began is None:
         return
-    failures = (finding.at for finding in findings if finding.at is not None and finding.severity != "info")
-    since = max(incident.began, min(failures, default=incident.began))  # an outage can begin with its cause
+    since = _date_failure(incident.began, findings)
     ended = incident.recovered or incident.ended or since
     later = (max(one.began - REACTION_S, ended) for one in incidents if one.began and one.began > ended)
     until = inf if incident.is_open else min([ended + AFTERWARDS_S, *later])
@@ -171,6 +170,12 @@ def _list_afterwards(
     for text, own in groupby(sorted(acts, key=itemgetter(0)), itemgetter(2)):
         times, nodes, _ = zip(*own, strict=True)
         yield f"{clock(times[0])} {listing(dict.fromkeys(filter(None, nodes)))} {text}"
+
+
+def _date_failure(began: float, findings: Sequence[Finding]) -> float:
+    """Return the time of the first failure.  An incident can begin earlier, with the command that caused it."""
+    failures = (finding.at for finding in findings if finding.at is not None and finding.severity != "info")
+    return max(began, min(failures, default=began))
 
 
 def _write_heading(findings: Sequence[Finding], incident: Incident) -> str:

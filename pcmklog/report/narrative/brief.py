@@ -99,25 +99,40 @@ def _describe_lasting_faults(case: IncidentContext) -> Iterator[Prose]:
 
 def _describe_first_failure(case: IncidentContext) -> Prose:
     """Return the first failure with its time, unless the sentence on the cause is about that failure."""
-    cause, named = case.cause, case.first_failure
+    failure = _find_earliest_failure(case)
+    event, at = findings.name_event(failure), get_time_of_effect(failure)
+    if _is_named_with_cause(case, failure) or has_several_harms(case.report) or not event or at is None:
+        return []
+    if _find_begin_of_harm(case) < at - FAILURE_LOGGED_S:
+        return say("At <time>, <event>", time=clock(at), event=event)
+    return say("The first failure was at <time>, when <event>", time=clock(at), event=event)
+
+
+def _find_earliest_failure(case: IncidentContext) -> Finding:
+    """Return the incident's first failure, or an event that clearly preceded it or led to it."""
+    named = case.first_failure
     failures = (one for one in case.report.findings if one in case.path or one.severity != "info")
     dated = (one for one in failures if one.at is not None and _is_moment(one))
     earliest = min(dated, key=lambda one: one.at or 0.0, default=named)
     is_earlier = coalesce(earliest.at, inf) < coalesce(named.at, inf) - SAME_TIME_S
     by_id = {finding.id: finding for finding in case.report.findings}
-    failure = earliest if is_earlier or any(one is earliest for one in list_ancestors(named, by_id)) else named
+    is_ancestor = any(one is earliest for one in list_ancestors(named, by_id))
+    return earliest if is_earlier or is_ancestor else named
+
+
+def _is_named_with_cause(case: IncidentContext, failure: Finding) -> bool:
+    cause = case.cause
     if isinstance(cause, Found):
-        is_said = cause.finding is failure
-    else:
-        is_said = failure is named and (cause is None or (isinstance(cause, ProgramLogged) and is_symptom(failure)))
-    event, at = findings.name_event(failure), get_time_of_effect(failure)
-    if is_said or has_several_harms(case.report) or not event or at is None:
-        return []
+        return cause.finding is failure
+    quotes_its_error = isinstance(cause, ProgramLogged) and is_symptom(failure)
+    return failure is case.first_failure and (cause is None or quotes_its_error)
+
+
+def _find_begin_of_harm(case: IncidentContext) -> float:
+    """Return when the first outage other than a move began, or the first state such as a lack of quorum."""
     begins = [claim.outage.latest for claim in case.main_outages if claim.outage.reason not in MOVES]
     begins += (one.at for one in case.select_findings(load_graph().lasting) if one.at and one.severity in GRAVE)
-    if min(begins, default=inf) < at - FAILURE_LOGGED_S:
-        return say("At <time>, <event>", time=clock(at), event=event)
-    return say("The first failure was at <time>, when <event>", time=clock(at), event=event)
+    return min(begins, default=inf)
 
 
 def _is_moment(finding: Finding) -> bool:

@@ -129,15 +129,24 @@ def _judge_outages(store: Store, reports: Sequence[IncidentReport], rows: Sequen
     is_several = sum(bool(report.outages) for report in reports) > 1
     outage = "the outage of `<names>`" if is_several else "the outage"
     if lasting := [row.resource for row in unfinished if down.intersection(row.resources)]:
-        if all(state.may_run_on for state in services if not down.isdisjoint(state.resources)):
-            return "open", ["The problem is not resolved."]  # a blocked service may still be running
+        if _are_only_blocked(services, down):
+            return "open", ["The problem is not resolved."]
         return "down", say(f"{outage} is not over", names=lasting)
     if unknown := [row.resource for row in unfinished if not running.issuperset(row.resources)]:
         return "unknown", say(f"The logs do not show whether {outage} is over", names=unknown)
     if down or list_down_services(store):
         noun = "outages" if is_several else "outage"
         return "ended", [f"The {noun} ended, but not all services were running afterwards."]
-    verdict = "All outages are over" if is_several else "The outage is over"
+    return _judge_recovery(reports, "All outages are over" if is_several else "The outage is over")
+
+
+def _are_only_blocked(services: Sequence[ServiceEndState], down: set[str]) -> bool:
+    """Return whether each service that counts as down failed to stop, and so may still be running."""
+    return all(state.may_run_on for state in services if not down.isdisjoint(state.resources))
+
+
+def _judge_recovery(reports: Sequence[IncidentReport], verdict: str) -> tuple[Outcome, Prose]:
+    """Return whether the cluster is whole again after its outages have ended."""
     is_at_risk = _lacks_secondary(reports) or any(_needs_caution(report) for report in reports)
     if all(state.is_well for report in reports for state in report.state) and not is_at_risk:
         return "recovered", [f"{verdict}."]

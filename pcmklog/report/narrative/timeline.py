@@ -215,8 +215,7 @@ def _write_row(case: IncidentContext, entry: StoryEntry) -> EventLine | None:
         is_estimate = (
             subject.finding.code not in load_graph().lasting and abs((shown or 0.0) - (at or 0.0)) > SAME_ACT_S
         )
-    if isinstance(subject, observed.Found) and at is not None:
-        at = _follow_causes(case, subject.finding, at)
+    at = _follow_causes(case, entry, at)
     node = entry.node or (line.node if line else None)
     text = _word_entry(case, entry, node)
     is_unproven = line is None and isinstance(subject, NodeLeft | observed.NodeReturned)
@@ -236,8 +235,11 @@ def _write_row(case: IncidentContext, entry: StoryEntry) -> EventLine | None:
     }
 
 
-def _follow_causes(case: IncidentContext, finding: Finding, at: float) -> float:
+def _follow_causes(case: IncidentContext, entry: StoryEntry, at: float | None) -> float | None:
     """Return the time of a row.  A wait is dated by its beginning, but is no fault before what prolonged it."""
+    if at is None or not isinstance(entry.subject, observed.Found):
+        return at
+    finding = entry.subject.finding
     if finding.code not in (*load_graph().lasting, *load_story_table()["obstacles"]):
         return at
     causes = (one for one in case.report.findings if one.id in finding.caused_by and not is_setting(one))

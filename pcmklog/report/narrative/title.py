@@ -67,8 +67,7 @@ def _name_harm(case: IncidentContext) -> Prose:
         return []
     cause = case.cause.finding if case.cause else None
     outage = [] if cause and not case.fenced and _follows_moves(case, cause) else _name_outage(case)
-    is_fencing_finding = cause is not None and cause.code.startswith(FENCING_RULES) and cause in case.path
-    if not case.fenced or (outage and (is_fencing_finding or case.is_caused_by_fencing)):
+    if not case.fenced or (outage and _is_cause_about_fencing(case)):
         return outage
     fencing = compose("`<nodes>` <was> fenced", nodes=case.fenced, was=be(case.fenced))
     rows = [claim.outage for claim in case.main_outages]
@@ -79,6 +78,13 @@ def _name_harm(case: IncidentContext) -> Prose:
     if any(row.ended is None for row in rows):
         return outage
     return compose("<fencing> and <outage>", fencing=fencing, outage=outage)
+
+
+def _is_cause_about_fencing(case: IncidentContext) -> bool:
+    """Return whether the second half of the title mentions the fencing, so that the first half need not."""
+    finding = case.cause.finding if case.cause else None
+    is_fencing_finding = finding is not None and finding.code.startswith(FENCING_RULES) and finding in case.path
+    return is_fencing_finding or case.is_caused_by_fencing
 
 
 def _follows_moves(case: IncidentContext, fault: Finding) -> bool:

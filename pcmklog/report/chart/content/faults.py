@@ -102,13 +102,17 @@ def _add_finding(
         track.periods.remove(shown)  # the finding says more
     labels: list[Prose] = [drop_full_stop(word_row(finding, node)), [name_finding(finding)]]
     if lasts:
-        length = abbreviate(count_seconds(began, ended))
-        labels[0] = [f"{placement.label} for {f'at least {length}' if lasts_to_end(case.store, finding) else length}"]
+        labels[0] = [f"{placement.label} for {_spell_length(case.store, finding, began, ended)}"]
     period = Period(
         "waiting" if lasts else "event", began, ended, labels, locate(line) if line else None, node, is_fault=True
     )
     track.periods = stack_periods(frame, track.periods, [period])
     return Anchor(track, max(began, frame.since))
+
+
+def _spell_length(store: Store, finding: Finding, began: float, ended: float) -> str:
+    length = abbreviate(count_seconds(began, ended))
+    return f"at least {length}" if lasts_to_end(store, finding) else length
 
 
 def _shows_finding(track: Track, period: Period, finding: Finding, at: float) -> bool:

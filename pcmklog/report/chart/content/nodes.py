@@ -64,6 +64,11 @@ def calm_lanes(case: IncidentContext, lanes: Mapping[str, LaneDraft], arrows: Se
         stack = [track for track in lane.tracks if track.kind in ("host", "corosync", "pacemaker")]
         if all(track.is_plain and track not in linked for track in stack):
             lane.tracks = [track for track in lane.tracks if track not in stack[:-1]]
+    _calm_daemons(case, lanes)
+
+
+def _calm_daemons(case: IncidentContext, lanes: Mapping[str, LaneDraft]) -> None:
+    """Take the red from the exits that only followed the loss of Corosync, and from those before the incident."""
     for loss in case.select_findings(load_graph().lost_messaging):
         tracks = lanes[loss.node].tracks if loss.node and loss.node in lanes else []
         for track in (track for track in tracks if track.kind == "daemon"):
