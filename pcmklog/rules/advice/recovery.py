@@ -291,9 +291,8 @@ def _render(template: str, goal: Goal, notes: str, environment: Environment) -> 
     text = "\n".join((f"{sentence[:-1]}. <notes>{sentence[-1]}" if notes else sentence, *commands))
     values = {**list_values(goal), "notes": notes.replace("`", "'").removesuffix(".")}
     steps = render_template(text, environment, values)
-    if notes.startswith(CAUTION):
-        plain = render_template(sentence, environment, values)
-        return [step._replace(instructions=own.instructions) for step in steps for own in plain]
+    if notes.startswith(CAUTION) and (without_notes := render_template(sentence, environment, values)):
+        return [step._replace(instructions=without_notes[0].instructions) for step in steps]
     return steps
 
 
