@@ -38,6 +38,34 @@ def test_the_guide_for_replicas_has_the_steps_of_each_service():
     assert [word for word in ("PGSQL.lock", "--update LATEST", "--update 1000", "REPLICAOF") if word not in page] == []
 
 
+def list_in_order(page, *commands):
+    return sorted(commands, key=page.index)
+
+
+def test_a_new_drbd_disk_gets_its_metadata_before_it_is_attached():
+    commands = ["drbdadm create-md", "drbdadm attach", "drbdadm invalidate"]
+    page = read_page("replace-drbd-disk")
+    assert list_in_order(page, *commands) == commands
+    assert "unless that is external" not in page
+
+
+def test_a_discarded_copy_cannot_be_promoted_when_the_maintenance_ends():
+    page = read_page("rebuild-replica")
+    commands = [
+        "--name standby --update on",
+        "--name master-<resource> --delete",
+        "crm_simulate",
+        "one node: crm_attribute --name maintenance-mode --update false",
+        "--name standby --update off",
+    ]
+    assert list_in_order(page, *commands) == commands
+
+
+def test_a_stopped_cluster_is_in_maintenance_mode_before_it_starts():
+    commands = ["CIB_file=/var/lib/pacemaker/cib/cib.xml crm_attribute", "systemctl start corosync pacemaker"]
+    assert list_in_order(read_page("rebuild-replica"), *commands) == commands
+
+
 def test_a_known_problem_and_a_guide_of_one_name_are_both_shown():
     page = read_page("drbd-split-brain")
     assert page.index("symptom") < page.index("--discard-my-data")
