@@ -18,7 +18,7 @@ def parse_step(step: str, nodes: Sequence[str], device_host: str = "") -> Iterat
     """Yield the commands of a step, each with the last place that the text before it names. Any node is the first."""
     name = rf"(?:{'|'.join(map(re.escape, nodes))}|node \d+)(?![\w-])"
     places = re.compile(
-        rf"\b[Oo]n (?:(any node)|(each node|every node|all nodes)|({name}(?:(?:, | and ){name})*))|\bOn "
+        rf"\b[Oo]n (?:(any node|one node)|(each node|every node|all nodes)|({name}(?:(?:, | and ){name})*))|\bOn "
     )
     place: Sequence[str] = ()
     has_caution, named = False, ""

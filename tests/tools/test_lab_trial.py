@@ -6,7 +6,7 @@ from itertools import islice
 import pytest
 
 from tools.lab.machine import LabError
-from tools.lab.trial.advice import place_commands
+from tools.lab.trial.advice.reader import place_commands
 from tools.lab.trial.driver import Trial, deal_kinds
 from tools.lab.trial.faults import KINDS, list_kinds
 from tools.lab.trial.plan import CHOICES, choose_plan
@@ -77,6 +77,7 @@ def test_the_recorder_takes_no_zombie_fork_or_local_listener_for_the_real_thing(
     ("step", "places"),
     [
         ("Unmask it on n1 and n10:\n`a`\n`b`\nThen clear it on n1. On any node:\n`c`", ["n1 n10", "n1 n10", "n2"]),
+        ("It was run on n1. Run this command on one node:\n`a`", ["n2"]),
         ("On each node:\n`a`\nThen look:\n`b`", ["n2 n1 n10", "n2 n1 n10"]),
         ("It failed on n1. On the qnetd server:\n`a`", [""]),
         ("On n1:\n`ethtool <interface>`", [""]),

@@ -532,12 +532,6 @@ def test_a_line_is_dated_in_its_own_zone_or_in_that_of_the_nodes(line, fraction,
 def test_the_command_prints_disagreements_and_then_counts(trial, tmp_path, capsys):
     trial.said.clear()
     trial.fencing["executor"] = "ash"
-    trial.truth["episodes"][0]["advice"] = {
-        "commands": [{"status": 0}],
-        "came_back": False,
-        "cause_gone": None,
-        "harmed": [],
-    }
     folder, kept = tmp_path / "duo", tmp_path / "kept"
     texts = dict(zip(["screen.txt", "a.md", "a.html"], trial.write_formats().values(), strict=True))
     texts = {
@@ -552,7 +546,6 @@ def test_the_command_prints_disagreements_and_then_counts(trial, tmp_path, capsy
     assert main(["trial", str(folder), "--keep", str(kept)]) == 0
     printed = capsys.readouterr().out
     assert "episode 2 (reset) at 08:05:00 UTC\n  false   [fencing] elm did it: ash was fenced by ash\n" in printed
-    assert "service came back 0/1" in printed
     totals = "1 false in 1 of 3 episodes, 1 missing, 0 of 1 causes right, 0 of 3 episodes lack an outage"
     assert printed.endswith(f"duo, whole: {totals}\n\n")
     counts = count_trial(folder, episodes=[2], keep=kept)

@@ -55,7 +55,7 @@ def build_parser() -> argparse.ArgumentParser:
     stage.add_argument("--guests", action="store_true", help="nodes with kernels and storage")
     stage.add_argument("--database", choices=CHOICES["database"], help="a replicated database and a client that writes")
     trial.add_argument("--faults", nargs="+", default=(), metavar="KIND", help="play these kinds, once each")
-    trial.add_argument("--advice", action="store_true", help="run pcmklog's advice before each repair")
+    trial.add_argument("--advice", action="store_true", help="play pcmklog's plan before each repair")
     trial.add_argument("--check", action="store_true", help="then compare pcmklog's report with the record")
     trial.add_argument("--out", type=Path, default=HOME / "cases", help="the folder of cases (%(default)s)")
     trial.add_argument("--inside", action="store_true", help=argparse.SUPPRESS)
@@ -174,7 +174,9 @@ def run_trial(options: argparse.Namespace) -> int:
     status = runs.launch(plan.name, plan.build_setup(), [*sys.argv[1:], "--inside"], grace_s=300)
     if status or not options.check:
         return status
-    return subprocess.run([sys.executable, "-m", "tools.score", "trial", out], check=False).returncode
+    scorers = ["trial", "plans"] if options.advice else ["trial"]
+    checks = [subprocess.run([sys.executable, "-m", "tools.score", name, out], check=False) for name in scorers]
+    return max(check.returncode for check in checks)
 
 
 def run_procedures(options: argparse.Namespace) -> int:

@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import asdict
 from pathlib import Path
 
-from tools.score import answers, campaigns, codes, evidence, misses, partial, rounds
+from tools.score import answers, campaigns, codes, evidence, misses, partial, plans, rounds
 from tools.score.cases import ScoreError, find_cases, format_totals, list_bundles, load_truth
 from tools.score.runner import run_for_output, run_for_report
 from tools.score.trials import command as trial
@@ -128,6 +128,7 @@ def build_parser() -> argparse.ArgumentParser:
     add_command("rounds", print_rounds, rounds.__doc__)
     partial.add_arguments(add_command("partial", partial.run, partial.__doc__))
     trial.add_arguments(add_command("trial", trial.run, trial.__doc__, "the folder of a trial"))
+    plans.add_arguments(add_command("plans", plans.run, plans.__doc__, "the folder of a trial"))
     of_evidence = add_command("evidence", score_evidence, evidence.__doc__)
     of_evidence.add_argument("--only", default="", metavar="TEXT", help="only the cases whose path has this text")
     of_evidence.add_argument("--old", type=int, metavar="SEED", help="make each case three weeks old first")

@@ -8,7 +8,7 @@ from typing import Any
 
 from tools.lab.cluster import Cluster
 from tools.lab.machine import LabError
-from tools.lab.trial.advice import try_advice
+from tools.lab.trial.advice.reader import Reader
 from tools.lab.trial.faults import KINDS, Kind
 from tools.lab.trial.moments import keep_moment
 from tools.lab.trial.plan import CHOICES, Plan, Service
@@ -41,7 +41,8 @@ class Episode:
             self._measure_loss("asked")
             self.entry["asked"] = keep_moment(self.cluster, self.folder)
             if tries_advice:
-                self.entry["advice"] = try_advice(play, self.recorder, self.entry["began"]["at"] - LEAD_S)
+                reader = Reader(play, self.recorder, self.entry["began"]["at"] - LEAD_S, f"asked-{self.folder.name}")
+                self.entry["advice"] = reader.follow_advice()
                 self._measure_loss("advised")
             if restore_cluster(play, self.recorder):
                 self.entry["whole"] = time.time()

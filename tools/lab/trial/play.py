@@ -2,6 +2,7 @@
 
 import time
 from collections.abc import Callable, Sequence
+from functools import partial
 from pathlib import PurePosixPath
 from random import Random
 from typing import Any, Literal
@@ -20,7 +21,11 @@ Way = Literal["sudo", "shell", "ansible", "unseen"]  # "unseen" stands for a cra
 
 
 class Play:
-    """What the function of a fault acts through. Repairs run in the reverse order of their registration."""
+    """What the function of a fault acts through.
+
+    `repairs` remove the cause, and `recoveries` then bring back what it stopped. Both run in the reverse order of
+    their registration.
+    """
 
     def __init__(self, cluster: Cluster, plan: Plan, dice: Random, service: Service, active: Node) -> None:
         self.cluster, self.plan, self.service, self.pick = cluster, plan, service, dice.choice
@@ -35,6 +40,7 @@ class Play:
         self.entry: dict[str, Any] = {"group": service.group, "at": time.time()}
         self.entry |= {"names": [], "nodes": [], "shutdowns": [], "acts": []}
         self.repairs: list[Callable[[], object]] = []
+        self.recoveries: list[Callable[[], object]] = []
         self.repairs_on_primary: list[Callable[[Node], object]] = []  # they wait until a database has one
         self.checks: list[tuple[Node, str]] = []  # commands that succeed while the cause is there
 
@@ -121,6 +127,16 @@ class Play:
 
         self.repairs.append(repair)
 
+    def remove_cause(self) -> None:
+        """Run the repairs that have not run yet."""
+        while self.repairs:
+            self.repairs.pop()()
+
+    def restart_after_repair(self, node: Node) -> None:
+        """Have the cluster services of a node restarted once the cause is removed."""
+        for command in ("restart --no-block", "reset-failed"):
+            self.recoveries.append(partial(self.run, "heal", [node], f"systemctl {command} corosync pacemaker"))
+
     def send_signal(self, node: Node, process: str, signal: str) -> None:
         """Signal a process, half of the time unseen. Without the command, "the cause is not in the logs" is true."""
         pid = node.run(f"pgrep -o -x {process[:COMM_LENGTH]}").strip()
@@ -138,7 +154,7 @@ class Play:
             ways += [(f"crm resource move {group} {spare}", f"crm resource clear {group}")]
             ways += [(f"pcs node standby {active}", f"pcs node unstandby {active}")] * (len(self.others) == 1)
         there, back = self.pick(ways)
-        self.repairs.insert(0, lambda: self.configure_when_possible(back))
+        self.recoveries.append(lambda: self.configure_when_possible(back))
         self.run("trigger", [self.spare], there)
 
     def configure_when_possible(self, command: str) -> None:
@@ -163,8 +179,7 @@ class Play:
 
     def restart_cluster(self, node: Node) -> None:
         """Bring a fault to light that waits for the next start of a node's cluster services."""
-        self.repairs.insert(0, lambda: self.run("heal", [node], "systemctl restart --no-block corosync pacemaker"))
-        self.repairs.insert(1, lambda: self.run("heal", [node], "systemctl reset-failed corosync pacemaker"))
+        self.restart_after_repair(node)
         if self.pick([True, False]):
             self.reboot(node)
         else:

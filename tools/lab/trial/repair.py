@@ -36,8 +36,9 @@ def repair_in_vain(play: Play, recorder: Recorder) -> None:
 def restore_cluster(play: Play, recorder: Recorder) -> bool:
     """Undo the fault, take ever stronger measures, and tell whether the cluster became whole."""
     cluster = play.cluster
-    while play.repairs:
-        play.repairs.pop()()
+    play.remove_cause()
+    while play.recoveries:
+        play.recoveries.pop()()
     for attempt in range(ATTEMPTS):
         if attempt == ATTEMPTS - 2:  # against such things as the orphans of a killed server, which hold its port
             shut_down_all(play)

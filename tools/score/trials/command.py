@@ -8,10 +8,10 @@ import argparse
 import sys
 from pathlib import Path
 
-from tools.score.cases import ScoreError, format_totals
+from tools.score.cases import ScoreError
 from tools.score.trials.output import format_counts, format_judgement, format_result
-from tools.score.trials.scoring import judge_trial, load_trial
-from tools.score.trials.tally import Judgement, count_advice, count_results
+from tools.score.trials.scoring import judge_trial
+from tools.score.trials.tally import Judgement, count_results
 from tools.score.trials.views import VIEWS
 
 
@@ -50,8 +50,5 @@ def _print_trial(folder: Path, options: argparse.Namespace) -> list[Judgement]:
         for line in format_judgement(judgement, options.verbose):
             print(line, flush=True)
     print()
-    numbers = {one.episode.number for one in judgements}
-    if advice := count_advice(one for one in load_trial(folder)["episodes"] if one["number"] in numbers):
-        print(f"{'advice':11}{format_totals(advice)}")
     print(*format_counts(f"{folder.resolve().name}, {options.view}", count_results(judgements)), "", sep="\n")
     return judgements

@@ -1,11 +1,9 @@
 """Counts the results of trials."""
 
 from collections import Counter
-from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import NamedTuple
 
-from tools.score.cases import Json
 from tools.score.trials.episodes import Episode
 from tools.score.trials.verdicts import Result, Topic, Verdict
 
@@ -64,16 +62,3 @@ def count_results(judgements: list[Judgement]) -> Counts:
             for one in judgements
         ),
     )
-
-
-def count_advice(episodes: Iterable[Json]) -> dict[str, list[bool]]:
-    """Return what came of the advice that was tried, without the cases that the trial could not check."""
-    tried = [one["advice"] for one in episodes if one.get("advice")]
-    outcomes = {
-        "had a command": [bool(one["commands"]) for one in tried],
-        "commands succeeded": [command["status"] == 0 for one in tried for command in one["commands"]],
-        "service came back": [one["came_back"] for one in tried if one["came_back"] is not None],
-        "cause gone": [one["cause_gone"] for one in tried if one["cause_gone"] is not None],
-        "did harm": [bool(one["harmed"]) for one in tried],
-    }
-    return outcomes if tried else {}

@@ -28,8 +28,7 @@ def shrink_shared_memory(play: Play) -> None:
     )
     play.shut_down(node, "systemctl stop pacemaker corosync")
     node.run("rm -rf /dev/shm/qb-*")  # what killed daemons have left would not fit
-    play.repair_with([node], "systemctl restart --no-block corosync pacemaker")
-    play.repair_with([node], "systemctl reset-failed corosync pacemaker")
+    play.restart_after_repair(node)
     command, undo = (f"mount -o remount,size={size_mb}{unit} /dev/shm" for unit in "MG")
     play.inject([node], command, undo, f"findmnt /dev/shm | grep size={size_mb * 1024}k")
     play.run("trigger", [node], "systemctl start --no-block pacemaker")
