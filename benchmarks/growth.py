@@ -28,6 +28,7 @@ from benchmarks.measure import PYTHON
 from benchmarks.month import make_month
 from pcmklog.analyze import analyze
 from pcmklog.report import write_reports
+from pcmklog.report.output.writer import OutputWriter
 
 SAMPLE = Path(__file__).parent.parent / "sample_logs" / "bundles" / "corosync3-killed-and-fenced.tar.gz"
 SOSREPORT = SAMPLE.parent.parent / "lab/placement/still_standby/sosreport-pollux-2026-12-26-vmkiqfs.tar.xz"
@@ -170,7 +171,7 @@ def profile(bundle: Path, folder: Path) -> Cost:
     signal.signal(signal.SIGPROF, look)
     signal.setitimer(signal.ITIMER_PROF, INTERVAL, INTERVAL)
     report = analyze([bundle], jobs=1)
-    write_reports(report, ["html", "json"], folder, "report")
+    write_reports(report, ["html", "json"], folder / "report", OutputWriter())
     signal.setitimer(signal.ITIMER_PROF, 0)
     used = resource.getrusage(resource.RUSAGE_SELF)
     cpu = used.ru_utime + used.ru_stime

@@ -315,6 +315,8 @@ def answers(paths: Sequence[Path], **options: Unpack[Options]) -> BundleSession:
     done = open_if_current(paths, options, shows_findings=False)
     if done is None:
         return case(paths, **options).answers
+    if on_read := options.get("on_read"):
+        on_read(done.store)
     clean = _redactor_for(done, options)
     is_reworded = options.get("display_tz") or options.get("cluster_shell")
     worded = partial(_examine_into_tables, paths, options) if is_reworded else None
@@ -452,6 +454,8 @@ def _open_or_examine(
     opened = None
     if not any(word and mentions_incident(word) for word in words):
         opened = open_if_current(paths, options, shows_findings=shows_findings) or open_if_cached(paths, options)
+    if opened and (on_read := options.get("on_read")):
+        on_read(opened.store)
     done = opened or _run_pipeline(paths, **options)
     if (say := options.get("say")) and any(note.code == READ_ERROR for note in done.bundle.notes):
         say("Not all files could be read, so the answer may be incomplete; `pcmklog analyze` lists them.")

@@ -88,6 +88,8 @@ def examine(paths: Sequence[Path], *, with_tables: bool = False, **options: Unpa
     # 2. Read the files and derive the tables, except those that the cache or a saved database already has.
     step = _count_steps(options.get("steps"), DERIVE_STEPS + len(checks))
     store, bundle, database = _open_store(paths, options, step)
+    if on_read := options.get("on_read"):
+        on_read(store)
 
     store.zone = display.choose_display_zone(store, options.get("display_tz"))
     store.cluster_shell = options.get("cluster_shell")

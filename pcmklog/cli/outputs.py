@@ -1,4 +1,4 @@
-"""Checks that all commands apply to their output files: never overwrite an input, and keep passwords private."""
+"""What all commands do before they write a file: protect their inputs, and create the writer."""
 
 from __future__ import annotations
 
@@ -7,11 +7,14 @@ import re
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from pcmklog.cli.options import ReadOptions
-from pcmklog.database.atomic_write import PRIVATE
 from pcmklog.model import PcmklogError
 from pcmklog.packaged import USER_TOML
+
+if TYPE_CHECKING:
+    from pcmklog.report.output.writer import OutputWriter
 
 
 def list_input_paths(paths: Iterable[Path | None], reading: ReadOptions) -> list[Path]:
@@ -39,9 +42,11 @@ def is_input(output: Path, inputs: Sequence[Path]) -> bool:
     return False
 
 
-def choose_file_mode(reading: ReadOptions) -> int | None:
-    """Return the mode for output files: private if they show passwords, otherwise None for the default."""
-    return PRIVATE if reading.show_secrets else None
+def make_writer(inputs: Iterable[Path | None], reading: ReadOptions) -> OutputWriter:
+    """Return the writer for files that quote these inputs.  Files that show passwords are private."""
+    from pcmklog.report.output.writer import OutputWriter
+
+    return OutputWriter([path for path in inputs if path], is_private=reading.show_secrets)
 
 
 def _is_read_through(file: Path, path: Path) -> bool:

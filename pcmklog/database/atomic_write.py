@@ -1,4 +1,4 @@
-"""Write files and folders atomically: under a temporary name in the same folder first, then by renaming.
+"""Write files atomically: under a temporary name in the same folder first, then by renaming.
 
 Temporary names contain the host and the process id (`.pcmklog-<host>-<pid>-...`), so the next process that writes into
 the folder can remove what a killed one left behind.
@@ -6,11 +6,12 @@ the folder can remove what a killed one left behind.
 
 from __future__ import annotations
 
+import errno
 import os
 import re
 import shutil
 import tempfile
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import IO
@@ -21,6 +22,7 @@ from pcmklog.write_errors import NO_TEMPORARY, describe_error, describe_temporar
 PRIVATE = 0o600
 """The mode of files that may contain passwords."""
 TEMPORARY_NAME = re.compile(r"\.?pcmklog-([\w.-]+)-(\d+)-\w+")
+MAX_LINKS = 40  # as many as Linux follows
 
 
 def make_temporary_prefix() -> str:
@@ -40,16 +42,38 @@ def remove_leftovers(folder: Path) -> None:
 
 
 @contextmanager
+def report_write_errors(path: Path) -> Iterator[None]:
+    """Turn an OSError in the block into a PcmklogError that says why `path` cannot be written."""
+    try:
+        yield
+    except OSError as error:
+        raise PcmklogError(f"{path} cannot be written: {describe_error(error, path.absolute().parent)}.") from error
+
+
+def open_special_file(path: Path) -> IO[bytes] | None:
+    """Open a pipe, a device or an inherited descriptor such as `/dev/stdout`; return None for any other path."""
+    link = path
+    for _ in range(MAX_LINKS):
+        if link.name.isdecimal() and os.path.realpath(link.parent) == os.path.realpath("/dev/fd"):
+            # Opening it by name would empty a file to which the shell appends.
+            return os.fdopen(os.dup(int(link.name)), "wb")
+        if not link.is_symlink():
+            return path.open("wb") if path.exists() and not path.is_file() else None
+        link = link.parent / link.readlink()
+    raise OSError(errno.ELOOP, os.strerror(errno.ELOOP))
+
+
+@contextmanager
 def open_file(path: Path, mode: int | None = None) -> Iterator[IO[bytes]]:
     """Open a temporary file that replaces `path` when the block ends without an error.
 
     Raises PcmklogError if it cannot be written.  Anything but a regular file, such as `/dev/stdout` or a pipe, is
-    written directly.
+    written directly.  This is for pcmklog's own state; `report/output/` writes the files that users ask for.
     """
-    try:
-        if path.exists() and not path.is_file():
-            with path.open("wb") as stream:
-                yield stream
+    with report_write_errors(path):
+        if direct := open_special_file(path):
+            with direct:
+                yield direct
             return
         target = Path(os.path.realpath(path))  # the file that a link means
         remove_leftovers(target.parent)
@@ -64,8 +88,6 @@ def open_file(path: Path, mode: int | None = None) -> Iterator[IO[bytes]]:
         except BaseException:
             Path(name).unlink(missing_ok=True)
             raise
-    except OSError as error:
-        raise PcmklogError(f"{path} cannot be written: {describe_error(error, path.absolute().parent)}.") from error
 
 
 def write_file(path: Path, content: bytes, mode: int | None = None) -> None:
@@ -89,36 +111,6 @@ def staging_folder(parent: Path) -> Iterator[Path]:
     except KeyboardInterrupt:
         shutil.rmtree(folder, ignore_errors=True)
         raise
-
-
-@contextmanager
-def open_folder(path: Path, check: Callable[[Path], None] | None = None) -> Iterator[Path]:
-    """Yield an empty folder whose files are moved into `path` when the block ends without an error.
-
-    Other files in `path` stay.  `check` is called with each destination before the first is replaced, and may raise.
-    """
-    target = Path(os.path.realpath(path))
-    try:
-        with staging_folder(next(folder for folder in (target, *target.parents) if folder.is_dir())) as staging:
-            (new := staging / "new").mkdir()
-            yield new
-            if not target.exists():
-                target.parent.mkdir(parents=True, exist_ok=True)
-                new.rename(target)
-                return
-            names = [file.relative_to(new) for file in sorted(new.rglob("*")) if file.is_file()]
-            for name in names:
-                if (target / name).is_dir():
-                    raise PcmklogError(f"{path / name} cannot be written: it is a folder.")
-                if check:
-                    check(path / name)
-            for name in names:
-                (target / name).parent.mkdir(parents=True, exist_ok=True)
-                if (target / name).exists():  # never readable by more users than before
-                    (new / name).chmod(_mode(new / name) & _mode(target / name))
-                shutil.move(new / name, os.path.realpath(target / name))
-    except OSError as error:
-        raise PcmklogError(f"{path} cannot be written: {describe_error(error, target.parent)}.") from error
 
 
 def make_temporary_folder() -> str:

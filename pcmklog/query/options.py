@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     from pcmklog.query.cache.session import CacheSession
     from pcmklog.query.timeline import Wanted
     from pcmklog.report.privacy.identity.standins import StandIns
+    from pcmklog.store import Store
 
 
 class Options(KeyOptions, total=False):
@@ -39,6 +40,7 @@ class Options(KeyOptions, total=False):
     # Callbacks
     progress: Callable[[int, int], None] | None  # bytes read, bytes in all
     steps: Callable[[int, int], None] | None  # steps done after reading, steps in all
+    on_read: Callable[[Store], None] | None  # the tables of the bundle; only the command line gives one
     say: Callable[[str], None] | None  # a sentence for the user
 
 

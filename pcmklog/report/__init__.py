@@ -7,17 +7,16 @@ asked for: the terminal does not need jinja2.
 from __future__ import annotations
 
 from importlib import import_module
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from pcmklog.database import atomic_write
-from pcmklog.model import PcmklogError
 from pcmklog.words import IN_UTC, NODE_TIME, shown_in
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
     from contextlib import AbstractContextManager
-    from pathlib import Path
 
+    from pcmklog.report.output.writer import OutputWriter
     from pcmklog.report.picture.drawing import Scene
 
 RENDERERS: dict[str, str] = {
@@ -78,17 +77,24 @@ def _render_file(report: Mapping[str, Any], fmt: str, image: str | None) -> byte
     return text.encode("utf-8")
 
 
+def name_report_files(stem: Path, formats: Iterable[str] = (*RENDERERS, *PAINTERS)) -> dict[str, Path]:
+    """Return the path of the report in each format: `stem` with that format's suffix."""
+    return {fmt: Path(f"{stem}.{SUFFIXES.get(fmt, fmt)}") for fmt in formats}
+
+
 def write_reports(
-    report: Mapping[str, Any], formats: Iterable[str], directory: Path, stem: str, mode: int | None = None
+    report: Mapping[str, Any],
+    formats: Iterable[str],
+    stem: Path,
+    writer: OutputWriter,
+    companions: Iterable[Path] = (),
 ) -> list[Path]:
-    """Write `directory/stem.<suffix>` atomically for each format, and return the paths in that order."""
-    names = [(fmt, f"{stem}.{SUFFIXES.get(fmt, fmt)}") for fmt in formats]
-    image = dict(names).get("png") or dict(names).get("svg")
-    rendered = [(directory / name, _render_file(report, fmt, image)) for fmt, name in names]
-    try:
-        directory.mkdir(parents=True, exist_ok=True)
-    except OSError as error:
-        raise PcmklogError(f"The folder {directory} cannot be created: {error.strerror}.") from error
-    for path, content in rendered:
-        atomic_write.write_file(path, content, mode)
-    return [path for path, _ in rendered]
+    """Write the report in each format, and return the paths in that order.  For `companions`, see `open_batch`."""
+    paths = name_report_files(stem, formats)
+    image = paths.get("png") or paths.get("svg")
+    with writer.open_batch(stem, companions) as batch:
+        for fmt, path in paths.items():
+            content = _render_file(report, fmt, image.name if image else None)
+            with batch.open_file(path) as stream:
+                stream.write(content)
+    return [*paths.values()]

@@ -9,6 +9,7 @@ import pytest
 from pcmklog.cli.outputs import is_input
 from pcmklog.model import PcmklogError
 from pcmklog.query import export
+from pcmklog.report.output.writer import OutputWriter
 from tests.support.paths import ROOT, unpack_sample
 
 BUNDLE = ROOT / "sample_logs/rules/FEN601/bad"
@@ -97,10 +98,10 @@ def test_an_export_that_fails_leaves_its_folder_as_it_was(tmp_path, exists):
         raise PcmklogError("It failed.")
 
     if exists:
-        export.save_files(iter([("formats/first", iter([b"old"]))]), tmp_path / "out")
+        export.save_files(iter([("formats/first", iter([b"old"]))]), tmp_path / "out", OutputWriter())
     before = [*tmp_path.rglob("*")], contents(tmp_path)
     with pytest.raises(PcmklogError, match="It failed"):
-        export.save_files(files(), tmp_path / "out")
+        export.save_files(files(), tmp_path / "out", OutputWriter())
     assert ([*tmp_path.rglob("*")], contents(tmp_path)) == before
 
 

@@ -51,12 +51,9 @@ def test_the_report_of_another_bundle_with_the_same_name_is_kept(here, tmp_path,
     assert here("analyze", STOPPED, *words).returncode == 1
     first = (tmp_path / f"out/bad.{fmt}").read_bytes()
     other = here("analyze", REFUSED, *words)
-    assert f"Report: out/bad-2.{fmt}" in other.stdout
-    assert "another bundle" in other.stdout
-    assert (tmp_path / f"out/bad.{fmt}").read_bytes() == first
-    again = here("analyze", STOPPED, *words)
-    assert f"Report: out/bad.{fmt}" in again.stdout
-    assert sorted(path.name for path in (tmp_path / "out").iterdir()) == [f"bad-2.{fmt}", f"bad.{fmt}"]
+    assert f"Report: out/bad.{fmt}" in other.stdout
+    assert f"was written for other logs, so it was moved to out/bad.kept-1/bad.{fmt}" in other.stderr
+    assert (tmp_path / f"out/bad.kept-1/bad.{fmt}").read_bytes() == first
 
 
 @pytest.mark.slow

@@ -21,6 +21,7 @@ from pcmklog.database import atomic_write, saved
 from pcmklog.database.store import Store
 from pcmklog.model import PcmklogError
 from pcmklog.report import write_reports
+from pcmklog.report.output.writer import OutputWriter
 from tests.support.paths import ROOT
 from tests.support.selection import thin_out
 
@@ -102,7 +103,7 @@ def test_a_full_disk_leaves_the_older_report(tmp_path):
             room(sizes.randrange(90_000)),
             pytest.raises(PcmklogError, match=f"cannot be written: .*folder {tmp_path}"),
         ):
-            write_reports({"text": "x" * 90_000}, ["json"], tmp_path, "old")
+            write_reports({"text": "x" * 90_000}, ["json"], tmp_path / "old", OutputWriter())
         assert (tmp_path / "old.json").read_bytes() == OLD
         assert [file.name for file in tmp_path.iterdir()] == ["old.json"]
 

@@ -13,6 +13,7 @@ from pcmklog.report import render, render_bytes, write_reports
 from pcmklog.report.chart.layout.plan import plan_chart
 from pcmklog.report.document.model import plain
 from pcmklog.report.html.scripts import read_asset
+from pcmklog.report.output.writer import OutputWriter
 from pcmklog.report.picture import png, svg
 from pcmklog.report.picture.chart import build_chart_scene
 from pcmklog.report.picture.chart_styles import COLOURS
@@ -82,7 +83,7 @@ def test_the_picture_of_a_report_is_its_chart_or_else_the_timeline():
 )
 def test_the_postmortem_links_to_a_chart_that_is_written_with_it(tmp_path, sample, formats, links):
     report = sample_report(sample)
-    text = write_reports(report, ["postmortem", *formats], tmp_path, "case (1)")[0].read_text("utf-8")
+    text = write_reports(report, ["postmortem", *formats], tmp_path / "case (1)", OutputWriter())[0].read_text("utf-8")
     image = re.compile(r"^!\[.+\]\((\S+)\)\n\n(?=## )", re.MULTILINE)
     assert image.findall(text) == links
     assert image.sub("", text).encode() == render_bytes(report, "postmortem")

@@ -17,6 +17,7 @@ from pcmklog.report.html import page as html
 from pcmklog.report.html.environment import make_anchor
 from pcmklog.report.html.prose import format_prose
 from pcmklog.report.markdown import ticket
+from pcmklog.report.output.writer import OutputWriter
 from pcmklog.report.picture import timeline
 from pcmklog.report.text import summary
 from tests.support.report_large import vast
@@ -333,7 +334,7 @@ def test_share_is_never_all_when_something_is_lacking() -> None:
 
 
 def test_writes_the_files_that_were_asked_for(tmp_path: Path) -> None:
-    paths = reports.write_reports(healthy(), reports.RENDERERS, tmp_path / "out", "web")
+    paths = reports.write_reports(healthy(), reports.RENDERERS, tmp_path / "out/web", OutputWriter())
     assert [path.name for path in paths] == [
         f"web.{end}" for end in ("html", "md", "postmortem.md", "txt", "json", "svg")
     ]

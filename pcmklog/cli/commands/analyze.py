@@ -8,7 +8,7 @@ from dataclasses import replace
 from enum import StrEnum
 from pathlib import Path
 from shlex import join
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 
@@ -32,12 +32,15 @@ from pcmklog.cli.options import (
     check_output,
     expand_option_groups,
 )
-from pcmklog.cli.outputs import choose_file_mode, is_input, list_input_paths
+from pcmklog.cli.outputs import is_input, list_input_paths, make_writer
 from pcmklog.cli.terminal import CLOSED, get_terminal_width, should_use_colour, write_stdout
 from pcmklog.cli.words import parse_arguments
 from pcmklog.model import GRAVE, INTERNAL_ERROR, PcmklogError
 from pcmklog.query.options import Options
 from pcmklog.report.data.types import Report
+
+if TYPE_CHECKING:
+    from pcmklog.report.output.writer import OutputWriter
 
 ARCHIVE = re.compile(
     r"(\.(tar|tgz|tbz2?|txz|tzst|zip|7z|rar|log|txt|journal|gz|bz2|xz|zst|lz4|lzo|lzma|Z|part\d+|00[01]))+$",
@@ -62,9 +65,6 @@ class ReportFormat(StrEnum):
     TEXT = "text"
     SVG = "svg"
     PNG = "png"
-
-
-WITH_TIMELINE = frozenset({ReportFormat.HTML, ReportFormat.JSON, ReportFormat.MD, ReportFormat.POSTMORTEM})
 
 
 @app.command(epilog=TIME_HELP)
@@ -136,6 +136,7 @@ def analyze(  # noqa: PLR0913 - one parameter an option
         if output and not to_stdout:
             require_writable_folder(output)
 
+        writer = _make_report_writer(bundles, notes, baseline, reading)
         of_notes = _choose_note_options(notes, bundles, reading)
         without_map = replace(reading, names=None) if "notes_map" in of_notes else reading
         with prepare_analysis(without_map, () if database else bundles) as options:
@@ -148,12 +149,12 @@ def analyze(  # noqa: PLR0913 - one parameter an option
             }
             options |= {"baseline": baseline, "incident": incident, "service": service}
             done = examine(bundles, **options)
+            writer.identify(done.store)
             clean = make_redactor(done, secrets=options["secrets"], redact=options["redact"])
             report, add_page_data = assemble_in_steps(
                 done,
                 clean,
                 application_lines=not no_application_lines,
-                stories=not WITH_TIMELINE.isdisjoint(chosen),
                 with_helpers=ReportFormat.HTML in chosen and reading.jobs != 1 and not reading.redact,
                 every_file=chosen != [ReportFormat.TEXT],
             )
@@ -170,7 +171,7 @@ def analyze(  # noqa: PLR0913 - one parameter an option
         else:
             stem = name_reports(Path(report["bundle"]["name"]) if reading.redact else bundles[0]) + _name_choice(report)
             inputs = list_input_paths([*bundles, baseline, database, notes], reading)
-            written = save_reports(report, chosen, (output or REPORTS) / stem, inputs, reading)
+            written = save_reports(report, chosen, (output or REPORTS) / stem, inputs, writer, reading)
             if show:
                 open_page(written[chosen.index(ReportFormat.HTML)])
         return choose_exit_status(report)
@@ -183,6 +184,15 @@ def choose_exit_status(report: Report) -> int:
     if GRAVE & found:
         return FAULTS
     return FAILED if any(note["code"] == INTERNAL_ERROR for note in report["unread"]) else FINE
+
+
+def _make_report_writer(
+    bundles: list[Path], notes: Path | None, baseline: Path | None, reading: ReadOptions
+) -> OutputWriter:
+    """Return the writer for the reports.  Notes from a pipe exist nowhere else, so their report is never replaced."""
+    writer = make_writer([*bundles, notes, baseline], reading)
+    writer.is_repeatable = notes is None or (str(notes) != "-" and notes.is_file())
+    return writer
 
 
 def _choose_note_options(notes: Path | None, bundles: list[Path], reading: ReadOptions) -> Options:
@@ -222,25 +232,30 @@ def print_report(report: Report, fmt: ReportFormat, color: ColourMode) -> None:
 
 
 def save_reports(
-    report: Report, formats: list[ReportFormat], wanted: Path, inputs: list[Path], reading: ReadOptions
+    report: Report,
+    formats: list[ReportFormat],
+    wanted: Path,
+    inputs: list[Path],
+    writer: OutputWriter,
+    reading: ReadOptions,
 ) -> list[Path]:
-    """Write the reports as `wanted` plus a suffix, or with a number if that is taken, and say where they are."""
+    """Write the reports as `wanted` plus a suffix, with a number if an input has that name, and say where they are."""
     from pcmklog.cli.report_files import choose_file_stem, require_writable_folder
-    from pcmklog.report import SUFFIXES, write_reports
+    from pcmklog.report import name_report_files, write_reports
 
-    folder, stem = wanted.parent, wanted.name
-    require_writable_folder(folder)
-    suffixes = [SUFFIXES.get(fmt, fmt) for fmt in formats]
-    name = choose_file_stem(report, folder, stem, suffixes, lambda path: is_input(path, inputs))
-    written = write_reports(report, formats, folder, name, choose_file_mode(reading))
+    def is_taken(stem: Path) -> bool:
+        return any(is_input(path, inputs) for path in name_report_files(stem, formats).values())
+
+    require_writable_folder(wanted.parent)
+    stem = choose_file_stem(wanted, is_taken)
+    companions = [path for path in name_report_files(stem).values() if not is_input(path, inputs)]
+    written = write_reports(report, formats, stem, writer, companions)
     if not reading.quiet and not CLOSED:
         first, *others = written
-        also = ", ".join(path.name.removeprefix(name) for path in others)
+        also = ", ".join(path.name.removeprefix(stem.name) for path in others)
         lines = [f"Report: {first} (also {also})" if others else f"Report: {first}"]
-        if name != stem:
-            is_read = any(is_input(folder / f"{stem}.{suffix}", inputs) for suffix in suffixes)
-            owner = "an input of this command" if is_read else "the report of another bundle"
-            lines.append(f"({stem}.* there is {owner})")
+        if stem != wanted:
+            lines.append(f"({wanted.name}.* there is an input of this command)")
         if ReportFormat.HTML in formats:
             lines.append(_describe_page(report, reading))
         write_stdout("".join(f"{line}\n" for line in lines))

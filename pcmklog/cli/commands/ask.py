@@ -6,9 +6,7 @@ import os
 import re
 import signal
 from collections.abc import Sequence
-from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from itertools import count
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
 
@@ -46,7 +44,7 @@ from pcmklog.cli.options import (
     check_output,
     expand_option_groups,
 )
-from pcmklog.cli.outputs import is_input, list_input_paths
+from pcmklog.cli.outputs import is_input, list_input_paths, make_writer
 from pcmklog.cli.terminal import CLOSED, write_stdout
 from pcmklog.cli.words import TIMES, parse_arguments
 from pcmklog.model import PcmklogError
@@ -245,7 +243,12 @@ def _write_results(
     """Save the notes, print the summary, and write the reports."""
     stem = name_reports(Path(report["bundle"]["name"]) if reading.redact else bundles[0])
     notes = (answer.as_written if reading.redact else answer.text) if answer else ""
-    wanted, formats = _save_notes(writing.folder, f"{stem}-ask", notes), writing.list_formats()
+    wanted, formats = _choose_unused_stem(writing.folder / f"{stem}-ask"), writing.list_formats()
+    writer = make_writer(bundles, reading)
+    writer.is_repeatable = False  # a model never gives the same answer again
+    if notes:
+        with writer.open_batch(wanted) as batch, batch.open_file(Path(f"{wanted}.notes.md")) as stream:
+            stream.write(notes.encode("utf-8", "replace"))
     print_warnings(report, local=False)
     if writing.to_stdout:
         print_report(report, formats[0], writing.color)
@@ -255,21 +258,14 @@ def _write_results(
     if not (reading.quiet or CLOSED):
         write_stdout(f"{render_summary(report, writing.color).rstrip()}\n")
         write_stdout(f"Notes: {wanted}.notes.md (to edit, for analyze --notes)\n" if notes else "")
-    written = save_reports(report, formats, wanted, list_input_paths(bundles, reading), reading)
+    written = save_reports(report, formats, wanted, list_input_paths(bundles, reading), writer, reading)
     if writing.show:
         open_page(written[formats.index(ReportFormat.HTML)])
 
 
-def _save_notes(folder: Path, stem: str, notes: str) -> Path:
-    """Save the notes, if any, under a name that no file has with any suffix; return that path without a suffix."""
-    taken = [path.name for path in folder.glob("*")]
-    names = (stem if number == 1 else f"{stem}-{number}" for number in count(1))
-    free = (folder / name for name in names if not any(other.startswith(f"{name}.") for other in taken))
-    if not notes:
-        return next(free)
-    folder.mkdir(parents=True, exist_ok=True)
-    while True:
-        path = next(free)
-        with suppress(FileExistsError), Path(f"{path}.notes.md").open("x", encoding="utf-8", errors="replace") as file:
-            file.write(notes)
-            return path
+def _choose_unused_stem(wanted: Path) -> Path:
+    """Return a name that no file has with any suffix, because a new answer is no new version of an earlier one."""
+    from pcmklog.cli.report_files import choose_file_stem
+
+    names = [path.name for path in wanted.parent.glob("*")]
+    return choose_file_stem(wanted, lambda stem: any(name.startswith(f"{stem.name}.") for name in names))

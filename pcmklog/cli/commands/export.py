@@ -11,7 +11,7 @@ import typer
 
 from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors
 from pcmklog.cli.options import BundleArgument, FileOption, ReadOptions, expand_option_groups
-from pcmklog.cli.outputs import choose_file_mode, list_input_paths, protect_inputs
+from pcmklog.cli.outputs import list_input_paths, make_writer, protect_inputs
 from pcmklog.cli.terminal import CLOSED, write_stdout
 from pcmklog.model import PcmklogError
 
@@ -71,12 +71,14 @@ def export(
         _check(target, output)
         inputs = list_input_paths(bundles, reading)
         protect_inputs(output, inputs)
+        writer = make_writer(bundles, reading)
         with prepare_analysis(reading) as options:
+            options["on_read"] = writer.identify
             found = export_files(case(bundles, **options), target)
         if output is None:
             all(write_stdout(piece) for _, pieces in found for piece in pieces)
             return FINE
-        save_files(found, output, choose_file_mode(reading), lambda file: protect_inputs(file, inputs))
+        save_files(found, output, writer, lambda file: protect_inputs(file, inputs))
         if not reading.quiet and not CLOSED:
             write_stdout(NEXT[target].format(quote(str(output))) + "\n")
         return FINE

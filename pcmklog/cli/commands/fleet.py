@@ -22,6 +22,7 @@ from pcmklog.model import PcmklogError
 from pcmklog.query.incident_names import INCIDENT_ID, find_incident
 
 if TYPE_CHECKING:
+    from pcmklog.cli.fleet.archive import Archive
     from pcmklog.cli.fleet.sources import BundleSource
     from pcmklog.cli.fleet.work import AddSummary
 
@@ -94,7 +95,6 @@ def add(
     with report_errors(debug=adding.debug):
         if importlib.util.find_spec("distributed") is None:
             raise PcmklogError(MISSING)
-        from pcmklog.cli.fleet.archive import Archive
         from pcmklog.cli.fleet.layout import is_log_name
         from pcmklog.cli.fleet.note_files import attach_adjacent_notes, attach_named_notes
         from pcmklog.cli.fleet.sources import list_bundles
@@ -117,8 +117,9 @@ def add(
         options = AddOptions(
             adding.customer, adding.scheduler, adding.jobs, rules, timeout=adding.timeout, again=adding.again
         )
+        archive = _open_for_adding(into, found, adding.notes)
         with show_progress(quiet=adding.quiet) as bar:
-            done = added(Archive.made(into), found, options, bar.show_bundles if bar else None)
+            done = added(archive, found, options, bar.show_bundles if bar else None)
         for warning in (*problems, *done.warnings):
             _warn(warning)
         if adding.quiet:
@@ -127,6 +128,25 @@ def add(
         else:
             write_stdout(_summarize_adding(into, done, found, others))
         return FAULTS if done.failures or problems else FINE
+
+
+def _open_for_adding(into: Path, found: Sequence[BundleSource], notes: Path | None) -> Archive:
+    """Open or create an archive.  A new one is restricted to those who can read all of its local bundles.
+
+    An existing archive keeps its permissions, because changing them would lock out the colleagues who share it.
+    """
+    from pcmklog.cli.fleet.archive import Archive, is_archive
+    from pcmklog.report.output.readers import find_readers, restrict_access
+
+    is_new = not is_archive(into)
+    archive = Archive.made(into)
+    inputs = [Path(place) for source in found for place in source.places if "://" not in place]
+    allowed = find_readers([*inputs, notes] if notes else inputs, into)
+    if is_new:
+        restrict_access(into, allowed)
+    elif (present := find_readers([into], Path("/"))).intersect(allowed) != present:
+        _warn(f"Not everyone who can read {into} can read these bundles. To close it, run `chmod go= {into}`.")
+    return archive
 
 
 def _summarize_adding(into: Path, done: AddSummary, found: Sequence[BundleSource], others: Sequence[str]) -> str:
@@ -276,11 +296,12 @@ def report(
     with report_errors(debug=debug):
         from pcmklog.cli.fleet.archive import Archive
         from pcmklog.cli.fleet.page import render_page
-        from pcmklog.database import atomic_write
+        from pcmklog.report.output.stamps import hash_location
+        from pcmklog.report.output.writer import OutputWriter
 
         found = render_page(Archive(archive))
         target = output or _locate_page(archive)
         protect_inputs(target, [archive])
-        atomic_write.write_file(target, found.encode("utf-8", "replace"))
+        OutputWriter([archive], origin=hash_location(archive)).write_file(target, found.encode("utf-8", "replace"))
         write_stdout(f"Page: {target}\n")
         return FINE

@@ -14,13 +14,14 @@ import typer
 
 from pcmklog.cli.app import FINE, app, prepare_analysis, report_errors
 from pcmklog.cli.options import FileOption, ReadOptions, expand_option_groups
-from pcmklog.cli.outputs import choose_file_mode, list_input_paths, protect_inputs
+from pcmklog.cli.outputs import list_input_paths, make_writer, protect_inputs
 from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
 from pcmklog.model import PcmklogError
 
 if TYPE_CHECKING:
     from pcmklog.cli.fleet.archive import Archive
     from pcmklog.query.sql import SqlSession
+    from pcmklog.report.output.writer import OutputWriter
 
 
 class OutputFormat(StrEnum):
@@ -60,6 +61,7 @@ def sql(
     with report_errors(debug=reading.debug):
         from pcmklog.analyze import answers
         from pcmklog.query.sql import SqlSession
+        from pcmklog.report.output.stamps import hash_location
 
         bundles, question = _parted(words)
         if fmt is OutputFormat.PARQUET and output is None:
@@ -67,10 +69,13 @@ def sql(
         protect_inputs(output, list_input_paths(bundles, reading))
         if question is None and not sys.stdin.isatty():
             question = sys.stdin.read()
+        writer = make_writer(bundles, reading)
         if archive := _archive(bundles[0]) if len(bundles) == 1 else None:
             known = SqlSession(archive.connect(), [archive.folder])
+            writer.origin = hash_location(archive.folder)
         else:
             with prepare_analysis(reading) as options:
+                options["on_read"] = writer.identify if output else None
                 known = answers(bundles, **options)
         if question is None:
             from pcmklog.cli.prompt import run_sql_prompt
@@ -78,7 +83,7 @@ def sql(
             run_sql_prompt(known, fmt)
             return FINE
         with archive.reporting_damage() if archive else nullcontext():
-            _write(known, question, fmt, output, choose_file_mode(reading))
+            _write(known, question, fmt, output, writer)
         return FINE
 
 
@@ -109,8 +114,7 @@ def _is_bundle(word: str) -> bool:
     return _exists(word) or ("." in word and not any(map(str.isspace, word)))
 
 
-def _write(known: SqlSession, question: str, fmt: str, output: Path | None, mode: int | None) -> None:
-    from pcmklog.database import atomic_write
+def _write(known: SqlSession, question: str, fmt: str, output: Path | None, writer: OutputWriter) -> None:
     from pcmklog.query.sql import format_result
 
     if output is None:
@@ -118,7 +122,7 @@ def _write(known: SqlSession, question: str, fmt: str, output: Path | None, mode
         with use_pager():
             all(write_stdout(text) for answer in known.ask(question) for text in format_result(answer, fmt, width))
         return
-    with atomic_write.open_file(output, mode) as stream:
+    with writer.open_file(output) as stream:
         if fmt == OutputFormat.PARQUET:
             stream.writelines(known.parquet(question))
             return

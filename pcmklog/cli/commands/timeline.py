@@ -22,9 +22,8 @@ from pcmklog.cli.options import (
     check_output,
     expand_option_groups,
 )
-from pcmklog.cli.outputs import choose_file_mode, list_input_paths, protect_inputs
+from pcmklog.cli.outputs import list_input_paths, make_writer, protect_inputs
 from pcmklog.cli.terminal import get_terminal_width, should_use_colour, use_pager, write_stdout
-from pcmklog.database import atomic_write
 from pcmklog.model import PcmklogError
 from pcmklog.query.incident_names import INCIDENT_ID
 
@@ -79,7 +78,9 @@ def timeline(  # noqa: PLR0913 - one parameter an option
         check_output([fmt], to_stdout=output is None)
         protect_inputs(output, list_input_paths(bundles, reading))
         shown = should_use_colour(color) and (output is None or color is ColourMode.ALWAYS)
+        writer = make_writer(bundles, reading)
         with prepare_analysis(reading, bundles) as options:
+            options["on_read"] = writer.identify if output else None
             if story:
                 content: str | bytes = _render_story(
                     bundles, incident, fmt, options, width=width or get_terminal_width(120), colour=shown
@@ -98,7 +99,7 @@ def timeline(  # noqa: PLR0913 - one parameter an option
                 write_stdout(content)
         else:
             encoded = content if isinstance(content, bytes) else content.encode("utf-8", "replace")
-            atomic_write.write_file(output, encoded, choose_file_mode(reading))
+            writer.write_file(output, encoded)
         return FINE
 
 

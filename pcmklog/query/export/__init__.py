@@ -9,13 +9,12 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from importlib import import_module
 from importlib.resources import files as packaged
-from itertools import chain
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from pcmklog.database import atomic_write
 from pcmklog.query.sql import BundleSession
 from pcmklog.report.data.types import Report
+from pcmklog.report.output.writer import OutputWriter
 
 Files = Iterator[tuple[str, Iterator[bytes]]]
 
@@ -39,23 +38,14 @@ def export_files(case: ExportSource, fmt: str) -> Files:
     return found
 
 
-def save_files(
-    found: Files, target: Path, mode: int | None = None, check: Callable[[Path], None] | None = None
-) -> None:
+def save_files(found: Files, target: Path, writer: OutputWriter, check: Callable[[Path], None] | None = None) -> None:
     """Write the only file to `target`, or several into a folder of that name; an error leaves none of them.
 
-    `mode` is that of the files.  `check` is called for each file of an existing folder before any is replaced.
+    `check` is called with the path of each file before any is replaced, and may raise.
     """
-    first = next(found)
-    if not first[0]:
-        _write(target, first[1], mode)
-        return
-    with atomic_write.open_folder(target, check) as folder:
-        for name, pieces in chain([first], found):
-            _write(folder / name, pieces, mode)
-
-
-def _write(path: Path, pieces: Iterator[bytes], mode: int | None) -> None:
-    path.parent.mkdir(parents=True, exist_ok=True)
-    with atomic_write.open_file(path, mode) as stream:
-        stream.writelines(pieces)
+    with writer.open_batch(target) as batch:
+        for name, pieces in found:
+            if check:
+                check(target / name)
+            with batch.open_file(target / name) as stream:
+                stream.writelines(pieces)

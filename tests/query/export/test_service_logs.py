@@ -10,6 +10,7 @@ import pytest
 from pcmklog import analyze
 from pcmklog.query import export
 from pcmklog.query.timeline.entries import Wanted
+from pcmklog.report.output.writer import OutputWriter
 from tests.support.logs import bundle
 from tests.support.surroundings import NODES
 
@@ -57,7 +58,7 @@ def test_the_view_has_the_same_lines_in_the_same_order_without_secrets(case):
 def test_the_exports_have_the_same_lines(case, tmp_path):
     expected, opened = sorted(list_lines(case)), analyze.case([case])
     for name in ("timesketch", "lnav", "sqlite", "parquet"):
-        export.save_files(export.export_files(opened, name), tmp_path / name)
+        export.save_files(export.export_files(opened, name), tmp_path / name, OutputWriter())
     for path in (tmp_path / "timesketch", tmp_path / "lnav" / "merged.jsonl"):
         rows = [row for row in map(json.loads, path.read_text().splitlines()) if row["timestamp_desc"] == "Logged"]
         assert sorted((row["file"], row["line"], row["message"]) for row in rows) == expected

@@ -21,11 +21,12 @@ import zstandard
 from pcmklog.bundle import open_bundle
 from pcmklog.bundle.text import is_text_file
 from pcmklog.bundle.unread import summarize_unread_logs
-from pcmklog.database import atomic_write
 from pcmklog.ingest.files.journal import JournalStream, Readable, is_journal
 from pcmklog.model import Member, PcmklogError
 from pcmklog.parsers.registry import get_transform
 from pcmklog.parsers.transform import Context
+from pcmklog.report.output.stamps import hash_logs
+from pcmklog.report.output.writer import OutputWriter
 from pcmklog.report.privacy.copy.extracts import make_extracts
 from pcmklog.report.privacy.copy.selection import Omission, OmissionReason, select_files
 from pcmklog.report.privacy.redaction import Redaction
@@ -81,7 +82,7 @@ def write_redacted_copy(
     foreign: list[str] = []
     copied = 0
     open_tar = cast("Callable[..., tarfile.TarFile]", tarfile.open)
-    with atomic_write.open_file(output, 0o600) as stream:
+    with OutputWriter(is_private=True, origin=hash_logs(redaction.store)).open_file(output) as stream:
         with open_tar(fileobj=stream, mode=choose_tar_mode(output)) as tar:
             seen: Counter[str] = Counter()
             for member in (bundle := open_bundle(paths)):
