@@ -106,9 +106,11 @@ golden: .venv/.installed  ## write tests/golden/ and the examples in reports/ an
 	done
 	@$(BIN)/python -m tools.golden --update $(OUT)/golden && rm -r $(OUT)/golden
 	@for bundle in $(DEMO) $(FIRST_CASE); do \
-	    $(BIN)/pcmklog analyze $$bundle --quiet --format html --format postmortem --output reports || test $$? -eq 1 || exit 2; \
+	    $(BIN)/pcmklog analyze $$bundle --quiet --format html --format postmortem --output $(OUT)/examples || test $$? -eq 1 || exit 2; \
 	done
-	@$(BIN)/pcmklog analyze $(EXCERPT) --quiet --format postmortem --output reports || test $$? -eq 1
+	@$(BIN)/pcmklog analyze $(EXCERPT) --quiet --format postmortem --output $(OUT)/examples || test $$? -eq 1
+	@# Written directly to reports/, each example would leave a kept copy of the committed one.
+	@cp $(OUT)/examples/*.html $(OUT)/examples/*.md reports && rm -r $(OUT)/examples
 	@$(BIN)/pcmklog timeline $(SAMPLE) --quiet --width 150 \
 	    --around 07:00:05 --within 7s --min-severity warning > tests/golden/corosync3-killed-and-fenced.timeline.txt
 

@@ -70,6 +70,10 @@ def render_scene(scene: Scene, fmt: str) -> bytes:
 
 def _render_file(report: Mapping[str, Any], fmt: str, image: str | None) -> bytes:
     """Render one of several files.  The post-mortem links to the `image` that is written next to it."""
+    from pcmklog.report.json_view import PAGE_ONLY  # noqa: PLC0415 - views are imported when they are needed
+
+    if fmt != "html":  # the report has these keys only if a page is written too
+        report = {key: value for key, value in report.items() if key not in PAGE_ONLY}
     if fmt != "postmortem" or image is None:
         return render_bytes(report, fmt)
     with use_report_zone(report):

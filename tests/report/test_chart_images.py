@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import io
 import re
+import shutil
+import subprocess
 from xml.etree import ElementTree as ET
 
 import pytest
@@ -14,10 +16,10 @@ from pcmklog.report.chart.layout.plan import plan_chart
 from pcmklog.report.document.model import plain
 from pcmklog.report.html.scripts import read_asset
 from pcmklog.report.output.writer import OutputWriter
-from pcmklog.report.picture import png, svg
+from pcmklog.report.picture import fonts, png, svg
 from pcmklog.report.picture.chart import build_chart_scene
 from pcmklog.report.picture.chart_styles import COLOURS
-from pcmklog.report.picture.drawing import TextLabel
+from pcmklog.report.picture.drawing import Scene, TextLabel
 from tests.support.charts import bar, chart, event, lane, make_late_start, make_random_chart, make_writer, row
 from tests.support.report_samples import EVIL
 from tests.support.reports import BUNDLES, sample_report
@@ -51,6 +53,30 @@ def test_foreign_text_stays_text():
     drawing = svg.draw(draw(content, [event(9, EVIL, EVIL)], EVIL))
     assert EVIL in list_texts(drawing)
     assert "<script" not in drawing
+
+
+def test_nodes_with_long_names_are_distinct_in_the_rows_and_in_the_list_of_events():
+    nodes = [f"sapprd-frankfurt-db{number}.corp.example.com" for number in (1, 2)]
+    lanes = (lane("node", node, row(node, "host", f"`{node}`", bar("running", 0, 9, node))) for node in nodes)
+    shown = list_texts(svg.draw(draw(chart(0, 10, *lanes), [event(5, node) for node in nodes])))
+    assert [shown.count(f"sapprd-frankfurt-db{number}") for number in (1, 2)] == [2, 2]
+
+
+def test_a_png_warns_of_what_it_cannot_show(caplog):
+    png.draw(Scene(200, 40, "", [TextLabel(5, 20, "Plain text\u2026")]))
+    assert caplog.messages == []
+    png.draw(Scene(200, png.HIGHEST + 1, "", [TextLabel(5, 20, "An unassigned \u0378")]))
+    characters, height = caplog.messages
+    assert "no installed font has, such as \u0378. Use --format svg" in characters
+    assert "cut off after 16000 of 16001 pixels" in height
+
+
+@pytest.mark.slow
+def test_a_png_finds_any_installed_font_that_has_a_character(monkeypatch):
+    if not shutil.which("fc-list") or not subprocess.check_output(["fc-list", ":charset=416"]):
+        pytest.skip("no installed font has Cyrillic letters")
+    monkeypatch.setattr(fonts, "USUAL_FONTS", ())
+    assert [run.text for run in fonts.split_by_font("at \u0416\u0416 \u0378", 20)] == ["at ", "\u0416\u0416", " ?"]
 
 
 @pytest.mark.slow

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import random
 from itertools import combinations, pairwise
 
 import pytest
@@ -11,6 +12,7 @@ from pcmklog.report.chart.colours import assign_node_colours
 from pcmklog.report.chart.layout.axis import OVERHANG, list_axis_labels
 from pcmklog.report.chart.layout.labels import fit_name, fit_row
 from pcmklog.report.chart.layout.model import Elbow, PlacedRow, Stem, Tip
+from pcmklog.report.chart.layout.names import NameShortener
 from pcmklog.report.chart.layout.plan import plan_chart
 from pcmklog.report.chart.layout.scale import ChartScale
 from pcmklog.report.chart.layout.space import MIN_WIDTH
@@ -175,11 +177,35 @@ def test_an_arrow_passes_through_rows_that_can_be_expanded():
     assert [[type(stroke) for stroke in one.strokes] for one in details] == [[Stem]] * 3
 
 
-def test_long_names_remain_distinct():
-    names = [f"database-primary-frankfurt-rack{number}" for number in range(10, 14)]
-    fitted = [spell_plainly(fit_name(PlacedRow(title=[Piece(name, "name")], remark="DC"), 136).title) for name in names]
-    assert len(set(fitted)) == len(names)
-    assert all(len(name) < 16 for name in fitted)
+def fit_names(names, width=136, nodes=()):
+    shortener = NameShortener(nodes, names)
+    rows = (PlacedRow(title=[Piece(name, "name")], remark="DC") for name in names)
+    return [spell_plainly(fit_name(one, width, shortener).title) for one in rows]
+
+
+def test_long_names_remain_distinct_wherever_they_differ():
+    words = ["sapprd", "frankfurt", "database", "rsc", "SAPHana", "corp", "example", "primary", "x"]
+    for seed in range(200):
+        choice = random.Random(seed)
+        parts = [word + choice.choice("-_.") for word in choice.choices(words, k=6)]
+        first, second = sorted(choice.sample(range(7), 2))
+        head, middle, tail = "".join(parts[:first]), "".join(parts[first:second]), "".join(parts[second:])
+        names = [f"{head}{site}{middle}{number}{tail}" for site in "ab" for number in (1, 2, 10)]
+        fitted = fit_names(names, nodes=names if seed % 2 else ())
+        assert len(set(fitted)) == len(names), fitted
+        assert all(0 < len(name) < 16 for name in fitted)
+
+
+@pytest.mark.parametrize(
+    ("nodes", "expected"),
+    [
+        ("sapprd-db1.frankfurt.corp.example.com sapprd-db2.frankfurt.corp.example.com", "sapprd-db1 sapprd-db2"),
+        ("db.frankfurt.corp.example.com db.munich.corp.example.com", "db.frankfurt db.munich"),
+        ("n1.example.com n2.example.com", "n1.example.com n2.example.com"),
+    ],
+)
+def test_a_node_loses_its_domain_first(nodes, expected):
+    assert fit_names(nodes.split(), 220, nodes.split()) == expected.split()
 
 
 def test_the_cause_the_first_fault_and_the_recovery_get_a_mark_among_many_events():

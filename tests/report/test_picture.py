@@ -11,7 +11,7 @@ from xml.etree import ElementTree as ET
 import pytest
 from PIL import Image
 
-from pcmklog.report.picture import png, svg, timeline
+from pcmklog.report.picture import fonts, png, svg, timeline
 from pcmklog.report.picture.drawing import Box, TextLabel, build_scene
 from tests.support.paths import ROOT
 from tests.support.report_large import vast
@@ -90,11 +90,10 @@ def test_png_has_twice_the_size_of_the_drawing() -> None:
 
 @pytest.mark.slow
 def test_png_needs_no_font_of_the_system(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(png, "OTHERS", ())
-    png.load_font.cache_clear()
+    monkeypatch.setattr(fonts, "USUAL_FONTS", ())
+    monkeypatch.setattr(fonts, "_list_fonts", lambda _: [fonts.BUILT_IN])
     with Image.open(io.BytesIO(png.render(evil()))) as image:
         assert image.width == 2400
-    png.load_font.cache_clear()
 
 
 @pytest.mark.slow

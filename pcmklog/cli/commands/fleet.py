@@ -144,7 +144,7 @@ def _open_for_adding(into: Path, found: Sequence[BundleSource], notes: Path | No
     allowed = find_readers([*inputs, notes] if notes else inputs, into)
     if is_new:
         restrict_access(into, allowed)
-    elif (present := find_readers([into], Path("/"))).intersect(allowed) != present:
+    elif inputs and (present := find_readers([into], inputs[0])).intersect(allowed) != present:
         _warn(f"Not everyone who can read {into} can read these bundles. To close it, run `chmod go= {into}`.")
     return archive
 

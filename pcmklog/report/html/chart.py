@@ -191,7 +191,7 @@ class _ChartWriter:
     def _write_name(self, row: PlacedRow) -> Element:
         variants = []
         for width in self._names:
-            title, remark = fit_name(row, width)
+            title, remark = fit_name(row, width, self._plan.names)
             small = _make("small", "", escape(remark)) if remark else ""
             variants.append([_make("span", "", _format_text(title), small)] if title else [])
         names = [*_merge_sizes(variants)]

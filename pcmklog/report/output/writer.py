@@ -76,7 +76,7 @@ class OutputWriter:
             readers.restrict_access(new, allowed)
             targets[path].parent.mkdir(parents=True, exist_ok=True)
         with _lock_folder(folder):
-            reasons = {path: earlier.find_reason_to_keep(path, self.origin, contents[path]) for path in staged}
+            reasons = {path: earlier.find_reason_to_keep(targets[path], self.origin, contents[path]) for path in staged}
             for path in companions:
                 if path not in staged and earlier.is_of_other_input(path, self.origin):
                     reasons[path] = earlier.Reason.OTHER_INPUT

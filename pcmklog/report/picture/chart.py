@@ -171,7 +171,7 @@ class _Painter:
             yield Circle(22, y, 5, COLOURS["surface"], COLOURS["ink"], 2.5)
         elif row.is_head:
             yield Box(17, y - 5, 10, 10, get_node_colour(lane.colour), radius=3)
-        title, remark = fit_name(row, self._left)
+        title, remark = fit_name(row, self._left, self._plan.names)
         font, x = get_name_font(row), measure_indent(row)
         colour = "fault-ink" if row.is_fault else "ink" if font.is_bold else "ink-2"
         if title:
@@ -212,7 +212,7 @@ class _Painter:
         """List the marks, because an image has no timeline next to it."""
         marks = sorted(mark for row in self._plan.list_rows() for mark in row.marks)
         self._y += 8 * bool(marks)
-        nodes = [shorten_text([Piece(mark.node, "name")], BODY, MAX_NAMES) for mark in marks]
+        nodes = [self._plan.names.shorten_text([Piece(mark.node, "name")], BODY, MAX_NAMES) for mark in marks]
         nodes_width = max((measure_text(node, BODY) + 16 for node in nodes), default=0)
         for mark, node in zip(marks, nodes, strict=True):
             time = wording.format_timestamp(wording.format_epoch_ms(mark.at))[:19]

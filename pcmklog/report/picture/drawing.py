@@ -12,6 +12,7 @@ from datetime import UTC, datetime
 from typing import Any, NamedTuple
 
 from pcmklog.report import wording
+from pcmklog.report.chart.layout.names import NameShortener
 from pcmklog.report.picture.palette import paint
 from pcmklog.report.picture.styles import BANDS, LIVES, LOOKS, SEVERITY
 from pcmklog.report.picture.timeline import Figure
@@ -19,6 +20,7 @@ from pcmklog.report.text.cells import measure_width, shorten_to_width
 
 WIDTH, LEFT, RIGHT, HEAD, FOOT = 1200, 140, 14, 68, 30
 GAP, ROW, ROWS, APART = 8, 22, 4, 20
+LABEL_CELLS = 22  # that fit to the left of a lane
 THICK = {"band": 14, "service": 12, "life": 9, "resource": 11}
 OPTIONAL = ("findings", "life", "resource")  # lanes that are left out where they have nothing to show
 MANY_LANES = 60
@@ -337,9 +339,12 @@ class _Painter:
             yield TextLabel(x, y, f"+{len(hidden)}", 9, INK, "middle")
 
     def _labels(self) -> Iterator[Shape]:
+        nodes = (node["name"] for node in self.figure["nodes"])
+        names = NameShortener(nodes, (row.lane["label"] for row in self.rows))
         for row in self.rows:
             if row.lane["kind"] != "name":
-                yield TextLabel(LEFT - 6, row.middle, shorten_to_width(row.lane["label"], 24), 10, QUIET, "end")
+                label = names.shorten_name(row.lane["label"], lambda name: measure_width(name) <= LABEL_CELLS)
+                yield TextLabel(LEFT - 6, row.middle, label, 10, QUIET, "end")
                 continue
             if row.top > HEAD:
                 yield Polyline(((8, row.top - GAP / 2), (self.width - RIGHT, row.top - GAP / 2)), RULE)

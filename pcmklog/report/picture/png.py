@@ -1,4 +1,4 @@
-"""The chart of an incident, or the timeline, as a PNG file without a browser or system fonts: `render(report)`.
+"""The chart of an incident, or the timeline, as a PNG file without a browser: `render(report)`.
 
 The drawing is that of `svg`, in twice its size, so that it stays sharp on any screen.
 """
@@ -6,24 +6,22 @@ The drawing is that of `svg`, in twice its size, so that it stays sharp on any s
 from __future__ import annotations
 
 import io
-from functools import cache
+import logging
 from itertools import pairwise
 
-from PIL import Image, ImageDraw, ImageFont
+from PIL import Image, ImageDraw
 
 from pcmklog.report.facts import Report
 from pcmklog.report.picture.drawing import Box, Circle, Polyline, Scene, Shape, TextLabel
+from pcmklog.report.picture.fonts import find_missing_characters, split_by_font
 from pcmklog.report.picture.svg import build_main_scene
 
 SCALE = 2
 HIGHEST = 16_000
 """Pixels; a higher drawing comes in its plain size, and one that is higher still is cut."""
+MAX_LISTED_CHARACTERS = 10
 
-OWN = {"\u2026": "...", "\u2013": "-", "\u2014": "-", "\u2019": "'", "\u00d7": "x"}
-"""What the built-in font lacks and how it is written then."""
-
-OTHERS = ("DejaVuSans.ttf", "NotoSans-Regular.ttf", "Arial.ttf")
-Font = ImageFont.FreeTypeFont | ImageFont.ImageFont
+logger = logging.getLogger(__name__)
 
 
 def render(report: Report) -> bytes:
@@ -32,7 +30,8 @@ def render(report: Report) -> bytes:
 
 
 def draw(drawn: Scene) -> bytes:
-    """Render a drawing as PNG."""
+    """Render a drawing as PNG, and log a warning if the image cannot show all of it."""
+    _warn_of_losses(drawn)
     scale = SCALE if drawn.height * SCALE <= HIGHEST else 1
     image = Image.new("RGB", (drawn.width * scale, min(drawn.height * scale, HIGHEST)), "#ffffff")
     brush = ImageDraw.Draw(image)
@@ -44,6 +43,18 @@ def draw(drawn: Scene) -> bytes:
     else:
         image.quantize(256, dither=Image.Dither.NONE).save(out, "PNG", optimize=True)
     return out.getvalue()
+
+
+def _warn_of_losses(drawn: Scene) -> None:
+    text = "".join(shape.text for shape in drawn.shapes if isinstance(shape, TextLabel))
+    if missing := find_missing_characters(text):
+        logger.warning(
+            "The PNG shows question marks for characters that no installed font has, such as %s. "
+            "Use --format svg, or install a font for them.",
+            " ".join(missing[:MAX_LISTED_CHARACTERS]),
+        )
+    if drawn.height > HIGHEST:
+        logger.warning("The PNG is cut off after %d of %d pixels. Use --format svg instead.", HIGHEST, drawn.height)
 
 
 def _paint(image: Image.Image, brush: ImageDraw.ImageDraw, shape: Shape, scale: int) -> None:
@@ -118,29 +129,13 @@ def _line(brush: ImageDraw.ImageDraw, points: list[tuple[float, float]], path: P
 
 
 def _text(brush: ImageDraw.ImageDraw, text: TextLabel, scale: int) -> None:
-    words = text.text
-    chosen = load_font(round(text.size * scale * 1.05), own=words.isascii())
-    if chosen is None:
-        words = "".join(OWN.get(char, char if char.isascii() else "?") for char in words)
-        chosen = load_font(round(text.size * scale * 1.05), own=True)
-    assert chosen is not None
-    anchor = {"start": "lm", "middle": "mm", "end": "rm"}[text.anchor]
+    runs = split_by_font(text.text, round(text.size * scale * 1.05))
+    widths = [run.font.getlength(run.text) for run in runs]
+    x = text.x * scale - sum(widths) * {"start": 0, "middle": 0.5, "end": 1}[text.anchor]
     stroke = 0.35 * scale if text.bold else 0
     if text.backdrop:
-        left, _, right, _ = brush.textbbox((text.x * scale, 0), words, chosen, anchor)
-        box = (left - 5 * scale, (text.y - 7) * scale, right + 5 * scale, (text.y + 7) * scale)
+        box = (x - 5 * scale, (text.y - 7) * scale, x + sum(widths) + 5 * scale, (text.y + 7) * scale)
         brush.rounded_rectangle(box, 3 * scale, text.backdrop)
-    brush.text((text.x * scale, text.y * scale), words, text.colour, chosen, anchor, stroke_width=stroke)
-
-
-@cache
-def load_font(size: int, *, own: bool) -> Font | None:
-    """Load Pillow's built-in ASCII font if `own` is set, or else a system font for other letters, if any."""
-    if own:
-        return ImageFont.load_default(size)
-    for name in OTHERS:
-        try:
-            return ImageFont.truetype(name, size)
-        except OSError:
-            continue
-    return None
+    for run, width in zip(runs, widths, strict=True):
+        brush.text((x, text.y * scale), run.text, text.colour, run.font, "lm", stroke_width=stroke)
+        x += width

@@ -28,6 +28,7 @@ from pcmklog.report.chart.layout.model import (
     PlacedBar,
     PlacedRow,
 )
+from pcmklog.report.chart.layout.names import NameShortener
 from pcmklog.report.chart.layout.scale import ChartScale
 from pcmklog.report.chart.layout.space import Extent, list_gaps, locate_bar, span, surround
 from pcmklog.report.document.model import Text, drop_full_stop, plain
@@ -83,11 +84,13 @@ def measure_names(plan: ChartPlan, limit: int) -> int:
     return min(max(int(max(needed, default=0)) + 1, MIN_NAMES_WIDTH), limit)
 
 
-def fit_name(row: PlacedRow, width: float) -> RowName:
+def fit_name(row: PlacedRow, width: float, names: NameShortener) -> RowName:
     """Return the name of a row for a column of the given width.  The remark is the first to be omitted."""
     if _measure_name(row, row.title, row.remark) <= width:
         return RowName(row.title, row.remark)
-    return RowName(shorten_text(row.title, get_name_font(row), width - _measure_name(row, (), "")), "")
+    if _measure_name(row, title := names.drop_domains(row.title), row.remark) <= width:
+        return RowName(title, row.remark)
+    return RowName(names.shorten_text(title, get_name_font(row), width - _measure_name(row, (), "")), "")
 
 
 def spread_marks(marks: Iterable[Mark], width: float) -> list[Mark]:

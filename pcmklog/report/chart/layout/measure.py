@@ -62,12 +62,11 @@ def _measure_piece(words: str, is_monospaced: bool, is_bold: bool) -> float:  # 
 
 
 def shorten_text(text: Text, font: Font, room: float) -> Text:
-    """Return a text that fits.  A single name loses its middle, because names often differ only at their ends."""
+    """Return a text that fits, without its end if necessary.  `names.py` shortens the names of rows."""
     if measure_text(text, font) <= room:
         return text
-    cut = _cut_middle if len(text) == 1 and is_code(text[0]) else _cut_end
     for count in range(min(sum(len(piece.text) for piece in text), MAX_CHARACTERS), 0, -1):
-        if measure_text(shorter := cut(text, count), font) <= room:
+        if measure_text(shorter := _cut_end(text, count), font) <= room:
             return shorter
     return []
 
@@ -84,11 +83,6 @@ def wrap_text(text: Text, font: Font, room: float, max_lines: int) -> list[Text]
         lines[-1].append(word)
         left -= width
     return [shorten_text(line, font, room) for line in lines]
-
-
-def _cut_middle(text: Text, count: int) -> Text:
-    words, tail = text[0].text, count // 2
-    return [Piece(f"{words[: count - tail]}{ELLIPSIS}{words[len(words) - tail :]}", text[0].kind)]
 
 
 def _cut_end(text: Text, count: int) -> Text:

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import Literal, NamedTuple
 
 from pcmklog.report.chart.layout.measure import Font, measure_text
+from pcmklog.report.chart.layout.names import NameShortener
 from pcmklog.report.chart.layout.scale import ChartScale
 from pcmklog.report.chart.types import BarKind
 from pcmklog.report.document.model import Text
@@ -167,6 +168,7 @@ class ChartPlan(NamedTuple):
     lanes: list[PlacedLane]
     bands: list[PlacedBand]
     legend: list[LegendEntry]
+    names: NameShortener
 
     def list_rows(self) -> list[PlacedRow]:
         """Return the rows that are visible at first, from top to bottom."""

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from pcmklog.report import facts, wording
 from pcmklog.report.chart.layout.arrows import End, Route, draw_arrows
-from pcmklog.report.chart.layout.measure import LABEL, measure_text
+from pcmklog.report.chart.layout.measure import LABEL, is_code, measure_text
 from pcmklog.report.chart.layout.model import (
     HEAD_HEIGHT,
     SAME_MOMENT_MS,
@@ -18,6 +18,7 @@ from pcmklog.report.chart.layout.model import (
     PlacedLane,
     PlacedRow,
 )
+from pcmklog.report.chart.layout.names import NameShortener
 from pcmklog.report.chart.layout.scale import ChartScale, Period
 from pcmklog.report.chart.layout.space import MIN_WIDTH, list_gaps, locate_bar, span
 from pcmklog.report.chart.marks import is_fault_event, number_events
@@ -45,7 +46,8 @@ NOTE_PADDING = 24  # pixels
 def plan_chart(writer: Writer, chart: Chart, events: Sequence[EventLine], colours: Mapping[str, int]) -> ChartPlan:
     """Return the plan of a chart with the marks of some events.  `colours` has the number of each node's colour."""
     numbered = [(number, event) for number, event in zip(number_events(events), events, strict=True) if number]
-    planner = _Planner(writer, _make_scale(chart, [event for _, event in numbered]), colours)
+    nodes = {*colours, *filter(None, (part["node"] for part in (*chart["lanes"], *events)))}
+    planner = _Planner(writer, _make_scale(chart, [event for _, event in numbered]), colours, NameShortener(nodes))
     lanes = [planner.place_lane(lane) for lane in chart["lanes"] if lane["rows"]]
     for number, event in numbered if lanes else ():
         mark = planner.place_mark(number, event)
@@ -54,7 +56,8 @@ def plan_chart(writer: Writer, chart: Chart, events: Sequence[EventLine], colour
     arrows = (arrow for arrow in chart["arrows"] if {arrow["source"]["row"], arrow["target"]["row"]} <= visible.keys())
     draw_arrows(lanes, [planner.place_arrow(arrow, visible) for arrow in arrows])
     bands = [planner.place_band(band) for band in chart["bands"] if planner.scale.includes(*_read_period(band))]
-    return ChartPlan(planner.resolve(chart["title"]), planner.scale, lanes, bands, _list_legend(lanes))
+    names = NameShortener(nodes, _list_row_names(lanes))
+    return ChartPlan(planner.resolve(chart["title"]), planner.scale, lanes, bands, _list_legend(lanes), names)
 
 
 def flatten_pieces(text: Text) -> Text:
@@ -85,6 +88,11 @@ def _list_bars(rows: Iterable[Row]) -> Iterator[Bar]:
         yield from _list_bars(row.get("details", ()))
 
 
+def _list_row_names(lanes: Iterable[PlacedLane]) -> Iterator[str]:
+    rows = (row for lane in lanes for top in lane.rows for row in top.walk())
+    return (piece.text for row in rows for piece in row.title if is_code(piece))
+
+
 def _make_scale(chart: Chart, events: Iterable[EventLine]) -> ChartScale:
     bars = [bar for lane in chart["lanes"] for bar in _list_bars(lane["rows"])]
     outages = [*map(_read_period, chart["bands"])]
@@ -98,14 +106,16 @@ def _make_scale(chart: Chart, events: Iterable[EventLine]) -> ChartScale:
 class _Planner:
     """Gives the parts of a chart their positions and colours."""
 
-    def __init__(self, writer: Writer, scale: ChartScale, colours: Mapping[str, int]) -> None:
-        self._writer, self.scale, self._colours = writer, scale, colours
+    def __init__(self, writer: Writer, scale: ChartScale, colours: Mapping[str, int], names: NameShortener) -> None:
+        self._writer, self.scale, self._colours, self._names = writer, scale, colours, names
 
     def resolve(self, prose: Prose) -> Text:
         return flatten_pieces(self._writer.resolve(prose))
 
     def _resolve_labels(self, labels: Iterable[Prose]) -> list[Text]:
-        return [*filter(None, map(self.resolve, labels))]
+        """Return the alternative labels in order of preference, each followed by its form without domains."""
+        texts = filter(None, map(self.resolve, labels))
+        return [form for text in texts for form in dict.fromkeys((text, self._names.drop_domains(text)))]
 
     def place_lane(self, lane: Lane) -> PlacedLane:
         is_grey = lane["kind"] in ("comparison", "others")
