@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import io
 import re
+import shutil
+import subprocess
 from xml.etree import ElementTree as ET
 
 import pytest
@@ -13,10 +15,11 @@ from pcmklog.report import render, render_bytes, write_reports
 from pcmklog.report.chart.layout.plan import plan_chart
 from pcmklog.report.document.model import plain
 from pcmklog.report.html.scripts import read_asset
-from pcmklog.report.picture import png, svg
+from pcmklog.report.output.writer import OutputWriter
+from pcmklog.report.picture import fonts, png, svg
 from pcmklog.report.picture.chart import build_chart_scene
 from pcmklog.report.picture.chart_styles import COLOURS
-from pcmklog.report.picture.drawing import TextLabel
+from pcmklog.report.picture.drawing import Scene, TextLabel
 from tests.support.charts import bar, chart, event, lane, make_late_start, make_random_chart, make_writer, row
 from tests.support.report_samples import EVIL
 from tests.support.reports import BUNDLES, sample_report
@@ -52,6 +55,30 @@ def test_foreign_text_stays_text():
     assert "<script" not in drawing
 
 
+def test_nodes_with_long_names_are_distinct_in_the_rows_and_in_the_list_of_events():
+    nodes = [f"sapprd-frankfurt-db{number}.corp.example.com" for number in (1, 2)]
+    lanes = (lane("node", node, row(node, "host", f"`{node}`", bar("running", 0, 9, node))) for node in nodes)
+    shown = list_texts(svg.draw(draw(chart(0, 10, *lanes), [event(5, node) for node in nodes])))
+    assert [shown.count(f"sapprd-frankfurt-db{number}") for number in (1, 2)] == [2, 2]
+
+
+def test_a_png_warns_of_what_it_cannot_show(caplog):
+    png.draw(Scene(200, 40, "", [TextLabel(5, 20, "Plain text\u2026")]))
+    assert caplog.messages == []
+    png.draw(Scene(200, png.HIGHEST + 1, "", [TextLabel(5, 20, "An unassigned \u0378")]))
+    characters, height = caplog.messages
+    assert "no installed font has, such as \u0378. Use --format svg" in characters
+    assert "cut off after 16000 of 16001 pixels" in height
+
+
+@pytest.mark.slow
+def test_a_png_finds_any_installed_font_that_has_a_character(monkeypatch):
+    if not shutil.which("fc-list") or not subprocess.check_output(["fc-list", ":charset=416"]):
+        pytest.skip("no installed font has Cyrillic letters")
+    monkeypatch.setattr(fonts, "USUAL_FONTS", ())
+    assert [run.text for run in fonts.split_by_font("at \u0416\u0416 \u0378", 20)] == ["at ", "\u0416\u0416", " ?"]
+
+
 @pytest.mark.slow
 def test_a_png_keeps_the_pale_band_of_the_outage():
     with Image.open(io.BytesIO(png.draw(draw(*make_late_start())))) as image:
@@ -82,7 +109,7 @@ def test_the_picture_of_a_report_is_its_chart_or_else_the_timeline():
 )
 def test_the_postmortem_links_to_a_chart_that_is_written_with_it(tmp_path, sample, formats, links):
     report = sample_report(sample)
-    text = write_reports(report, ["postmortem", *formats], tmp_path, "case (1)")[0].read_text("utf-8")
+    text = write_reports(report, ["postmortem", *formats], tmp_path / "case (1)", OutputWriter())[0].read_text("utf-8")
     image = re.compile(r"^!\[.+\]\((\S+)\)\n\n(?=## )", re.MULTILINE)
     assert image.findall(text) == links
     assert image.sub("", text).encode() == render_bytes(report, "postmortem")
