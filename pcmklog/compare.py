@@ -125,6 +125,7 @@ def _head(report: Report) -> dict[str, Any]:
         "span": bundle.get("span"),
         "nodes": sorted(_names(report)),
         "verdict": facts.get_section(report, "postmortem").get("result", ""),
+        "status": facts.get_section(report, "verdict").get("status"),
         "unread": facts.describe_incompleteness(report),
         "findings": facts.count_by_severity(report),
     }

@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
-from pcmklog.bundle.unread import summarize_incompleteness
+from pcmklog.bundle.unread import NoteFields, select_unread_logs, summarize_incompleteness
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.model import INTERNAL_ERROR, ONLY_QUOTED, SEVERITIES
 from pcmklog.report import wording
@@ -88,9 +88,16 @@ def is_only_quoted(finding: Row) -> bool:
 
 def describe_incompleteness(report: Row) -> str:
     """Return what failed inside pcmklog and which logs could not be read; nothing if neither happened."""
-    rows = get_rows(report, "unread")
-    notes = [(row.get("code") or "", row.get("path") or "", row.get("text") or "") for row in rows]
-    return summarize_incompleteness(notes)
+    return summarize_incompleteness(_list_notes(report))
+
+
+def has_unread_logs(report: Row) -> bool:
+    """Return whether a file or archive that may hold a log could not be read to its end."""
+    return bool(select_unread_logs(_list_notes(report)))
+
+
+def _list_notes(report: Row) -> list[NoteFields]:
+    return [(row.get("code") or "", row.get("path") or "", row.get("text") or "") for row in get_rows(report, "unread")]
 
 
 def list_internal_errors(report: Row) -> list[Row]:

@@ -62,7 +62,7 @@ def test_an_analysis_with_an_error_of_the_system_is_not_cached(healthy, tmp_path
 
 
 def test_there_is_no_all_clear(report):
-    assert report["postmortem"]["result"] == "Not all logs could be read; in the rest, no faults found"
+    assert report["postmortem"]["result"] == "The analysis is incomplete because not all logs could be read"
     assert report["postmortem"]["mood"] == "warned"
     assert report["verdict"]["summary"].startswith(f"{SENTENCE} {report['postmortem']['result']}.")
 

@@ -35,6 +35,15 @@ DAMAGES = {
     "asks for": lambda report: report["lacks"].append({"what": "the logs of pcmk-1 and pcmk-9"}),
     "says twice": lambda report: report["incidents"][0]["sentences"].extend(["Again."] * 2),
     "gives the all-clear": lambda report: report["verdict"].update(summary="No faults found."),
+    "status no-fault under the result": lambda report: report["verdict"].update(status="no-fault"),
+    "gives an all-clear with the status": lambda report: (
+        report["verdict"].update(status="incomplete"),
+        report["postmortem"].update(result="No faults found"),
+    ),
+    "doubts in its step": lambda report: (
+        report["verdict"].update(status="fault"),
+        report["postmortem"].update(actions=["If a service failed anyway, check what changed."]),
+    ),
     "but db is down": lambda report: report.update(
         postmortem={"result": "No serious fault found"}, present={"services": [{"service": "db", "state": "down"}]}
     ),

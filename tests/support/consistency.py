@@ -11,6 +11,7 @@ from tests.support.fact_invariants import list_untrue_statements
 from tests.support.plan_invariants import list_plan_faults
 from tests.support.sequence_invariants import list_sequence_contradictions
 from tests.support.stack_invariants import list_mistold
+from tests.support.verdict_invariants import list_verdict_disagreements
 
 SLACK_S = 1.0
 """Many timestamps have whole seconds."""
@@ -45,6 +46,7 @@ def list_contradictions(report):
         _unearned_all_clear,
         _all_clear_beside_outage,
         _denied_downtime,
+        list_verdict_disagreements,
         list_sequence_contradictions,
         list_plan_faults,
         list_chart_faults,

@@ -36,8 +36,8 @@ def check(
 
     BUNDLE can also be a single configuration file. The output then lists the checks that need other files.
 
-    Exit status: 0 if no check failed, 1 if a check failed, 2 if the bundle cannot be analysed or contains no
-    configuration.
+    Exit status: 0 if no check failed, 1 if a check failed, 2 if the bundle cannot be analysed completely or contains
+    no configuration.
     """
     with report_errors(debug=reading.debug):
         from pcmklog.analyze import check as check_bundle
@@ -53,4 +53,4 @@ def check(
             )
         if checks.count_status(answer, "failed"):
             return FAULTS
-        return FAILED if answer["failed_parts"] else FINE
+        return FAILED if answer["unread"] else FINE

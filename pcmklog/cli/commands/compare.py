@@ -7,10 +7,11 @@ from typing import Annotated
 
 import typer
 
-from pcmklog.cli.app import FAULTS, FINE, app, prepare_analysis, report_errors
+from pcmklog.cli.app import app, prepare_analysis, report_errors
+from pcmklog.cli.exit_status import get_exit_status
 from pcmklog.cli.options import BundleArgument, ReadOptions, expand_option_groups
 from pcmklog.cli.terminal import get_terminal_width, use_pager, write_stdout
-from pcmklog.model import GRAVE, PcmklogError
+from pcmklog.model import PcmklogError
 
 
 class OutputFormat(StrEnum):
@@ -46,7 +47,8 @@ def compare(
     To compare two startups or shutdowns within one bundle, use --sequence and --with. Run `pcmklog sequences` to list
     their ids.
 
-    Exit status: 0 if no errors were found, 1 if either side has errors, 2 if the comparison could not be completed.
+    Exit status: 0 if no errors were found, 1 if either side has errors, 2 if the comparison failed or either
+    analysis is incomplete.
     """
     with report_errors(debug=reading.debug):
         from pcmklog.analyze import compare as compared
@@ -59,4 +61,4 @@ def compare(
             found = compared(bundles, (sequence, other) if sequence and other else None, **options)
         with use_pager():
             write_stdout(render(found, fmt, width=get_terminal_width(100)))
-        return FAULTS if GRAVE & {*found["a"]["findings"], *found["b"]["findings"]} else FINE
+        return get_exit_status([found["a"]["status"], found["b"]["status"]])

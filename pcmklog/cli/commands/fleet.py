@@ -126,7 +126,7 @@ def add(
                 _warn(f"{path}: {reason}")
         else:
             write_stdout(_summarize_adding(into, done, found, others))
-        return FAULTS if done.failures or problems else FINE
+        return FAULTS if done.failures or done.incomplete or problems else FINE
 
 
 def _summarize_adding(into: Path, done: AddSummary, found: Sequence[BundleSource], others: Sequence[str]) -> str:

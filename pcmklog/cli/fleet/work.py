@@ -66,7 +66,8 @@ class AddOptions:
 class BundleResult:
     """The digest of one bundle with its rows or its failure; it has neither if the archive has it already.
 
-    With `again`, the `outline` of its report serves to tie the kept notes to the new incidents.
+    With `again`, the `outline` of its report serves to tie the kept notes to the new incidents.  `unread` is the
+    sentence on the logs that are damaged or otherwise unreadable.
     """
 
     bundle: str
@@ -74,6 +75,7 @@ class BundleResult:
     failure: str | None = None
     outline: Report | None = None
     clusters: int = 0
+    unread: str = ""
 
 
 @dataclass
@@ -81,6 +83,7 @@ class AddSummary:
     """The outcome of `fleet add`: the numbers of new and already archived bundles, and the failures.
 
     `noted` counts the bundles whose notes were stored, and `renewed` the known ones that `again` replaced.
+    `incomplete` counts the bundles that were analysed without some of their logs.
     """
 
     new: int = 0
@@ -88,6 +91,7 @@ class AddSummary:
     failures: list[tuple[str, str]] = field(default_factory=list)
     noted: int = 0
     renewed: int = 0
+    incomplete: int = 0
     warnings: list[str] = field(default_factory=list)
 
 
@@ -114,7 +118,8 @@ def analyze_source(source: BundleSource, known: Collection[str], options: AddOpt
                 )
             if errors := describe_internal_errors(report):
                 return BundleResult(number, None, f"{errors} It is not stored; the same command tries it again.")
-            return BundleResult(number, tables, None, make_outline(report) if options.again else None, len(done.parts))
+            outline = make_outline(report) if options.again else None
+            return BundleResult(number, tables, None, outline, len(done.parts), report["postmortem"]["unread"])
     except PcmklogError as error:
         record = (
             {"bundles": [{"failure": str(error)}]} if is_permanent_failure(str(error), number, source.size) else None
@@ -238,6 +243,9 @@ def _record_result(
 ) -> None:
     if result.failure:
         done.failures.append((make_storable(source.path), result.failure))
+    if result.unread:
+        done.incomplete += 1
+        done.warnings.append(f"The analysis of {make_storable(source.path)} is incomplete. {result.unread}")
     if source.is_unpacked and result.clusters > 1:
         done.warnings.append(
             f"{make_storable(source.path)} was added as one bundle, but has {result.clusters} clusters; if they are "

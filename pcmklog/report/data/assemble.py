@@ -194,7 +194,9 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             verdict = write_verdict(
                 keep_first_steps(store, findings, incidents), incidents, result, read_final_state(store)
             )
-        result["verdict"] = serialize_verdict(verdict if parts else complete_verdict(verdict, result, outcome, work))
+        result["verdict"] = serialize_verdict(
+            verdict if parts else complete_verdict(verdict, result, outcome, work), outcome
+        )
         postmortem = build_postmortem(
             readable, outcome, incidents, planned, build_story, build_waterfall, lines=lines, noted=noted
         )

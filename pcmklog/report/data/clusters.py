@@ -44,7 +44,8 @@ def judge_clusters(
         part = whole | doings | _select_rows(whole, cluster, ids)
         faults = keep_first_steps(cluster.store, cluster.localize_findings(), own)
         judged = write_verdict(faults, own, doings, read_final_state(cluster.store))
-        judged = complete_verdict(judged, part, decide_result(part, work), work)
+        result = decide_result(part, work)
+        judged = complete_verdict(judged, part, result, work)
         first = next((at for at, report in enumerate(reports) if report.root.id in ids), len(reports))
         severities = [SEVERITIES.index(one.severity or "info") for one in cluster.findings]
         row = {
@@ -52,7 +53,7 @@ def judge_clusters(
             "nodes": list(cluster.nodes),
             "severity": SEVERITIES[max(severities)] if severities else None,
             "findings": [one.id for one in cluster.findings],
-            "verdict": serialize_verdict(judged),
+            "verdict": serialize_verdict(judged, result),
         }
         rows.append(((first, -max(severities, default=-1)), row, judged))
     rows.sort(key=lambda each: each[0])

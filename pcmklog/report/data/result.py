@@ -1,4 +1,4 @@
-"""Decide the result of an analysis, which the verdict and every view then repeat."""
+"""Decide the result of an analysis, from which the headline, the general step and the exit status follow."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.model import UNREAD_CIB
 from pcmklog.report import facts, wording
+from pcmklog.report.data.types import VerdictStatus
 from pcmklog.report.facts import Row, get_rows, get_section
 from pcmklog.state.status.commands import FailedCommand
 from pcmklog.words import count_failed_checks, list_first
@@ -18,6 +19,7 @@ MAX_NODES = 3
 MAX_QUOTED_CHARS = 200
 ALL_CLEAR = "No faults found"
 NO_KNOWN_FAULT = "No known fault found"
+NO_SERIOUS_FAULT = "No serious fault found"
 TOO_FEW_LINES = "These few lines show no known fault, and cannot rule one out"
 WITHOUT_LOGS = "This input shows no known fault, and cannot rule one out"
 
@@ -25,11 +27,13 @@ WITHOUT_LOGS = "This input shows no known fault, and cannot rule one out"
 class Result(NamedTuple):
     """The result in a sentence without its full stop.  The `mood` is `faulty`, `warned` or `healthy`.
 
-    If it `quotes_error`, nothing is known beyond that error, and a general step would not help.
+    The `status` decides the exit status of a command.  If the result `quotes_error`, nothing is known beyond that
+    error, and a general step would not help.
     """
 
     text: str
     mood: str
+    status: VerdictStatus
     quotes_error: bool = False
 
 
@@ -47,17 +51,23 @@ def decide_result(
     """
     mood, counts = _rate_findings(report), facts.format_severity_counts(report)
     if facts.list_internal_errors(report):
-        found = f"found so far: {counts}" if counts else "no result"
-        return Result(f"Analysis incomplete; {found}", "warned" if mood == "healthy" else mood)
+        return _decide_after_internal_error(mood, counts)
     if mood == "faulty":
-        return Result(f"Faults found: {counts}", mood)
+        return Result(f"Faults found: {counts}", mood, "fault")
     is_unexplained = _name_concern(report, work) in ("", NO_KNOWN_FAULT) and not (paste and paste["has_known_error"])
     if failed and is_unexplained:
-        return Result(_describe_failed_command(failed), "warned", quotes_error=True)
+        return Result(_describe_failed_command(failed), "faulty", "fault", quotes_error=True)
     result = _decide_without_fault(report, work, unlisted, paste)
+    if failed and result.status != "fault":
+        return Result(f"{result.text}. {_describe_failed_command(failed)}", "faulty", "fault")
     if is_unexplained and (error := _describe_first_error(report, paste)):
-        return Result(f"{result.text}. {error}", result.mood, quotes_error=True)
+        return result._replace(text=f"{result.text}. {error}", quotes_error=True)
     return result
+
+
+def _decide_after_internal_error(mood: str, counts: str) -> Result:
+    text = f"Analysis incomplete; found so far: {counts}" if counts else "Analysis incomplete; no result"
+    return Result(text, mood, "fault") if mood == "faulty" else Result(text, "warned", "incomplete")
 
 
 def _describe_failed_command(failed: FailedCommand) -> str:
@@ -92,15 +102,26 @@ def _decide_without_fault(report: Row, work: Sequence[Row], unlisted: int, paste
     of_service = _name_service_result(report, paste) if paste and concern in ("", NO_KNOWN_FAULT) else ""
     if of_service:
         text, concern, is_explained = of_service, of_service, True
-    if is_incomplete := bool(facts.describe_incompleteness(report)):
-        text = f"Not all logs could be read; in the rest, {text[0].lower()}{text[1:]}"
-    if _lacks_cib(report):
-        text += ", but a CIB could not be read"
     if mood == "warned" and not is_explained:
         text += _count_open_items(report, unlisted)
     if (obstacle := _name_obstacle(report)) and not (of_service or any(row["meaning"] for row in pasted)):
-        text = f"No result: {obstacle}"
-    return Result(text, "warned" if concern or is_incomplete else mood)
+        return Result(f"No result: {obstacle}", "warned", "incomplete")
+    result = Result(text, "warned" if concern else mood, "no-fault")
+    if of_service and paste and paste["has_known_error"]:
+        result = Result(text, "faulty", "fault")
+    return _mark_incomplete(report, result, is_all_clear=concern in ("", NO_KNOWN_FAULT, NO_SERIOUS_FAULT))
+
+
+def _mark_incomplete(report: Row, result: Result, *, is_all_clear: bool) -> Result:
+    """Return a result that says which input could not be read, if any.  An all-clear is then left out."""
+    if facts.describe_incompleteness(report):
+        gap = "The analysis is incomplete because not all logs could be read"
+    elif _lacks_cib(report):
+        gap = "The analysis is incomplete because a CIB could not be read"
+    else:
+        return result
+    text = gap if is_all_clear else f"{result.text}. {gap}"
+    return result._replace(text=text) if result.status == "fault" else Result(text, "warned", "incomplete")
 
 
 def _count_open_items(report: Row, unlisted: int) -> str:
@@ -197,7 +218,7 @@ def _name_warnings(report: Row) -> str:
     if any(row.get("variant") == "left-down" for row in findings):
         return "A cluster link is down"
     has_bad_start = any(row.get("variant") in BAD_STARTS for row in findings)
-    return "A startup went wrong" if has_bad_start else "No serious fault found"
+    return "A startup went wrong" if has_bad_start else NO_SERIOUS_FAULT
 
 
 def _name_absence(report: Row) -> str:

@@ -377,9 +377,14 @@ class ClusterRow(TypedDict):
     members: list[str]
 
 
+VerdictStatus = Literal["no-fault", "fault", "incomplete"]
+"""Whether an analysis found a fault, found none, or found none but could not examine everything."""
+
+
 class VerdictRow(TypedDict):
     """The result in a few sentences.  `root_causes` are ids of findings, the most likely first."""
 
+    status: NotRequired[VerdictStatus]
     summary: str
     root_causes: list[str]
     sentences: list[str]

@@ -44,9 +44,10 @@ def _list_particulars(report: Row, result: Result) -> Iterator[str]:
         yield f"{checks} across all nodes (membership, DC, fencing, quorum, resources) were possible, and all passed."
 
 
-def serialize_verdict(judged: Verdict) -> Section:
+def serialize_verdict(judged: Verdict, result: Result) -> Section:
     """Convert a verdict to its dictionary in the report."""
     return {
+        "status": result.status,
         "summary": judged.summary,
         "root_causes": list(judged.root_causes),
         "sentences": list(judged.sentences),

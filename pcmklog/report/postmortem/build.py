@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
 
@@ -47,6 +48,8 @@ MAX_FURTHER, MAX_NOTES = 40, 12
 MAX_TRAPS = 4
 
 BuildStory = Callable[[IncidentReport], Story]
+CUT_OFF = "LOG003"
+GET_COMPLETE_COPY = "Get a complete copy of the files that could not be read, and analyse the bundle again."
 BuildWaterfall = Callable[[IncidentReport], Waterfall | None]
 
 
@@ -117,7 +120,11 @@ def build_postmortem(  # noqa: PLR0913 - all but three have a default
 def _list_actions(report: Report, result: Result) -> list[str]:
     """Return the step of a report without an incident; missing logs are asked for once, among what is needed."""
     first = report["verdict"].get("root_causes", [])[:1]
-    for finding in (row for row in facts.get_rows(report, "findings") if row["id"] in first):
+    roots = [row for row in facts.get_rows(report, "findings") if row["id"] in first]
+    asks_for_copy = any(finding["code"] == CUT_OFF for finding in roots)
+    if facts.has_unread_logs(report) and not asks_for_copy:
+        return [*filter(None, [GET_COMPLETE_COPY, report["verdict"]["next"]])]
+    for finding in roots:
         if _is_requested(report, finding) or (facts.is_log_gap(finding) and finding["variant"] == "silent"):
             return []
     general = "" if result.quotes_error else _suggest_step(report)
@@ -212,6 +219,9 @@ def _summarize(report: Report) -> list[Entry]:
 def _suggest_step(report: Report) -> str:
     if list_leading_traps(report):
         return f"See the lines and the correction for each failed check:\n`pcmklog check {facts.quote_inputs(report)}`"
+    if stopped := facts.get_section(report, "present").get("left_down"):
+        command = f"`pcmklog why {facts.quote_inputs(report)} {shlex.quote(stopped[0])}`"
+        return f"If {stopped[0]} should be running, find out why it was stopped:\n{command}"
     return suggest_reading(report)
 
 
