@@ -13,15 +13,13 @@ from typing import Annotated
 import typer
 
 from pcmklog.cli.app import (
-    FAILED,
-    FAULTS,
-    FINE,
     app,
     build_time_selection,
     prepare_analysis,
     report_errors,
     save_name_map,
 )
+from pcmklog.cli.exit_status import get_exit_status, warn_if_incomplete
 from pcmklog.cli.options import (
     TIME_HELP,
     BundleArgument,
@@ -35,7 +33,7 @@ from pcmklog.cli.options import (
 from pcmklog.cli.outputs import choose_file_mode, is_input, list_input_paths
 from pcmklog.cli.terminal import CLOSED, get_terminal_width, should_use_colour, write_stdout
 from pcmklog.cli.words import parse_arguments
-from pcmklog.model import GRAVE, INTERNAL_ERROR, PcmklogError
+from pcmklog.model import PcmklogError
 from pcmklog.query.options import Options
 from pcmklog.report.data.types import Report
 
@@ -111,7 +109,7 @@ def analyze(  # noqa: PLR0913 - one parameter an option
     BUNDLE is an archive, a directory, a log file, a saved database, or - for standard input. Several inputs are read as
     one cluster, up to 1,000,000 files and 256 GiB unpacked. TIME is, for example, 10:56 or -2h.
 
-    Exit status: 0 if no errors were found, 1 if some were, 2 if pcmklog failed.
+    Exit status: 0 if no errors were found, 1 if some were, 2 if the analysis failed or is incomplete.
     """
     with report_errors(debug=reading.debug):
         bundles, window, names = parse_arguments(bundles, window) if bundles else (bundles, window, [])
@@ -173,16 +171,13 @@ def analyze(  # noqa: PLR0913 - one parameter an option
             written = save_reports(report, chosen, (output or REPORTS) / stem, inputs, reading)
             if show:
                 open_page(written[chosen.index(ReportFormat.HTML)])
+        warn_if_incomplete(report)
         return choose_exit_status(report)
 
 
 def choose_exit_status(report: Report) -> int:
-    """Whether there are faults in the time range; what only led to them does not count."""
-    causes = (report["window"] or {}).get("causes", ())
-    found = {finding["severity"] for finding in report["findings"] if finding["id"] not in causes}
-    if GRAVE & found:
-        return FAULTS
-    return FAILED if any(note["code"] == INTERNAL_ERROR for note in report["unread"]) else FINE
+    """Return the exit status that the verdict of a report calls for."""
+    return get_exit_status([report["verdict"]["status"]])
 
 
 def _choose_note_options(notes: Path | None, bundles: list[Path], reading: ReadOptions) -> Options:
