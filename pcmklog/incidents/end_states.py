@@ -21,6 +21,7 @@ from pcmklog.state.nodes.absences import Absence
 from pcmklog.state.nodes.away import list_quorum_losses
 from pcmklog.state.nodes.history import read_node_histories
 from pcmklog.state.nodes.presence import NodeState, find_node_states, is_being_fenced, lacks_pacemaker
+from pcmklog.state.resources.cluster_stops import find_cluster_stops
 from pcmklog.state.resources.occupancy import find_second_copies
 from pcmklog.state.resources.places import Place, find_places, find_requested_stops
 from pcmklog.state.resources.tables import NO_SERVICES
@@ -98,7 +99,10 @@ def _find_final_places(store: Store, incidents: Sequence[Incident]) -> dict[str,
     """Return where each resource runs in the end, or that it was stopped on request outside these incidents."""
     faults = {(row.resource, row.began) for one in incidents for row in one.outages}
     requested = {name for name, row in find_requested_stops(store).items() if (name, row.began) not in faults}
-    return find_places(store) | {name: Place("stopped") for name in requested}
+    places = find_places(store) | {name: Place("stopped") for name in requested}
+    # A CIB shows these as disabled, although nobody has disabled them individually.
+    kept_down = (name for stop in find_cluster_stops(store) for name in stop.resources)
+    return places | {name: Place("down") for name in kept_down if name in places and places[name].state == "stopped"}
 
 
 def _list_nodes(store: Store, incidents: Sequence[Incident], by_id: Mapping[str, Finding]) -> Iterator[NodeEndState]:

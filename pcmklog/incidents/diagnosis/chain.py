@@ -11,6 +11,7 @@ from pcmklog.incidents.diagnosis import questions
 from pcmklog.incidents.diagnosis.catalogue import Remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.moves import (
+    cluster_stops,
     commands,
     followers,
     pings,
@@ -59,6 +60,7 @@ MOVES: Mapping[type[Question], Sequence[Move]] = {
         votes.find_awaited_nodes,
         waits.find_failed_fencing,
         takeover.find_blockers,
+        cluster_stops.blame_cluster_settings,
         replication.find_unready_secondary,
         replication.find_stale_copy,
     ),

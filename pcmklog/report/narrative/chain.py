@@ -218,7 +218,8 @@ def _describe_move(case: IncidentContext, since: float) -> Prose:
     if target := find_move_target(case, row):
         return say("Pacemaker then moved `<names>` from `<node>` to `<to>`", names=names, node=row.source, to=target)
     verb = "demote" if row.role == "promoted" else "stop"
-    return say("Pacemaker then began to <verb> `<names>` on `<node>`", verb=verb, names=names, node=row.source)
+    nodes = [*dict.fromkeys(outage.source for outage in stopped)]
+    return say("Pacemaker then began to <verb> `<names>` on `<nodes>`", verb=verb, names=names, nodes=nodes)
 
 
 def _began_orderly(case: IncidentContext, row: Outage) -> bool:

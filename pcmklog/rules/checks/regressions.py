@@ -13,7 +13,7 @@ from pcmklog.parsers.cib.model import Cib
 from pcmklog.parsers.cib.values import PROMOTED
 from pcmklog.rules.checks.colocations import list_confined_clones, list_untied_primaries, map_promotion_followers
 from pcmklog.rules.checks.fencing import judge_nodes, report_answer
-from pcmklog.rules.checks.run import run_checks
+from pcmklog.rules.checks.run import Result, run_checks
 from pcmklog.rules.checks.setup import Setup, Trap
 from pcmklog.state.placement.history import explain_cib
 from pcmklog.state.placement.needs import Graph, collect_reachable, map_predecessors
@@ -32,7 +32,7 @@ def list_defects(setup: Setup) -> Defects:
     found: dict[tuple[str, ...], Trap] = {
         (result.name, trap.values.get("node", ""), trap.values.get("resource", "")): trap
         for result in run_checks(setup)
-        for trap in result.traps
+        for trap in _list_traps(result)
         if result.name != "fence-targets"  # it is skipped while there is no device; each node is judged below
     }
     for option in filter(None, (config.conflict for config in setup.corosync_configs)):
@@ -44,6 +44,11 @@ def list_defects(setup: Setup) -> Defects:
         for find in (_find_order_cycles, _find_equal_operations, _find_blocked, _find_confined):
             found.update(find(setup.cib))
     return found
+
+
+def _list_traps(result: Result) -> list[Trap]:
+    """A disabled resource without a monitor gets only a remark, but enabling it does not create that defect."""
+    return [*result.traps, *result.remarks] if result.name == "monitors" else [*result.traps]
 
 
 def _find_blocked(cib: Cib) -> Iterator[tuple[tuple[str, ...], Trap]]:

@@ -134,6 +134,8 @@ def _name_roots(store: Store, blockage: Blockage) -> str:
         is_lost = reason.kind == "offline" and was_lost(store, reason.node or "", blockage.at)
         subject = "resources" if reason.subject == "rsc_defaults" else reason.subject or reason.node or reason.resource
         phrase = PHRASES.get("unclean" if is_lost else reason.kind, OTHER).replace("{subject}", subject)
+        if (reason.kind, reason.subject) == ("target-role", "rsc_defaults"):
+            phrase = "the resource default target-role"
         phrase = "bans on {nodes}" if has_bans and reason.kind == "ban" else phrase
         groups.setdefault(phrase, []).append(reason.node or "")
     phrases = [phrase.replace("{nodes}", listing(sorted({*nodes}))) for phrase, nodes in groups.items()]

@@ -5,6 +5,8 @@
   seconds or more. What was disabled is planned work; what needed it and was stopped with it is not. If a service's only
   nodes were put in standby or shut down, that counts while it lasts. Without logs, status output may supply the state
   for a CIB that has none.
+- Services that a setting of the whole cluster still keeps down at the end of the logs: the resource default
+  `target-role`, or the cluster property `stop-all-resources` or `symmetric-cluster`.
 - Services that are not disabled, do not run in the newest CIB, and that the last transition did not start, even if no
   reason is found.
 - Services that were stopped because their node was shut down or put in standby, while another node was up and did not
@@ -50,10 +52,12 @@ from pcmklog.rules.resources._blocked import (
     report_unmanaged_deaths,
     report_unnoticed_deaths,
 )
+from pcmklog.rules.resources._cluster_stops import report_cluster_stop
 from pcmklog.rules.resources._status import is_rejected_everywhere
 from pcmklog.rules.resources._stranded import report_stranding
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.resources.blocked import NODE_AWAY, UNREQUESTED, find_blockages, find_short_blockage
+from pcmklog.state.resources.cluster_stops import find_cluster_stops
 from pcmklog.state.resources.evictions import find_evictions
 from pcmklog.state.resources.stranded import find_stranded
 from pcmklog.state.resources.unrestarted import REACTION_S, list_unrestarted
@@ -78,12 +82,15 @@ def resource_not_running(store: Store) -> Iterator[Finding]:
     """Report resources that do not run: first those that the CIB explains, then the logs, then status output."""
     blockages = find_blockages(store)
     blocked = [*filter(None, (report_blockage(store, blockage) for blockage in blockages))]
+    switched_off = [*_report_cluster_stops(store, blocked)]
+    blocked += switched_off
     stranded = [one for one in map(report_stranding, find_stranded(store)) if not _is_covered(one, blocked)]
     yield from (*blocked, *stranded)
     yield from report_unmanaged_deaths(store)
     yield from report_unnoticed_deaths(store)
     explained = [one.resources for one in blockages if one.is_present and one.intent != "failure"]
     explained += (one.resources for one in stranded if one.until is None)
+    explained += (finding.resources for finding in switched_off)
     told = {name for names in explained for name in names}
     dropped = [*_report_dropped(store)]
     yield from dropped
@@ -96,6 +103,14 @@ def resource_not_running(store: Store) -> Iterator[Finding]:
         one for one in _report_unrequested(store) if not _is_covered(one, [*blocked, *stranded, *unrestarted, *dropped])
     )
     yield from _unrecovered(store)
+
+
+def _report_cluster_stops(store: Store, blocked: Sequence[Finding]) -> Iterator[Finding]:
+    """Yield the settings of the whole cluster that keep services down, unless the CIB has given the reason already."""
+    for stop in find_cluster_stops(store):
+        finding = report_cluster_stop(store, stop)
+        if not _is_covered(finding, blocked):
+            yield finding
 
 
 def _report_dropped(store: Store) -> Iterator[Finding]:
