@@ -14,9 +14,17 @@ from pcmklog.state.config.shared_settings import get_shared_value, read_shared_s
 from pcmklog.state.fencing.loops import is_in_loop
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.membership.isolation import MIN_ALONE_S
+from pcmklog.state.membership.majority import find_sides, list_majority_facts
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals
 from pcmklog.state.nodes.presence import find_node_states
-from pcmklog.state.nodes.roster import WITH_COROSYNC, list_unconfirmed, load_last_placement, map_last_states, name_node
+from pcmklog.state.nodes.roster import (
+    WITH_COROSYNC,
+    is_last_cib_of_minority,
+    list_unconfirmed,
+    load_last_placement,
+    map_last_states,
+    name_node,
+)
 from pcmklog.state.nodes.run_index import find_last_run, has_pacemaker_started
 from pcmklog.state.placement.history import find_input
 from pcmklog.state.procedures.witnesses.corosync_files import list_file_steps, map_last_files
@@ -25,7 +33,7 @@ from pcmklog.state.resources.tables import index_services
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MESSAGING
 from pcmklog.state.sequences.failed_starts import is_file_refused
-from pcmklog.state.status.status_facts import Stated, list_status_facts
+from pcmklog.state.status.status_facts import Stated
 from pcmklog.store import Store, once
 
 if TYPE_CHECKING:
@@ -170,7 +178,7 @@ def _list_configured(placement: Placement) -> Iterator[Hazard]:
 
 
 def _list_last_facts(store: Store, subject: str) -> list[Stated]:
-    facts = [fact for fact in list_status_facts(store) if fact.subject == subject]
+    facts = [fact for fact in list_majority_facts(store) if fact.subject == subject]
     return [fact for fact in facts if fact.snapshot == facts[-1].snapshot]
 
 
@@ -198,15 +206,25 @@ def _list_unfenced(store: Store) -> Iterator[Hazard]:
     states, placement = map_last_states(store), load_last_placement(store)
     requests = {row.target: row for row in read_fencings(store)}
     shown = [fact.name for fact in _list_last_facts(store, "node") if fact.state == "unclean"]
-    unclean = {name_node(store, node) for node in (*shown, *(_list_unclean(placement) if placement else ()))}
+    unclean = {name_node(store, node) for node in shown}
+    if placement and not is_last_cib_of_minority(store):
+        unclean.update(name_node(store, node) for node in _list_unclean(placement))
     for node in sorted({*states, *unclean, *requests}):
         request = requests.get(node)
+        if node not in unclean and _is_lost_only_to_minority(store, node, request):
+            continue
         if not _is_unfenced(store, node, request, is_unclean=node in unclean, is_in_status=node in shown):
             continue
         if states.get(node) == "member" and _has_won_race(node, requests):
             continue
         is_looping = _is_open(request) and is_in_loop(node, read_fencings(store))
         yield Hazard("unfenced", (node,), has_failed=_has_failed(request), is_looping=is_looping)
+
+
+def _is_lost_only_to_minority(store: Store, node: str, request: FencingRow | None) -> bool:
+    """Return whether a node is in the partition that has quorum, and no node of that partition wants it fenced."""
+    sides = find_sides(store)
+    return node in sides.majority and (request is None or request.origin not in sides.majority)
 
 
 def _is_unfenced(store: Store, node: str, request: FencingRow | None, *, is_unclean: bool, is_in_status: bool) -> bool:
@@ -275,6 +293,8 @@ def _list_apart(store: Store, running: Sequence[str], quorate: Mapping[str, bool
 
 def _is_quorum_denied(store: Store, quorate: Mapping[str, bool]) -> bool:
     """Return whether the logs, or else the status or the CIB, show that no node has quorum."""
+    if find_sides(store).majority:
+        return False
     if quorate:
         return not any(quorate.values())
     if facts := _list_last_facts(store, "quorum"):

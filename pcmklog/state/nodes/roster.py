@@ -7,10 +7,11 @@ from typing import TYPE_CHECKING
 
 from pcmklog.ingest.identity.host_keys import get_host_keys
 from pcmklog.state.membership.isolation import find_isolation
+from pcmklog.state.membership.majority import find_sides, list_majority_facts
 from pcmklog.state.membership.retired import find_retired_nodes
 from pcmklog.state.nodes.presence import find_node_states
 from pcmklog.state.nodes.run_index import find_last_run, find_running_pacemaker
-from pcmklog.state.placement.history import find_input, list_inputs, load_placement
+from pcmklog.state.placement.history import Input, find_input, list_inputs, load_placement
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store, once
@@ -27,12 +28,24 @@ WITHOUT_COROSYNC = ("stopped", "no corosync", "booted", "down", "offline")
 @once
 def load_last_placement(store: Store) -> Placement | None:
     """Return the placement in the newest CIB; a node that is cut off does not know what the others run."""
-    newest = find_input(store)
-    if newest and newest.node and find_isolation(store, newest.node, inf):
-        states = find_node_states(store)
-        joined = (own for own in reversed(list_inputs(store)) if own.has_status and own.node not in (None, newest.node))
-        newest = next((own for own in joined if own.node not in states or states[own.node].state == "member"), newest)
+    newest = _find_last_input(store)
     return load_placement(store, newest.source) if newest else None
+
+
+def is_last_cib_of_minority(store: Store) -> bool:
+    """Return whether the only CIBs with a status come from nodes outside the partition that has quorum."""
+    newest = _find_last_input(store)
+    return newest is not None and newest.node in find_sides(store).minority
+
+
+@once
+def _find_last_input(store: Store) -> Input | None:
+    newest, minority = find_input(store), find_sides(store).minority
+    if newest and newest.node and (newest.node in minority or find_isolation(store, newest.node, inf)):
+        states, excluded = find_node_states(store), {None, newest.node, *minority}
+        joined = (own for own in reversed(list_inputs(store)) if own.has_status and own.node not in excluded)
+        newest = next((own for own in joined if own.node not in states or states[own.node].state == "member"), newest)
+    return newest
 
 
 def map_cib_states(placement: Placement) -> dict[str, str]:
@@ -57,7 +70,7 @@ def map_last_states(store: Store) -> dict[str, str]:
     placement = load_last_placement(store)
     shown = {name_node(store, name): state for name, state in map_cib_states(placement).items()} if placement else {}
     known = {*shown} or {row.name for row in store.table("node")}  # Corosync's tools may name a node by its address
-    for fact in list_status_facts(store):
+    for fact in list_majority_facts(store):
         if fact.subject == "node" and not fact.action and (name := name_node(store, fact.name)) in known:
             shown[name] = "offline" if fact.state in ("offline", "unclean") and not fact.says_online else "member"
     states = {**shown}
@@ -71,6 +84,9 @@ def map_last_states(store: Store) -> dict[str, str]:
             states[row.name] = "member"
     left = find_node_states(store)
     states |= {node: state.state for node, state in left.items() if node in states or not shown}
+    sides = find_sides(store)
+    states |= {node: "member" for node in sides.majority if states.get(node) in ("offline", "separated")}
+    states |= {node: "separated" for node in sides.minority if states.get(node) in ("offline", "member")}
     last = {event.node: event.kind for event in store.events(HALTING, "system.booted", "kernel.booted")}
     states |= {node: "down" for node, state in states.items() if state == "stopped" and last.get(node) == HALTING}
     return {node: state for node, state in sorted(states.items()) if node not in find_retired_nodes(store)}

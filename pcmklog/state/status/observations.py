@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Container, Iterator, Sequence
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.parsers.cib.values import parse_int
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.membership.majority import find_sides
 from pcmklog.state.placement.history import Input, find_input, load_placement
 from pcmklog.state.status.status_facts import Stated, group_by_snapshot
 from pcmklog.store import Store
@@ -64,17 +65,21 @@ class Observation(NamedTuple):
 
 
 def list_observations(store: Store, at: float = inf) -> list[Observation]:
-    """Return the dated status output up to a time and the newest CIB with a status, oldest first."""
+    """Return the dated status output up to a time and the newest CIB with a status, oldest first.
+
+    If the bundle ends with a split cluster, its end is described by the partition that has quorum.
+    """
+    minority = find_sides(store).minority if at == inf else frozenset()
     newest = find_input(store, None if at == inf else at)
-    cib = read_cib_status(store, newest) if newest else None
-    shown = (one for one in read_status_output(store) if one.ts <= at)
+    cib = read_cib_status(store, newest) if newest and newest.node not in minority else None
+    shown = (one for one in read_status_output(store, minority) if one.ts <= at)
     return sorted([*([cib] if cib else []), *shown], key=lambda one: one.ts)
 
 
-def read_status_output(store: Store) -> Iterator[Observation]:
+def read_status_output(store: Store, ignored_hosts: Container[str | None] = ()) -> Iterator[Observation]:
     """Yield the outputs of status commands that have a time."""
     for facts in group_by_snapshot(store):
-        if (taken := facts[0].taken) is not None and facts[0].tool != CIB:
+        if (taken := facts[0].taken) is not None and facts[0].tool != CIB and facts[0].host not in ignored_hosts:
             yield _collect(facts[0].tool, taken, taken, facts)
 
 
