@@ -14,6 +14,7 @@ from pcmklog.rules.advice.interruptions import forecast_runbook, list_displaced,
 from pcmklog.rules.advice.runbook import MISSING_DAEMONS, PACEMAKER_RESTARTED, WITHOUT_CIB, load_runbooks
 from pcmklog.rules.advice.special_cases import find_replaced_primary, has_file_of_running_nodes, was_reset_by_fencing
 from pcmklog.rules.advice.table import load_commands
+from pcmklog.state.hazards import DLM_AGENTS
 from pcmklog.state.nodes.roster import WITH_COROSYNC, WITHOUT_COROSYNC
 from pcmklog.state.placement import consequences
 from pcmklog.state.placement.needs import collect_reachable, map_successors
@@ -103,6 +104,25 @@ def _does_cluster_run_dlm(_goal: Goal, state: FinalState) -> bool:
     places = [state.find_places().get(resource.id) for resource in resources if resource.agent_type == "controld"]
     hosts = {node for place in places if place and place.state == "running" for node in place.nodes}
     return any(state.nodes.get(node) == "member" for node in hosts)
+
+
+def _keeps_lockspaces(goal: Goal, state: FinalState) -> bool:
+    """Return whether a cleanup only retries a resource above a lock manager that has worked on all nodes."""
+    if state.placement is None or any(own != "member" for own in state.nodes.values()):
+        return False
+    cib, tied = state.placement.cib, state.list_tied(goal.get("resource"))
+    daemons = [name for name, resource in cib.resources.items() if resource.agent_type in DLM_AGENTS]
+    if not (daemons and tied) or not tied.isdisjoint(state.failed_stops):
+        return False
+    for name in daemons:
+        if name in cib.units(goal.get("resource")) or state.placement.resources[name].failures:
+            return False
+        place = state.find_places().get(name)
+        if place is None or not place.nodes:
+            return False
+        if not all(node in place.nodes or (name, node) in state.started for node in state.nodes):
+            return False
+    return True
 
 
 def _cannot_act_alone(goal: Goal, state: FinalState) -> bool:
@@ -253,6 +273,7 @@ CHECKS: Mapping[str, Callable[[Goal, FinalState], bool]] = {
     "keeps-running-cib": _keeps_running_cib,
     "was-reset-by-fencing": was_reset_by_fencing,
     "cluster-runs-dlm": _does_cluster_run_dlm,
+    "keeps-lockspaces": _keeps_lockspaces,
     "is-replaced-primary": lambda goal, state: find_replaced_primary(goal, state) is not None,
     "all-nodes-run": _do_all_nodes_run,
     "nothing-is-stopped-if-managed": lambda goal, state: (

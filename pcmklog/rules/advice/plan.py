@@ -29,11 +29,12 @@ from pcmklog.rules.advice.recovery import (
     merge_goals,
 )
 from pcmklog.rules.advice.render import fill_text, state_goals
-from pcmklog.rules.advice.runbook import FAILURE_CLEARED, FENCING_RETRIED, NODE_RUNS, STARTS
+from pcmklog.rules.advice.runbook import FAILURE_CLEARED, FENCING_RETRIED, MAINTENANCE_ENDED, NODE_RUNS, STARTS
 from pcmklog.rules.advice.table import load_commands
 from pcmklog.rules.advice.withheld_steps import write_withheld
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.hazards import Hazard
+from pcmklog.state.nodes.roster import WITHOUT_COROSYNC
 from pcmklog.state.placement.consequences import list_switching_devices
 from pcmklog.words import listing
 
@@ -386,6 +387,9 @@ def _add_cautions(action: Action, state: FinalState) -> Action:
 
 
 def _list_unreached(goal: Goal, action: Action, state: FinalState) -> Iterator[Goal]:
+    if goal.name == MAINTENANCE_ENDED:  # it has to wait for all nodes, so the plan starts those that are missing
+        missing = (node for node, own in state.nodes.items() if own in ("no pacemaker", *WITHOUT_COROSYNC))
+        yield from (fit_goal(Goal(NODE_RUNS, (node,)), state) for node in missing)
     if goal.name not in STARTS or not goal.nodes:
         is_confined = action.resources and goal.get("unit") and not goal.get("resource")
         yield goal._replace(values=(*goal.values, ("resource", action.resources[0]))) if is_confined else goal

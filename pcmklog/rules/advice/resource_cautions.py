@@ -13,7 +13,14 @@ from pcmklog.model import Goal
 from pcmklog.parsers.cib.values import INFINITY, PROMOTED
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.interruptions import forecast_runbook, list_displaced, map_hosts
-from pcmklog.rules.advice.runbook import FAILURE_CLEARED, MISSING_DAEMONS, STANDBY_ENDED, STARTS, load_runbooks
+from pcmklog.rules.advice.runbook import (
+    FAILURE_CLEARED,
+    MAINTENANCE_ENDED,
+    MISSING_DAEMONS,
+    STANDBY_ENDED,
+    STARTS,
+    load_runbooks,
+)
 from pcmklog.state.placement.consequences import name_service
 from pcmklog.state.placement.needs import collect_reachable, map_successors
 from pcmklog.words import fill_placeholders, list_first
@@ -28,7 +35,7 @@ MAX_QUOTED_CHARS = 160
 VOLATILE_TYPES = ("tmpfs", "ramfs")
 STARTING = ("moves", "checks", "restarts", "fencing")
 """The announcements of the runbooks after which the cluster can start resources."""
-RESOURCE_ENABLED, MAINTENANCE_ENDED = "resource-enabled", "maintenance-ended"
+RESOURCE_ENABLED = "resource-enabled"
 PLAIN = str.maketrans("`[]<>", "'()()")  # nothing from a bundle may pass for a command, a mark or a placeholder
 
 

@@ -37,7 +37,7 @@ SPECIAL_STARTS = ("node-rejoined", "node-runs-with-dlm", "former-primary-rejoine
 STARTS = (NODE_RUNS, NODE_RESTARTED, PACEMAKER_RESTARTED, *SPECIAL_STARTS)
 REPLACES = "replaces"  # among the values of a goal, the name of the goal whose place it has taken
 FAILURE_CLEARED, FENCING_RETRIED, UNIT_STOPPED = "failure-cleared", "fencing-retried", "unit-stopped"
-STANDBY_ENDED = "standby-ended"
+STANDBY_ENDED, MAINTENANCE_ENDED = "standby-ended", "maintenance-ended"
 MISSING_DAEMONS, WITHOUT_CIB = "missing-daemons", "without-cib"  # forms of pacemaker-restarted
 
 
