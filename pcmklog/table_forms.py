@@ -247,7 +247,7 @@ FORMS: dict[str, Form] = {
         "kept-busy not-installed denied refused-parameters role-change live-migration of-fence-device agent-complained "
         "agent-waited runs-again"
     ),
-    "rules/advice/preparations.toml": Names(Keys("danger with_fencing with_hosts step")),
+    "rules/advice/preparations.toml": Names(Keys("danger with_fencing with_hosts before_repair step")),
     "rules/advice/risks.toml": Names(CheckedByLoader(caution=WORDS, instead=WORDS)),
     "rules/advice/runbooks/*": CheckedByLoader(
         form=Names(Keys("aim step repaired conditional")), reach=WORDS, admits=WORDS, instead=WORDS

@@ -6,8 +6,7 @@ Each obstacle needs a line or a setting that shows it, and is dropped if a later
 
 from __future__ import annotations
 
-import posixpath
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
@@ -18,25 +17,22 @@ from pcmklog.state.host.actions.job_effects import JobEffect, list_job_effects, 
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.roster import load_last_placement
-from pcmklog.state.resources.outside.managed import find_managed_unit, list_exclusive_mounts
+from pcmklog.state.resources.outside.foreign_mounts import list_foreign_mounts
 from pcmklog.state.resources.places import read_service_history
 from pcmklog.store import Store, once
 
 if TYPE_CHECKING:
-    from pcmklog.model import Event
     from pcmklog.parsers.cib.model import Cib
 
 CLUSTER_DAEMONS = ("corosync", "pacemaker", "pacemakerd", "aisexec", "sbd", "dlm_controld")
 AGENT_PACKAGES = ("resource-agents", "resource-agents-base")
 PACKAGED_AGENTS = "ocf:heartbeat:"
-MOUNTS = ("unit.mounted", "block.mounted")
-UNMOUNTS = ("unit.unmounted", "unit.deactivated", "block.unmounted")
 
 
 class Obstacle(NamedTuple):
     """An obstacle on a node.  The `subject` is the command, job, directory or package that it is about."""
 
-    kind: Literal["terminate", "job", "suspended", "mounted", "agents"]
+    kind: Literal["terminate", "job", "suspended", "mounted", "in-use", "agents"]
     node: str
     subject: str = ""
     resources: tuple[str, ...] = ()
@@ -97,28 +93,14 @@ def list_suspensions(store: Store, node: str) -> list[Obstacle]:
     return []
 
 
-def list_boot_mounts(store: Store, node: str) -> Iterator[Obstacle]:
-    """Yield the exclusive file systems that are mounted on a node that has booted without the cluster."""
-    placement, boots = load_last_placement(store), list_boot_spans(store, node)
-    mounts = list_exclusive_mounts(placement.cib) if placement else []
-    if placement is None or not (mounts and boots):
-        return
-    last_kinds: dict[str, str] = {}
-    for event in store.events(*MOUNTS, *UNMOUNTS):
-        if event.node == node and event.ts is not None and event.ts >= boots[-1].began:
-            last_kinds[_find_mounted_resource(placement.cib, event)] = event.kind
-    for resource in mounts:
-        if last_kinds.get(resource.id) in MOUNTS:
-            yield Obstacle("mounted", node, resource.provided, (resource.id,))
-
-
-def _find_mounted_resource(cib: Cib, event: Event) -> str:
-    """Return the resource whose device or directory a message from the kernel or systemd is about, if any."""
-    if device := event.fields.get("device"):
-        path = posixpath.join("/dev", device)
-        return next((own.id for own in cib.list_providing("mount") if own.parameters.text("device") == path), "")
-    managed = find_managed_unit(cib, event.fields.get("unit") or event.fields.get("description") or "")
-    return managed.resource if managed and managed.kind == "mount" else ""
+def list_outside_mounts(store: Store, states: Mapping[str, str]) -> Iterator[Obstacle]:
+    """Yield the exclusive file systems that are mounted outside the cluster, on a booted node or on any other."""
+    for mount in list_foreign_mounts(store):
+        if states.get(mount.node) == "booted":
+            yield Obstacle("mounted", mount.node, mount.directory or mount.own_directory, (mount.resource,))
+        else:
+            subject = f"{mount.device} on {mount.directory}" if mount.directory else mount.device
+            yield Obstacle("in-use", mount.node, subject, (mount.resource,))
 
 
 @once

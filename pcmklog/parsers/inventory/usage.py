@@ -1,4 +1,4 @@
-"""Full file systems and the errors of interfaces, from `df`, `ip -s link` and `netstat -i`.
+"""Mounted and full file systems and the errors of interfaces, from `df`, `ip -s link` and `netstat -i`.
 
 Source: the output of coreutils 9.1, iproute2 6.1 and net-tools 2.10.
 """
@@ -45,6 +45,18 @@ def parse_full_file_systems(lines: Lines) -> Iterator[FullFileSystem]:
             resource = "inodes" if "IUse%" in text else "space"
         elif resource and (row := USAGE.search(text)) and int(row[1]) >= 100 and not IMAGE.match(text):
             yield FullFileSystem(row[2].rstrip(), resource, proof)
+
+
+def parse_mounted_devices(lines: Lines) -> Iterator[tuple[str, str]]:
+    """Yield the device and the mount point in each row of `df`, which gives a long device name a line of its own."""
+    device: str | None = None
+    for _, text in lines:
+        if text.startswith("Filesystem "):
+            device = ""
+        elif device is not None and text.strip():
+            device = device if text[0].isspace() else text.split()[0]
+            if device and (row := USAGE.search(text)):
+                yield device, row[2].rstrip()
 
 
 def parse_interface_errors(lines: Lines) -> Iterator[InterfaceErrors]:

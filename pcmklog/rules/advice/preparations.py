@@ -18,10 +18,10 @@ from pcmklog.words import fill_placeholders, list_first
 
 def list_preparations(goal: Goal, state: FinalState) -> Iterator[tuple[str, Mapping[str, str]]]:
     """Yield the template and the values of each step that precedes a runbook, whether it is given or withheld."""
-    found = [*_list_for_stops(find_runbook_reach(goal, state), state)]
+    found = [*_list_for_reach(find_runbook_reach(goal, state), state)]
     if goal.name in STARTS:
         found += (obstacle for node in goal.nodes for obstacle in _list_for_start(node, state))
-    for obstacle in found:
+    for obstacle in dict.fromkeys(found):
         yield _get_words(obstacle)["step"], {**_list_values(obstacle, state), "danger": _describe(obstacle, state)}
 
 
@@ -30,9 +30,13 @@ def describe_start_obstacles(node: str, state: FinalState) -> list[str]:
     return [_describe(obstacle, state) for obstacle in _list_for_start(node, state)]
 
 
-def describe_stop_obstacles(reach: Reach, state: FinalState) -> list[str]:
-    """Return the cautions for a repair after which the cluster may stop or move resources."""
-    return [_describe(obstacle, state) for obstacle in _list_for_stops(reach, state)]
+def describe_obstacles(reach: Reach, state: FinalState) -> list[str]:
+    """Return the cautions for a repair after which the cluster may start, stop or move resources."""
+    cautions = []
+    for obstacle in _list_for_reach(reach, state):
+        remedy = fill_placeholders(_get_words(obstacle).get("before_repair", ""), _list_values(obstacle, state))
+        cautions.append(f"{_describe(obstacle, state)} {remedy}".rstrip())
+    return cautions
 
 
 def _list_for_start(node: str, state: FinalState) -> Iterator[Obstacle]:
@@ -43,9 +47,20 @@ def _list_for_start(node: str, state: FinalState) -> Iterator[Obstacle]:
         return
     if state.nodes.get(node) == "down":
         yield from obstacles.list_suspensions(store, node)
-    if state.nodes.get(node) == "booted":
-        yield from (own for own in obstacles.list_boot_mounts(store, node) if not _is_mounted_by_command(own, state))
+    yield from (mount for mount in _list_mounts(state) if mount.node == node)
     yield from obstacles.list_killing_jobs(store, node)
+
+
+def _list_for_reach(reach: Reach, state: FinalState) -> Iterator[Obstacle]:
+    if reach.starts:
+        yield from (mount for mount in _list_mounts(state) if not reach.starts.isdisjoint(mount.resources))
+    yield from _list_for_stops(reach, state)
+
+
+def _list_mounts(state: FinalState) -> list[Obstacle]:
+    store = state.environment.cluster
+    mounts = obstacles.list_outside_mounts(store, state.nodes) if isinstance(store, Store) else ()
+    return [mount for mount in mounts if not _is_mounted_by_command(mount, state)]
 
 
 def _is_mounted_by_command(mount: Obstacle, state: FinalState) -> bool:

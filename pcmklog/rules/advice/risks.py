@@ -17,7 +17,7 @@ from pcmklog.rules.advice.conditions import ANNOUNCEMENTS, STACK_UNITS
 from pcmklog.rules.advice.edits import Assessment, Lookup
 from pcmklog.rules.advice.final_state import FinalState, read_cib_state, read_final_state
 from pcmklog.rules.advice.guard import load_risks
-from pcmklog.rules.advice.preparations import describe_start_obstacles, describe_stop_obstacles
+from pcmklog.rules.advice.preparations import describe_start_obstacles, describe_obstacles
 from pcmklog.rules.advice.resource_cautions import Reach, describe_reach, describe_runbook, find_placement_reach
 from pcmklog.rules.advice.runbook import NODE_RUNS
 from pcmklog.rules.checks.fenceable import find_two_node_obstacle, has_positional_keys
@@ -336,13 +336,14 @@ def _assess_restart(cluster: Cluster, lookup: Lookup) -> Assessment:
 def _assess_restarted_resources(cluster: Cluster, lookup: Lookup) -> Assessment:
     affected = cluster.list_affected(lookup("resource"))
     running = frozenset(name for name in affected if cluster.list_hosts(name))
-    cautions = describe_reach(Reach(frozenset(affected), running), cluster.state, warned=affected)
+    reach = Reach(frozenset(affected), running)
+    cautions = [*describe_obstacles(reach, cluster.state), *describe_reach(reach, cluster.state, warned=affected)]
     return _join(_assess_restart(cluster, lookup), Assessment(tuple(cautions)))
 
 
 def _assess_placement(cluster: Cluster, lookup: Lookup) -> Assessment:
     reach = find_placement_reach(strip_instance(lookup("resource") or ""), cluster.state)
-    return Assessment((*describe_stop_obstacles(reach, cluster.state), *describe_reach(reach, cluster.state)))
+    return Assessment((*describe_obstacles(reach, cluster.state), *describe_reach(reach, cluster.state)))
 
 
 def _assess_operations(cluster: Cluster, lookup: Lookup) -> Assessment:

@@ -13,10 +13,12 @@ from pcmklog.model import Line
 from pcmklog.parsers.inventory import multipath, storage
 from pcmklog.parsers.inventory.storage import BlockDevice, MultipathMap, PathUse
 from pcmklog.parsers.inventory.system import Mount, parse_mounts
+from pcmklog.parsers.inventory.usage import parse_mounted_devices
 from pcmklog.state.host.boots.unit_order import FSTAB
 from pcmklog.state.host.collected.inventory import MOUNTS
 from pcmklog.state.host.collected.outputs import CommandOutput, NumberedLines, read_node_outputs
 from pcmklog.state.host.commands.mounts import MountEntry, parse_fstab_line
+from pcmklog.state.host.measurements.space import DF
 from pcmklog.store import Store, once
 
 BLOCK_DEVICES = CommandOutput.named("lsblk")
@@ -54,6 +56,13 @@ def list_multipath_sections(store: Store, node: str) -> list[multipath.Section]:
 def list_mounts(store: Store, node: str) -> list[Mount]:
     """Return the mounted file systems."""
     return [*parse_mounts(_read_lines(store, node, MOUNTS))]
+
+
+def list_mounted_devices(store: Store, node: str) -> list[tuple[str, str]]:
+    """Return each device with its mount point, from the mount table and from `df`; nothing if neither was collected."""
+    pairs = [(mount.device, mount.path) for mount in list_mounts(store, node)]
+    pairs += (pair for lines in read_node_outputs(store, node, DF) for pair in parse_mounted_devices(lines))
+    return [*dict.fromkeys(pairs)]
 
 
 def list_path_uses(store: Store, node: str, kind: str) -> list[PathUse]:

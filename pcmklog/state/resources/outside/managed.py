@@ -29,7 +29,7 @@ def list_exclusive_mounts(cib: Cib) -> list[Resource]:
 
 def find_managed_unit(cib: Cib, unit: str, error: str = "") -> ManagedUnit | None:
     """Return the resource behind a unit.  The `error` of a mount may identify the device of a resource."""
-    if directory := _read_mount_point(unit):
+    if directory := read_mount_point(unit):
         devices = set(re.findall(r"/dev/[\w./:-]*\w", error))
         for resource in cib.list_providing("mount"):
             if resource.provided.rstrip("/") == directory or resource.parameters.text("device") in devices:
@@ -45,10 +45,10 @@ def find_managed_unit(cib: Cib, unit: str, error: str = "") -> ManagedUnit | Non
     return None
 
 
-def _read_mount_point(unit: str) -> str:
+def read_mount_point(unit: str) -> str:
     r"""Return the directory of a mount unit, which older versions of systemd log in place of its name.
 
-    >>> [_read_mount_point(unit) for unit in ("srv-my\\x2dweb.mount", "/srv/web", "nginx.service")]
+    >>> [read_mount_point(unit) for unit in ("srv-my\\x2dweb.mount", "/srv/web", "nginx.service")]
     ['/srv/my-web', '/srv/web', '']
     """
     if unit.startswith("/"):

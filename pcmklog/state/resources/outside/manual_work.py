@@ -48,7 +48,7 @@ def map_manual_work(store: Store, cib: Cib) -> dict[str, list[ManualWork]]:
     for activity in sorted(latest.values(), key=lambda own: own.ts, reverse=True):
         effects = list_effects(activity)
         for effect in (effect for effect in effects if effect.kind == "unmounted"):
-            unmounts.setdefault((effect.node, _normalise(effect.target)), effect.ts)
+            unmounts.setdefault((effect.node, normalise_storage(effect.target)), effect.ts)
         if _has_only_immediate_effects(effects):
             continue
         names = _list_touched(activity, effects)
@@ -82,7 +82,7 @@ def _describe_work(store: Store, activity: Activity, effects: Sequence[Change]) 
     has_booted = boot is not None and boot.began > activity.ts
     mounts = [effect for effect in effects if effect.kind == "mounted"]
     names = (name for mount in mounts for name in (mount.target, parse_mount(mount.call).source))
-    mounted = frozenset(map(_normalise, filter(None, names)))
+    mounted = frozenset(map(normalise_storage, filter(None, names)))
     return ManualWork(activity, mounted, has_booted or (activity.until is not None and not mounted))
 
 
@@ -96,7 +96,7 @@ def _list_storage(resource: Resource) -> Iterator[str]:
         parameter = software.settings.get("folder", "")
         values[parameter] = resource.parameters.text(parameter) or software.default_data
     for name, value in values.items():
-        storage = _normalise(f"/dev/{value}" if name in ("volgrpname", "vgname") and value else value)
+        storage = normalise_storage(f"/dev/{value}" if name in ("volgrpname", "vgname") and value else value)
         if storage.startswith(("/", "UUID=", "LABEL=")) and storage != "/":
             yield storage
 
@@ -118,7 +118,7 @@ def _list_touched(activity: Activity, effects: Sequence[Change]) -> set[str]:
             names.update(posixpath.join(activity.folder, word) for word in relative)
         if call.program in UNPACKING and not call.has("-C", "--directory", "-d"):
             names.add(activity.folder)
-    return {_normalise(name) for name in names if name}
+    return {normalise_storage(name) for name in names if name}
 
 
 def _find_owners(owners: Mapping[str, list[str]], name: str) -> Iterator[str]:
@@ -128,10 +128,10 @@ def _find_owners(owners: Mapping[str, list[str]], name: str) -> Iterator[str]:
         name = name.rpartition("/")[0]
 
 
-def _normalise(name: str) -> str:
+def normalise_storage(name: str) -> str:
     """Return one spelling for the names of a device or directory.
 
-    >>> [_normalise(name) for name in ("/dev/mapper/my--vg-data", "-U 5c1f", "/dev/disk/by-label/web", "/srv/web/")]
+    >>> [normalise_storage(name) for name in ("/dev/mapper/my--vg-data", "-U 5c1f", "/dev/disk/by-label/web", "/srv/web/")]
     ['/dev/my-vg/data', 'UUID=5c1f', 'LABEL=web', '/srv/web']
     """
     if volume := MAPPED_VOLUME.fullmatch(name):
