@@ -20,6 +20,7 @@ from pcmklog.query.options import Options, warn_of_unknown_options
 from pcmklog.report.data.types import Report
 
 if TYPE_CHECKING:
+    from pcmklog.query.chronicle.select import Chronicle
     from pcmklog.query.evidence.kept import EvidenceAnswer
     from pcmklog.query.evidence.types import EvidenceLists
     from pcmklog.query.examined import Examined
@@ -27,13 +28,14 @@ if TYPE_CHECKING:
     from pcmklog.query.quick_open import SavedAnalysis
     from pcmklog.query.show.types import Shown
     from pcmklog.query.sql import BundleSession
-    from pcmklog.query.timeline import Timeline, Wanted
+    from pcmklog.query.timeline import Timeline
     from pcmklog.query.timeline.rawlines import RawLine
     from pcmklog.query.transitions.select import Plan
     from pcmklog.query.whois import Profile
     from pcmklog.report.privacy.identity.standins import StandIns
     from pcmklog.report.privacy.redactor import Redactor
     from pcmklog.store import Store
+    from pcmklog.timeline import Wanted
 
 __all__ = [
     "Examined",
@@ -65,6 +67,7 @@ __all__ = [
     "show",
     "shown",
     "timeline",
+    "timeline_entries",
     "told",
     "transitions",
     "unseen",
@@ -107,8 +110,39 @@ def draft_notes(paths: Sequence[Path], **options: Unpack[Options]) -> str:
     return write_draft(analyze(paths, **options))
 
 
+def timeline_entries(
+    paths: Sequence[Path], wanted: Wanted | None = None, **options: Unpack[Options]
+) -> list[dict[str, Any]]:
+    """Return the entries of the timeline, as `pcmklog timeline --format json` lists them."""
+    from pcmklog.query.chronicle.formats import serialize_chronicle
+
+    entries: list[dict[str, Any]] = serialize_chronicle(read_chronicle(paths, wanted, options))["entries"]
+    return entries
+
+
+def read_chronicle(
+    paths: Sequence[Path], wanted: Wanted | None, options: Options, *, folds_repeats: bool = False
+) -> Chronicle:
+    """Return the wanted rows of the timeline without secrets."""
+    from pcmklog.ingest.identity.cluster_stores import list_clusters
+    from pcmklog.query.chronicle.select import Analysis, select_chronicle
+    from pcmklog.query.quick_open import SavedAnalysis
+    from pcmklog.timeline import Wanted
+
+    wanted = wanted or Wanted()
+    done = _open_or_examine(paths, options, wanted.list_words(), shows_findings=False)
+    if isinstance(done, SavedAnalysis) and list_clusters(done.store):  # only the pipeline separates them
+        done.store.close()
+        done = _run_pipeline(paths, **options)
+    clusters = [] if isinstance(done, SavedAnalysis) else [part.store for part in done.parts]
+    analysis = Analysis(done.bundle.name, done.store, done.findings, done.incidents, clusters)
+    found = select_chronicle(analysis, wanted, folds_repeats=folds_repeats)
+    clean = _redactor_for(done, options)
+    return clean(found) if clean else found
+
+
 def timeline(paths: Sequence[Path], wanted: Wanted, **options: Unpack[Options]) -> Timeline:
-    """Return the events of all nodes side by side, on one clock."""
+    """Return the recognised log messages of all nodes side by side, on one clock."""
     from pcmklog.query import timeline as timelines
 
     done = _open_or_examine(paths, options, wanted.list_words())

@@ -297,6 +297,7 @@ FORMS: dict[str, Form] = {
     "state/host/commands/kinds.toml": Keys(
         "unit_tool reboots starts_or_stops_unit changes_unit enables_unit clears_failures stops_cluster starts_cluster "
         "replaces_cib deletes_from_cib fences starts_corosync only_reads changes_network only_looks "
+        "tests_configuration "
         "leaves_storage_unchanged changes_crontab suspends_guest ends_guest_suspension"
     ),
     "state/host/commands/options.toml": Keys(syntax=RECORD),
@@ -309,6 +310,7 @@ FORMS: dict[str, Form] = {
     "state/procedures/procedures.toml": Names(RECORD),
     "state/procedures/steps.toml": Names(Keys("text ended command command_kinds setting")),
     "state/reactions/reactions.toml": Names(RECORD),
+    "timeline/kinds.toml": Names(RECORD),
     "state/recoveries.toml": Keys(recovery=Keys("kinds then same text")),
     "state/releases/compatibility.toml": Keys(
         corosync=Keys("since transports encrypted ciphers source"),

@@ -12,7 +12,7 @@ from typing import NamedTuple
 from PIL import Image
 
 from pcmklog.analyze import picture
-from pcmklog.query.timeline import Wanted
+from pcmklog.timeline import Wanted
 from tests.support.browser import Reader
 
 ROOT = Path(__file__).parent.parent

@@ -22,8 +22,8 @@ from pcmklog.model import Given, PcmklogError, interrupted
 
 if TYPE_CHECKING:
     from pcmklog.analyze import Options
-    from pcmklog.query.timeline import Wanted
     from pcmklog.report.privacy.identity.standins import StandIns
+    from pcmklog.timeline import Wanted
 
 FINE, FAULTS, FAILED, INTERRUPTED = 0, 1, 2, 130
 OUT_OF_MEMORY = (
@@ -174,7 +174,7 @@ def save_name_map(reading: ReadOptions, known: StandIns | None) -> None:
 
 def build_line_selection(chosen: FilterOptions, names: Sequence[str] = (), *, origins: bool = False) -> Wanted:
     """Convert the options for time range, nodes and filters to a selection; `names` limits it to their lines."""
-    from pcmklog.query.timeline import Wanted
+    from pcmklog.timeline import Wanted
 
     return Wanted(
         chosen.since, chosen.until, chosen.around, chosen.within, chosen.node, chosen.daemon, chosen.min_severity,
@@ -186,7 +186,7 @@ def build_time_selection(window: TimeRangeOptions) -> Wanted | None:
     """Convert the options for the time range and nodes to a selection; return None for the whole of the logs."""
     if window == type(window)():
         return None
-    from pcmklog.query.timeline import Wanted
+    from pcmklog.timeline import Wanted
 
     if window.within and not window.around:
         message = "--within needs --around with a time, a finding or an incident."

@@ -13,12 +13,12 @@ from pcmklog.query.evidence.types import EvidenceLists
 from pcmklog.query.examined import Examined
 from pcmklog.query.notes import disclosure
 from pcmklog.query.notes.draft import write_prompt
-from pcmklog.query.timeline import Wanted
 from pcmklog.report.data.types import Report
 from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.privacy.redaction import Redaction
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.text.summary import render
+from pcmklog.timeline import Wanted
 from pcmklog.words import shown_in
 
 

@@ -13,7 +13,7 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import EndState, NoOutage, RuleStates, ServiceEndState, ServicesMoved
 from pcmklog.incidents.diagnosis.kept import Diagnoses
-from pcmklog.incidents.downtime import list_down_meanwhile, merge_outages
+from pcmklog.incidents.downtime import list_down_meanwhile
 from pcmklog.incidents.end_states import find_end_states, is_without_pacemaker, list_also_out
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.first_failure import list_series
@@ -35,6 +35,7 @@ from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.resources.open_stops import list_open_stops
 from pcmklog.state.resources.places import find_places
+from pcmklog.state.resources.service_outages import merge_outages
 from pcmklog.state.resources.tables import FAULTS, NO_SERVICES, Outage, list_outages, list_runs
 from pcmklog.state.resources.waits import split_outages
 from pcmklog.state.resources.witnesses import read_witnesses

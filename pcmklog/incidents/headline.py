@@ -10,7 +10,7 @@ from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims import AnyClaim, concluded
 from pcmklog.incidents.claims.observed import Found, NodeEndState, NoOutage, NoPlace, RuleStates
 from pcmklog.incidents.diagnosis.catalogue import get_entry
-from pcmklog.incidents.downtime import REACTION_S, is_lasting
+from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.end_states import has_left_service
 from pcmklog.incidents.first_failure import is_restated
 from pcmklog.incidents.impact import describe_effect, get_impact
@@ -25,6 +25,7 @@ from pcmklog.incidents.outage_sentences import describe_harm
 from pcmklog.incidents.sentences import introduce_claim
 from pcmklog.model import Finding
 from pcmklog.rules.engine.causes import is_late_start, is_mismatch, is_setting, load_graph
+from pcmklog.state.resources.service_outages import REACTION_S
 from pcmklog.words import clock, join_in_order, listing, natural
 
 UNMANAGED_ENDS = {"died-unmanaged": "ended", "stopped-unmanaged": "was stopped"}

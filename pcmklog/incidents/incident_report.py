@@ -31,7 +31,6 @@ from pcmklog.incidents.claims.observed import (
 )
 from pcmklog.incidents.diagnosis.catalogue import get_entry
 from pcmklog.incidents.diagnosis.result import Diagnosis
-from pcmklog.incidents.downtime import merge_outages
 from pcmklog.incidents.first_failure import find_first_failure, find_second_fault, list_last_repeat, list_main_facts
 from pcmklog.incidents.grades import ACTS, Grade, OpenQuestion, is_symptom, reports_reason
 from pcmklog.incidents.grouping import Incident
@@ -44,6 +43,7 @@ from pcmklog.rules.advice.plan import Plan
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.resources.activities import Wait
 from pcmklog.state.resources.blocked import REPORTING_VARIANTS
+from pcmklog.state.resources.service_outages import merge_outages
 from pcmklog.state.resources.tables import Outage
 from pcmklog.state.spans import OperationSpan
 from pcmklog.words import natural, told_on

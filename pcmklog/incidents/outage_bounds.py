@@ -7,7 +7,8 @@ from math import inf
 
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims.concluded import EffectStands
-from pcmklog.incidents.downtime import MOMENT_S, was_cut_off
+from pcmklog.incidents.downtime import was_cut_off
+from pcmklog.state.resources.service_outages import MOMENT_S
 from pcmklog.state.resources.tables import Outage
 
 DYING_S = 15.0  # from the kill or stop of a process to the line about the end of its unit

@@ -10,11 +10,11 @@ from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, group_rows, make_row
-from pcmklog.incidents.downtime import MOMENT_S, REACTION_S
 from pcmklog.model import GRAVE, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import is_aside, load_graph
 from pcmklog.state.resources.places import find_places
+from pcmklog.state.resources.service_outages import MOMENT_S, REACTION_S
 from pcmklog.state.resources.tables import NO_WRITES, Outage
 from pcmklog.state.resources.waits import WAITING_S
 from pcmklog.state.sequences.coverage import find_coverage

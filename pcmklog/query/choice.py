@@ -10,9 +10,10 @@ from pcmklog.incidents.window import Window
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.query.examined import Examined
-from pcmklog.query.incident_names import find_incident
-from pcmklog.query.timeline import Wanted, resolve_time_range
+from pcmklog.query.incident_names import find_incident, get_wanted_incident
+from pcmklog.query.timeline import resolve_time_range
 from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.timeline import Wanted
 from pcmklog.words import list_first, natural
 
 MAX_NAMED = 6
@@ -20,8 +21,8 @@ MAX_NAMED = 6
 
 def choose_window(done: Examined, wanted: Wanted | None, incident: str | None, service: str | None) -> Window:
     """Return the window for a time range, a service, both, or an incident."""
-    if incident is None and wanted and wanted.incident:
-        incident, wanted = wanted.incident, None
+    if incident is None and (named := get_wanted_incident(wanted)):
+        incident, wanted = named, None
     if incident is not None:
         if wanted or service:
             raise PcmklogError("An incident has its own time and services: leave out the time range and the service.")

@@ -20,6 +20,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.story.choose import Story, build_story
 from pcmklog.incidents.window import Window, find_with_causes, narrow_to_window
 from pcmklog.model import Bundle, Finding
+from pcmklog.query.chronicle.table import write_timeline_table
 from pcmklog.report.data.lines.applications import is_of_application
 from pcmklog.rule import Rule
 from pcmklog.store import Store
@@ -27,7 +28,7 @@ from pcmklog.words import shown_in
 
 if TYPE_CHECKING:
     from pcmklog.query.notes.parse import Section
-    from pcmklog.query.timeline import Wanted
+    from pcmklog.timeline import Wanted
 
 
 class Examined(NamedTuple):
@@ -51,13 +52,14 @@ class Examined(NamedTuple):
     whole: Examined | None = None
 
     def write_tables(self) -> Examined:
-        """Put the findings, incidents, diagnoses and changes into the store, for SQL and for saved databases.
+        """Put the timeline, findings, incidents, diagnoses and changes into the store, for SQL and for saved databases.
 
         Returns the same analysis with the reports that were made for that.
         """
         with shown_in(self.store.zone):
             is_saved = has_diagnoses(self.store) and load_saved_findings(self.store) == self.findings
             tables.write_finding_tables(self.store, self.findings, self.incidents, [part.name for part in self.parts])
+            write_timeline_table(self.store, [part.store for part in self.parts])
             if is_saved:
                 return self
             reports = explain_incidents(self.store, self.incidents, self.findings, self.parts)

@@ -11,6 +11,7 @@ from pcmklog.model import PcmklogError
 if TYPE_CHECKING:
     from pcmklog.incidents.grouping import Incident
     from pcmklog.store import Store
+    from pcmklog.timeline import Wanted
 
 PREFIX = "incident "
 INCIDENT_ID = compile_lazily(r"\b[iI]\d+\b")
@@ -34,6 +35,13 @@ def find_incident(incidents: Sequence[Incident], name: str) -> Incident:
 def names_incident(moment: str) -> bool:
     """Return whether what was typed for a time is an incident, and nothing more."""
     return moment.startswith(PREFIX) or INCIDENT_ID.fullmatch(moment) is not None
+
+
+def get_wanted_incident(wanted: Wanted | None) -> str | None:
+    """Return the name of the incident, if the wanted time range is that and nothing more."""
+    if wanted is None or wanted.since or wanted.until or wanted.within:
+        return None
+    return wanted.around if wanted.around and names_incident(wanted.around) else None
 
 
 def mentions_incident(text: str) -> bool:

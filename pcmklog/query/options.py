@@ -12,9 +12,9 @@ from pcmklog.query.key_options import KeyOptions
 
 if TYPE_CHECKING:
     from pcmklog.query.cache.session import CacheSession
-    from pcmklog.query.timeline import Wanted
     from pcmklog.report.privacy.identity.standins import StandIns
     from pcmklog.store import Store
+    from pcmklog.timeline import Wanted
 
 
 class Options(KeyOptions, total=False):

@@ -12,8 +12,8 @@ from pcmklog.model import PcmklogError
 from pcmklog.query.examined import Examined
 from pcmklog.query.incident_names import find_incident
 from pcmklog.report.document.account import list_accounts
+from pcmklog.report.document.events import write_event_table
 from pcmklog.report.document.model import Document, end_sentence, make_paragraphs, make_section, plain
-from pcmklog.report.document.sections import write_event_table
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report, format_location
 from pcmklog.report.narrative.prose import unmarked

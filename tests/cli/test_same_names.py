@@ -12,8 +12,8 @@ from pcmklog.cli.settings import map_long_options
 from pcmklog.cli.words import parse_arguments
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import PcmklogError
-from pcmklog.query.timeline import Wanted
 from pcmklog.query.timeline.time_parser import TimeContext, parse_time
+from pcmklog.timeline import Wanted
 from tests.support.diagnosis import line, start
 from tests.support.paths import SAMPLES
 

@@ -5,8 +5,8 @@ import json
 import pytest
 
 from pcmklog import analyze
-from pcmklog.query.timeline import Wanted
 from pcmklog.report import render
+from pcmklog.timeline import Wanted
 from tests.incidents import first_faults as made
 from tests.incidents.diagnosis.scenes import operate, ran, tell
 from tests.rules.checks.cibs import cib, pairs, primitive

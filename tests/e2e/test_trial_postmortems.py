@@ -8,8 +8,8 @@ from functools import cache
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.query.timeline import Wanted
 from pcmklog.report import render
+from pcmklog.timeline import Wanted
 from tests.support.documents import fold
 from tests.support.paths import SAMPLES
 from tools.score.trials.views.rebuilt import list_asked

@@ -4,7 +4,7 @@ from functools import partial
 
 import pytest
 
-from pcmklog.query.timeline import Wanted
+from pcmklog.timeline import Wanted
 from tests.support.replicas import (
     DISCONNECTED,
     HEALTHY,

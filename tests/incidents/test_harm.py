@@ -5,8 +5,8 @@ from functools import partial
 
 import pytest
 
-from pcmklog.query.timeline import Wanted
 from pcmklog.report import render
+from pcmklog.timeline import Wanted
 from tests.support.shop import (
     LOST,
     analyze_shop,

@@ -7,7 +7,7 @@ import json
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.query.timeline import Wanted
+from pcmklog.timeline import Wanted
 from tests.support.reports import sample_report
 
 pytestmark = pytest.mark.slow

@@ -16,13 +16,13 @@ from pcmklog.query.sequences.answer import ask_sequences
 from pcmklog.query.sequences.profile import build_sequence_profile
 from pcmklog.query.sequences.requests import is_aimed_at
 from pcmklog.query.sequences.views import describe_outcome, render_sequences
-from pcmklog.query.timeline import Wanted
 from pcmklog.report.sequences.comparison import compare_with_good
 from pcmklog.report.sequences.listing import list_sequence_entries
 from pcmklog.report.sequences.timing import TimedSequence
 from pcmklog.report.text import summary
 from pcmklog.state.host.commands.logged import Command
 from pcmklog.state.sequences.record import SequenceRecord
+from pcmklog.timeline import Wanted
 from tests.support.documents import fold
 from tests.support.logs import COROSYNC_START, bundle, corosync, pacemaker_start, text
 from tests.support.reports import SAMPLES, examine_once, sample_report

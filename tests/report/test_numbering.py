@@ -8,9 +8,10 @@ import re
 import pytest
 
 from pcmklog import analyze
-from pcmklog.query.timeline import Wanted, build_timeline
+from pcmklog.query.timeline import build_timeline
 from pcmklog.query.timeline import render as laid_out
 from pcmklog.report import render
+from pcmklog.timeline import Wanted
 from tests.support.documents import fold
 from tests.support.reports import examine_once, render_details
 

@@ -11,8 +11,8 @@ from pcmklog.model import PcmklogError
 from pcmklog.pipeline import assemble_report
 from pcmklog.query.choice import choose_window
 from pcmklog.query.notes.parse import parse_notes
-from pcmklog.query.timeline import Wanted
 from pcmklog.report import render
+from pcmklog.timeline import Wanted
 from tests.support.documents import fold, read_narrative, read_postmortem, read_summary
 from tests.support.outage_invariants import list_outage_disagreements
 from tests.support.page import driven

@@ -5,8 +5,8 @@ import pytest
 from pcmklog.analyze import collect_evidence
 from pcmklog.pipeline import assemble_report, examine
 from pcmklog.query.choice import choose_window
-from pcmklog.query.timeline import Wanted
 from pcmklog.report import render
+from pcmklog.timeline import Wanted
 from tests.support.documents import fold
 from tests.support.paths import SAMPLES
 

@@ -1,4 +1,4 @@
-"""`pcmklog timeline`: the nodes side by side."""
+"""`pcmklog timeline`: what happened in the cluster, or the messages of the nodes side by side."""
 
 from __future__ import annotations
 
@@ -51,6 +51,7 @@ def timeline(  # noqa: PLR0913 - one parameter an option
     story: Annotated[
         bool, typer.Option("--story", help="Show only the key events of one incident, such as i1.")
     ] = False,
+    raw: Annotated[bool, typer.Option("--raw", help="Show the log messages of the nodes side by side.")] = False,
     chosen: FilterOptions,
     fmt: Annotated[
         OutputFormat,
@@ -61,15 +62,17 @@ def timeline(  # noqa: PLR0913 - one parameter an option
     color: ColorOption = ColourMode.AUTO,
     reading: ReadOptions,
 ) -> int:
-    """Show what each node did, side by side on one timeline.
+    """List what happened in the cluster: boots, membership, fencing, outages and commands.
 
     For example, `pcmklog timeline BUNDLE vip around f1` shows the events that mention vip within a minute of finding 1.
+    The options --daemon, --min-severity, --where and --exclude select log messages, so they imply --raw.
 
     Exit status: 0 on success, 2 if the bundle or an option is invalid.
     """
     with report_errors(debug=reading.debug):
-        from pcmklog.analyze import picture
+        from pcmklog.analyze import picture, read_chronicle
         from pcmklog.analyze import timeline as laid_out
+        from pcmklog.query.chronicle.formats import render_chronicle
         from pcmklog.query.timeline import render
 
         bundles, chosen, names = words.parse_arguments(bundles, chosen, takes_names=True)
@@ -87,6 +90,12 @@ def timeline(  # noqa: PLR0913 - one parameter an option
                 )
             elif fmt in (OutputFormat.SVG, OutputFormat.PNG):
                 content = picture(bundles, wanted, fmt, **options)
+            elif not (raw or wanted.filters_messages):
+                is_for_reading = fmt in (OutputFormat.TEXT, OutputFormat.MD)
+                chronicle = read_chronicle(bundles, wanted, options, folds_repeats=is_for_reading)
+                if chronicle.names and not chronicle.rows:
+                    words.raise_no_match(chronicle.names)
+                content = render_chronicle(chronicle, fmt, width=width or get_terminal_width(160), colour=shown)
             else:
                 found = laid_out(bundles, wanted, **options)
                 names = [name for name in names if name in found.nodes or not INCIDENT_ID.fullmatch(name)]

@@ -45,7 +45,7 @@ class Tools:
     def evidence(self, name: str = "", around: str = "") -> Iterable[str]:
         """List what changed, differs, is new and stands, for a finding or incident (f1, i2) or around a time."""
         from pcmklog.query.evidence.text import render_evidence
-        from pcmklog.query.timeline import Wanted
+        from pcmklog.timeline import Wanted
 
         wanted = Wanted(around=around) if around else None
         yield render_evidence(analyze.collect_evidence(self._done, self._options, name or None, wanted, summary=False))
@@ -53,8 +53,8 @@ class Tools:
     def lines(self, contains: str = "", node: str = "", since: str = "", until: str = "") -> Iterable[str]:
         """Search all files for plain text, in any case; with a time (10:56, f3, "10 min before f3") only the logs."""
         from pcmklog.query.search.hits import format_hit
-        from pcmklog.query.timeline import Wanted
         from pcmklog.query.timeline.rawlines import resolve_line_times
+        from pcmklog.timeline import Wanted
 
         nodes = [self._find_true_node(node)] if node else []
         wanted = Wanted(since or None, until or None)

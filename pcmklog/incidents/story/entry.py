@@ -6,7 +6,7 @@ from functools import cache
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple, get_args
 
 from pcmklog import packaged
-from pcmklog.incidents.downtime import MOMENT_S
+from pcmklog.state.resources.service_outages import MOMENT_S
 
 if TYPE_CHECKING:
     from pcmklog.incidents.claims import AnyClaim

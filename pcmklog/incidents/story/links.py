@@ -20,7 +20,6 @@ from pcmklog.incidents.claims.concluded import (
 )
 from pcmklog.incidents.claims.observed import CommandRun, Found, HostRecorded, NodeReturned
 from pcmklog.incidents.diagnosis.citations import cite_activity, cite_change, read_typed_commands
-from pcmklog.incidents.downtime import merge_outages
 from pcmklog.incidents.end_states import is_without_pacemaker
 from pcmklog.incidents.first_failure import is_restated
 from pcmklog.incidents.grades import ACTS
@@ -49,6 +48,7 @@ from pcmklog.state.nodes.absences import Absence
 from pcmklog.state.nodes.returns import read_returns
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.procedures.work import list_work
+from pcmklog.state.resources.service_outages import merge_outages
 from pcmklog.state.resources.tables import MOVES, NO_WRITES, list_outages
 from pcmklog.state.sequences.daemon_run import MCP
 from pcmklog.store import Row, Store

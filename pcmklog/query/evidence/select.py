@@ -25,8 +25,8 @@ from pcmklog.incidents.sentences import describe_claim
 from pcmklog.model import SEVERITIES, Finding, PcmklogError
 from pcmklog.query.evidence.types import EvidenceLists, ListName
 from pcmklog.query.examined import Examined
-from pcmklog.query.incident_names import choose_moment, find_incident, names_incident
-from pcmklog.query.timeline import Wanted, resolve_time_range
+from pcmklog.query.incident_names import choose_moment, find_incident, get_wanted_incident, names_incident
+from pcmklog.query.timeline import resolve_time_range
 from pcmklog.report.leads import write_lead_rows
 from pcmklog.report.postmortem.anchors import write_heading
 from pcmklog.state.config.changes import read_changes
@@ -35,6 +35,7 @@ from pcmklog.state.host.collected.unread import describe_incompleteness
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.host.commands.logged import changes_cluster
 from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.timeline import Wanted
 from pcmklog.words import clock, format_iso, join_first, listing, natural, told_on
 
 if TYPE_CHECKING:
@@ -58,8 +59,8 @@ class Choice(NamedTuple):
 
 def choose_subject(done: Examined, name: str | None, wanted: Wanted | None) -> Choice:
     """Return the named incident or finding, the time range, or else the most urgent thing in the bundle."""
-    if wanted and wanted.incident:
-        name, wanted = choose_moment(name, wanted.incident), None
+    if named := get_wanted_incident(wanted):
+        name, wanted = choose_moment(name, named), None
     if wanted and (wanted.since or wanted.until or wanted.around):
         if name:
             raise PcmklogError(f"Name either {name} or a time, not both.")

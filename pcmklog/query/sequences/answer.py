@@ -31,7 +31,7 @@ from pcmklog.words import format_iso
 
 if TYPE_CHECKING:
     from pcmklog.query.examined import Examined
-    from pcmklog.query.timeline import Wanted
+    from pcmklog.timeline import Wanted
 
 SCHEMA = "pcmklog.sequences/1"
 

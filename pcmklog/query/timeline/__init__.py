@@ -1,11 +1,11 @@
-"""What happened on every node, side by side on the clock of the cluster: `pcmklog timeline`."""
+"""What happened on every node, side by side on the clock of the cluster: `pcmklog timeline --raw`."""
 
 from __future__ import annotations
 
 from pcmklog.query.timeline import columns, tables
-from pcmklog.query.timeline.entries import Timeline, Wanted, build_timeline, resolve_nodes_and_range, resolve_time_range
+from pcmklog.query.timeline.entries import Timeline, build_timeline, resolve_nodes_and_range, resolve_time_range
 
-__all__ = ["FORMATS", "Timeline", "Wanted", "build_timeline", "render", "resolve_nodes_and_range", "resolve_time_range"]
+__all__ = ["FORMATS", "Timeline", "build_timeline", "render", "resolve_nodes_and_range", "resolve_time_range"]
 
 FORMATS = ("text", "csv", "json", "md")
 

@@ -24,6 +24,7 @@ from pcmklog.state.config.changes import read_changes
 from pcmklog.state.nodes.conditions import Condition, track_node_views
 from pcmklog.state.sequences.late_lines import list_late_lines
 from pcmklog.store import Row, Store
+from pcmklog.timeline import Wanted
 from pcmklog.words import IN_UTC, Zone
 
 if TYPE_CHECKING:
@@ -56,35 +57,6 @@ update entry set ts = moved.earliest from (
 """
 SPAN = "select min(ts) as first, max(ts) as last from event"
 SPAN_OF_LINES = "select min(first_ts) as first, max(last_ts) as last from source where role = 'log'"
-
-
-@dataclass(frozen=True)
-class Wanted:
-    """A time range, nodes and filters for a timeline, as typed on the command line."""
-
-    since: str | None = None
-    until: str | None = None
-    around: str | None = None
-    within: str | None = None
-    nodes: Sequence[str] = ()
-    daemons: Sequence[str] = ()
-    min_severity: str | None = None
-    where: str | None = None
-    exclude: Sequence[str] = ()
-    origins: bool = False  # whether raw lines say where their message comes from
-    about: Sequence[str] = ()  # names: what is of such a node, or names one of them
-    grep: Sequence[str] = ()  # regular expressions that all have to match
-
-    @property
-    def incident(self) -> str | None:
-        """The name of the incident, if the time range is that and nothing more."""
-        if self.since or self.until or self.within:
-            return None
-        return self.around if self.around and names_incident(self.around) else None
-
-    def list_words(self) -> list[str | None]:
-        """Return the times and names, any of which may be an incident."""
-        return [self.since, self.until, self.around, *self.about]
 
 
 class TimelineEntry(NamedTuple):

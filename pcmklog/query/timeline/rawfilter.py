@@ -17,9 +17,10 @@ from pcmklog.ingest.scanner.headers import NO_TIMESTAMP, Head, HeadParser
 from pcmklog.ingest.time.raw_lines import RawLine
 from pcmklog.parsers import formats
 from pcmklog.query.timeline import fields
-from pcmklog.query.timeline.entries import Wanted, build_filter_conditions
+from pcmklog.query.timeline.entries import build_filter_conditions
 from pcmklog.state.host.logs.service_logs import find_service_logs
 from pcmklog.store import Store
+from pcmklog.timeline import Wanted
 
 SOME = 5000
 TABLE = """

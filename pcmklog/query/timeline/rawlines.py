@@ -15,11 +15,12 @@ from pcmklog.ingest.origins import add_origins
 from pcmklog.ingest.time.raw_lines import CHUNKS_PER_SLICE, RawLine, find_first_and_last, read_raw_lines
 from pcmklog.model import Finding
 from pcmklog.query.line_copies import CopyCounter
-from pcmklog.query.timeline.entries import Wanted, resolve_nodes, resolve_time_range, take_incident_as_time
+from pcmklog.query.timeline.entries import resolve_nodes, resolve_time_range, take_incident_as_time
 from pcmklog.query.timeline.rawfilter import build_line_filter, filter_lines
 from pcmklog.query.timeline.whole_seconds import read_placed_lines
 from pcmklog.report.wording import escape_controls, flatten_text
 from pcmklog.store import Store
+from pcmklog.timeline import Wanted
 from pcmklog.words import Zone, local
 
 if TYPE_CHECKING:

@@ -7,7 +7,6 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.near import has_time_between
-from pcmklog.incidents.downtime import REACTION_S, merge_outages
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import describe_outage
@@ -23,6 +22,7 @@ from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.planned import MAX_EXAMINED, Interruption, Order, find_planned, list_interrupted
 from pcmklog.state.procedures.model import WorkStep
 from pcmklog.state.resources.blocked import list_holds
+from pcmklog.state.resources.service_outages import REACTION_S, merge_outages
 from pcmklog.state.resources.tables import Outage, group_by_service, index_services
 from pcmklog.state.unexplained import Stop, find_other_stops
 from pcmklog.store import Row, Store

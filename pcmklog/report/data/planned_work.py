@@ -9,7 +9,7 @@ from typing import NamedTuple
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims.concluded import is_misstep
 from pcmklog.incidents.diagnosis.suspects.missteps import list_misstep_remedies
-from pcmklog.incidents.downtime import list_down_meanwhile, measure_downtime, merge_outages
+from pcmklog.incidents.downtime import list_down_meanwhile, measure_downtime
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
@@ -27,6 +27,7 @@ from pcmklog.state.planned import list_interrupted
 from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, Work, WorkStep
 from pcmklog.state.procedures.recognition import NEAR_S
 from pcmklog.state.procedures.work import list_work
+from pcmklog.state.resources.service_outages import merge_outages
 from pcmklog.state.resources.tables import Outage, group_by_service
 from pcmklog.state.sequences.coverage import Span
 from pcmklog.store import Row, Store

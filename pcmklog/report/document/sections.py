@@ -8,6 +8,7 @@ from pcmklog.parsers import daemons
 from pcmklog.report import facts, wording
 from pcmklog.report.document.account import Account
 from pcmklog.report.document.background import list_responses
+from pcmklog.report.document.events import write_event_table
 from pcmklog.report.document.model import (
     Block,
     Piece,
@@ -25,7 +26,7 @@ from pcmklog.report.document.model import (
 )
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Row
-from pcmklog.report.narrative.types import EventLine, OutageLine
+from pcmklog.report.narrative.types import OutageLine
 from pcmklog.report.postmortem.types import NOTES, Entry, select_entries
 from pcmklog.report.quotations import format_message
 from pcmklog.words import NOBODY, join_first
@@ -202,22 +203,6 @@ def write_timeline(account: Account, heading: str = "Timeline") -> list[Block]:
     if not events:
         return []
     return make_section(heading, [write_event_table(account.writer, events, account.incident["date"])])
-
-
-def write_event_table(writer: Writer, events: Sequence[EventLine], date: str) -> Table:
-    """Return events as a table.  If any is not of `date`, a time has its day wherever the day changes."""
-    times = [wording.format_timestamp(event["at"])[:19].split() for event in events]
-    previous = date if all(day == date for day, _ in times) else ""
-    rows = []
-    for event, (day, time) in zip(events, times, strict=True):
-        when = " ".join(filter(None, ("about" if event["is_estimate"] else "", day if day != previous else "", time)))
-        node = [Piece(event["node"], "name")] if event["node"] else []
-        source = [writer.locate(event["line"])] if event["line"] else []
-        source = [*plain("inferred from "), *source] if event.get("is_inferred") else source
-        cells = [plain(when), node, end_sentence(writer.resolve(event["text"])), source]
-        rows.append(TableRow(cells, 2 if event["is_milestone"] else None))
-        previous = day
-    return Table((f"Time ({wording.get_zone_name()})", "Node", "Event", "Source"), rows, main_column=2, is_obvious=True)
 
 
 def write_notes_on(account: Account) -> list[Block]:

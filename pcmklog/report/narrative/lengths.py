@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from pcmklog.incidents.downtime import MOMENT_S
+from pcmklog.state.resources.service_outages import MOMENT_S
 from pcmklog.state.resources.tables import Outage
 from pcmklog.words import DAYS_FROM_S, MINUTES_FROM_S
 

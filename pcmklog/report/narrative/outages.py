@@ -9,7 +9,6 @@ from math import inf
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import CommandRun, ConfigurationChanged, NoPlace, ServiceDown
-from pcmklog.incidents.downtime import REACTION_S, merge_outages
 from pcmklog.incidents.outage_sentences import carries, group_alike
 from pcmklog.incidents.story.entry import load_story_table
 from pcmklog.model import Finding
@@ -28,6 +27,7 @@ from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.planned import Order
 from pcmklog.state.resources.outage_reasons import JOIN_S, find_return_before, was_asked_for
+from pcmklog.state.resources.service_outages import REACTION_S, merge_outages
 from pcmklog.state.resources.tables import MOVES, NO_WRITES, Outage
 from pcmklog.store import Store
 from pcmklog.words import clock, times

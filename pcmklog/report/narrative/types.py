@@ -53,6 +53,25 @@ class EventLine(TypedDict):
     noted_text: NotRequired[str]  # an author's words, which replace `text`; backticks mark code
 
 
+class EntryLine(EventLine):
+    """A row that shows an entry of the bundle's timeline.
+
+    The time of an estimate lies between `earliest`, if the logs give such a bound, and `latest`.  The row stands for
+    `count` entries, of which the last one happened at `last`.  `further_lines` show its details.
+    """
+
+    kind: str
+    subject: str
+    is_routine: bool
+    is_coarse: bool
+    earliest: str | None
+    latest: str | None
+    count: int
+    last: str | None
+    details: dict[str, Any]
+    further_lines: list[Place]
+
+
 class ChangeList(TypedDict):
     """The changes since the failed operation last worked, between an introduction and closing remarks."""
 

@@ -16,7 +16,7 @@ from pcmklog.incidents.claims.observed import (
     ServiceEndState,
     ServicesMoved,
 )
-from pcmklog.incidents.downtime import MOMENT_S, is_lasting
+from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import (
     MAX_NODES,
@@ -37,6 +37,7 @@ from pcmklog.report.data.waits import describe_main_wait, describe_parts
 from pcmklog.report.postmortem.types import Entry, make_entry, omit_from_summary
 from pcmklog.rules.advice.table import load_commands
 from pcmklog.rules.engine.causes import load_graph
+from pcmklog.state.resources.service_outages import MOMENT_S
 from pcmklog.state.resources.tables import Outage
 from pcmklog.state.resources.waits import select_main_waits
 from pcmklog.store import Row

@@ -9,7 +9,7 @@ from math import inf
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Claim
-from pcmklog.incidents.downtime import MOMENT_S, is_lasting, measure_downtime
+from pcmklog.incidents.downtime import is_lasting, measure_downtime
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.story.wording import (
     name_cause_briefly,
@@ -21,6 +21,7 @@ from pcmklog.incidents.story.wording import (
 from pcmklog.model import SEVERITIES, Finding
 from pcmklog.report.postmortem.tables import select_urgent
 from pcmklog.report.postmortem.types import Downtime, OverviewRow
+from pcmklog.state.resources.service_outages import MOMENT_S
 from pcmklog.store import Row
 from pcmklog.words import format_iso
 

@@ -7,7 +7,6 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
-from pcmklog.incidents.downtime import merge_outages
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.window import Window
@@ -18,6 +17,7 @@ from pcmklog.report.postmortem.types import Period, PeriodKind, ServiceDowntime,
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.node_losses import date_absence
+from pcmklog.state.resources.service_outages import merge_outages
 from pcmklog.state.resources.tables import NO_SERVICES, index_services
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Row

@@ -128,3 +128,23 @@ def _read_configured(store: Store) -> Mapping[str | None, list[Event]]:
     for event in _read_in_order(store, *CONFIGURED):
         found[event.node].append(event)
     return found
+
+
+class LinkChange(NamedTuple):
+    """The first line that either end logged when a link between two `nodes` went down, or came up again."""
+
+    link: str
+    nodes: Pair
+    is_up: bool
+    event: Event
+
+
+def list_link_changes(store: Store) -> Iterator[LinkChange]:
+    """Yield the changes of each link in order of time, from its first fall on."""
+    for pair, histories in _read_histories(store).items() if store.has(DOWN) else ():
+        for link, history in histories.items():
+            is_up = True
+            for event in history:
+                if is_up == (event.kind == DOWN):
+                    is_up = not is_up
+                    yield LinkChange(link, pair, is_up, event)

@@ -14,9 +14,10 @@ from pcmklog.model import Given
 from pcmklog.query import profiles
 from pcmklog.query import timeline as timelines
 from pcmklog.query.sql import format_result
-from pcmklog.query.timeline import Wanted, rawlines
+from pcmklog.query.timeline import rawlines
 from pcmklog.query.transitions import text as transitions_text
 from pcmklog.report import render
+from pcmklog.timeline import Wanted
 from pcmklog.words import clock
 from tests.support.documents import fold
 from tests.support.logs import COROSYNC_START, bundle, corosync, text

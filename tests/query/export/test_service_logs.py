@@ -9,8 +9,8 @@ import pytest
 
 from pcmklog import analyze
 from pcmklog.query import export
-from pcmklog.query.timeline.entries import Wanted
 from pcmklog.report.output.writer import OutputWriter
+from pcmklog.timeline import Wanted
 from tests.support.logs import bundle
 from tests.support.surroundings import NODES
 

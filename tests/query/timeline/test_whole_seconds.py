@@ -10,8 +10,9 @@ from pcmklog.analyze import build_report
 from pcmklog.ingest.time.line_order import LoggedLines, find_coarse_lines, place_lines
 from pcmklog.pipeline import examine
 from pcmklog.query.timeline import rawlines, render
-from pcmklog.query.timeline.entries import Wanted, build_timeline
+from pcmklog.query.timeline.entries import build_timeline
 from pcmklog.report.html import page
+from pcmklog.timeline import Wanted
 from tests.support.logs import bundle
 from tests.support.paths import SAMPLES
 from tests.support.reports import unpack_lines

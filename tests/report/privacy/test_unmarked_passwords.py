@@ -8,9 +8,9 @@ from pcmklog import analyze
 from pcmklog.pipeline import examine
 from pcmklog.query.show.answer import show_place
 from pcmklog.query.show.reader import FileReader
-from pcmklog.query.timeline import Wanted
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.privacy.secrets.masking import HIDDEN
+from pcmklog.timeline import Wanted
 from tests.support.diagnosis import CIB, line, start
 from tests.support.logs import bundle
 

@@ -5,10 +5,10 @@ import bz2
 import pytest
 
 from pcmklog.analyze import analyze, answers, load, timeline
-from pcmklog.query.timeline import Wanted
 from pcmklog.query.timeline.columns import render
 from pcmklog.state.config.changes import read_changes
 from pcmklog.store import Store
+from pcmklog.timeline import Wanted
 from tests.support.paths import ROOT
 
 START = "Nov 22 07:00:00.000 node1 pacemakerd          [78] (main) \tnotice: Starting Pacemaker 2.1.5\n"

@@ -8,7 +8,7 @@ import pytest
 
 from pcmklog.analyze import analyze, lines
 from pcmklog.ingest.time.dates import Given
-from pcmklog.query.timeline.entries import Wanted
+from pcmklog.timeline import Wanted
 from tests.support.diagnosis import CIB, line, said, start
 from tests.support.logs import bundle
 

@@ -6,7 +6,6 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 
 from pcmklog.incidents.claims.observed import ServiceDown
-from pcmklog.incidents.downtime import merge_outages
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report.chart.content.history import find_extent
 from pcmklog.report.chart.content.lengths import abbreviate, abbreviate_outage, compress
@@ -27,6 +26,7 @@ from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.lengths import count_seconds, has_exact_begin, measure_outage
 from pcmklog.report.narrative.outages import SECOND_COPY
 from pcmklog.report.narrative.types import Prose
+from pcmklog.state.resources.service_outages import merge_outages
 from pcmklog.state.resources.tables import FAULTS, MOVES, NO_WRITES, Outage, index_services
 from pcmklog.store import Store
 

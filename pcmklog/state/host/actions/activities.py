@@ -74,13 +74,19 @@ def _drop_copies(activities: Iterable[Activity]) -> Iterator[Activity]:
     places: dict[tuple[str | None, str, str], int] = {}
     for one in activities:
         place = places.get(key := (one.node, one.kind, one.subject))
-        if place is None or one.ts - kept[place].ts > SAME_ACTIVITY_S or _is_another(one, kept[place]):
+        if place is None or not _is_same_time(one, kept[place]) or _is_another(one, kept[place]):
             places[key] = len(kept)
             kept.append(one)
         else:
             first = kept[place]
             kept[place] = max(first, one, key=_rate_detail)._replace(ts=first.ts, until=first.until or one.until)
     return iter(kept)
+
+
+def _is_same_time(later: Activity, earlier: Activity) -> bool:
+    """Return whether two files can mean the same run.  A tool logs its command when it is up, within sudo's session."""
+    is_in_session = later.is_anonymous and earlier.until is not None and later.ts <= earlier.until
+    return is_in_session or later.ts - earlier.ts <= SAME_ACTIVITY_S
 
 
 def _is_another(one: Activity, earlier: Activity) -> bool:

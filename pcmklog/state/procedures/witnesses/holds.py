@@ -34,11 +34,12 @@ def list_holds(
     store: Store, changes: Sequence[Change], structure: Sequence[WorkStep], renames: Sequence[WorkStep]
 ) -> list[WorkStep]:
     """Return each hold with its end, and the ends of holds that were not set."""
-    holds = _join_switches([*_list_switches(store, changes), *_end_holds(structure)], renames)
+    holds = _join_switches([*list_switches(store, changes), *_end_holds(structure)], renames)
     return [*holds, *_list_idle_ends(store, changes, holds)]
 
 
-def _list_switches(store: Store, changes: Sequence[Change]) -> Iterator[Switch]:
+def list_switches(store: Store, changes: Sequence[Change]) -> Iterator[Switch]:
+    """Yield each time that a hold was set or ended."""
     for setting in list_changes(store, "maintenance-mode"):
         if setting.ts > -inf:
             yield WorkStep(setting.ts, "maintenance", setting.proof), is_on(setting)

@@ -1,0 +1,6 @@
+"""The timeline of a bundle as `pcmklog timeline`, SQL and Python offer it.  `pcmklog/timeline/` builds the entries.
+
+select.py   the rows that a user asks for
+formats.py  these rows as text, Markdown, CSV and JSON
+table.py    the table behind the SQL view `timeline`
+"""

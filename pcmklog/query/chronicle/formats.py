@@ -1,0 +1,88 @@
+"""Write the rows of the timeline as text, Markdown, CSV or JSON."""
+
+from __future__ import annotations
+
+import csv
+import io
+import json
+from typing import Any, cast
+
+from pcmklog.query.chronicle.select import Chronicle
+from pcmklog.report.document.events import write_event_table
+from pcmklog.report.document.model import Document, make_paragraphs, plain
+from pcmklog.report.document.writer import Writer
+from pcmklog.report.facts import Report
+from pcmklog.report.markdown.document import render_document as render_markdown
+from pcmklog.report.narrative.entries import spell_prose
+from pcmklog.report.narrative.types import EntryLine
+from pcmklog.report.text.document import render_document as render_text
+from pcmklog.report.wording import escape_csv_cell, escape_json_controls, get_zone_name
+from pcmklog.words import format_iso, local, shown_in
+
+SCHEMA = "pcmklog.timeline/2"
+CSV_HEADS = ("at", "earliest", "latest", "node", "subject", "kind", "is_routine", "text", "file", "line")
+NO_ENTRIES = "The timeline has no event here. To see the log messages of this period, add `--raw`."
+
+
+def render_chronicle(chronicle: Chronicle, fmt: str, *, width: int, colour: bool = False) -> str:
+    """Return the timeline as `text`, `md`, `csv` or `json`."""
+    if fmt == "json":
+        return escape_json_controls(json.dumps(serialize_chronicle(chronicle), indent=1, ensure_ascii=False)) + "\n"
+    if fmt == "csv":
+        return _render_csv(chronicle)
+    with shown_in(chronicle.zone):
+        document = _build_document(chronicle)
+        return render_markdown(document) if fmt == "md" else render_text(document, width, colour=colour)
+
+
+def serialize_chronicle(chronicle: Chronicle) -> dict[str, Any]:
+    """Return the timeline as the dictionary that the JSON format has."""
+    return {
+        "schema": SCHEMA,
+        "bundle": chronicle.bundle,
+        "nodes": [*chronicle.nodes],
+        "since": format_iso(chronicle.since),
+        "until": format_iso(chronicle.until),
+        "entries": [_serialize_row(row) for row in chronicle.rows],
+    }
+
+
+def _serialize_row(row: EntryLine) -> dict[str, Any]:
+    return {
+        "at": row["at"],
+        "is_coarse": row["is_coarse"],
+        "earliest": row["earliest"],
+        "latest": row["latest"],
+        "node": row["node"],
+        "subject": row["subject"],
+        "kind": row["kind"],
+        "is_routine": row["is_routine"],
+        "text": spell_prose(row["text"]),
+        "details": row["details"],
+        "lines": [*filter(None, [row["line"]]), *row["further_lines"]],
+    }
+
+
+def _render_csv(chronicle: Chronicle) -> str:
+    out = io.StringIO()
+    table = csv.writer(out, lineterminator="\n")
+    table.writerow(CSV_HEADS)
+    for row in chronicle.rows:
+        line = row["line"] or {}
+        cells = _serialize_row(row) | {"file": line.get("file"), "line": line.get("line")}
+        cells["is_routine"] = "true" if row["is_routine"] else "false"
+        table.writerow([escape_csv_cell(cells[head]) for head in CSV_HEADS])
+    return out.getvalue()
+
+
+def _build_document(chronicle: Chronicle) -> Document:
+    writer = Writer(cast("Report", {"postmortem": {"short_paths": chronicle.short_paths}}), "engineer")
+    first, last = local(chronicle.since), local(chronicle.until)
+    end = f"{last:%H:%M:%S}" if first.date() == last.date() else f"{last:%Y-%m-%d %H:%M:%S}"
+    blocks = make_paragraphs(plain(f"It covers {first:%Y-%m-%d %H:%M:%S} to {end} {get_zone_name()}."))
+    if chronicle.rows:
+        date = f"{first:%Y-%m-%d}" if first.date() == last.date() else ""
+        blocks.append(write_event_table(writer, chronicle.rows, date, marks_quiet_periods=True))
+    else:
+        blocks += make_paragraphs(writer.read_markup(NO_ENTRIES))
+    return Document(plain(f"Timeline of {chronicle.bundle}"), blocks)

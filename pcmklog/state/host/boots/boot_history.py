@@ -1,0 +1,101 @@
+"""Every boot of each node, once, dated by the first line that shows it.
+
+The kernel, the journal, the syslog daemon and systemd each log a line for the same boot.  A restart of the journal or
+of the syslog daemon logs the same line, so these only count where something else shows that the node booted.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from math import inf
+from typing import NamedTuple
+
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import add_columns, group_rows
+from pcmklog.model import Event
+from pcmklog.state.host.boots.boot_spans import BOOT_S
+from pcmklog.state.host.boots.shutdowns import list_host_shutdowns
+from pcmklog.state.nodes.absences import read_absences
+from pcmklog.state.nodes.returns import EARLY_LINES_S
+from pcmklog.state.sequences.daemon_run import MESSAGING, parse_boot_duration, read_runs
+from pcmklog.store import Store, once
+
+KERNEL, JOURNAL, SYSLOG, SYSTEMD = "kernel.booted", "journal.started", "syslog.started", "system.booted"
+SLACK_S = 3.0  # by which a line of a boot can be written before or after the time that systemd gives for the boot
+
+
+class LoggedBoot(NamedTuple):
+    """A boot of a node, with its first line."""
+
+    node: str
+    ts: float
+    event: int
+
+
+@once
+def read_boot_history(store: Store) -> list[LoggedBoot]:
+    """Return the boots of all nodes in order of time."""
+    signs = [event for event in store.events(KERNEL, JOURNAL, SYSLOG, SYSTEMD) if event.node and event.ts is not None]
+    signs = [event for event in signs if event.kind != SYSTEMD or event.pid in (None, 1)]
+    starts = TimeIndex(add_columns(run, ts=run.began) for run in read_runs(store) if run.role == MESSAGING)
+    boots = []
+    for node, own in group_rows(signs, "node").items():
+        confirmed = _list_confirmed_events(store, node, own)
+        for group in _group_by_boot(own):
+            is_boot = any(event.kind in (KERNEL, SYSTEMD) or event.id in confirmed for event in group)
+            if is_boot:
+                first_start = starts.first(node, _get_time(group[0]) - EARLY_LINES_S, _get_time(group[0]))
+                boots.append(_date_boot(node, group, first_start.ts if first_start else inf))
+    return sorted(boots, key=lambda boot: (boot.ts, boot.node))
+
+
+def _date_boot(node: str, signs: Sequence[Event], first_start: float) -> LoggedBoot:
+    """Date a boot by its first line, or earlier: Corosync can start before the syslog daemon does."""
+    first = signs[0]
+    took = parse_boot_duration(first.fields.get("duration", ""))
+    return LoggedBoot(node, min(_get_time(first) - took, first_start), first.id)
+
+
+def _list_confirmed_events(store: Store, node: str, signs: Sequence[Event]) -> set[int]:
+    """Return the signs that end a shutdown or an absence of a node, or after which its daemons were gone."""
+    times = [shutdown.until for shutdown in list_host_shutdowns(store, node)]
+    times += [absence.booted for absence in read_absences(store) if absence.node == node and absence.booted]
+    index = TimeIndex(signs)
+    confirmed = {sign.id for ts in times for sign in index.between([node], ts, ts)}
+    return confirmed | {boot.event for boot in store.table("boot") if boot.node == node}
+
+
+def _group_by_boot(signs: Sequence[Event]) -> Iterator[list[Event]]:
+    group: list[Event] = []
+    for sign in signs:
+        if sign.kind == SYSTEMD and (took := parse_boot_duration(sign.fields.get("duration", ""))):
+            # systemd says when the boot began, so earlier signs belong to a boot that was cut short.
+            earlier = [other for other in group if not _is_within_boot(other, _get_time(sign) - took)]
+            if earlier:
+                yield earlier
+            group = group[len(earlier) :]
+        elif group and _begins_another_boot(sign, group):
+            yield group
+            group = []
+        group.append(sign)
+    if group:
+        yield group
+
+
+def _is_within_boot(sign: Event, began: float) -> bool:
+    return _get_time(sign) >= began - SLACK_S
+
+
+def _begins_another_boot(sign: Event, group: Sequence[Event]) -> bool:
+    since_last = _get_time(sign) - _get_time(group[-1])
+    if since_last <= SLACK_S:
+        return False
+    kinds = {other.kind for other in group}
+    is_finished = any(other.fields.get("duration") for other in group)
+    # The journal starts twice in one boot: in the initial RAM disk, and again on the real root file system.
+    is_repeated = sign.kind in kinds and (sign.kind != JOURNAL or SYSLOG in kinds)
+    return is_finished or is_repeated or since_last > BOOT_S
+
+
+def _get_time(event: Event) -> float:
+    return event.ts or 0.0

@@ -1,0 +1,79 @@
+"""An entry of the timeline, and the table of its kinds."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from functools import cache
+from typing import Literal, NamedTuple
+
+from pcmklog import packaged
+from pcmklog.model import Line
+from pcmklog.table_keys import read_record
+
+Proof = int | Line
+"""The ID of an event, or the address of any other line."""
+
+
+class Details(NamedTuple):
+    """The typed fields of an entry.  `kinds.toml` shows which of them each kind uses."""
+
+    service: str = ""  # a group, or a resource that is in none
+    resource: str = ""
+    operation: str = ""
+    program: str = ""  # Corosync, Pacemaker or a daemon; for a task, the tool that ran it
+    pid: int | None = None
+    status: int | None = None  # the exit status
+    signal: int | None = None
+    peer: str = ""  # the other node that takes part
+    nodes: tuple[str, ...] = ()  # the nodes that saw the event or shared it, or the other ends of a link
+    link: str = ""
+    device: str = ""
+    user: str = ""
+    command: str = ""  # as it was logged
+    module: str = ""  # of a task
+    package: str = ""
+    old: str = ""
+    new: str = ""
+    changes: tuple[str, ...] = ()  # the differences in the CIB
+    reason: str = ""  # quoted from a cited line
+    seconds: float | None = None
+
+
+class Bounds(NamedTuple):
+    """The range of a time that no line states.  `earliest` is None if the logs give no lower bound."""
+
+    earliest: float | None
+    latest: float
+
+
+class Entry(NamedTuple):
+    """One event, however many nodes logged it.
+
+    `ts` is on the cluster clock.  It is an estimate if the entry has `bounds`.  If the entry `is_coarse`, the logs have
+    only its second.  The first of the `proofs` shows the event, and the others show its details.  A post-mortem leaves
+    out an entry that `is_routine`.
+    """
+
+    ts: float
+    kind: str
+    node: str | None
+    proofs: tuple[Proof, ...]
+    details: Details = Details()
+    is_routine: bool = False
+    bounds: Bounds | None = None
+    is_coarse: bool = False
+
+
+class Kind(NamedTuple):
+    """An entry of `kinds.toml`, which describes the keys."""
+
+    subject: Literal["host", "software", "membership", "fencing", "service", "administration"]
+    sentence: str
+    milestone: Literal["", "down", "up", "fenced"] = ""
+
+
+@cache
+def load_kinds() -> Mapping[str, Kind]:
+    """Return the kinds of entries by their names."""
+    table = packaged.table(__package__, "kinds.toml")
+    return {name: read_record(Kind, entry, f"kinds.toml, [{name}]") for name, entry in table.items()}

@@ -1,0 +1,66 @@
+"""The entries about fencing: each request, its delay and its result."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from pcmklog.model import Event
+from pcmklog.state.fencing.requests import PLAN_KINDS, FencingRow, read_fencings
+from pcmklog.state.onset import read_timeout
+from pcmklog.store import Store
+from pcmklog.timeline.commands import follows_command
+from pcmklog.timeline.entry import Details, Entry
+from pcmklog.timeline.quotes import cite_reason
+
+
+def list_fencing_entries(store: Store) -> Iterator[Entry]:
+    """Yield the entries of all requests to fence a node."""
+    fencings = read_fencings(store)
+    events = store.known({event for fencing in fencings for event in fencing.events})
+    for fencing in fencings:
+        yield from _list_request(store, fencing, events)
+        yield from _list_result(fencing, events)
+    for event in store.events("fencing.delayed"):
+        if event.ts is not None and (target := event.fields.get("target")):
+            details = Details(peer=target, seconds=read_timeout(event.fields.get("delay")))
+            yield Entry(event.ts, "fencing-delayed", event.node, (event.id,), details)
+
+
+def _list_request(store: Store, fencing: FencingRow, events: Mapping[int, Event]) -> Iterator[Entry]:
+    """Yield the scheduler's decision or, if there was none, the first line of the request."""
+    lines = sorted((events[number] for number in fencing.events if number in events), key=lambda event: event.id)
+    plans = [event for event in lines if event.kind in PLAN_KINDS]
+    first = plans[0] if plans else events.get(fencing.wanted_event)
+    if first is None or first.ts is None:
+        return
+    if plans:
+        proofs, reason = cite_reason([event.id for event in plans], events, [fencing.reason])
+        yield Entry(first.ts, "fencing-decided", first.node, proofs, Details(peer=fencing.target, reason=reason))
+    elif fencing.ended is None or first.id != fencing.events[0]:  # otherwise only the result is logged
+        client = (fencing.client or "").partition(".")[0]  # without the process ID
+        proofs, program = cite_reason([first.id, *fencing.events], events, [client])
+        node = fencing.origin or first.node
+        is_typed = follows_command(store, [node or ""], first.ts, "fences")
+        yield Entry(
+            first.ts, "fencing-requested", node, proofs, Details(peer=fencing.target, program=program), is_typed
+        )
+
+
+def _list_result(fencing: FencingRow, events: Mapping[int, Event]) -> Iterator[Entry]:
+    if fencing.ended is None:
+        return
+    at_end = [number for number in fencing.events if number in events and events[number].ts == fencing.ended]
+    evidence = [*dict.fromkeys((*at_end[:1], *fencing.events))]
+    if fencing.outcome == "succeeded":
+        proofs, device = cite_reason(evidence, events, [fencing.device])
+        is_executor_shown = any(events[number].node == fencing.executor for number in proofs if number in events)
+        further, executor = (
+            ((), fencing.executor) if is_executor_shown else cite_reason(evidence, events, [fencing.executor])
+        )
+        details = Details(peer=executor or "", device=device)
+        yield Entry(fencing.ended, "fenced", fencing.target, tuple(dict.fromkeys((*proofs, *further))), details)
+    elif fencing.outcome == "confirmed":
+        yield Entry(fencing.ended, "fencing-confirmed", fencing.target, (evidence[0],))
+    elif fencing.outcome == "failed":
+        proofs, reason = cite_reason(evidence, events, [fencing.said])
+        yield Entry(fencing.ended, "fencing-failed", fencing.target, proofs, Details(reason=reason))

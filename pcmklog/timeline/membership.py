@@ -1,0 +1,157 @@
+"""The entries about the membership: links, nodes that join and leave, quorum, and the DC."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import pairwise
+from math import inf
+
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import make_row
+from pcmklog.state.membership.member_lines import find_member_line, read_member_lines
+from pcmklog.state.nodes.absences import Absence, read_absences, select_departures
+from pcmklog.state.nodes.departures import TRAIL_S
+from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
+from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
+from pcmklog.store import Store
+from pcmklog.timeline.entry import Details, Entry
+from pcmklog.timeline.links import list_link_entries
+
+SLACK_S = 2.0  # within which the nodes log the same change
+SAME_REFUSAL_S = 10.0
+
+
+def list_membership_entries(store: Store) -> Iterator[Entry]:
+    """Yield the entries about the membership of all nodes."""
+    joins = [*_list_rejoins(store)]
+    joins += _list_first_joins(store, joins)
+    yield from list_link_entries(store)
+    yield from (entry for absence in read_absences(store) for entry in _list_departure(store, absence))
+    yield from joins
+    yield from _list_refusals(store)
+    yield from _list_quorum_changes(store, joins)
+    yield from _list_dc_changes(store)
+
+
+def _list_departure(store: Store, absence: Absence) -> Iterator[Entry]:
+    """Yield the entry of a node that left or was lost, if a peer logged that."""
+    departures, lines = select_departures(store, absence), read_member_lines(store).departures
+    if absence.lost is not None:
+        line = find_member_line(lines, absence.node, absence.lost - SLACK_S, absence.lost + SLACK_S)
+    else:
+        last_sign = max(absence.left, absence.fenced or -inf)
+        line = find_member_line(
+            lines, absence.node, absence.left - SLACK_S, min(last_sign + TRAIL_S, absence.rejoined or inf)
+        )
+    if line is None and not departures:
+        return
+    ts, event = (line.ts, line.id) if line else (departures[0].ts, departures[0].event)
+    is_orderly = absence.lost is None and ts < (absence.fenced or inf) and absence.kind != "failed"
+    if is_orderly:
+        yield Entry(ts, "node-left", absence.node, (event,))
+    else:
+        reporters = {row.observer for row in lines.between([absence.node], ts - SLACK_S, ts + SLACK_S)}
+        yield Entry(
+            ts, "node-lost", absence.node, (event,), Details(nodes=tuple(sorted({*absence.observers, *reporters})))
+        )
+
+
+def _list_rejoins(store: Store) -> Iterator[Entry]:
+    """Yield the returns to a membership with other nodes.  A node that starts alone only gains quorum."""
+    lines, views = read_member_lines(store).joins, _index_shared_views(store)
+    for absence in read_absences(store):
+        if absence.rejoined is None:
+            continue
+        span = max(absence.rejoined - SLACK_S, absence.left), absence.rejoined + SLACK_S
+        if line := find_member_line(lines, absence.node, *span) or views.first(absence.node, *span):
+            yield Entry(line.ts, "node-rejoined", absence.node, (line.id,))
+
+
+def _index_shared_views(store: Store) -> TimeIndex:
+    """Return the lists of several members, by each of these members."""
+    views = (view for own in group_intervals(store, "members").values() for view in own if view.proof is not None)
+    shared = (view for view in views if ", " in view.value)
+    return TimeIndex(
+        make_row(id=view.proof, node=node, ts=view.since) for view in shared for node in view.value.split(", ")
+    )
+
+
+def _list_first_joins(store: Store, rejoins: Sequence[Entry]) -> list[Entry]:
+    """Return the joins of the nodes whose logs do not show that they had left.
+
+    Where two nodes meet, each logs that the other has joined.  The entry is for the node that started last.
+    """
+    lines, returns = read_member_lines(store).joins, _index_entries(rejoins)
+    starts = [run for run in read_runs(store) if run.role == MESSAGING and run.began is not None]
+    entries = []
+    for run in starts:
+        line = find_member_line(lines, run.node, (run.began or 0.0) - SLACK_S, run.ended or inf)
+        if line and not returns.has(run.node, (run.began or 0.0) - SLACK_S, line.ts + SLACK_S):
+            entries.append(Entry(line.ts, "node-joined", run.node, (line.id,)))
+    return [*{(entry.node, entry.ts): entry for entry in entries}.values()]
+
+
+def _index_entries(entries: Sequence[Entry]) -> TimeIndex:
+    return TimeIndex(make_row(id=0, node=entry.node, ts=entry.ts) for entry in entries)
+
+
+def _list_refusals(store: Store) -> Iterator[Entry]:
+    last: dict[str | None, float] = {}
+    for event in store.events("join.refused", "join.feature_set_refused"):
+        named = event.fields.get("node")
+        node, dc = (event.node, named) if event.kind == "join.refused" else (named, event.node)
+        if event.ts is not None and event.ts - last.get(node, -inf) > SAME_REFUSAL_S:
+            last[node] = event.ts
+            yield Entry(event.ts, "node-refused", node, (event.id,), Details(peer=dc or ""))
+
+
+def _list_quorum_changes(store: Store, joins: Sequence[Entry]) -> Iterator[Entry]:
+    """Yield one entry for the nodes that lose or gain quorum together.  A gain by joining is routine."""
+    joined, changes = _index_entries(joins), []
+    for node, intervals in group_intervals(store, "quorum").items():
+        for before, now in pairwise([None, *intervals]):
+            was_quorate = before is None or before.value == "yes"
+            if now.proof is None:
+                continue
+            if now.value == "no" and was_quorate and not _is_starting(store, node, now.since):
+                changes.append(Entry(now.since, "quorum-lost", node, (now.proof,)))
+            elif now.value == "yes" and (before is not None and before.value != "unknown"):
+                is_by_joining = joined.has(node, now.since - SLACK_S, now.since + SLACK_S)
+                changes.append(Entry(now.since, "quorum-gained", node, (now.proof,), is_routine=is_by_joining))
+    yield from _merge_simultaneous(changes)
+
+
+def _is_starting(store: Store, node: str, ts: float) -> bool:
+    """Return whether a node reports that it lacks quorum only because its Corosync has just started."""
+    starts = (run.began for run in read_runs(store) if run.node == node and run.role == MESSAGING and run.began)
+    quorate = (interval.since for interval in group_intervals(store, "quorum")[node] if interval.value == "yes")
+    return max((at for at in starts if at <= ts), default=-inf) > max((at for at in quorate if at <= ts), default=-inf)
+
+
+def _merge_simultaneous(changes: Sequence[Entry]) -> list[Entry]:
+    merged: list[Entry] = []
+    latest: dict[tuple[str, bool], int] = {}
+    for change in sorted(changes, key=lambda change: change.ts):
+        key, node = (change.kind, change.is_routine), change.node or ""
+        first = merged[latest[key]] if key in latest else None
+        if first and change.ts - first.ts <= SLACK_S and node not in first.details.nodes:
+            nodes = (*first.details.nodes, node)
+            merged[latest[key]] = first._replace(proofs=first.proofs + change.proofs, details=Details(nodes=nodes))
+        else:
+            latest[key] = len(merged)
+            merged.append(change._replace(details=Details(nodes=(node,))))
+    return merged
+
+
+def _list_dc_changes(store: Store) -> Iterator[Entry]:
+    """Yield each new DC once: by its own log or, if the bundle lacks that, by the log of a peer."""
+    views = group_intervals(store, "dc")
+    reports = [view for own in views.values() for view in own if view.value not in NO_VALUE and view.proof is not None]
+    dc, with_logs = None, {view.node for view in reports}
+    first_starts = {run.node: run.began for run in reversed(read_runs(store)) if run.began is not None}
+    for view in sorted(reports, key=lambda view: view.since):
+        if view.value != dc and (view.node == view.value or view.value not in with_logs):
+            # When the logs begin, a node may have been the DC for long.
+            if dc is not None or first_starts.get(view.value, inf) <= view.since:
+                yield Entry(view.since, "dc-changed", view.value, (view.proof,), is_routine=True)
+            dc = view.value

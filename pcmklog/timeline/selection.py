@@ -1,0 +1,73 @@
+"""Select the entries that a view shows, and fold their repeats."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
+from typing import NamedTuple
+
+from pcmklog.timeline.entry import Entry, load_kinds
+
+MAX_CYCLE = 12  # entries
+MIN_CYCLES = 3  # of several entries; a single entry is folded from its first repeat on
+MIN_MILESTONE_CYCLES = 5  # fewer outages or fencings each keep their own rows
+
+
+class FoldedEntry(NamedTuple):
+    """An entry with the later entries that only repeat it."""
+
+    entry: Entry
+    repeats: Sequence[Entry] = ()
+
+
+def select_period(entries: Iterable[Entry], since: float, until: float) -> list[Entry]:
+    """Return the entries that happened in a time range, or may have."""
+    selected = []
+    for entry in entries:
+        earliest = latest = entry.ts
+        if entry.bounds:
+            earliest, latest = entry.bounds.earliest or entry.ts, entry.bounds.latest
+        elif entry.is_coarse:
+            latest = entry.ts + 0.999
+        if earliest <= until and latest >= since:
+            selected.append(entry)
+    return selected
+
+
+def is_about(entry: Entry, names: Collection[str]) -> bool:
+    """Return whether an entry concerns one of these nodes, services, resources, programs or packages."""
+    details = entry.details
+    own = (entry.node, details.peer, details.service, details.resource, details.program, details.package)
+    return any(name in names for name in (*own, *details.nodes) if name)
+
+
+def fold_repeats(entries: Sequence[Entry]) -> Iterator[FoldedEntry]:
+    """Yield the entries in their order.  A run of entries that is repeated without interruption comes only once."""
+    keys = [_identify(entry) for entry in entries]
+    start = 0
+    while start < len(entries):
+        length, end = _find_cycle(entries, keys, start)
+        for first in range(start, start + length):
+            yield FoldedEntry(entries[first], entries[first + length : end : length])
+        start = end
+
+
+def _identify(entry: Entry) -> Hashable:
+    return entry.kind, entry.node, entry.is_routine, entry.details._replace(pid=None)
+
+
+def _find_cycle(entries: Sequence[Entry], keys: Sequence[Hashable], start: int) -> tuple[int, int]:
+    """Return the length of the shortest cycle that begins at a place, and the place after its last whole repeat."""
+    for length in range(1, MAX_CYCLE + 1):
+        cycle, end = keys[start : start + length], start + length
+        while keys[end : end + length] == cycle:
+            end += length
+        cycles = (end - start) // length
+        if cycles > 1 and cycles >= _count_needed_cycles(entries[start : start + length]):
+            return length, end
+    return 1, start + 1
+
+
+def _count_needed_cycles(cycle: Sequence[Entry]) -> int:
+    if any(load_kinds()[entry.kind].milestone for entry in cycle):
+        return MIN_MILESTONE_CYCLES
+    return MIN_CYCLES if len(cycle) > 1 else 2

@@ -1,0 +1,147 @@
+"""The entries about services: outages, changes of role, failed operations, and the limits that these lead to."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import group_rows, make_row
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.resources.failures import Failure, find_failures
+from pcmklog.state.resources.service_outages import MOMENT_S, merge_outages
+from pcmklog.state.resources.tables import NO_SERVICES, NO_WRITES, Outage, index_services, list_outages, list_runs
+from pcmklog.state.resources.transitions import list_transitions
+from pcmklog.store import Row, Store
+from pcmklog.timeline.entry import Bounds, Details, Entry
+from pcmklog.timeline.quotes import cite_reason
+
+PLAN_TO_STOP_S = 300.0  # the earlier members of a group wait for the stops of the later ones
+VERBS = {"migrate_to": "migrate", "migrate_from": "migrate"} | {
+    task: task for task in ("start", "stop", "promote", "demote", "reload")
+}
+LIMITS = ("resource.banned", "resource.restart_prevented", "resource.unrecoverable")
+
+
+def list_service_entries(store: Store) -> Iterator[Entry]:
+    """Yield the entries about all services.  Fence devices and remote connections have only their failures."""
+    outages = [outage for outage in list_outages(store) if outage.form not in NO_SERVICES]
+    moves = _index_planned_moves(store) if outages else TimeIndex(())
+    milestones = [entry for outage in merge_outages(outages) for entry in _list_outage(outage, moves)]
+    yield from milestones
+    yield from _list_first_starts(store, outages)
+    yield from _list_role_changes(store, milestones)
+    failures = [failure for failure in find_failures(store) if failure.ts is not None and failure.events]
+    yield from _list_failures(store, failures)
+    yield from _list_limits(store, failures)
+
+
+def _index_planned_moves(store: Store) -> TimeIndex:
+    """Return the actions that the scheduler planned, by resource."""
+    moves = (move for transition in list_transitions(store) for move in transition.moves)
+    return TimeIndex(
+        make_row(id=move.event, node=strip_instance(move.resource), ts=move.ts, move=move) for move in moves
+    )
+
+
+def _find_move(outage: Outage, moves: TimeIndex) -> Row | None:
+    """Return the planned move for which the cluster stopped a service."""
+    first = outage.members[0]
+    if outage.sign not in ("operation", "slow stop") or first.cause == "node lost":
+        return None
+    planned = moves.last(first.resource, outage.began + 1)
+    is_move = planned is not None and (planned.move.action, planned.move.source) == ("move", outage.source)
+    return planned if planned and is_move and outage.began - planned.ts <= PLAN_TO_STOP_S else None
+
+
+def _list_outage(outage: Outage, moves: TimeIndex) -> Iterator[Entry]:
+    down_kind, up_kind = _choose_kinds(outage)
+    details = Details(service=outage.parent or outage.resource, resource=outage.resource)
+    if outage.began_event is not None:
+        is_exact = outage.earliest is not None and outage.latest - outage.earliest <= MOMENT_S
+        bounds = None if is_exact else Bounds(outage.earliest, outage.latest)
+        down = Entry(outage.began, down_kind, outage.source, (outage.began_event,), details, bounds=bounds)
+        if down_kind == "service-down" and (planned := _find_move(outage, moves)):
+            down = down._replace(
+                proofs=(*down.proofs, planned.id), details=details._replace(peer=planned.move.target or "")
+            )
+        yield down
+    last = next((member for member in outage.members if member.ended == outage.ended), outage)
+    if outage.ended is not None and last.ended_event is not None:
+        yield Entry(outage.ended, up_kind, outage.target, (last.ended_event,), details)
+
+
+def _choose_kinds(outage: Outage) -> tuple[str, str]:
+    """Return the kinds of the entries for the beginning and the end of an outage."""
+    if outage.cause == NO_WRITES:
+        return "writes-stopped", "writes-resumed"
+    down, up = ("primary-down", "primary-up") if outage.role == "promoted" else ("service-down", "service-up")
+    if outage.sign == "silence" or (outage.is_partial and outage.role != "promoted"):
+        down = "service-doubtful"
+    return down, up if outage.is_end_seen else "service-found"
+
+
+def _list_first_starts(store: Store, outages: Sequence[Outage]) -> Iterator[Entry]:
+    """Yield the start of each service that had not been seen running or down before."""
+    services = index_services(store)
+    ends = {(outage.resource, outage.ended_event) for outage in outages}
+    firsts: dict[str, list[Row]] = {}
+    for resource, runs in group_rows(list_runs(store), "resource").items():
+        if (service := services.get(resource)) and service.form not in NO_SERVICES:
+            firsts.setdefault(service.parent or resource, []).append(runs[0])
+    for name, runs in firsts.items():
+        if all(
+            run.since and run.since_event is not None and (run.resource, run.since_event) not in ends for run in runs
+        ):
+            last = max(runs, key=lambda run: run.since)
+            yield Entry(last.since, "service-started", last.node, (last.since_event,), Details(service=name))
+
+
+def _list_role_changes(store: Store, milestones: Sequence[Entry]) -> Iterator[Entry]:
+    """Yield the promotions and demotions that neither begin nor end an outage."""
+    cited = {entry.proofs[0] for entry in milestones}
+    for run in (run for run in list_runs(store) if run.role == "promoted"):
+        details = Details(resource=run.resource)
+        if run.since is not None and run.since_event is not None and run.since_event not in cited:
+            yield Entry(run.since, "promoted", run.node, (run.since_event,), details)
+        is_demoted = run.ending in ("stopped", "recovery") and run.until_event not in cited
+        if is_demoted and run.stopped is not None and run.stopped_event is not None:
+            yield Entry(run.stopped, "demoted", run.node, (run.stopped_event,), details)
+
+
+def _list_failures(store: Store, failures: Sequence[Failure]) -> Iterator[Entry]:
+    events = store.known({event for failure in failures for event in failure.events})
+    for failure in failures:
+        ts = failure.ts or 0.0
+        reasons = ("Timed Out", "timed out") if failure.timed_out else (failure.result, failure.reason)
+        proofs, reason = cite_reason(failure.events, events, reasons)
+        proofs = proofs[-1:]  # each of these lines shows the failure
+        is_monitor = failure.is_task_read and failure.task == "monitor"
+        operation = VERBS.get(failure.task, "") if failure.is_task_read else ""
+        details = Details(resource=failure.rsc, operation=operation, reason=reason)
+        bounds = None if failure.is_time_read else Bounds(None, ts)
+        yield Entry(
+            ts, "monitor-failed" if is_monitor else "operation-failed", failure.node, proofs, details, bounds=bounds
+        )
+
+
+def _list_limits(store: Store, failures: Sequence[Failure]) -> Iterator[Entry]:
+    """Yield the limits that failures put on a resource.  The scheduler repeats each in every transition."""
+    failed = TimeIndex(make_row(id=0, node=f"{failure.rsc} {failure.node}", ts=failure.ts) for failure in failures)
+    anywhere = TimeIndex(make_row(id=0, node=failure.rsc, ts=failure.ts) for failure in failures)
+    reported: set[tuple[str, str, str | None, float | None]] = set()
+    for event in store.events(*LIMITS):
+        resource, node = strip_instance(event.fields.get("rsc", "")), event.fields.get("node")
+        if event.kind == "resource.unrecoverable":
+            kind = "resource-blocked"
+        elif node:
+            kind = "resource-barred"
+        elif "anywhere" in event.text:
+            kind = "resource-barred-everywhere"
+        else:
+            continue
+        if event.ts is None or not resource:
+            continue
+        failure = failed.last(f"{resource} {node}", event.ts + 1) if node else anywhere.last(resource, event.ts + 1)
+        if (key := (kind, resource, node, failure.ts if failure else None)) not in reported:
+            reported.add(key)
+            yield Entry(event.ts, kind, node, (event.id,), Details(resource=resource))
