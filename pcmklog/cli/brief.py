@@ -26,7 +26,7 @@ USUAL = {
     "show": ["context", "diff", "at", "incident", "fmt", "show_secrets"],
     "transition": ["at", "incident", "fmt"],
     "why": ["at", "incident", "fmt", "display_tz"],
-    "timeline": [*CHOICE, "fmt", "output"],
+    "timeline": [*CHOICE, "raw", "fmt", "output"],
 }  # fmt: skip
 GROUPS = {
     "Analyse": ["analyze", "check", "watch"],

@@ -21,7 +21,7 @@ PAGE_ONLY = frozenset(
     {"applications", "documents", "durations", "events", "leads", "origins", "raw_lines", "run_lines", "transitions"}
     | {"cluster_chart", "failed_operations", "sequence_charts"}
 )
-"""What a page browses; programs take all events from `pcmklog timeline --format json`."""
+"""What a page browses; programs take all events from `pcmklog timeline --raw --format json`."""
 
 
 def render(report: Mapping[str, Any]) -> str:

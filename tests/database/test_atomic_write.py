@@ -210,7 +210,7 @@ def test_lines_show_escape_sequences_and_send_none(run, tmp_path):
     assert "\x1b" not in shown
     assert "\x07" not in shown
     assert r"\x1b]0;title\x07\x1b[2J" in shown
-    told = run("timeline", tmp_path, "--format", "json").stdout
+    told = run("timeline", tmp_path, "--raw", "--format", "json").stdout
     assert "\x9b" not in told
     assert any("\x9b31mred" in entry["text"] for entry in json.loads(told)["entries"])
     said = run("lines", tmp_path, "--node", "\x1b[2J").stderr

@@ -186,7 +186,7 @@ def test_a_watch_has_the_whole_quotation(run, log):
 @pytest.mark.slow
 @pytest.mark.parametrize("fmt", timeline.FORMATS)
 def test_a_timeline_has_the_whole_quotation(run, log, fmt):
-    shown = run("timeline", log, "shop", "--format", fmt, "--width", 600).stdout.replace("\\", "")
+    shown = run("timeline", log, "shop", "--raw", "--format", fmt, "--width", 600).stdout.replace("\\", "")
     assert f"error ({AWKWARD})" in shown
     assert fmt == "csv" or f"on n2 at 10:33:25: {AWKWARD}." in shown
 

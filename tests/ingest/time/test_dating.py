@@ -224,7 +224,9 @@ def test_a_node_that_there_is_not_is_told(tmp_path):
 @pytest.mark.slow
 def test_the_command_line_takes_year_zone_and_offset(run, tmp_path):
     folder = bundle(tmp_path / "b", {"node1/corosync.log": text(corosync(0, COROSYNC_START))})
-    done = run("timeline", folder, "--year", "2011", "--tz", "node1=+02:00", "--offset", "node1=60", "--format", "csv")
+    done = run(
+        "timeline", folder, "--raw", "--year", "2011", "--tz", "node1=+02:00", "--offset", "node1=60", "--format", "csv"
+    )
     assert (done.returncode, done.stderr) == (0, "")
     assert done.stdout.splitlines()[1].startswith("2011-11-02T07:59:00.000Z,,2011-11-02T08:00:00.000Z,node1,")
 

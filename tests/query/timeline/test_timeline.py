@@ -1,4 +1,4 @@
-"""`pcmklog timeline`: one column a node, and moments and filters as people write them."""
+"""`pcmklog timeline --raw`: one column a node, and moments and filters as people write them."""
 
 from __future__ import annotations
 
@@ -336,7 +336,7 @@ def test_csv_json_and_markdown_tell_the_same_entries(shown):
 @pytest.mark.slow
 def test_the_golden_timeline_is_what_the_sample_gives(run, root):
     made = run(
-        "timeline", root / f"sample_logs/bundles/{FENCED}.tar.gz", "--quiet", "--width", "150",
+        "timeline", root / f"sample_logs/bundles/{FENCED}.tar.gz", "--raw", "--quiet", "--width", "150",
         "--around", "07:00:05", "--within", "7s", "--min-severity", "warning",
     )  # fmt: skip
     assert (made.returncode, made.stderr) == (0, "")
@@ -373,7 +373,7 @@ def test_a_wish_that_is_not_understood_is_one_line_and_exit_2(run, root, wish):
 def test_a_kept_database_gives_the_timeline_of_its_bundle(run, root, tmp_path):
     bundle, kept = root / "sample_logs/bundles/plugin-v0-with-v1.tar.bz2", tmp_path / "kept.duckdb"
     analyze.examine([bundle], database=kept)
-    texts = [run("timeline", path, "--quiet", "--format", "csv").stdout for path in (bundle, kept)]
+    texts = [run("timeline", path, "--raw", "--quiet", "--format", "csv").stdout for path in (bundle, kept)]
     assert texts[0].count("\n") > 20
     assert texts[0] == texts[1]
 

@@ -345,7 +345,7 @@ def test_next_step_names_the_bundle_where_no_finding_has_one():
     report = {"nodes": [{"name": "node1"}], "bundle": {"name": "my logs.tar"}}
     assert suggest_reading(report).endswith("`pcmklog evidence 'my logs.tar' --around '<time>'`")
     report["open_lines"] = [{"at": "2026-11-22T07:00:04.248Z"}]
-    assert suggest_reading(report).endswith("`pcmklog timeline 'my logs.tar' --around '2026-11-22 07:00:04'`")
+    assert suggest_reading(report).endswith("`pcmklog timeline 'my logs.tar' --around '2026-11-22 07:00:04' --raw`")
     report["bundle"] = {"name": "`reboot`"}
     assert "reboot" not in suggest_reading(report)
 

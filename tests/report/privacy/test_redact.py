@@ -195,7 +195,7 @@ def test_answers_to_questions_can_be_redacted(bundle):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("command", [["timeline", "--format", "json"], ["lines"]])
+@pytest.mark.parametrize("command", [["timeline", "--format", "json"], ["timeline", "--raw"], ["lines"]])
 def test_other_views_can_be_redacted(bundle, run, command):
     done = run(*command, bundle, "--redact")
     assert done.returncode < 2, done.stderr
