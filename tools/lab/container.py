@@ -62,6 +62,7 @@ class Container(Node):
     def _find_end(self, process: subprocess.Popen[bytes]) -> str | None:
         """In a pid namespace, a reboot is SIGHUP and a power-off SIGINT."""
         if process.poll() is None:
+            _reap_orphans()
             return None
         return SWITCHED_OFF if process.returncode == -signal.SIGINT else REBOOTED
 

@@ -96,3 +96,9 @@ def test_a_restart_says_once_what_a_failed_stop_costs():
 def test_a_restart_without_the_cib_does_for_a_plain_one():
     plain, thorough = (Goal("pacemaker-restarted", ("a",), form) for form in ("default", "without-cib"))
     assert merge_goals([plain, thorough]) == merge_goals([thorough, plain]) == [thorough]
+
+
+def test_a_node_is_started_after_another_has_left_standby_mode():
+    recovery = Recovery(replace(make_state(), nodes={"a": "member", "b": "stopped"}))
+    assert recovery.rule_on(Goal("standby-ended", ("a",))).steps
+    assert "start" in recovery.rule_on(Goal("node-runs", ("b",))).steps[-1].command_lines[0]
