@@ -271,6 +271,7 @@ class AdviceStep(NamedTuple):
     additions: tuple[str, ...] = ()  # its last lines, on what else the change needs in this cluster
     instructions: tuple[str, ...] = ()  # its own lines, without the commands, places and cautions that rendering adds
     instructions_to_change: int = 0  # how many of them lead up to and include its first change
+    retries: bool = False  # it lets the cluster start a failed resource again, so it follows the other repairs
 
 
 KNOWN_LINE = "known-line"

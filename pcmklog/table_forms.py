@@ -115,7 +115,7 @@ _WHEN = Keys(
 )
 _SPELLING = (
     "run purpose effect on source label is_harmless recovers log drastic precondition consequence note is_free_form "
-    "only_with edits if_stopped"
+    "only_with edits unchecked_edits keeps_placement if_stopped"
 )
 _CAUTION = Keys("consequence precondition")
 _UNITS = Keys("names descriptions")
@@ -215,7 +215,8 @@ FORMS: dict[str, Form] = {
     "report/privacy/secrets/own_words.toml": Keys("clauses states"),
     "report/upstream.toml": Keys(page=Keys("title book chapter url rules stack")),
     "rules/advice/cautions.toml": Keys(
-        interruption=Keys("moves moves-back restarts resets"),
+        interruption=Keys("moves moves-back restarts stops reduced undecided resets"),
+        edit=Keys("retries"),
         resource=Keys("mounted worked volatile busy busy-fences on-fail held-fencing"),
         unmodelled=Keys("alone others", construct=WORDS),
         unfencing=Keys("probe probe-if-old"),
@@ -255,7 +256,7 @@ FORMS: dict[str, Form] = {
     "rules/advice/trial.toml": Keys(
         "untried fences fences-by-logs",
         completion=WORDS,
-        **dict.fromkeys(("unfencing", "dependents", "moves-back"), _CAUTION),
+        unfencing=_CAUTION,
     ),
     "rules/advice/variants.toml": Names(Keys(_SPELLING, when=_WHEN)),
     "rules/checks/checks.toml": Names(

@@ -7,6 +7,8 @@ import re
 KINDS_OF_SERVICE = ("", "vm", "ct", "pvevm", "service")
 """What Proxmox HA and rgmanager put before a name, which may be a number."""
 OPERATION_KEY = re.compile(r"(.+?)_(?:last_failure|(?:pre|post)_(notify)_[a-z]+|(migrate_to|migrate_from|[a-z-]+))_\d+")
+# fail-count-RESOURCE[:INSTANCE][#OPERATION_INTERVAL]; releases before 1.1.17 have no operation.
+FAILURE_ATTRIBUTE = re.compile(r"(fail-count|last-failure)-([^#:]+)(?::\d+)?(?:#.+)?")
 
 
 def strip_instance(name: str) -> str:

@@ -30,6 +30,7 @@ class Settled(NamedTuple):
 
     cib: str
     instances: Counter[tuple[str, str]]
+    interrupted: frozenset[str] = frozenset()  # the primitives that were stopped or demoted on the way
 
 
 def run_command(cib: str, line: str, *, force: bool = False) -> str:
@@ -129,8 +130,21 @@ def list_interrupted(cib: str, node: str) -> set[str]:
     )
     if "<cluster_status" not in done.stdout:
         raise ToolError(done.stderr + done.stdout)
-    actions = _parse(done.stdout).findall("transition/rsc_action")
+    return _list_stopped(_parse(done.stdout))
+
+
+def _list_stopped(result: Element) -> set[str]:
+    actions = result.findall("transition/rsc_action")
     return {action.attrib["resource"].partition(":")[0] for action in actions if action.get("op") in ("stop", "demote")}
+
+
+def inject_failure(cib: str, operation: str, node: str, result: int) -> str:
+    """Return a CIB in which an operation such as `db_monitor_10000` has failed, before the scheduler reacts."""
+    words = ["crm_simulate", "--xml-file=cib.xml", f"--op-inject={operation}@{node}={result}", "--save-input=cib.xml"]
+    done, changed = _run_on_file(cib, words)
+    if done.returncode:
+        raise ToolError(done.stderr + done.stdout)
+    return changed
 
 
 def _run_transitions(root: Element, promotion_score: str | None) -> Settled:
@@ -138,6 +152,7 @@ def _run_transitions(root: Element, promotion_score: str | None) -> Settled:
         pair.set("name", re.sub("^fencing-", "stonith-", pair.get("name", "")))
     if root.get("validate-with") == _make_empty_cib().get("validate-with"):
         root.set("validate-with", "none")  # the tools have validated it, and crm_simulate is much faster without
+    interrupted: set[str] = set()
     for _ in range(MAX_TRANSITIONS):
         done, cib = _run_on_file(_write(root), ["crm_simulate", "--xml-file=cib.xml", "--in-place", "--output-as=xml"])
         if "<cluster_status" not in done.stdout:
@@ -145,12 +160,14 @@ def _run_transitions(root: Element, promotion_score: str | None) -> Settled:
         root, result = _parse(cib), _parse(done.stdout)
         status = [*result.findall("cluster_status"), *result.findall("revised_cluster_status")][-1]
         active = _list_active(status)
+        interrupted |= _list_stopped(result)
         if promotion_score:
             _set_promotion_scores(root, status, promotion_score)
         if result.find("transition/rsc_action") is None:
             break
     instances = Counter((name, "started") for name, _ in active)
-    return Settled(cib, instances + Counter((name, "promoted") for name, role in active if role in PROMOTED))
+    promoted = Counter((name, "promoted") for name, role in active if role in PROMOTED)
+    return Settled(cib, instances + promoted, frozenset(interrupted))
 
 
 def _list_active(status: Element) -> list[tuple[str, str]]:

@@ -11,6 +11,7 @@ from dataclasses import replace
 from pcmklog.parsers.cib.document import parse_cib
 from pcmklog.parsers.cib.model import Cib, Values
 from pcmklog.parsers.cib.tree import Element
+from pcmklog.parsers.resource_names import FAILURE_ATTRIBUTE, strip_instance
 
 
 def apply_edits(cib: Cib, edits: Iterable[Sequence[str]]) -> Cib | None:
@@ -85,6 +86,25 @@ class _Draft:
 
         self.root.children[1:] = map(copy_without, self.root.children[1:])
 
+    def clear_failures(self, resource: str = "", node: str = "") -> None:
+        """Remove the fail counts and failed operations of a resource, or of all, on one node or on each."""
+        names = {*self.cib.units(resource), resource} if resource else self.cib.resources.keys()
+
+        def copy_without(element: Element, *, is_cleared: bool) -> Element:
+            if element.tag == "lrm_resource":
+                is_cleared = is_cleared and strip_instance(element.id) in names
+                return replace(element, children=_drop_failed(element.children)) if is_cleared else element
+            if element.tag == "node_state":
+                is_cleared = node not in self.cib.nodes or element.get("uname") == node
+            children = (own for own in element.children if not (is_cleared and _name_counted(own) in names))
+            return replace(element, children=[copy_without(child, is_cleared=is_cleared) for child in children])
+
+        self.root.children[1:] = (copy_without(status, is_cleared=False) for status in self.root.children[1:])
+
+    def add_fence_device(self) -> None:
+        attributes = {"id": "new fence device", "class": "stonith", "type": "unknown"}
+        _get_or_add(self.configuration, "resources").children.append(Element("primitive", attributes, 0, []))
+
     def clear_moves(self, resource: str, *nodes: str) -> None:
         """Remove what moves and bans have left for some nodes, or for all."""
         nodes = nodes or tuple(self.cib.nodes)
@@ -130,6 +150,17 @@ class _Draft:
             pair.attributes["value"] = value or "#default"
 
 
+def _name_counted(element: Element) -> str | None:
+    """Return the resource whose failures an element counts, if it is such a node attribute."""
+    found = FAILURE_ATTRIBUTE.fullmatch(element.get("name")) if element.tag == "nvpair" else None
+    return found[2] if found else None
+
+
+def _drop_failed(operations: Sequence[Element]) -> list[Element]:
+    """Return a history without the operations whose result differs from the one in their transition key."""
+    return [own for own in operations if own.get("transition-key").split(":")[2:3] in ([], [own.get("rc-code")])]
+
+
 def _get_or_add(parent: Element, tag: str) -> Element:
     if not parent.find_all(tag):
         parent.children.append(Element(tag, {}, 0, []))
@@ -146,6 +177,8 @@ EDITS: Mapping[str, Callable[..., None]] = {
     "modify": _Draft.modify,
     "delete": _Draft.delete,
     "delete-attribute": _Draft.delete_attribute,
+    "clear-failures": _Draft.clear_failures,
+    "add-fence-device": _Draft.add_fence_device,
     "clear-moves": _Draft.clear_moves,
     "add-constraint": _Draft.add_constraint,
     "add-monitor": _Draft.add_monitor,

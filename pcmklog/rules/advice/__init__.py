@@ -16,6 +16,7 @@ recovery.py       gives or withholds a runbook, by conditions.py and the state a
 special_cases.py  recognises the situations that have a runbook of their own
 interruptions.py  forecasts which running services a runbook moves or restarts
 cautions.py       words that forecast and the other side effects of a runbook (cautions.toml)
+edit_cautions.py  names the running services that a command interrupts by editing the CIB
 resource_cautions.py  words what the start or stop of a particular resource can cost
 hazard_steps.py   words a hazard (hazards.toml)
 withheld_steps.py words what to find out or decide where a runbook is withheld

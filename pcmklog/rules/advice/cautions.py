@@ -26,6 +26,7 @@ MAX_CONSTRUCTS = 2
 UNKNOWN_CHANGE = "change-is-known"
 WITH_STOPS = ("moves", "checks", "restarts")
 """The announcements that name services which the cluster may stop."""
+NAMING_SERVICES = ("moves", "stops", "restarts")
 
 
 class Cautions:
@@ -33,9 +34,11 @@ class Cautions:
 
     def __init__(self) -> None:
         self._has_reported_unmodelled = False
+        self.announced: set[str] = set()  # the services that the cautions of the last runbook name
 
     def write(self, goal: Goal, state: FinalState) -> Iterator[str]:
         """Yield the sentences that stand before the commands of a runbook."""
+        self.announced = set()
         if unfencing := _describe_unfencing(goal, state):
             yield unfencing
         for kind in load_runbooks()[goal.name].announces:
@@ -45,6 +48,8 @@ class Cautions:
                 yield from self._describe_forecast(forecast, state)
             elif names := {*ANNOUNCEMENTS[kind](goal, state)}:
                 yield _fill(choose_wording(load_words().announcement, kind, state), names=names)
+            if kind in NAMING_SERVICES:
+                self.announced.update(names)
             if kind in WITH_STOPS and not _warns_of_failed_stop(goal):
                 yield from _describe_failed_stops(names, state)
 

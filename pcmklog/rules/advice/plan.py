@@ -259,11 +259,14 @@ def _rank_urgency(action: Action) -> tuple[bool, bool]:
 
 
 def _arrange(actions: Sequence[Action], rulings: Sequence[Ruling]) -> Iterator[Action]:
-    """Yield repairs, runbooks and follow-ups.  A node is powered on only after the repairs on the other nodes."""
+    """Yield repairs, runbooks and follow-ups.  A node is powered on only after the repairs on the other nodes.
+
+    A repair that makes the cluster retry a failed resource follows the other repairs, which may remove the cause.
+    """
     given = [ruling for ruling in rulings if ruling.steps]
     leads = _find_leads(actions, given)
     told = [own for own in actions if own.step.text and own not in leads.values()]
-    repairs = [action for action in told if action.stage == Stage.REPAIR]
+    repairs = sorted((action for action in told if action.stage == Stage.REPAIR), key=lambda own: own.step.retries)
     waiting = _list_waiting(repairs, given)
     urgency = actions[0].restores, actions[0].is_stopgap
     for ruling in rulings:

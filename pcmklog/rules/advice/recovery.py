@@ -9,6 +9,7 @@ from typing import NamedTuple
 from pcmklog.model import AdviceStep, Goal
 from pcmklog.rules.advice.cautions import Cautions, choose_wording
 from pcmklog.rules.advice.conditions import ANNOUNCEMENTS, CHECKS, needs_respawn
+from pcmklog.rules.advice.edits import ANNOUNCED
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.guard import CAUTION, continue_sentence
@@ -173,7 +174,8 @@ class Recovery:
         book, state = load_runbooks()[goal.name], self.state
         off = goal._replace(nodes=tuple(node for node in goal.nodes if state.nodes.get(node) == "down" and book.power))
         notes = " ".join(self._list_notes(goal))
-        steps = [*self._write_steps(goal, notes, is_first=not off.nodes)]
+        announced = goal._replace(values=(*goal.values, (ANNOUNCED, " ".join(sorted(self._cautions.announced)))))
+        steps = [*self._write_steps(announced, notes, is_first=not off.nodes)]
         if not steps:
             return self._withhold(goal, [], Objection(load_words().withheld["unspelled"]))
         self._given += [] if goal.name in self._given else [goal.name]

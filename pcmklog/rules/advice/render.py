@@ -20,6 +20,7 @@ sentence of that command, and says why.  Where the sentence has the reader edit 
 states that edit: `sets="quorum.two_node=1 quorum.auto_tie_breaker="`, where an empty value removes a setting.
 
 The caution for a risk (step_guard.py) is shown on its own line, before the sentence that declares the risk.
+So are the running services that a command can interrupt by editing the CIB (edit_cautions.py).
 
 A command that is written out in backticks stays as it is, but for its placeholders, unless the table has the same
 spelling and another one for the node.  Below it, a line `With CMAN:`, `With Corosync 1.x:` or `On SysV:` introduces the
@@ -38,7 +39,7 @@ from typing import Literal, NamedTuple
 
 from pcmklog.model import AdviceStep, Goal, PcmklogError
 from pcmklog.rules.advice.arguments import SHARED_MEMORY, Arguments, is_valid, quote_argument
-from pcmklog.rules.advice.edits import SET_COROSYNC, Edit, Forecast, Lookup
+from pcmklog.rules.advice.edits import SET_COROSYNC, Edit, EditCautions, Forecast, Lookup
 from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.rules.advice.guard import (
     CAUTION,
@@ -266,12 +267,17 @@ def _split_parts(lines: Sequence[str]) -> Iterator[Sequence[str]]:
     return (lines[start:stop] for start, stop in pairwise((0, *starts, len(lines))))
 
 
-def _list_edits(spelling: Spelling, lookup: Lookup) -> Iterator[Edit]:
-    """Yield what a command changes in the CIB, and what its sentence has the reader change in corosync.conf."""
-    for verb, *words in spelling.edits:
+def _fill_edits(edits: Sequence[Sequence[str]], lookup: Lookup) -> Iterator[Edit]:
+    """Yield the edits of an entry in the table of commands, with the values that are known."""
+    for verb, *words in edits:
         arguments = tuple(fill_placeholders(word, lambda name: lookup(name) or None) for word in words)
         is_known = all(map(lookup, PLACEHOLDER.findall(" ".join(words))))
-        yield Edit(verb, arguments, is_known, (verb, words[0]) == ("set-parameter", "<fence device>"))
+        yield Edit(verb, arguments, is_known, [verb, *words[:1]] == ["set-parameter", "<fence device>"])
+
+
+def _list_edits(spelling: Spelling, lookup: Lookup) -> Iterator[Edit]:
+    """Yield what a command changes in the CIB, and what its sentence has the reader change in corosync.conf."""
+    yield from _fill_edits(spelling.edits, lookup)
     for path, _, value in (pair.partition("=") for pair in (lookup("sets") or "").split()):
         yield Edit(SET_COROSYNC, (path, value))
 
@@ -321,6 +327,7 @@ class _Renderer:
         self.lookup: Lookup = lookup or (lambda _: None)
         self.unnamed_node = "the node" if lookup else "<node>"
         self.notes: set[str] = set()
+        self.earlier_edits: list[Edit] = []
         self.forecast = environment.forecast
         self.guard = StepGuard(environment.cluster if lookup else None, self.lookup)
 
@@ -378,11 +385,25 @@ class _Renderer:
         literals = (find_by_spelling(line.strip()[1:-1]) for line in part if COMMAND.fullmatch(line.strip()))
         commands += ((command.name, self.lookup) for command in literals if command)
         existing = [(name, lookup) for name, lookup in commands if load_commands()[name].choose(self.environment)]
-        if cautions := [own for own in self.guard.list_cautions(text, existing) if own not in step.cautions]:
+        forecast = self._forecast_interruptions(existing)
+        step.retries |= forecast.retries
+        found = dict.fromkeys((*self.guard.list_cautions(text, existing), *forecast.precautions))
+        if cautions := [own for own in found if own not in step.cautions]:
             step.lines.append(
                 f"{INDENT * bool(step.lines)}{CAUTION} {choose_passages(' '.join(cautions), self._is_possible)}"
             )
             step.cautions += cautions
+        if interruptions := [own for own in forecast.interruptions if own not in step.cautions]:
+            step.lines.append(INDENT * bool(step.lines) + " ".join(interruptions))
+            step.cautions += interruptions
+
+    def _forecast_interruptions(self, commands: Sequence[tuple[str, Lookup]]) -> EditCautions:
+        """Return the cautions for what some commands change in the CIB, also after the earlier ones of the advice."""
+        entries = ((load_commands()[name].default, lookup) for name, lookup in commands)
+        edits = [edit for own, lookup in entries for edit in _fill_edits((*own.edits, *own.unchecked_edits), lookup)]
+        cautions = self.guard.forecast_edits(tuple(edits), tuple(self.earlier_edits))
+        self.earlier_edits += edits
+        return cautions
 
     def _lacks_argument(self, part: Sequence[str]) -> bool:
         """Return whether the only command of a part is of no use on this cluster, for want of a name."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.rules.advice.edits import Assessment, Lookup
+from pcmklog.rules.advice.edits import ANNOUNCED, Assessment, Edit, EditCautions, Lookup, describe_without_cib
 from pcmklog.rules.advice.guard import list_command_risks, list_marks, load_risks
 from pcmklog.rules.advice.table import load_commands
 from pcmklog.state.host.boots.unit_hosts import is_disabled_on_any_node
@@ -49,6 +49,16 @@ class StepGuard(NamedTuple):
                 needs_general = found.is_undecided and not has_own_caution
                 cautions += [load_risks()[risk].general] if needs_general else found.cautions
         return [*dict.fromkeys(filter(None, cautions))]
+
+    def forecast_edits(self, edits: tuple[Edit, ...], earlier: tuple[Edit, ...]) -> EditCautions:
+        """Return the cautions for some edits of the CIB, which follow the `earlier` edits of the same advice."""
+        if not edits or self.cluster is None:
+            return EditCautions()
+        if isinstance(self.cluster, Store) and not self.cluster.has("setting"):
+            return describe_without_cib(edits)
+        from pcmklog.rules.advice.edit_cautions import load_forecaster  # noqa: PLC0415 - most steps edit nothing
+
+        return load_forecaster(self.cluster).describe(edits, earlier, self.lookup(ANNOUNCED))
 
     def runs_nothing(self, node: str | None) -> bool:
         """Return whether the cluster is known to be stopped on a node, or Pacemaker is and has left no resource."""

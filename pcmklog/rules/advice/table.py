@@ -18,6 +18,11 @@ An entry of `commands/*.toml` has these keys:
     run            the command, or a list of commands; `<name>` is an argument, see arguments.py
     edits          what it changes in the CIB: lists of a key of EDITS (parsers/cib/edits.py) and its arguments.  They
                    are tried on the bundle's configuration before the command is advised, see trial.py
+    unchecked_edits
+                   the same for a change that the checks do not judge, because it concerns the status, is meant to stop
+                   something, or is `unknown`.  edit_cautions.py names the services that either kind of edit interrupts
+    keeps_placement
+                   true if it writes to the CIB, but nothing that the scheduler uses to place a resource
     is_free_form   true if only the reader knows what it adds to the CIB; later commands of the advice are not tried
     only_with      an argument without which it is left out, with its sentence, where it follows another command
     needs          conditions under which `run` exists
@@ -72,6 +77,8 @@ class Spelling:
     is_free_form: bool = False
     only_with: str = ""
     edits: Sequence[Sequence[str]] = ()
+    unchecked_edits: Sequence[Sequence[str]] = ()
+    keeps_placement: bool = False
 
     @property
     def is_drastic(self) -> bool:

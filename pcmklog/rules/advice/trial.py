@@ -1,4 +1,7 @@
-"""Try a change of the configuration on our model of the cluster, before it is advised."""
+"""Try a change of the configuration on our model of the cluster, before it is advised.
+
+This module decides whether a check would fail afterwards.  edit_cautions.py names the services that are interrupted.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +15,6 @@ from pcmklog.rules.advice.edits import MAY_UNFENCE, SET_COROSYNC, Caution, Edit,
 from pcmklog.rules.checks.regressions import Defects, list_defects
 from pcmklog.rules.checks.setup import Setup
 from pcmklog.state.placement.consequences import list_newly_fenced
-from pcmklog.state.placement.needs import collect_reachable, map_successors
 from pcmklog.state.unfencing import uses_unfencing
 from pcmklog.store import Store, once
 from pcmklog.words import listing
@@ -34,7 +36,7 @@ class Model:
     def forecast(self, edits: tuple[Edit, ...]) -> Forecast:
         """Return what follows from the edits of a step, of which the last is that of the command in question."""
         if edits not in self._forecasts:
-            caution = self._warn_of_restarts(edits[-1]) or self._warn_of_move(edits[-1])
+            caution = self._warn_of_unfencing(edits[-1])
             self._forecasts[edits] = self._compare(edits)._replace(caution=caution)
         return self._forecasts[edits]
 
@@ -76,8 +78,8 @@ class Model:
         cib = apply_edits(self._setup.cib, of_cib) if of_cib and self._setup.placement else None
         return None if of_cib and cib is None else self._setup.with_changes(cib, settings)
 
-    def _warn_of_restarts(self, edit: Edit) -> Caution | None:
-        """Return the caution for a changed definition that restarts other services than its own."""
+    def _warn_of_unfencing(self, edit: Edit) -> Caution | None:
+        """Return the caution for a changed fence device, which restarts all services if the cluster uses unfencing."""
         placement = self._setup.placement
         if placement is None or edit.verb not in ("set-parameter", "modify"):
             return None
@@ -88,21 +90,7 @@ class Model:
         resource = cib.resources.get(subject) or next(owners, None)
         if (resource.is_fence_device if resource else edit.is_of_fence_device) and uses_unfencing(cib):
             return Caution(**self._words["unfencing"])
-        later = collect_reachable(map_successors(cib), subject) if edit.verb == "set-parameter" else set()
-        up = [name for name, state in placement.resources.items() if name in later and state.running_on]
-        if subject not in up or len(up) == 1:
-            return None
-        up[MAX_NAMED:] = ["others"] * (len(up) > MAX_NAMED)
-        return Caution(**{key: text.format(resources=listing(up)) for key, text in self._words["dependents"].items()})
-
-    def _warn_of_move(self, edit: Edit) -> Caution | None:
-        """Return the caution for removing the constraint that keeps a running service where it is."""
-        placement = self._setup.placement
-        if placement is None or edit.verb != "clear-moves":
-            return None
-        units = placement.cib.units(edit.arguments[0])
-        is_up = bool(units) and all(state.running_on for name, state in placement.resources.items() if name in units)
-        return Caution(**self._words["moves-back"]) if is_up else None
+        return None
 
 
 @once

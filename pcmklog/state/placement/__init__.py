@@ -2,6 +2,7 @@
 
     Cib -> status (operations) -> reasons -> propagation -> explain
 
-No scores are added up and no node is chosen: a node is struck out for a resource only by a reason that rules it out.
+A node is struck out for a resource only by a reason that rules it out.  Only the forecasts add up scores:
+disturbances.py for a node that returns, and assignment.py with edit_effects.py for an edit of the CIB.
 The semantics are those of Pacemaker 3.0 (lib/pengine, lib/pacemaker); the names of older releases are accepted too.
 """

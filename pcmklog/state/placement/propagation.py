@@ -89,7 +89,7 @@ def _name_role(name: str, role: str) -> str:
     return f"the promoted {name}" if role == PROMOTED else name
 
 
-def _pair_units(cib: Cib, colocation: Colocation, primary_end: slice) -> Iterator[tuple[str, str, str, str]]:
+def pair_units(cib: Cib, colocation: Colocation, primary_end: slice) -> Iterator[tuple[str, str, str, str]]:
     """Yield dependent, primary and their roles, unless the colocation is about a role that one of them cannot have."""
     if colocation.role == UNPROMOTED:
         return
@@ -101,15 +101,19 @@ def _pair_units(cib: Cib, colocation: Colocation, primary_end: slice) -> Iterato
                 yield unit, primary, role, primary_role
 
 
+def has_influence(cib: Cib, colocation: Colocation) -> bool:
+    """Return whether a running primary takes the preferences of the dependent resource into account."""
+    is_critical = _get_resource(cib, colocation.resource).meta.flag("critical", default=True)
+    return parse_bool(cib.elements[colocation.id].get("influence") if colocation.id else "", default=is_critical)
+
+
 def _depend_by_colocation(cib: Cib, each: Colocation) -> Iterator[Dependency]:
-    for unit, primary, role, primary_role in _pair_units(cib, each, LAST) if each.score >= INFINITY else ():
+    for unit, primary, role, primary_role in pair_units(cib, each, LAST) if each.score >= INFINITY else ():
         text = f"constraint {each.id} colocates {_name_role(each.resource, role)} with "
         text += _name_role(each.primary, primary_role)
-        is_critical = _get_resource(cib, each.resource).meta.flag("critical", default=True)
-        influence = parse_bool(cib.elements[each.id].get("influence") if each.id else "", default=is_critical)
         yield Dependency(
             "colocation", unit, (primary,), (each.id,), text, role, primary_role, each.node_attribute,
-            influence=influence,
+            influence=has_influence(cib, each),
         )  # fmt: skip
 
 
@@ -268,7 +272,7 @@ class _Propagation:
     def _apply_anti_colocation(self, each: Colocation) -> None:
         if each.primary_role == UNPROMOTED:
             return
-        for unit, primary, role, primary_role in _pair_units(self.cib, each, FIRST):
+        for unit, primary, role, primary_role in pair_units(self.cib, each, FIRST):
             taken = self._find_taken_nodes(primary, primary_role)
             state = self.status.resources[unit]
             if len(self.strikes.open_nodes(primary, primary_role)) > len(taken):  # it may yet give way

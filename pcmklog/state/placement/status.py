@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections import defaultdict
 from dataclasses import dataclass, field
 from typing import NamedTuple
@@ -10,7 +9,7 @@ from typing import NamedTuple
 from pcmklog.parsers.cib.model import Cib, Node, Resource
 from pcmklog.parsers.cib.tree import Element
 from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED, STOPPED, parse_int, parse_score
-from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.parsers.resource_names import FAILURE_ATTRIBUTE, strip_instance
 from pcmklog.state.placement.membership import NodeState, read_node_state
 from pcmklog.state.placement.operations import (
     DONE,
@@ -24,9 +23,6 @@ from pcmklog.state.placement.operations import (
     read_entries,
     replay,
 )
-
-# fail-count-RESOURCE[:INSTANCE][#OPERATION_INTERVAL]; releases before 1.1.17 have no operation.
-FAILURE_ATTRIBUTE = re.compile(r"(fail-count|last-failure)-([^#:]+)(?::\d+)?(?:#.+)?")
 
 
 class ResourceState(NamedTuple):

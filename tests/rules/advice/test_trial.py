@@ -79,7 +79,7 @@ def test_what_comes_before_a_refused_command_stays_and_what_follows_it_goes(advi
 
 
 def test_a_new_parameter_names_the_running_services_that_restart_with_it(advise):
-    assert "Caution: this can restart db and web" in advise("@set-parameter resource=db name=port value=1").text
+    assert "Caution: db and web may restart" in advise("@set-parameter resource=db name=port value=1").text
 
 
 def test_with_unfencing_a_change_of_any_fence_device_has_a_caution(tmp_path):
@@ -160,7 +160,7 @@ def test_an_edit_copes_with_a_rule_that_refers_to_itself_and_with_the_new_names_
 
 
 def test_clearing_the_move_of_a_running_service_has_a_caution(advise):
-    assert "Caution: this lets the cluster move the service" in advise("@clear-moves resource=db").text
+    assert "Caution: shop may move or restart" in advise("@clear-moves resource=db").text
 
 
 PROMOTE_THEN_FS = '<rsc_order id="o" first="db-clone" first-action="promote" then="fs" then-action="start"/>'
