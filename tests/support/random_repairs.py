@@ -164,7 +164,7 @@ def list_named(text, parsed):
 
 
 def _clean_up(xml, resource):
-    """Do what a cleanup does in a running cluster: forget the failures of a resource that is stopped where it failed."""
+    """Forget the failures of a resource that is stopped where it failed, as a cleanup does in a running cluster."""
     root = fromstring(xml)  # noqa: S314 - test data
     for state in root.iter("node_state"):
         failures = [pair for pair in state.iter("nvpair") if f"-{resource}#" in pair.get("name")]

@@ -17,7 +17,7 @@ from pcmklog.rules.advice.conditions import ANNOUNCEMENTS, STACK_UNITS
 from pcmklog.rules.advice.edits import Assessment, Lookup
 from pcmklog.rules.advice.final_state import FinalState, read_cib_state, read_final_state
 from pcmklog.rules.advice.guard import load_risks
-from pcmklog.rules.advice.preparations import describe_start_obstacles, describe_obstacles
+from pcmklog.rules.advice.preparations import describe_obstacles, describe_start_obstacles
 from pcmklog.rules.advice.resource_cautions import Reach, describe_reach, describe_runbook, find_placement_reach
 from pcmklog.rules.advice.runbook import NODE_RUNS
 from pcmklog.rules.checks.fenceable import find_two_node_obstacle, has_positional_keys

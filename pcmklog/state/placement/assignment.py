@@ -72,13 +72,17 @@ class Assignment:
     def _open_scores(self, slot: Slot, closed: Collection[str]) -> Scores:
         """Return the stickiness and the promotion score of a slot on each node that it may use."""
         resource = self._cib.resources[slot.unit]
-        scores = {node: 0 for node in self._placement.open_nodes(*slot) if node not in closed}
         stickiness = parse_score(resource.meta.text("resource-stickiness"), int(resource.is_cloned))
-        for node in scores:
+        scores: Scores = {}
+        for node in self._placement.open_nodes(*slot):
+            if node in closed:
+                continue
+            score = 0
             if slot.role == PROMOTED:
-                scores[node] = parse_score(self._cib.nodes[node].attributes.text(f"master-{slot.unit}"))
+                score = parse_score(self._cib.nodes[node].attributes.text(f"master-{slot.unit}"))
             if node in self._current.get(slot, NOWHERE):
-                scores[node] = _add(scores[node], max(stickiness, 0))
+                score = _add(score, max(stickiness, 0))
+            scores[node] = score
         return scores
 
     def _add_location_scores(self) -> None:

@@ -227,11 +227,7 @@ class _Prediction:
 
         The `thinned` clones only lose some instances, which affects no resource that is not itself a clone.
         """
-        cib, later = self._cib, dict[str, set[str]]()
-        for group in cib.resources.values():
-            if group.kind == "group" and group.meta.flag("ordered", default=True):
-                for first, then in pairwise(cib.units(group.id)):
-                    later.setdefault(first, set()).add(then)
+        cib, later = self._cib, self._map_implicit_orders()
         growing = starts.intersection(self._hosts)
         sources = interrupted | (starts - growing)
         for order in cib.orders:
@@ -245,12 +241,20 @@ class _Prediction:
             waits_for_all = then_resource.is_cloned and not then_resource.meta.flag("interleave")
             if waits_for_all and not growing.isdisjoint(firsts):
                 sources.update(cib.units(order.then))
-        for resource in cib.resources.values():  # everything on a remote or guest node needs its connection
+        later[""] = sources  # a common root lets one search cover all of them
+        return set(filter(self._is_free, collect_reachable(later, "") & self._units))
+
+    def _map_implicit_orders(self) -> dict[str, set[str]]:
+        """Return what follows each resource in its group, or runs on the remote or guest node that it provides."""
+        later: dict[str, set[str]] = {}
+        for resource in self._cib.resources.values():
+            if resource.kind == "group" and resource.meta.flag("ordered", default=True):
+                for first, then in pairwise(self._cib.units(resource.id)):
+                    later.setdefault(first, set()).add(then)
             if node := resource.id if resource.is_connection else resource.meta.text("remote-node"):
                 guests = (name for name, nodes in self._hosts.items() if node in nodes)
                 later.setdefault(resource.id, set()).update(guests)
-        later[""] = sources  # a common root lets one search cover all of them
-        return set(filter(self._is_free, collect_reachable(later, "") & self._units))
+        return later
 
 
 def _read_parameters(cib: Cib, name: str) -> dict[str, str]:

@@ -54,9 +54,11 @@ NO_EDIT = {
     "force-check": "runs an agent outside the cluster",
     "force-start": "runs an agent outside the cluster",
     "force-stop": "runs an agent outside the cluster",
+    "own-pacemaker-files": "changes the owner of files",
     "preview-end-of-maintenance": "edits a copy of the CIB",
     "reboot-node": "fences a node",
     "restart-resource": "undoes its own edit, and its runbook names what restarts",
+    "restore-cluster-user": "changes the owner of files",
     "save-cib": "writes a file",
     "start-all-nodes": "starts daemons",
     "stop-all-nodes": "stops daemons",
@@ -123,7 +125,7 @@ def test_a_repair_that_retries_a_failed_resource_follows_the_other_repairs():
     unblock = advise(placement, "@set-operation-option operation=check name=on-fail value=restart")
     fix = advise(placement, "@reload-units")
     plan = plan_actions([Action(unblock), Action(fix)], read_cib_state(placement))
-    assert [action.step.commands for action in plan][:2] == [("reload-units",), ("set-operation-option",)]
+    assert [action.step.commands for action in plan.actions][:2] == [("reload-units",), ("set-operation-option",)]
 
 
 def test_a_new_monitor_restarts_the_later_members_only_if_its_resource_is_dead():
@@ -172,6 +174,12 @@ def test_without_a_cib_clearing_a_move_has_a_general_caution(tmp_path):
 def test_a_move_that_is_already_pending_is_not_blamed_on_an_unrelated_edit():
     placement = place(SHOP, prefer("shop", "b", 500), SHOP_ON_A, extra=STICKY)
     assert list_warnings(advise(placement, "@set-fencing-timeout seconds=90")) == []
+
+
+@pytest.mark.parametrize(("defaults", "expected"), [(STICKY, []), ("", ["shop may move or restart"])])
+def test_an_unrelated_start_can_move_only_a_service_without_stickiness(defaults, expected):
+    placement = place(SHOP + primitive("old", "target-role=Stopped"), "", SHOP_ON_A, extra=defaults)
+    assert list_warnings(advise(placement, "@enable-resource resource=old")) == expected
 
 
 def test_an_edit_that_cannot_be_applied_says_so():

@@ -29,10 +29,10 @@ IDLE = online("a") + online("b")
 WARNING = "b has mounted /dev/sdb1 on /mnt/restore outside the cluster"
 
 
-def load(folder, lines=(), table="", device="/dev/sdb1", *, status=IDLE, fstype="ext4", meta=None, **more):
+def load(folder, lines=(), table="", device="/dev/sdb1", *, status=IDLE, fstype="ext4", **more):
     """Return a cluster whose node b has logged some lines, one each second, and has a collected mount table."""
     disk = {"device": device, "directory": "/srv/web", "fstype": fstype}
-    resources = IPMI + primitive("fs", "ocf:heartbeat:Filesystem", disk, meta) + primitive("mail")
+    resources = IPMI + primitive("fs", "ocf:heartbeat:Filesystem", disk, more.pop("meta", None)) + primitive("mail")
     texts = ("systemd[1]: Started cron.service - Cron.", *lines)
     log = "".join(f"2026-03-01T10:00:{second:02}+00:00 b {text}\n" for second, text in enumerate(texts))
     files = {"b/cib.xml": cib(resources, status=status, **more), "b/corosync.conf": corosync("a b"), "b/messages": log}
@@ -49,7 +49,10 @@ CASES = {
     "kernel and systemd": ({"lines": [KERNEL, SYSTEMD]}, ["/mnt/restore"]),
     "by UUID": ({"lines": [KERNEL], "table": IN_USE, "device": f"UUID={UUID}"}, ["/mnt/restore"]),
     "kernel name of a volume": (
-        {"lines": [AGENT, KERNEL, RESULT.format("start"), RESULT.format("stop"), KERNEL, SYSTEMD], "device": "/dev/vg/web"},
+        {
+            "lines": [AGENT, KERNEL, RESULT.format("start"), RESULT.format("stop"), KERNEL, SYSTEMD],
+            "device": "/dev/vg/web",
+        },
         ["/mnt/restore"],
     ),
     "own directory": ({"table": DF + "/dev/sdb1 100 38 62 38% /srv/web\n"}, ["/srv/web"]),

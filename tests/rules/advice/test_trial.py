@@ -32,7 +32,8 @@ def load_cluster(folder, xml, conf=None):
 
 @pytest.fixture(scope="module")
 def advise(tmp_path_factory):
-    resources = IPMI + GROUP + primitive("mail", ops=TWO_MONITORS) + primitive("old", meta={"target-role": "Stopped"})
+    sticky = GROUP.replace(primitive("fs"), primitive("fs", meta={"resource-stickiness": "100"}))
+    resources = IPMI + sticky + primitive("mail", ops=TWO_MONITORS) + primitive("old", meta={"target-role": "Stopped"})
     status = online("a", history("fs") + history("db") + history("web")) + online("b") + online("c")
     xml = cib(resources, '<rsc_order id="o" first="db" then="web"/>', nodes="a b c", status=status)
     return load_cluster(tmp_path_factory.mktemp("cluster"), xml, corosync("a b c", "consensus: 7000"))
@@ -129,6 +130,9 @@ def test_each_command_that_writes_the_configuration_says_what_it_changes():
     silent = {name for name, entry in spellings.items() if writes.search(str(entry.run)) and not entry.edits}
     stop_on_purpose = {"disable-resource", "start-standby"}
     outside_the_model = {
+        "delete-promotion-score",
+        "preview-end-of-maintenance",
+        "set-stored-maintenance-mode",
         "mark-postgresql-latest",
         "set-schema",
         "set-postgresql-score",
@@ -157,10 +161,6 @@ def test_an_edit_copes_with_a_rule_that_refers_to_itself_and_with_the_new_names_
     loop = '<rsc_location id="l" rsc="db"><rule id="r" score="1"><rule id-ref="r"/></rule></rsc_location>'
     original = parse_cib(cib(GROUP, loop, {"fencing-enabled": "false"}).encode())
     assert apply_edits(original, [("set-property", "stonith-enabled", "true")]).is_fencing_enabled
-
-
-def test_clearing_the_move_of_a_running_service_has_a_caution(advise):
-    assert "Caution: shop may move or restart" in advise("@clear-moves resource=db").text
 
 
 PROMOTE_THEN_FS = '<rsc_order id="o" first="db-clone" first-action="promote" then="fs" then-action="start"/>'

@@ -131,7 +131,7 @@ def _find_owners(owners: Mapping[str, list[str]], name: str) -> Iterator[str]:
 def normalise_storage(name: str) -> str:
     """Return one spelling for the names of a device or directory.
 
-    >>> [normalise_storage(name) for name in ("/dev/mapper/my--vg-data", "-U 5c1f", "/dev/disk/by-label/web", "/srv/web/")]
+    >>> [*map(normalise_storage, ("/dev/mapper/my--vg-data", "-U 5c1f", "/dev/disk/by-label/web", "/srv/web/"))]
     ['/dev/my-vg/data', 'UUID=5c1f', 'LABEL=web', '/srv/web']
     """
     if volume := MAPPED_VOLUME.fullmatch(name):
