@@ -177,6 +177,9 @@ FORMS: dict[str, Form] = {
         context=Keys("families patterns offset needs_text program", samples=WORDS)
     ),
     "parsers/result_codes/families.toml": Names(Keys("title any_sign by_text", codes=WORDS)),
+    "parsers/setting_names.toml": Keys(
+        "quantities choices components password_stores labels references topics carriers keywords agent_parameters"
+    ),
     "parsers/software/declared/*": Keys(
         "release promotable",
         timeouts=WORDS,
@@ -303,9 +306,9 @@ FORMS: dict[str, Form] = {
     "state/host/commands/runtime_changes.toml": Keys(change=RECORD),
     "state/host/filters/services.toml": WORDS,
     "state/host/logs/programs.toml": Keys("bystanders supervisors hardware"),
-    "state/host/peers/known_formats.toml": Names(Keys("path shown")),
+    "state/host/peers/known_formats.toml": Names(Keys("path shown free_form")),
     "state/host/peers/peer_listings.toml": Names(Keys("commands line ignored")),
-    "state/host/peers/plain_values.toml": Keys("switches words"),
+    "state/host/peers/plain_values.toml": Keys("switches words name_words"),
     "state/procedures/procedures.toml": Names(RECORD),
     "state/procedures/steps.toml": Names(Keys("text ended command command_kinds setting")),
     "state/reactions/reactions.toml": Names(RECORD),

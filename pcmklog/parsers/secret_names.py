@@ -12,6 +12,7 @@ from enum import Enum, auto
 from functools import lru_cache
 
 from pcmklog.lazy_regex import compile_lazily
+from pcmklog.parsers import setting_names
 from pcmklog.parsers.software.spelling import count_edits
 
 
@@ -21,6 +22,7 @@ class Rating(Enum):
     SECRET = auto()  # any value is a secret: `password`
     REFERENCE = auto()  # the value should say where a secret is kept, but may be the secret: `password_file`
     SUSPECT = auto()  # the word has other meanings too: `ssl_key`, `auth`
+    DESCRIPTION = auto()  # the value should be a limit, a time or a choice that concerns a secret: `token_expiry`
     UNKNOWN = auto()  # the name says nothing: `options`
     HARMLESS = auto()  # the value is a name, a place or a quantity: `hostname`
 
@@ -37,10 +39,10 @@ IN_OTHER_LANGUAGES = (
 """The word for password, where it does not begin with "passw"."""
 KEY_KINDS = (
     r"auth|api|access|private|account|encrypt(?:ion)?|enc|signing|shared|pre-?shared|master|session|client|hmac"
-    r"|service|app|license|activation|registration|routing|integration"
+    r"|service|app|license|activation|registration|routing|integration|security"
 )
 NAMES = (
-    r"(?:passw|pass-?phrase|pass_phrase|passcode|secret|(?<!load)(?<!import)(?<!condition)credential|bindpw|rootpw|authtok(?!_type)"
+    r"(?:passw(?<!\bnopassw)|pass-?phrase|pass_phrase|passcode|secret|(?<!load)(?<!import)(?<!condition)credential|bindpw|rootpw|authtok(?!_type)"
     rf"|{'|'.join(IN_OTHER_LANGUAGES)}|{IPMI_KEY}"
     r"|(?:store|key)pass(?![a-z])|(?<=[a-z])(?<!by)(?<!com)pass(?=[\"']?=)|csrf\w{0,12}token|token[_-]?value"
     r"|(?<=[a-z])(?<!old)pwd?(?=[\"']?=|\[[a-z])"
@@ -96,6 +98,8 @@ PLACE_WORD = compile_lazily(
     r"|url|uri|priorities|ciphers|functions|formats|tags|clientspec"
 )
 """The last word of a name whose value is a name or a place, as in `password_file`."""
+VAGUE_WORD = compile_lazily(r"root|master|primary|login|account|info|env|var|prompt|config|conf|cfg|list|script|ids?")
+"""The last word of a name whose value is usually a name or a place, but may be a password, as in `DB_ROOT`."""
 NAME_WORD = compile_lazily(r"[A-Z]{2,}(?=[A-Z][a-z]{2})|[A-Z]+(?![a-z])|[A-Z]*[^\W\dA-Z_]+")
 SETTING_PARTS = compile_lazily(r"[.\[\]]")
 
@@ -119,16 +123,23 @@ def rate_name(name: str) -> Rating:
     if not words:
         return Rating.UNKNOWN
     joined, last = "_".join(words), words[-1]
-    if PROPERTY_WORD.fullmatch(last):
+    if PROPERTY_WORD.fullmatch(last) or setting_names.names_agent_parameter(words):
         return Rating.HARMLESS
     has_secret_word = bool(SECRET_PART.search(f"{joined} {name.lower()}")) or any(map(SECRET_WORD.fullmatch, words))
     if NOT_SECRET.search(joined):
         return Rating.UNKNOWN if has_secret_word else Rating.HARMLESS
     if PLACE_WORD.fullmatch(last) and not SECRET_PART.fullmatch(last):
         return Rating.REFERENCE if has_secret_word else _rate_place(words)
-    if has_secret_word or last in MISSPELLABLE or is_misspelt_secret(name):
-        return Rating.SECRET
-    return Rating.SUSPECT if any(map(SUSPECT_WORD.fullmatch, words)) else Rating.UNKNOWN
+    if setting_names.names_quantity(words) or setting_names.names_choice(words):
+        return Rating.DESCRIPTION if has_secret_word or any(map(SUSPECT_WORD.fullmatch, words)) else Rating.HARMLESS
+    return Rating.SECRET if has_secret_word or last in MISSPELLABLE or is_misspelt_secret(name) else _rate_other(words)
+
+
+def _rate_other(words: list[str]) -> Rating:
+    """Rate a name that has no certain word for a secret, and does not end like that of a place, quantity or choice."""
+    if any(map(SUSPECT_WORD.fullmatch, words)):
+        return Rating.SUSPECT
+    return Rating.HARMLESS if setting_names.names_label(words) else Rating.UNKNOWN
 
 
 def _rate_place(words: list[str]) -> Rating:
@@ -140,12 +151,79 @@ def _rate_place(words: list[str]) -> Rating:
 
 def may_name_secret(name: str) -> bool:
     """Return whether a name is that of a secret, or suggests one."""
-    return rate_name(name) in (Rating.SECRET, Rating.REFERENCE, Rating.SUSPECT)
+    return rate_name(name) in (Rating.SECRET, Rating.REFERENCE, Rating.SUSPECT, Rating.DESCRIPTION)
+
+
+def describes_value(name: str, value: str) -> bool:
+    """Return whether the whole name describes a limit, a time or a choice, and the value is of that kind.
+
+    >>> [describes_value(name, "12") for name in ("password_min_length", "token_jitter", "password", "pin_code")]
+    [True, True, False, False]
+    """
+    words = _split_name(name)
+    if not words:
+        return False
+    if setting_names.matches_kind(words, value):
+        return True
+    if len(words) == 1 or rate_name(words[-1]) is Rating.SECRET:
+        return False
+    if setting_names.ALGORITHM.fullmatch(value) or setting_names.SWITCH.fullmatch(value):
+        return True
+    return not may_name_secret(words[-1]) and _is_property(words, value)
+
+
+def _is_property(words: list[str], value: str) -> bool:
+    """Return whether a value is harmless under a name in which another word follows the word for the secret."""
+    if setting_names.names_carrier(words):
+        return re.fullmatch(r"\d\d?", value) is not None
+    if setting_names.UNLIKE_PIN.fullmatch(value):
+        return True
+    is_plain = setting_names.PLAIN_WORD.fullmatch(value) or ("pin" not in words and re.fullmatch(r"\d{1,5}", value))
+    return setting_names.is_keyword(value) or (bool(is_plain) and _has_only_topics(words))
+
+
+def _has_only_topics(words: list[str]) -> bool:
+    """Return whether a name suggests a secret only by words with other meanings, as `token_issuer` does."""
+    suggestive = [*filter(may_name_secret, words)]
+    return bool(suggestive) and all(map(setting_names.is_topic, suggestive)) and not SECRET_PART.search("_".join(words))
+
+
+@lru_cache(1 << 12)
+def is_descriptive(name: str) -> bool:
+    """Return whether a name of several words says what its value is for, and nothing in it suggests a secret.
+
+    >>> [*map(is_descriptive, ("on_failure", "RUN_AS", "ldap_bind", "link", "session_word"))]
+    [True, True, False, False, False]
+    """
+    words = _split_name(name)
+    if len(words) < 2 or setting_names.names_carrier(words):
+        return False
+    return not (may_name_secret(name) or any(map(may_name_secret, words)))
+
+
+@lru_cache(1 << 12)
+def announces_name(name: str) -> bool:
+    """Return whether a setting clearly holds a name, a place, a quantity or a choice.
+
+    >>> [*map(announces_name, ("db_user", "auth_user", "iflabel", "DB_ROOT", "link"))]
+    [True, True, True, False, False]
+    """
+    words = _split_name(name)
+    if not words or may_name_secret(name) or VAGUE_WORD.fullmatch(words[-1]):
+        return False
+    return rate_name(name) is Rating.HARMLESS or PLACE_WORD.fullmatch(words[-1]) is not None
+
+
+def takes_choices(name: str) -> bool:
+    """Return whether the value of a setting lists several methods or components."""
+    words = _split_name(name)
+    return bool(words) and setting_names.names_choices(words)
 
 
 def mentions_secret(text: str) -> bool:
     """Return whether any word of a text, such as a list of mount options, may name a secret."""
-    return any(map(may_name_secret, re.findall(r"[\w-]+", text)))
+    names = re.findall(r"[\w-]+", text)
+    return any(may_name_secret(name) and rate_name(name) is not Rating.DESCRIPTION for name in names)
 
 
 def is_secret_setting(path: str) -> bool:

@@ -76,6 +76,8 @@ BESIDE_SECRETS = (
     "@unix(", '"auth" ', "proctitle", " argc=", " data=", "cookie=", "crypt(", "scram-sha", " cmd=", "%3d", "%22",
     "valkey-cli", "primaryauth", "args beginning with", ">>> '", "setuser", "user declaration", "pass[", "pw[", "pwd[",
     "token[", "_key[", "pasw", "pssw",
+    "dhhc-1:", "nvmetlskey-", "securitykey", "--security-", "sedutil-cli", "create s3 ", "alias set ", "load-key",
+    "-pin ", "-pin=", "_pin=", "creds", "regcode", "-cookie", "keyctl ", "iscsistart", "mosquitto_",
     "%40", ":\\/\\/", "proxy=", 'key":', "_key: ", "_key = ", ".key=", ".key = ", "stdin=", "pgpass", "private key-",
 )  # fmt: skip
 ABOVE_SECRETS = (
@@ -85,8 +87,8 @@ ABOVE_SECRETS = (
 """Where a secret stands below its name: on the lower of the two lines, or at the end of the upper one."""
 HARMLESS = (b"s authenticated (", b'd  " op-secure-', b'd " op-secure-', b"d  \n")
 """Behind "credential" whenever libqb connects, and behind "passw" in each operation that the CIB has or gets."""
-BEFORE_COMMANDS = (b"; COMMAND=", b") CMD (", b": HISTORY: ")
-"""In the lines of sudo, cron and bash; any argument may be a password."""
+BEFORE_COMMANDS = (b"; COMMAND=", b") CMD (", b": HISTORY: ", b" _raw_params=")
+"""In the lines of sudo, cron, bash and Ansible; any argument may be a password."""
 CAPITALS = (*BEFORE_COMMANDS, b"_KEY=")
 """Beside secrets only in this spelling: in lower case the last is in each operation that the CIB gets."""
 EXACT = (

@@ -22,9 +22,10 @@ from pcmklog.report.privacy.secrets.masking import COVERED, HIDDEN, hide_spans
 from pcmklog.report.privacy.secrets.multiline import KEY_BLOCK
 from pcmklog.report.wording import format_count, format_size
 from pcmklog.state.host.changes.history import may_be_password
+from pcmklog.state.host.peers.line_values import classify_files, list_hidden_spans
 from pcmklog.state.host.peers.named_values import is_public_value
 from pcmklog.state.host.peers.peer_files import COMMENTS, UNDER_ETC
-from pcmklog.state.host.peers.plain_values import Span, classify_files, list_hidden_spans
+from pcmklog.state.host.peers.plain_values import Span
 from pcmklog.state.host.peers.quoted_lines import LOG, find_hidden_in_line, name_foreign_file
 from pcmklog.store import Store
 

@@ -17,8 +17,9 @@ from collections.abc import Iterator
 from functools import lru_cache
 
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.parsers.secret_names import Rating, may_name_secret, rate_name
-from pcmklog.state.host.peers.plain_values import Span, is_plain_value
+from pcmklog.parsers.option_owners import is_other_argument
+from pcmklog.parsers.secret_names import Rating, describes_value, is_descriptive, may_name_secret, rate_name
+from pcmklog.state.host.peers.plain_values import Span, is_built_from_words, is_plain_value
 
 NO_SECRET = compile_lazily(
     r"(?i)\**|true|false|yes|no|on|off|none|null|\(null\)"
@@ -52,6 +53,12 @@ SHORT_OPTION = compile_lazily(
 )
 PASSWORD_LETTERS = frozenset("pPwWaAXkKy")
 """As in mysql, ipmitool, ldapsearch, redis-cli, the SNMP tools, openssl and nsupdate."""
+WITHOUT_PASSWORD_LETTERS = compile_lazily(
+    r"(?i)(?:run|ssh|java|catalina|tomcat_start|edir_jvm|squid|named|rndc|send_arp|qnetd|migrate)_opt(?:s|ions)"
+)
+"""Documented parameters of agents that are passed to a program in which none of these letters takes a password."""
+KEY_LETTERS = frozenset("kKy")
+TAKES_WORD_AS_KEY = compile_lazily(r"openssl|ipmi|pk12util|\benc\b")
 NAME_LETTERS = frozenset("hHuUlnrdiI")
 """Options that usually take a host, user, database or interface."""
 SNMP = compile_lazily(r"(?i)snmp|trap|-v ?(?:1|2c)\b")
@@ -91,6 +98,10 @@ GENERATED = compile_lazily(
 WORDS_WITH_NUMBER = compile_lazily(
     r"[A-Z][a-z]+[_.@-]\d{4}\W?|[A-Z][a-z]{2,}(?:[_.-][A-Za-z][a-z]{2,}){1,5}[_.-]?\d{1,6}\W?"
 )
+NUMBERED_NAME = compile_lazily(
+    r"(?!spring|summer|autumn|fall|winter|welcome|change|letmein|qwert|admin|pass|secret)[a-z]{3,16}\d{1,8}"
+)
+"""One word with a number, unless people commonly begin their passwords with that word."""
 RANDOM_PART = compile_lazily(r"[A-Za-z\d]{12,}")
 CHARACTER_RUN = compile_lazily(r"[A-Z]?[a-z]+|[A-Z]+|\d+")
 UUID = compile_lazily(r"(?i)[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}")
@@ -126,7 +137,9 @@ def find_secrets(name: str, value: str) -> tuple[Span, ...]:
     value = value.replace(MASK, "*" * len(MASK))
     if _is_wholly_secret(name, value):
         return ((0, len(value)),)
-    if name in MAPS_OF_NODES or value.isdecimal():
+    if name in MAPS_OF_NODES or value.isdecimal() or _is_cipher_list(name, value):
+        return ()
+    if NUMBERED_NAME.fullmatch(value) and is_descriptive(name):
         return ()
     spans = [*_find_named_values(value), *_find_short_options(name, value), *_find_in_urls(name, value)]
     spans += (word.span() for word in NAME_OR_KEY.finditer(value) if _is_random(word[0]))
@@ -165,7 +178,7 @@ def looks_generated(word: str) -> bool:
     """
     if GROUPED.fullmatch(word):
         return True
-    if len(word) < SHORTEST or _is_harmless(word) or FILE_OR_HOST.fullmatch(word):
+    if len(word) < SHORTEST or _is_harmless(word) or FILE_OR_HOST.fullmatch(word) or is_built_from_words(word):
         return False
     if any(map(WORDS_WITH_NUMBER.fullmatch, word.split(":"))) or UUID.fullmatch(word):
         return True
@@ -206,6 +219,8 @@ def _is_plain_argument(word: str) -> bool:
 
 def _is_wholly_secret(name: str, value: str) -> bool:
     rating = rate_name(name)
+    if may_name_secret(name) and describes_value(name, value):
+        return False
     if rating is Rating.SECRET:
         return not NO_SECRET.fullmatch(value)
     if not may_name_secret(name) or (name == "key" and RESERVATION_KEY.fullmatch(value)):
@@ -213,8 +228,15 @@ def _is_wholly_secret(name: str, value: str) -> bool:
     is_pin = value.isdecimal() and len(value) > 3 and name.lower().endswith(("code", "key"))
     if is_pin or GROUPED.fullmatch(value):
         return True
-    is_choice = rating is Rating.SUSPECT and len(value) < SHORTEST_KEY
+    if rating is Rating.DESCRIPTION and value.isdecimal():  # a number that `describes_value` takes for a PIN
+        return len(value) >= SHORTEST_KEY
+    is_choice = rating in (Rating.SUSPECT, Rating.DESCRIPTION) and len(value) < SHORTEST_KEY
     return not (is_choice or _is_harmless(value) or _is_url(value))
+
+
+def _is_cipher_list(name: str, value: str) -> bool:
+    is_list = re.fullmatch(r"[!+@-]?[\w=@.-]+(?:[:,][!+@-]?[\w=@.-]+)+", value) is not None
+    return is_list and "cipher" in name.lower() and not may_name_secret(name)
 
 
 def _is_url(value: str) -> bool:
@@ -256,8 +278,22 @@ def _find_short_options(name: str, text: str) -> Iterator[Span]:
         value = text[begin:done]
         if letter in "uU":
             yield from _find_after_user(letter, value, begin)
-        elif len(value) > 3 and not (_is_harmless(value) or _is_port_mapping(value)):
+        elif len(value) > 3 and _may_be_password_argument(name, text, letter, (begin, done)):
             yield begin, done
+
+
+def _may_be_password_argument(name: str, text: str, letter: str, span: Span) -> bool:
+    """Return whether the argument of an option that takes a password in some programs may be one here."""
+    value = text[slice(*span)]
+    if _is_harmless(value) or _is_port_mapping(value):
+        return False
+    if WITHOUT_PASSWORD_LETTERS.fullmatch(name) and letter != "p":
+        return looks_generated(value)
+    if is_other_argument(text, span[0]):
+        return looks_generated(value) and not value.isalpha()
+    if letter in KEY_LETTERS and re.fullmatch(r"[a-z-]{1,16}", value):  # most programs take no plain word as a key
+        return TAKES_WORD_AS_KEY.search(f"{name} {text}") is not None
+    return letter in "pP" or not is_built_from_words(value)
 
 
 def _is_port_mapping(value: str) -> bool:

@@ -10,7 +10,7 @@ from pcmklog.report.privacy.copy.archive import write_redacted_copy
 from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.privacy.redaction import Redaction
 from pcmklog.report.privacy.secrets.masking import HIDDEN, Masker, hide_spans, masked
-from pcmklog.state.host.peers.plain_values import list_hidden_spans
+from pcmklog.state.host.peers.line_values import list_hidden_spans
 from tests.support import diagnosis
 from tests.support.logs import bundle
 from tests.support.shown_files import SETTINGS, find_shown_secrets, show_files

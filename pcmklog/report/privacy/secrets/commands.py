@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from pcmklog.report.privacy.secrets.patterns import (
     FOLLOWS,
+    NO_QUOTES,
     SecretPattern,
     is_harmless_argument,
     is_prose_word,
@@ -12,6 +13,15 @@ from pcmklog.report.privacy.secrets.patterns import (
 )
 
 SWITCHES = r"(?>(?:-{1,2}(?:\d|salt[ =]\S+|\w[ =]\S+|\w[\w-]*)\s+)*)"
+OPERAND = r"(?:[^\s-]\S*\s+)"
+ACCESS_KEYS = (
+    rf"remote\s+c(?:reate)?\s+s3\s+{OPERAND}{{4}}",
+    rf"\b(?:alias\s+set|config\s+host\s+add)\s+{OPERAND}https?://\S+\s+",
+)
+"""What precedes the access key and the secret key of an object store, for LINSTOR and for the client of MinIO."""
+LOGIN_CLIENTS = ("docker", "podman", "buildah", "skopeo", "nerdctl", "helm", "oc", "az", "cf", "ibmcloud")
+PREFIXED_KEY = r"(?P<bare>(?-i:(?:DHHC-1|NVMeTLSkey-\d):\d\d:[\w+/=]{8,}:?|AGE-SECRET-KEY-1[A-Z\d]{20,}))"
+"""The keys of NVMe over Fabrics for in-band authentication and for TLS, and an identity of age."""
 
 
 def _letters(needs: str, letters: str) -> SecretPattern:
@@ -28,7 +38,18 @@ PROGRAMS = (
         _program(r"fence_\w+|ipmitool|pcs|sshpass|stonith_admin|hdbsql|isql|sqlcmd|mongo\w*|(?:un)?zip|ccs"),
         _letters("fence_ ipmitool pcs sshpass stonith_admin sql mongo zip ccs", "pP"),
     ),
-    (_program(r"mysql\w*|mariadb[\w-]*|7z\w?"), _letters("mysql mariadb 7z", "p")),
+    (_program(r"(?:mysql\w*+|mariadb[\w-]*+)(?![:/])|7z\w?"), _letters("mysql mariadb 7z", "p")),
+    (
+        _program(rf"(?:{'|'.join(LOGIN_CLIENTS)})\s(?:registry\s)?login"),
+        _letters("login", "p"),
+    ),
+    (
+        _program(r"ipmi-[a-z]+|ipmipower|ipmiconsole|racadm|cqlsh|veracrypt|pkcs11-tool"),
+        _letters("ipmi racadm cqlsh veracrypt pkcs11-tool", "p"),
+    ),
+    (_program(r"mosquitto_[ps]ub|bcp|tsql"), _letters("mosquitto_ bcp tsql", "P")),
+    (_program(r"slappasswd"), _letters("slappasswd", "s")),
+    (_program(r"smbpasswd"), _letters("smbpasswd", "w")),
     (_program(r"stonith\s+-\w"), make_secret_pattern("stonith", r"\s-p\s+")),
     (_program(r"snmp\w+|fence_\w+|trapsess"), _letters("snmp fence_ trapsess", "cAX")),
     (_program(r"fence_aws|fence_\w*cloud\w*"), _letters("fence_aws cloud", "sk")),
@@ -99,3 +120,33 @@ PROGRAMS = (
     ),
 )
 """Commands, and where the secret stands in them: behind options of one letter, or at a place of its own."""
+STORAGE_LINES = (
+    (None, make_secret_pattern("dhhc-1: nvmetlskey- age-secret-key-", "", NO_QUOTES + PREFIXED_KEY)),
+    (_program(r"nvme\s+connect[\w-]*|nvme\s+discover"), _letters("nvme", "SC")),
+    (_program(r"nvme\s+(?:gen|check)-\w+-key"), _letters("nvme", "sk")),
+    (_program(r"linstor(?=\s(?:[^|\n]{0,200}\s)?(?:e|encryption)\s)"), _letters("linstor", "p")),
+    *(
+        (None, make_secret_pattern("", before + keys)._replace(needs=frozenset((" s3 ", "alias set", "host add"))))
+        for before in ACCESS_KEYS
+        for keys in (rf"{OPERAND}(?!-)", "(?!-)")
+    ),
+    (
+        _program("hdparm"),
+        make_secret_pattern("hdparm", r"--security-(?:unlock|set-pass|disable|erase(?:-enhanced)?)\s+(?!NULL\b)"),
+    ),
+    (
+        _program("sedutil-cli"),
+        make_secret_pattern(
+            "sedutil-cli", r"\s--(?!query|scan|isValidSED|printDefault)\w+\s+(?>(?:(?:\d|r[ow]|lk|on|off)\s+)*)(?!/)"
+        ),
+    ),
+    (_program("sedutil-cli"), make_secret_pattern("sedutil-cli", r"\s--set\w*P\w*d\s+(?:\S+\s+)+?(?=\S+\s+/dev/)")),
+    (_program("iscsistart"), _letters("iscsistart", "wW")),
+    (_program("keyctl"), make_secret_pattern("keyctl", rf"keyctl\s+(?:add\s+{OPERAND}{{2}}|update\s+{OPERAND})")),
+    (_program("rclone"), make_secret_pattern("rclone", r"\sobscure\s+(?!-)")),
+    (
+        _program("ceph"),
+        make_secret_pattern("config-key", r"\sconfig-key\s+(?:set|put)\s+\S*(?:luks|key|secret|passw)\S*\s+(?!-)"),
+    ),
+)
+"""The keys and passphrases of storage tools: by the fixed prefix of a key, and by their place in a command."""

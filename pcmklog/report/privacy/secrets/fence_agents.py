@@ -17,7 +17,7 @@ NAME = rf"""(?!token["'=: ]+\d{{1,6}}\b){FENCE_SECRET}"""
 NEEDS = "<name> community token"
 CALLED = r"""(?=["',]*\s+["']?-)(?:(?!ipmitool)[^|;&\n]){0,2000}"""
 """The options behind the name of an agent; for ipmitool, `-p` is a port."""
-SETS_SECRET = rf"\s(?:-p\s*|--set-parameter[ =])[\w.-]*(?:{NAMES}|{NAME}\b)"
+SETS_SECRET = rf"\s(?:-p\s*|--set-parameter[ =])[\w.-]*(?:{NAMES}[a-z\d]*|{NAME})(?![\w.-])"
 WITHOUT_LOGIN = "kdump|virt|xvm|tool|node|check|ack"
 
 

@@ -18,12 +18,14 @@ import re
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cache, cached_property, lru_cache, partial, reduce
-from itertools import accumulate, groupby
+from itertools import accumulate, compress, groupby
+from operator import not_
 from typing import TYPE_CHECKING
 
 from pcmklog import automata
-from pcmklog.parsers.secret_names import IN_NAMES, IN_WORDS, NAMES, WORDS
-from pcmklog.report.privacy.secrets import encodings, misspellings, parameters, patterns, unnamed
+from pcmklog.parsers.option_owners import is_other_argument
+from pcmklog.parsers.secret_names import IN_NAMES, IN_WORDS, NAMES, WORDS, describes_value
+from pcmklog.report.privacy.secrets import ansible_tasks, encodings, misspellings, parameters, patterns, unnamed
 from pcmklog.report.privacy.secrets.known_values import ValueMatcher, fold_case
 from pcmklog.report.privacy.secrets.line_sieve import sieve_texts
 from pcmklog.report.privacy.secrets.own_words import is_own_word
@@ -180,8 +182,9 @@ def hide_spans(text: str, spans: Iterable[tuple[int, int]]) -> str:
 
 def _make_batches(texts: Sequence[str]) -> Iterator[list[int]]:
     """Yield the positions of texts to search together; one that is not ASCII would slow the search of all others."""
-    for is_ascii in (True, False):
-        numbers = [number for number, text in enumerate(texts) if text.isascii() is is_ascii]
+    are_ascii = [*map(str.isascii, texts)]
+    for selected in (are_ascii, map(not_, are_ascii)):
+        numbers = [*compress(range(len(texts)), selected)]
         yield from (numbers[start : start + BATCH] for start in range(0, len(numbers), BATCH))
 
 
@@ -238,6 +241,21 @@ def _quick_finder() -> automata.BytesAhoCorasick:
 
 
 def _match_places(text: str) -> list[SecretSpan]:
+    """Return the secrets that show by their place.  Each command and line of an Ansible task is also searched."""
+    task = ansible_tasks.parse_task(text)
+    if task is None:
+        return _match_text(text)
+    spans = [span for span in _match_text(text) if not ansible_tasks.is_task_syntax(task, span[:2])]
+    spans += (SecretSpan(*span) for span in ansible_tasks.find_named_secrets(task))
+    spans += (SecretSpan(*span, is_certain=False) for span in task.select("stdin"))
+    for begin, end in ansible_tasks.list_inner_texts(task):
+        spans += (
+            span._replace(begin=begin + span.begin, end=begin + span.end) for span in _match_text(text[begin:end])
+        )
+    return spans
+
+
+def _match_text(text: str) -> list[SecretSpan]:
     """Return the secrets that show by their place, also beside a misspelt name."""
     low = fold_case(text).replace(FEATURE, " " * len(FEATURE))
     if "op-secure-params" in low:
@@ -248,7 +266,7 @@ def _match_places(text: str) -> list[SecretSpan]:
         return []
     found = {words[number] for number, _, _ in hits}
     if not found.isdisjoint(misspellings.MARKS) and (corrected := misspellings.correct_names(text, found)) != text:
-        return [*_match_places(corrected), *_match_words(text, low, hits, found)]
+        return [*_match_text(corrected), *_match_words(text, low, hits, found)]
     return _match_words(text, low, hits, found)
 
 
@@ -272,9 +290,17 @@ def _match_words(text: str, low: str, hits: list[tuple[int, int, int]], found: s
             new = [span for one in compile_pattern(program).finditer(text) for span in way.find(one[0], one.start())]
         else:
             new = [*way.find(text)] if way.stands(text, names) else []
-        text = _cover(text, new)
-        spans += new
+        if new:
+            new = [span for span in new if not _is_other_argument(text, span)]
+            text = _cover(text, new)
+            spans += new
     return spans
+
+
+def _is_other_argument(text: str, span: SecretSpan) -> bool:
+    """Return whether a match is the argument of an option that takes no password there, and does not look like one."""
+    word = text[span.begin : span.end].partition("=")[0]
+    return is_other_argument(text, span.begin) and patterns.is_unlike_password(word)
 
 
 def _cover(text: str, spans: list[SecretSpan]) -> str:
@@ -307,4 +333,7 @@ def _find_beside_names(text: str) -> Iterator[SecretSpan]:
         if not is_parameter and compile_pattern(patterns.NAMED).search(element[0]):
             name = "".join(ELEMENT_NAME.findall(element[0]))
             spans = patterns.BESIDE.find(element[0], element.start())
-            yield from (span for span in spans if not patterns.names_file(name, text[span.begin : span.end]))
+            for span in spans:
+                value = text[span.begin : span.end]
+                if not (patterns.names_file(name, value) or describes_value(name, value)):
+                    yield span

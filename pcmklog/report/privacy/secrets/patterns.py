@@ -10,12 +10,14 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import cache
 from typing import NamedTuple
 
-from pcmklog.parsers.secret_names import NAMES, WORDS
+from pcmklog.parsers.secret_names import NAMES, WORDS, Rating, describes_value, may_name_secret, rate_name
+from pcmklog.parsers.setting_names import FILE
 from pcmklog.state.config.secret_values import MASK
 
 HIDDEN = MASK
 
 REACH = 24  # letters around one of IN_NAMES within which the whole name stands, and what may not follow it
+REACH_BEFORE = 100  # characters before a match in which its name, or a script of sed, begins
 SESSION_IDS = ("sessid", "sessionid", "session-id")
 """One is in each of NAMES that has no other of IN_NAMES than "sess", which each login has too."""
 # A quote is doubled where the text around it is quoted too: in SQL and CSV.  Within a value it is doubled or escaped;
@@ -54,11 +56,17 @@ PROSE = frozenset(
      "without", "wrong", "you", "your")
 )  # fmt: skip
 PLAIN_ARGUMENT = re.compile(
-    r"\d{1,6}[/|](?:token:)?|[\d:.]{1,9}(?:ms|s)?|/.*|0x[0-9a-f]+|\d+:\d+:\d+:[\da-f-]+", re.IGNORECASE
+    r"\d{1,6}[/|](?:token:)?|[\d:.]{1,9}(?:ms|s)?|/.*|0x[0-9a-f]+|\d+:\d+:\d+:[\da-f-]+"
+    r"|(?:[\d.]{7,15}:)?\d{2,5}:\d{2,5}(?:/(?:tcp|udp))?",  # the ports of a container
+    re.IGNORECASE,
 )
 VERSION = re.compile(r"\(|/|https?:|\d[\w:]*[.-]\d", re.IGNORECASE)
 COVERED_VALUE = re.compile(r"\**|[@\w.-]+[=:]\*+")
-KEY_FILE = re.compile(r"~?/(?:etc|var|usr|opt|home|root|srv|run|tmp|mnt|\.ssh)/[\w./@-]*")
+ANY_TEXT = re.compile(r"[()]*(?:(?:\.|\\+[sSdw]|\[0-9\])\\?[*+][?()$]*)+")
+"""A regular expression that stands for any value, as in `^password=.*`."""
+NAME_END = re.compile(r"[\w.-]{0,60}\Z")
+IN_SUBSTITUTION = re.compile(r"""[\s'";]s([/|#,])""")
+ASSIGNMENT = re.compile(r"([\w.-]+)(?: ?[=:] ?| )(\S+)")
 FILE_NAME = re.compile(r"(?i)[_-](?:script|file)(?![\w-])")
 """The end of a name whose value is a file, such as `passwd_script`."""
 RANDOM = re.compile(r"(?<![A-Za-z0-9])(?=[A-Za-z0-9]{10})(?=\d*[A-Za-z]+\d+[A-Za-z]|[A-Za-z0-9]{24})[A-Za-z0-9]+")
@@ -119,7 +127,7 @@ def names_file(name: str, value: str) -> bool:
     >>> names_file("passwd_script", "/usr/local/bin/bmc"), names_file("passwd_script", "/usr/bin/echo tulip")
     (True, False)
     """
-    is_path = KEY_FILE.fullmatch(value.removeprefix("@")) is not None
+    is_path = FILE.fullmatch(value.removeprefix("@")) is not None
     return is_path and (value.startswith("@") or FILE_NAME.search(name) is not None)
 
 
@@ -145,6 +153,11 @@ def _has_no_later_secret(value: str) -> bool:
     """Words that begin a sentence, or of which none but the first looks like a password."""
     first, *others = value.split()
     return _word(first) or not any(map(is_random, others))
+
+
+def _is_no_pin(value: str) -> bool:
+    """Return whether a value is a path, a switch or a list of processors."""
+    return bool(FILE.fullmatch(value) or re.fullmatch(r"\d{1,3}(?:[-,]\d{1,3})*", value)) or _nothing(value)
 
 
 def _never(_value: str) -> bool:
@@ -182,12 +195,42 @@ class SecretPattern(NamedTuple):
         """Yield the secrets of a text that begins at `offset`; asterisks are none, nor is the path of a key's file."""
         if not self.begins_with_name and not compile_pattern(self.head).search(text):
             return
-        for found in compile_pattern(self.expression).finditer(text):
+        place = 0
+        while place < len(text) and (found := compile_pattern(self.expression).search(text, place)):
             group = "quoted" if found["quoted"] else "bare"
-            value = found[group] or ""
-            is_file = (KEY_FILE.fullmatch(value) and "key" in found["head"].lower()) or names_file(found["head"], value)
-            if not COVERED_VALUE.fullmatch(value) and not is_file and not self.exempt(value):
-                yield SecretSpan(found.start(group) + offset, found.end(group) + offset, self.is_certain)
+            value, place = found[group] or "", max(found.end(), place + 1)
+            is_file = (FILE.fullmatch(value) and "key" in found["head"].lower()) or names_file(found["head"], value)
+            if COVERED_VALUE.fullmatch(value) or ANY_TEXT.fullmatch(value) or is_file or self.exempt(value):
+                continue
+            if not self.needs.isdisjoint(BEHIND_NAMES) and (described := _find_described(found, value)):
+                place = found.start(group) + len(described)
+                continue
+            yield SecretSpan(found.start(group) + offset, found.end(group) + offset, self.is_certain)
+
+
+def _find_described(found: re.Match[str], value: str) -> str:
+    """Return the beginning of a value if each name that made a pattern match describes it as a limit, time or choice.
+
+    In a script of sed, the value ends at the next delimiter, and it may be an expression for any value.
+    """
+    begin = found.start("head")
+    before = max(begin - REACH_BEFORE, 0), begin
+    first_part = NAME_END.search(found.string, *before)
+    words = re.findall(r"[\w.-]+", (first_part[0] if first_part else "") + found["head"])
+    names = [word for word in words if may_name_secret(word) or compile_pattern(f"(?i){NAMES}|{WORDS}").search(word)]
+    script = IN_SUBSTITUTION.search(found.string, *before)
+    own = value.partition(script[1] if script else "\\n")[0]
+    is_expression = script and ANY_TEXT.fullmatch(own)
+    is_described = all(
+        rate_name(name) is Rating.DESCRIPTION if is_expression else describes_value(name, own.rstrip(".,;)"))
+        for name in names
+    )
+    return own if names and is_described else ""
+
+
+def _is_described_setting(line: str) -> bool:
+    setting = ASSIGNMENT.fullmatch(line)
+    return setting is not None and "_" in setting[1] and describes_value(setting[1], setting[2])
 
 
 def make_secret_pattern(
@@ -200,6 +243,7 @@ def make_secret_pattern(
 
 ANY_NAME, ANY_WORD = "<name>", "<word>"
 """What a place needs that stands behind one of NAMES, or of WORDS."""
+BEHIND_NAMES = frozenset((ANY_NAME, ANY_WORD))
 REST = r"[\w.-]{0,60}(?<!_file)(?<!-file)(?<!_path)(?<!_location)"
 CLOSED = r"""(?:\[(?!\d+\])[\w.-]{1,60}\])?(?:\\*["'`]{1,2}|&quot;)?\]?[ \t\xa0]*(?:\(\w+\)[ \t]*)?"""
 UNLESS_EMPTY = r"(?>(?:[ \t]+(?!\w[\w.-]*=))?)"  # else the next parameter follows, which stays
@@ -284,6 +328,12 @@ WAYS = (
         rf"{OPTION}(?!-)",
         exempt=is_harmless_argument,
     ),
+    make_secret_pattern(
+        "-pin _pin= creds regcode -cookie",
+        rf"(?:(?<![\w-])--(?:\w+-){{0,2}}(?<!cpu-)(?:pin|creds|regcode|cookie){OPTION}|(?-i:[A-Z](?<!CPU)_(?:PIN|CREDS)=))(?!-)",
+        VALUE + "(?<!:)",
+        _is_no_pin,
+    ),
     make_secret_pattern("<name>", rf"{NAMES}\S{{0,60}}\s+(?:-v|-U|--update|--value|--parameter-value){OPTION}"),
     make_secret_pattern("_pw -pw", rf"[_-]pw\s+(?:-v|-U|--update|--value|--parameter-value){OPTION}"),
     make_secret_pattern(
@@ -297,10 +347,11 @@ WAYS = (
     make_secret_pattern(
         "echo yes printf",
         r"""\b(?:echo|yes|printf)\s+(?>(?:-\w+\s+|["']?%s\S*\s+)*)""",
-        VALUE + r"(?=[^|\n]{0,80}(?:\|[^|]{0,40}(?:passwd|sudo\s+-S|cryptsetup|kinit)"
+        VALUE + r"(?=[^|\n]{0,80}(?:\|[^|]{0,40}(?:passwd|sudo\s+-S|cryptsetup|kinit|zfs\s+\w+-key|clevis\s|-stdin)"
         r"|>>?\s*\S*(?:authkey|passw|secret|pwdfile|cookie|credential)))",
+        _is_described_setting,
     ),
-    make_secret_pattern("<<<", r"\b(?:passwd|sudo\s+-S|cryptsetup|kinit)\b[^|\n]{0,200}<<<\s*"),
+    make_secret_pattern("<<<", r"\b(?:passwd|sudo\s+-S|cryptsetup|kinit|zfs|clevis)\b[^|\n]{0,200}<<<\s*"),
     make_secret_pattern("assword:", r"assword:[^\n]*\bsend\s+(?:--\s+)?", QUOTED + "(?P<bare>)"),
     make_secret_pattern(
         "sqlplus rman dp dgmgrl brconnect thin:",

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pcmklog.report.privacy.secrets.attributes import ATTRIBUTE_LINES
-from pcmklog.report.privacy.secrets.commands import PROGRAMS
+from pcmklog.report.privacy.secrets.commands import PROGRAMS, STORAGE_LINES
 from pcmklog.report.privacy.secrets.fence_agents import FENCE_COMMANDS
 from pcmklog.report.privacy.secrets.named_arguments import NAMED_ARGUMENTS
 from pcmklog.report.privacy.secrets.patterns import WAYS
@@ -12,6 +12,7 @@ from pcmklog.report.privacy.secrets.tool_lines import TOOL_LINES
 from pcmklog.report.privacy.secrets.web import COOKIES, WEB
 
 PLACES = (
+    *STORAGE_LINES,
     *PROGRAMS,
     *TOOL_LINES,
     *REDIS_LINES,

@@ -1,4 +1,4 @@
-"""Secrets in the lines of Ansible and Puppet, where the name that tells of one stands apart from its value."""
+"""Secrets in the lines of Puppet, where the name that tells of one stands apart from its value."""
 
 from __future__ import annotations
 
@@ -6,7 +6,6 @@ from pcmklog.report.privacy.secrets.patterns import NO_QUOTES, SecretPattern, ma
 
 SECRET_NAME = "(?:passw|secret|_token)"  # noqa: S105 - a pattern
 NEEDS = "passw secret _token"
-ARGUMENT = NO_QUOTES + r"(?P<bare>(?!None\b)\S.*?)(?= [a-z_]+=|$)"  # Ansible writes no quotes
 
 
 def _guess(needs: str, head: str, value: str) -> SecretPattern:
@@ -15,9 +14,6 @@ def _guess(needs: str, head: str, value: str) -> SecretPattern:
 
 
 TOOL_LINES = (
-    (r"Invoked with [^\n]*", _guess("stdin=", r"\sstdin=", ARGUMENT)),
-    (rf"(?m)^(?=.*\boption=\S{{0,60}}{SECRET_NAME}).*", _guess(NEEDS, r"(?<!\S)value=", ARGUMENT)),
-    (r"(?m)^(?=.*pgpass).*", _guess("pgpass", r"\bline=(?:[^\s:]+:){4}", ARGUMENT)),
     (
         rf"(?m)^(?=.*(?i:{SECRET_NAME}))(?=.* (?:changed|defined) ').*",
         _guess(NEEDS, r"(?: changed|' to|' as) '", NO_QUOTES + r"(?P<bare>.*?)(?=' to '|'(?: \(corrective\))?$)"),

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from pcmklog import automata
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.report.privacy.secrets import logons, parameters, stack_traces
+from pcmklog.report.privacy.secrets import ansible_tasks, logons, parameters, stack_traces
 from pcmklog.report.privacy.secrets.known_values import fold_case
 from pcmklog.state.host.commands import written_texts
 from pcmklog.state.host.peers.plain_values import Span
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 # ruff: noqa: PLC0415 - few bundles need what reads the store
 
-MARKS = (*written_texts.MARKS, *stack_traces.MARKS, *parameters.MARKS, "/etc/")
+MARKS = (*written_texts.MARKS, *stack_traces.MARKS, *parameters.MARKS, *ansible_tasks.MARKS, "/etc/")
 SIGNS = (stack_traces.CALL, logons.SIGN)
 """A text in lower case with such a place has one of the marks or signs."""
 ADVISED = compile_lazily(r"(?m)(?:^ *|(?<=[:.`] ))`[^`]+`(?!\S)")
@@ -38,6 +38,8 @@ def find_unnamed_values(text: str, original: str, store: Store | None) -> Iterat
     has_lost_escapes = "s/" in original and "\\/" in original and "\\/" not in text  # which a script of sed needs
     if _build_finder(written_texts.MARKS).find_matches_as_indexes(low) and not has_lost_escapes:
         yield from written_texts.find_hidden_values(logged, partial(_is_public, store))
+    if task := ansible_tasks.parse_task(text):
+        yield from ansible_tasks.find_hidden_values(task, partial(_is_public, store))
     if stack_traces.CALL.search(low) or _build_finder(stack_traces.MARKS).find_matches_as_indexes(low):
         yield from stack_traces.find_trace_values(logged)
     yield from logons.find_passwords(logged)

@@ -47,7 +47,7 @@ def _parse_invocation(hit: Hit) -> HostChange | None:
         return None
     name = invoked[1].removesuffix(".py").rpartition(".")[2]
     module = _get_module(name)
-    given = dict(_split_arguments(invoked[2], module.defaults))
+    given = {key: invoked[2][begin:end] for key, (begin, end) in locate_arguments(invoked[2], name).items()}
     values = {key: value for key, value in given.items() if value not in (*EMPTY, module.defaults.get(key))}
     if _only_reads(name, values):
         return None
@@ -83,8 +83,9 @@ def _list_equivalents(module: str, values: Mapping[str, str]) -> Iterator[str]:
             yield command
 
 
-def _split_arguments(text: str, known: Mapping[str, str]) -> Iterator[tuple[str, str]]:
-    """Yield names and values.  Values have no quotes, so one ends at the next name that the module has."""
+def locate_arguments(text: str, module: str) -> dict[str, tuple[int, int]]:
+    """Return where each argument has its value.  Values have no quotes, so one ends at the module's next name."""
+    known = _get_module(module).defaults
     starts: dict[str, tuple[int, int]] = {}
     for found in ARGUMENT.finditer(text):
         name, default = found[1], known.get(found[1])
@@ -94,7 +95,13 @@ def _split_arguments(text: str, known: Mapping[str, str]) -> Iterator[tuple[str,
             starts.pop(name, None)
             starts[name] = found.span()
     ends = [*(begin for begin, _ in starts.values()), len(text)][1:]
-    return ((name, text[begin:end]) for (name, (_, begin)), end in zip(starts.items(), ends, strict=True))
+    return {name: (begin, end) for (name, (_, begin)), end in zip(starts.items(), ends, strict=True)}
+
+
+@cache
+def list_argument_names() -> frozenset[str]:
+    """Return the names of the arguments of all known modules."""
+    return frozenset(name for module in _load_modules().values() for name in module.defaults)
 
 
 def _only_reads(name: str, values: Mapping[str, str]) -> bool:
@@ -107,15 +114,27 @@ def _only_reads(name: str, values: Mapping[str, str]) -> bool:
 
 
 def _describe(values: Mapping[str, str], module: _Module) -> str:
-    """Return the arguments, without the internal ones, and with a target that is there under two names once."""
+    """Return the arguments as an ad hoc command would take them, without the internal ones.
+
+    The targets come first, and a target that is there under two names appears once.
+    """
     targets = {values[key]: key for key in reversed(module.targets) if key in values}
     return " ".join(
-        f"{key}={value}"
-        for key, value in values.items()
+        f"{key}={_quote(value)}"
+        for key, value in sorted(values.items(), key=lambda argument: argument[0] not in module.targets)
         if not key.startswith("_")
         and key not in _load_table()["hidden"]
         and (key not in module.targets or targets[value] == key)
     )
+
+
+def _quote(value: str) -> str:
+    """Quote a value whose end would otherwise be unclear; a list or a dictionary has its brackets."""
+    is_literal = value.startswith(("['", "{'")) and value.endswith(("]", "}"))
+    has_clear_end = is_literal or not re.search(r"""\s|^["']""", value)
+    if has_clear_end:
+        return value
+    return f'"{value}"' if "'" in value and '"' not in value else shlex.quote(value)
 
 
 def _get_module(name: str) -> _Module:

@@ -18,7 +18,8 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.state.host.peers.plain_values import IsPublic, Span, classify_files, list_hidden_spans
+from pcmklog.state.host.peers.line_values import classify_files, list_hidden_spans
+from pcmklog.state.host.peers.plain_values import IsPublic, Span
 
 MARKS = (
     *(f"sed{rest}" for rest in (" -", "#040", " s/", " s|", " s#", " '", ' "', " \\", '"', "'")),
@@ -50,7 +51,7 @@ PROGRAM = compile_lazily(
     rf"|augtool{OPTIONS} setm?|postconf{OPTIONS}(?= [^\s=]{{1,200}} ?=)"
     r"|yq(?: e| eval)? (?:-i|--inplace)(?: e| eval)?"
     rf"|(?i:alter system set)|redis-cli(?: \S+){{0,8}}? (?i:config set)){BLANK}+"
-    r"|lineinfile (?:\S+ ){0,20}?line="
+    r"|(?<=-m )[\w.]*lineinfile (?:\S+ ){0,20}?line="
 )
 IN_PLACE = compile_lazily(rf"(?:^|{BLANK})(?:-[a-zA-Z0]{{0,5}}i|--in-place)|>|\|\s*(?:sudo )?tee")
 BETWEEN_STEPS = compile_lazily(rf"""(?:{BLANK}|[;{{}}'"\\]|--expression=|--?[a-zA-Z0][\w.=~-]*)*""")
@@ -79,15 +80,22 @@ SETTING = compile_lazily(r"(?:(?! (?:exe|terminal|state|path)=|&&|[.;] ).)*")
 FILES = compile_lazily(r"""[^\s;|&'"]*(?: (?:>+ ?)?/[^\s;|&'"]+)*""")
 SCRIPT_AND_FILE = compile_lazily(r"(?P<script>.*?) (?P<file>/[\w./-]+)(?!\S)")
 LINE = compile_lazily(r"#012|\\+n|(?P<line>(?:(?!#012|\\{1,4}n).)+)")
+BACKREFERENCE = compile_lazily(r"\\+(?:1|g<1>)")
+CAPTURED_NAME = compile_lazily(r"\((?:\\+.|\[[^\]]*\]+|[^A-Za-z)\\\[])*+([A-Za-z][\w.-]*[A-Za-z])")
+"""The first word in a group of a regular expression."""
 MAX_COMMAND_CHARS = 4000
 FULL_RECORD_CHARS = 800  # a longer record of sudo may have its redirection in the next one
 
 
 class WrittenText(NamedTuple):
-    """Where a command has a text; `counterpart` is the other side of a substitution."""
+    """Where a command has a text; `counterpart` is the other side of a substitution.
+
+    If the text is only a value, `setting` is the name that the command gives for it.
+    """
 
     span: Span
     counterpart: str = ""
+    setting: str = ""
 
 
 class FileEdit(NamedTuple):
@@ -116,13 +124,31 @@ def find_hidden_values(text: str, is_public: IsPublic) -> Iterator[Span]:
             edit = _parse_here_text(rest)
         else:
             edit = FileEdit([WrittenText((0, _skip(SETTING, rest, 0)))], [program["file"] or ""])
-        paths = [name for path in edit.files if (name := path.strip(".,'\""))]
-        secrecy = classify_files(paths)
-        for written in edit.texts:
-            for line in (found for found in LINE.finditer(rest, *written.span) if found["line"]):
-                spans = list_hidden_spans(line[0], secrecy, is_public, written.counterpart, paths)
-                yield from ((done + line.start() + begin, done + line.start() + end) for begin, end in spans)
+        yield from ((done + begin, done + end) for begin, end in find_hidden_in_edit(rest, edit, is_public))
         done += max((written.span[1] for written in edit.texts), default=0)
+
+
+def find_hidden_in_edit(text: str, edit: FileEdit, is_public: IsPublic) -> Iterator[Span]:
+    """Yield what is not shown of the texts of an edit, each of which is judged as a part of the edited file."""
+    paths = [name for path in edit.files if (name := path.strip(".,'\""))]
+    secrecy = classify_files(paths)
+    for written in edit.texts:
+        for start, stop in locate_lines(text, written.span):
+            begin, name = _find_setting(text, start, written)
+            spans = list_hidden_spans(text[begin:stop], secrecy, is_public, written.counterpart, paths, name=name)
+            yield from ((begin + first, begin + last) for first, last in spans)
+
+
+def locate_lines(text: str, span: Span) -> Iterator[Span]:
+    """Yield the lines in a part of a text, whose line breaks may be escaped."""
+    return (found.span() for found in LINE.finditer(text, *span) if found["line"])
+
+
+def _find_setting(text: str, begin: int, written: WrittenText) -> tuple[int, str]:
+    """Return where the values of a line begin, and the name of their setting if the line itself lacks it."""
+    reference = BACKREFERENCE.match(text, begin)
+    captured = CAPTURED_NAME.search(written.counterpart.partition(")")[0]) if reference else None
+    return (reference.end(), written.setting or captured[1]) if reference and captured else (begin, written.setting)
 
 
 def _parse_script(rest: str) -> FileEdit:
@@ -139,21 +165,31 @@ def _parse_step(rest: str, place: int, *, is_first: bool) -> tuple[list[WrittenT
     """Return the texts of the command of sed that begins at a place, and its end; None where the files begin."""
     if not (is_first or rest[:place].rstrip("\\'\" ").endswith(("-e", ";", "{", "="))):
         return None
-    texts = []
+    texts, selected = [], ""
     while address := ADDRESS.match(rest, place):
         # A name alone selects the line of that setting.
         is_name = not address["text"] or (address["text"][0] == "^" and address["text"][1:].replace("_", "").isalpha())
         is_name = is_name or _selects_line_to_edit(address["text"], rest[address.end() :])
         texts += [] if is_name else [WrittenText(address.span("text"))]
+        selected = address["text"] or selected
         place = address.end()
     if found := SUBSTITUTION.match(rest, place):
-        if not _keeps_setting(found["old"], found["new"] or ""):
-            texts.append(WrittenText(found.span("old"), found["new"] or ""))
-        return texts + [WrittenText(found.span("new"), found["old"])] * bool(found["new"]), found.end()
+        return [*texts, *_read_substitution(found, selected)], found.end()
     if (found := INSERTION.match(rest, place)) and (end := INSERTION_END.search(rest, found.end())):
         return [*texts, WrittenText((found.end(), end.start()))], end.start()
     found = DELETION.match(rest, place)
     return ([*texts, WrittenText((place, place))], found.end()) if found else None
+
+
+def _read_substitution(found: re.Match[str], address: str) -> Iterator[WrittenText]:
+    """Yield both sides of a substitution.  They are values of the setting that the address selects, if any."""
+    old, new = found["old"], found["new"] or ""
+    selected = SELECTED_SETTING.fullmatch(address)
+    setting = selected["name"] if selected and selected["name"] not in old + new else ""
+    if not _keeps_setting(old, new):
+        yield WrittenText(found.span("old"), new, setting)
+    if new:
+        yield WrittenText(found.span("new"), old, setting)
 
 
 def _selects_line_to_edit(address: str, command: str) -> bool:

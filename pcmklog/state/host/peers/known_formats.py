@@ -1,10 +1,11 @@
-"""Know which parts of a line hold no secret in the formats of DRBD, fstab, network interfaces, units and iSCSI."""
+"""Know which parts of a line hold no secret in well-known formats, such as those of DRBD, fstab and units."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
-from functools import lru_cache
+from collections.abc import Iterable, Mapping
+from functools import cache, lru_cache
+from typing import Any
 
 from pcmklog import packaged
 from pcmklog.lazy_regex import compile_lazily
@@ -28,11 +29,27 @@ def blank_known_parts(line: str, paths: Iterable[str]) -> str:
     return rest + line[len(setting) :] if count else line
 
 
+def names_its_secrets(paths: Iterable[str]) -> bool:
+    """Return whether all these files have a format in which the name of a setting tells if its value is secret."""
+    named = [re.search(_load_table()["named"]["path"], f"/{path}", re.VERBOSE) for path in paths]
+    return bool(named) and all(named)
+
+
+def is_free_form(name: str) -> bool:
+    """Return whether a directive of such a format takes any text, which may therefore be a secret."""
+    return re.fullmatch(_load_table()["named"]["free_form"], name.lower(), re.VERBOSE) is not None
+
+
 def _blank(found: re.Match[str]) -> str:
     return " " * len(found[0])
 
 
 @lru_cache(256)
 def _find_format(path: str) -> re.Pattern[str] | None:
-    formats = packaged.table("pcmklog.state.host.peers", "known_formats.toml").values()
+    formats = (one for one in _load_table().values() if "shown" in one)
     return next((re.compile(one["shown"], re.VERBOSE) for one in formats if re.search(one["path"], f"/{path}")), None)
+
+
+@cache
+def _load_table() -> Mapping[str, Any]:
+    return packaged.table("pcmklog.state.host.peers", "known_formats.toml")

@@ -22,7 +22,7 @@ ERROR = compile_lazily(
     r"error|fatal|emerg|fail|invalid|unknown|unrecogni|unsupported|illegal|\bbad\b|cannot|can't|unable|\bno such"
     r"|\bnot\b|denied|refused"
 )
-ABOUT_SECRET = compile_lazily(r"(?i)passw|secret|credential|COMMAND=|\bcmd\b")
+ABOUT_SECRET = compile_lazily(r"(?i)passw|secret|credential|COMMAND=|Invoked with |\bcmd\b")
 WORD = compile_lazily(r"[\w.@/+-]+")
 
 

@@ -7,9 +7,10 @@ from collections.abc import Callable, Iterator
 from functools import lru_cache, partial
 
 from pcmklog.lazy_regex import compile_lazily
+from pcmklog.state.host.peers.line_values import classify_files, list_hidden_spans
 from pcmklog.state.host.peers.named_values import is_public_value
 from pcmklog.state.host.peers.peer_files import COMMENTS, UNDER_ETC, list_etc_files, read_file_lines
-from pcmklog.state.host.peers.plain_values import Span, classify_files, list_hidden_spans
+from pcmklog.state.host.peers.plain_values import Span
 from pcmklog.store import Row, Store, once
 
 PATH = compile_lazily(r"/etc/[^\s\"'`,;:()]+")

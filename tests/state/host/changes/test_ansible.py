@@ -16,7 +16,7 @@ def test_modules_with_their_targets_and_without_defaults(tmp_path):
         "ansible-site.own.thing: Invoked with name=x size=3 label=None",
     )
     assert pick(changes, "action", "targets", "detail") == [
-        ("lineinfile", ("/etc/x",), "path=/etc/x line=opt a=1 state=on"),
+        ("lineinfile", ("/etc/x",), "path=/etc/x line='opt a=1 state=on'"),
         ("systemd", ("squid",), "name=squid.service masked=True"),
         ("apt", ("a", "b"), "name=['a', 'b'] state=absent"),
         ("copy", ("/etc/motd",), "dest=/etc/motd mode=0644"),

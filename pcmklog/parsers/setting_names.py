@@ -1,0 +1,112 @@
+"""Tell whether the name of a setting describes a limit, a time or a choice, and whether a value is of that kind.
+
+One word of a name does not make its value secret: `password_min_length` is a length, and `session_store` is a choice.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from functools import cache
+
+from pcmklog import packaged
+from pcmklog.lazy_regex import compile_lazily
+
+UNIT = r"(?i: ?(?:[kmgt]i?b?|[mu]?s|sec(?:ond)?s?|min(?:ute)?s?|h(?:our)?s?|d(?:ay)?s?|w(?:eek)?s?|[yb%]))"
+QUANTITY = compile_lazily(
+    rf"[+-]?\d{{1,12}}(?:\.\d{{1,3}})?{UNIT}?|\d{{1,4}}(?:[-,:]\d{{1,4}}){{1,16}}|(?:\d{{1,3}}[dhms]){{2,4}}"
+    r"|PT?(?:\d{1,4}[DHMS]){1,3}|(?i:unlimited|infinity|infinite|never|forever|auto|default|disabled)"
+)
+"""A number with or without a unit, a range or list of numbers, a duration, or a word for the lack of a limit."""
+UNLIKE_PIN = compile_lazily(rf"-?\d{{1,3}}|\d{{1,5}}(?:00|{UNIT})|\d{{1,3}}(?:[-,]\d{{1,3}}){{1,16}}")
+"""A quantity that is too short or too round for a PIN, or that has a unit or is a range."""
+LIKE_PIN = compile_lazily(r"\d{6,}(?<!00)")
+ALGORITHM = compile_lazily(
+    r"(?i)(?:hmac-?|scram-)?(?:s?sha|md|aes|rsa|[ehr]s)-?\d[\d-]{0,6}|[bs]crypt|yescrypt|argon2(?:id?|d)?|pbkdf2(?:[_-]sha\d+)?"
+)
+PLAIN_WORD = compile_lazily(r"(?:[A-Z]?[a-z]{2,16}|[A-Z]{2,16})(?:[_-](?:[a-z]{2,16}|[A-Z]{2,16}))?")
+FILE = compile_lazily(r"~?/(?:etc|var|usr|opt|home|root|srv|run|tmp|mnt|\.ssh)/[\w./@-]*")
+FILE_WORD = compile_lazily(r"\w*(?:file|path|dir|directory)|location")
+CHOICE_PART = r"(?:[A-Za-z]{1,5}\d{1,3}(?:id)?|(?:ed|x|curve)25519|(?:[A-Z]?[a-z]{2,16}){1,3}+|[A-Z]{1,16})"
+CHOICE = compile_lazily(rf"(?=.{{1,60}}$){CHOICE_PART}(?:[_.,+-](?:{CHOICE_PART}|\d{{1,3}}))*")
+"""Plain words, and the names of algorithms such as `scram-sha-256`."""
+SWITCH = compile_lazily(r"(?i)[01]|always|never|on_create|required|optional|mandatory|auto|(?:en|dis)abled?")
+PASSWORD_WORD = compile_lazily(r"\w*(?:pass|pw)\w*|pin")
+LIST_WORD = compile_lazily(r"\w*(?:s|cipher|suite)")
+BOUNDS = frozenset(("max", "min", "maximum", "minimum", "num", "total"))
+VERBS = frozenset(("update", "use", "ask", "require", "enable", "disable", "allow", "permit", "skip", "no", "force"))
+
+
+def names_quantity(words: Sequence[str]) -> bool:
+    """Return whether the words of a name end like those of a limit, a time or a count."""
+    return _is_listed("quantities", words[-1])
+
+
+def names_choice(words: Sequence[str]) -> bool:
+    """Return whether the words of a name end like those of a choice between methods or components."""
+    return any(_is_listed(kind, words[-1]) for kind in ("choices", "components"))
+
+
+def names_choices(words: Sequence[str]) -> bool:
+    """Return whether the words of a name end like those of a list of methods, as in `ssl_ciphers`."""
+    return names_choice(words) and LIST_WORD.fullmatch(words[-1]) is not None
+
+
+def names_label(words: Sequence[str]) -> bool:
+    """Return whether the words of a name end like those of another name, or of a pattern for names."""
+    return _is_listed("labels", words[-1])
+
+
+def names_carrier(words: Sequence[str]) -> bool:
+    """Return whether the last word of a name leaves open what its value is, as in `token_value` and `DB_ROOT`."""
+    return _is_listed("carriers", words[-1])
+
+
+def is_keyword(value: str) -> bool:
+    """Return whether a value is a word between which the settings of many programs choose, such as `hourly`."""
+    return _is_listed("keywords", value.lower())
+
+
+def is_topic(word: str) -> bool:
+    """Return whether a word may name a secret, but before another word only says what a setting is about."""
+    return _is_listed("topics", word)
+
+
+def names_agent_parameter(words: Sequence[str]) -> bool:
+    """Return whether a known agent documents this parameter as a name, an id or a pattern."""
+    return _is_listed("agent_parameters", "".join(words))
+
+
+def matches_kind(words: Sequence[str], value: str) -> bool:
+    """Return whether a value is the number, duration, switch or plain word that the words of a name announce.
+
+    >>> [matches_kind(["token", "ttl"], value) for value in ("15m", "tulip")], matches_kind(["auth", "mode"], "ldap")
+    ([True, False], True)
+    """
+    is_about_password = any(map(PASSWORD_WORD.fullmatch, words))
+    if words[0] in VERBS and SWITCH.fullmatch(value):
+        return True
+    if QUANTITY.fullmatch(value):
+        if is_about_password and LIKE_PIN.fullmatch(value):
+            return False
+        return names_quantity(words) or words[0] in BOUNDS or _is_listed("choices", words[-1])
+    return _matches_word(words, value, is_about_password=is_about_password)
+
+
+def _matches_word(words: Sequence[str], value: str, *, is_about_password: bool) -> bool:
+    if FILE_WORD.fullmatch(words[-1]):
+        return FILE.fullmatch(value) is not None
+    if is_about_password and _is_listed("components", words[-1]):
+        return _is_listed("password_stores", value.lower()) or is_keyword(value) or bool(ALGORITHM.fullmatch(value))
+    return (names_choice(words) or _is_listed("references", words[-1])) and CHOICE.fullmatch(value) is not None
+
+
+def _is_listed(kind: str, word: str) -> bool:
+    words, endings = _load_words(kind)
+    return word in words or word.endswith(endings)
+
+
+@cache
+def _load_words(kind: str) -> tuple[frozenset[str], tuple[str, ...]]:
+    """Return the entries of a list, and those that also match the end of a longer word."""
+    entries = packaged.table("pcmklog.parsers", "setting_names.toml")[kind].split()
+    return frozenset(entries), tuple(entry[1:] for entry in entries if entry.startswith("*"))
