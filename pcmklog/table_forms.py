@@ -180,6 +180,7 @@ FORMS: dict[str, Form] = {
     "parsers/setting_names.toml": Keys(
         "quantities choices components password_stores labels references topics carriers keywords agent_parameters"
     ),
+    "parsers/software/setting_formats.toml": Names(Keys("path shown free_form")),
     "parsers/software/declared/*": Keys(
         "release promotable",
         timeouts=WORDS,
@@ -306,7 +307,7 @@ FORMS: dict[str, Form] = {
     "state/host/commands/runtime_changes.toml": Keys(change=RECORD),
     "state/host/filters/services.toml": WORDS,
     "state/host/logs/programs.toml": Keys("bystanders supervisors hardware"),
-    "state/host/peers/known_formats.toml": Names(Keys("path shown free_form")),
+    "state/host/peers/known_formats.toml": Names(Keys("path shown")),
     "state/host/peers/peer_listings.toml": Names(Keys("commands line ignored")),
     "state/host/peers/plain_values.toml": Keys("switches words name_words"),
     "state/procedures/procedures.toml": Names(RECORD),

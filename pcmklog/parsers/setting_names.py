@@ -26,7 +26,7 @@ ALGORITHM = compile_lazily(
 PLAIN_WORD = compile_lazily(r"(?:[A-Z]?[a-z]{2,16}|[A-Z]{2,16})(?:[_-](?:[a-z]{2,16}|[A-Z]{2,16}))?")
 FILE = compile_lazily(r"~?/(?:etc|var|usr|opt|home|root|srv|run|tmp|mnt|\.ssh)/[\w./@-]*")
 FILE_WORD = compile_lazily(r"\w*(?:file|path|dir|directory)|location")
-CHOICE_PART = r"(?:[A-Za-z]{1,5}\d{1,3}(?:id)?|(?:ed|x|curve)25519|(?:[A-Z]?[a-z]{2,16}){1,3}+|[A-Z]{1,16})"
+CHOICE_PART = r"(?:[A-Za-z]{1,5}\d{1,3}(?:id)?|(?:ed|x|curve)25519|(?>(?:[A-Z]?[a-z]{2,16}){1,3})|[A-Z]{1,16})"
 CHOICE = compile_lazily(rf"(?=.{{1,60}}$){CHOICE_PART}(?:[_.,+-](?:{CHOICE_PART}|\d{{1,3}}))*")
 """Plain words, and the names of algorithms such as `scram-sha-256`."""
 SWITCH = compile_lazily(r"(?i)[01]|always|never|on_create|required|optional|mandatory|auto|(?:en|dis)abled?")

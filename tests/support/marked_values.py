@@ -22,7 +22,7 @@ SECRET, HARMLESS = re.compile("«(.*?)»"), re.compile("⟨(.*?)⟩")
 MARKS = re.compile("[«»⟨⟩]")
 LOOKS = {"word": "marzipan{}", "mixed": "kestrel14{}", "strong": "Kestrel!2026{}"}
 MESSAGES = {
-    "sudo": "sudo[7]:  ops : TTY=pts/0 ; PWD=/home/ops ; USER=root ; COMMAND=/usr/bin/{}",
+    "sudo": "sudo[7]:  ops : TTY=pts/0 ; PWD=/root ; USER=root ; COMMAND=/usr/bin/{}",
     "cron": "CROND[8]: (root) CMD ({})",
     "log": "{}",
 }

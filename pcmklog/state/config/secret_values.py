@@ -17,8 +17,8 @@ from collections.abc import Iterator
 from functools import lru_cache
 
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.parsers.option_owners import is_other_argument
 from pcmklog.parsers.secret_names import Rating, describes_value, is_descriptive, may_name_secret, rate_name
+from pcmklog.state.host.commands.option_owners import is_other_argument
 from pcmklog.state.host.peers.plain_values import Span, is_built_from_words, is_plain_value
 
 NO_SECRET = compile_lazily(

@@ -23,7 +23,6 @@ from operator import not_
 from typing import TYPE_CHECKING
 
 from pcmklog import automata
-from pcmklog.parsers.option_owners import is_other_argument
 from pcmklog.parsers.secret_names import IN_NAMES, IN_WORDS, NAMES, WORDS, describes_value
 from pcmklog.report.privacy.secrets import ansible_tasks, encodings, misspellings, parameters, patterns, unnamed
 from pcmklog.report.privacy.secrets.known_values import ValueMatcher, fold_case
@@ -31,6 +30,7 @@ from pcmklog.report.privacy.secrets.line_sieve import sieve_texts
 from pcmklog.report.privacy.secrets.own_words import is_own_word
 from pcmklog.report.privacy.secrets.patterns import ANY_NAME, ANY_WORD, HIDDEN, SecretSpan, compile_pattern
 from pcmklog.report.privacy.secrets.places import PLACES
+from pcmklog.state.host.commands.option_owners import is_other_argument
 
 if TYPE_CHECKING:
     from pcmklog.store import Store

@@ -81,7 +81,7 @@ FILES = compile_lazily(r"""[^\s;|&'"]*(?: (?:>+ ?)?/[^\s;|&'"]+)*""")
 SCRIPT_AND_FILE = compile_lazily(r"(?P<script>.*?) (?P<file>/[\w./-]+)(?!\S)")
 LINE = compile_lazily(r"#012|\\+n|(?P<line>(?:(?!#012|\\{1,4}n).)+)")
 BACKREFERENCE = compile_lazily(r"\\+(?:1|g<1>)")
-CAPTURED_NAME = compile_lazily(r"\((?:\\+.|\[[^\]]*\]+|[^A-Za-z)\\\[])*+([A-Za-z][\w.-]*[A-Za-z])")
+CAPTURED_NAME = compile_lazily(r"\((?>(?:\\+.|\[[^\]]*\]+|[^A-Za-z)\\\[])*)([A-Za-z][\w.-]*[A-Za-z])")
 """The first word in a group of a regular expression."""
 MAX_COMMAND_CHARS = 4000
 FULL_RECORD_CHARS = 800  # a longer record of sudo may have its redirection in the next one

@@ -52,4 +52,5 @@ def _find_format(path: str) -> re.Pattern[str] | None:
 
 @cache
 def _load_table() -> Mapping[str, Any]:
-    return packaged.table("pcmklog.state.host.peers", "known_formats.toml")
+    of_services = packaged.table("pcmklog.parsers.software", "setting_formats.toml")
+    return {**packaged.table("pcmklog.state.host.peers", "known_formats.toml"), **of_services}

@@ -47,7 +47,8 @@ WORD = compile_lazily(
 )
 """Blanks may be escaped, as syslog, printf and sed have them."""
 NAME = (
-    r"(?>[a-z]{2,}[246][a-z]{2,}|(?:[A-Z]{0,5}+[a-z]{2,}+(?:11)?){1,8}+[A-Z]{0,7}+|[A-Za-z][a-z]+(?:[A-Z][a-z]+)*|[A-Z]+|[a-z])"
+    r"(?>[a-z]{2,}[246][a-z]{2,}|(?>(?:[A-Z]{0,5}+[a-z]{2,}+(?:11)?){1,8})[A-Z]{0,7}+"
+    r"|[A-Za-z][a-z]+(?:[A-Z][a-z]+)*|[A-Z]+|[a-z])"
     r"(?:\d?[_.-][A-Za-z]+)*"
 )
 DIRECTIVE = compile_lazily(rf"{NAME}:?")
