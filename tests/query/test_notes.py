@@ -121,7 +121,8 @@ def test_each_view_leads_with_the_conclusion_and_the_json_keeps_ours(done):
         ("messages:2", "messages:99", 4, "no line 99. It stands in alpha1/messages:2."),
         ("messages:2", "syslog:2", 4, "It stands in alpha1/messages:2."),
         ("ens1", "ens2", 4, "No other line has it."),
-        ("Fix:", "Fixx:", 5, "no known label"),
+        ("Fix:", "Fixx:", 5, 'Write "Fix:"'),
+        ("Fix:", "Repair:", 5, "no known label"),
         ("10:20", "25:70", 6, "no time"),
         ("f1", "f77", 2, "no such incident"),
     ],
@@ -131,7 +132,8 @@ def test_what_is_wrong_is_named_with_its_line_and_still_shown(done, old, new, li
     (found,) = report["case_notes"]["warnings"]
     assert found["line"] == line
     assert warning in found["text"]
-    assert new in render(report, "postmortem")
+    assert new in render(report, "md")
+    assert (new in render(report, "postmortem")) == (line == 4 or new == "Repair:")
     assert ("not verified" in render(report, "postmortem")) == (line == 4)
 
 

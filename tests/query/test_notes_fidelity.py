@@ -139,7 +139,7 @@ def test_a_time_is_read_in_its_zone(read):
         assert (event["at"][11:16], event["text"]) == ("10:40", "NFS hung"), time
     for time in ("11:40 IST", "11:40 ET", "11:40 local time", "11:40 UTC+77", "11:40 Europe/Bonn", "10:40-11:00"):
         found = read(f"Timeline: {time} called")
-        assert (found["remarks"], len(found["warnings"])) == ([f"{time} called"], 1)
+        assert (found["withheld"], len(found["warnings"])) == ([f"{time} called"], 1)
 
 
 @pytest.mark.parametrize(
@@ -211,7 +211,8 @@ def test_code_arrives_unchanged_in_every_view(done, ours, label, heading):
     report = Redactor(done.store).report(report)
     assert repr(code)[1:-1] in str(report["case_notes"])
     assert f"\n{code}\n" in render(report, "text")
-    for view in ["md"] if label == "Rejected" else ["md", "postmortem"]:  # the customer is not shown a dispute
+    is_for_customer = label != "Rejected" and heading == "f1"  # neither a dispute, nor notes on an unknown incident
+    for view in ["md", "postmortem"] if is_for_customer else ["md"]:
         assert f"{code}\n" in [token.content for token in MarkdownIt().parse(render(report, view))]
     assert code in map(html.unescape, re.findall("<code>([^<]*)</code>", render(report, "html")))
     assert indent(code, "   | ", bool) in "\n".join(format_conclusions(report["case_notes"], "i1", 80))

@@ -42,7 +42,7 @@ def _list_lines(conclusion: Conclusion) -> Iterator[tuple[str, bool]]:
         "Prevent": conclusion["prevention"],
         "Action": conclusion["actions"],
         "Timeline": [f"{event['at']} {event['text']}" for event in conclusion["timeline"]],
-        "Remark": conclusion["remarks"],
+        "Remark": [*conclusion["remarks"], *conclusion.get("withheld", ())],
     }
     for label, texts in fields.items():
         for text in filter(None, texts):

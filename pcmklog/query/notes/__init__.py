@@ -3,6 +3,7 @@
 parse.py      the text as sections and fields
 blocks.py     its Markdown as lines and code, without comments
 labels.py     which lines are labels and headings
+slips.py      which lines have a label that is nearly right
 phrases.py    what is a command or a sentence, by its words
 times.py      the time and zone of an entry for the timeline
 entry_keys.py the entry of a timeline that is hidden or reworded

@@ -20,11 +20,13 @@ from pcmklog.query.notes.labels import (
     MODEL_AUTHOR,
     ONE_LINE,
     STEPS,
-    is_boundary,
+    TIMELINE_EDITS,
+    WITHHELD,
     split_heading,
     split_label,
 )
 from pcmklog.query.notes.phrases import ends_sentence, is_command, is_sentence
+from pcmklog.query.notes.slips import read_slip
 from pcmklog.report.postmortem.anchors import is_reference
 
 Kind = Literal["heading", "label", "item", "text", "command", "code", "warning"]
@@ -65,6 +67,15 @@ def split_blocks(text: str) -> list[Block]:
     parser.block.ruler.before("blockquote", "notes", reader.read_block, {"alt": ["blockquote", "list"]})
     parser.parse(f"{text}\n")
     return [*reader.blocks[1:], *reader.warnings]
+
+
+def is_boundary(line: str) -> bool:
+    """Return whether a line ends even code: an incident's heading, or a label that is no lower-case key."""
+    level, title = split_heading(line)
+    name = split_label(line)[0]
+    is_label = name in LABELS and name not in line.partition(":")[0] and not line.startswith("# ")
+    is_edit = (slip := read_slip(line)) is not None and slip.is_certain and LABELS[slip.label] in TIMELINE_EDITS
+    return is_label or is_edit or bool(level and is_reference(title))
 
 
 class _Reader:
@@ -301,10 +312,23 @@ class _Reader:
         self._margin = self._state.sCount[line]
         self._add(block)
 
-    def _classify(self, line: int, text: str) -> Block:
-        (name, value), (level, title) = split_label(text), split_heading(text)
+    def _read_label(self, line: int, text: str, level: int) -> Block | None:
+        """Return the block of a line with a label that is right or nearly right."""
+        name, value = split_label(text)
         if name in LABELS:
             return Block("label", line, value, LABELS[name], level)
+        if not (slip := read_slip(text)):
+            return None
+        if slip.is_certain:
+            return Block("label", line, slip.value, LABELS[slip.label], level)
+        advice = f'Write "{slip.label.capitalize()}:", or put "Remark:" before ordinary text.'
+        self._warn(line, f"This looks like a mistyped label, so the customer's post-mortem omits its text. {advice}")
+        return Block("label", line, text, WITHHELD, level)
+
+    def _classify(self, line: int, text: str) -> Block:
+        name, (level, title) = split_label(text)[0], split_heading(text)
+        if labelled := self._read_label(line, text, level):
+            return labelled
         bullet = None if self._is_item else BULLET.match(text)
         if self._is_item or bullet:
             return Block("item", line, text[bullet.end() :] if bullet else text)

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from pcmklog.model import PcmklogError
 from pcmklog.query.examined import Examined
 from pcmklog.query.notes.citations import CitationChecker, Quotation
-from pcmklog.query.notes.entry_keys import resolve_entry
-from pcmklog.query.notes.labels import HEADER, MODEL_AUTHOR, TIMELINE_EDITS
+from pcmklog.query.notes.entry_keys import find_keys, is_entry, resolve_entry, split_keys
+from pcmklog.query.notes.labels import CASE_LABELS, HEADER, MODEL_AUTHOR, TIMELINE_EDITS, WITHHELD, split_label
 from pcmklog.query.notes.parse import UNKNOWN, Field, Section
 from pcmklog.query.notes.times import read_event
 from pcmklog.query.show.files import list_files
@@ -18,7 +18,7 @@ from pcmklog.query.show.reader import FileReader
 from pcmklog.report.code_blocks import join_texts
 from pcmklog.report.facts import Report
 from pcmklog.report.postmortem.anchors import has_title, is_reference, resolve_heading
-from pcmklog.report.postmortem.note_phrases import is_agreement, is_denial, is_open
+from pcmklog.report.postmortem.note_phrases import find_misplaced_label, is_agreement, is_denial, is_open
 from pcmklog.report.postmortem.note_types import CaseNotes, CheckedCitation, Conclusion, NotedEvent, NoteWarning
 from pcmklog.report.postmortem.timeline_edits import list_event_keys, list_own_events, list_pinned_events
 from pcmklog.report.privacy.redactor import Redactor
@@ -28,6 +28,8 @@ from pcmklog.rules.advice.plan import Stage, plan_actions
 
 MIN_QUOTATION = 6  # characters in a row, as in "ver: 1"; a shorter one fits almost any line
 NO = re.compile(r"(?i)(?:no|none|nothing|n/a|-)\.?")
+OMITTED = "The customer's post-mortem omits this text."
+BELOW_HEADING = 'below the heading of an incident of this report, such as "## i1"'
 
 
 def conclude_notes(
@@ -84,7 +86,10 @@ class _Writer:
             fields = [field for field in section.fields if field.text and field.label not in HEADER]
             name = next(iter(self._incidents)) if is_lone else resolve_heading(self._report, section.heading)
             if fields and name is None and is_reference(section.heading):
-                self.warn(section.line, "This report has no such incident or finding; the section is shown apart.")
+                self.warn(
+                    section.line,
+                    "This report has no such incident or finding, so the customer's post-mortem omits this section.",
+                )
             key = name, "" if name else section.heading
             is_kept = fields and groups.get(key, section).heading == section.heading
             if not is_kept and has_title(section.heading):
@@ -96,18 +101,23 @@ class _Writer:
         return [(name, section) for (name, _), section in groups.items()]
 
     def write(self, name: str | None, section: Section) -> Conclusion:
-        """Return a conclusion; what is not understood becomes a remark."""
+        """Return a conclusion; text without a label becomes a remark, and an instruction that fails is withheld."""
+        withheld = section.select(WITHHELD)
+        section = replace(section, fields=[self._cut_misplaced(field, withheld) for field in section.fields])
 
         def list_texts(label: str) -> list[str]:
             return [field.text for field in section.select(label)]
 
         unread = section.select(UNKNOWN)
         for field in unread:
-            self.warn(field.line, "This has no known label, such as Cause: or Fix:; it is kept as a remark.")
-        evidence = [*self._check_evidence(section.select("evidence"), unread)]
-        timeline = [*self._date_events(name, section.select("timeline"), unread)]
+            reason = "This has no known label, such as Cause: or Fix:."
+            if split_label(field.text)[0] in CASE_LABELS:
+                reason = '"Case:" is a label only at the top of the notes, or before a number.'
+            self.warn(field.line, f"{reason} The text is kept as a remark, which the customer will see.")
+        evidence = [*self._check_evidence(section.select("evidence"), withheld)]
+        timeline = [*self._date_events(name, section.select("timeline"), withheld)]
         cause = join_texts(*list_texts("cause"))
-        rejected = join_texts(*self._select_rejections(section.select("rejected"), unread))
+        rejected = join_texts(*self._select_rejections(name, section.select("rejected"), withheld))
         conclusion: Conclusion = {
             "heading": section.heading,
             "incident": name if name in self._incidents else None,
@@ -123,24 +133,58 @@ class _Writer:
             "actions": list_texts("actions"),
             "remarks": [*list_texts("remarks"), *(field.text for field in unread)],
         }
+        if withheld:
+            conclusion["withheld"] = [field.text for field in withheld]
         self._add_timeline_edits(conclusion, section)
         return conclusion | {"impact": impact} if (impact := join_texts(*list_texts("impact"))) else conclusion
+
+    def _cut_misplaced(self, field: Field, withheld: list[Field]) -> Field:
+        """Return a field without an instruction that begins in the middle of it."""
+        if field.label in ("hidden_entries", WITHHELD) or (start := find_misplaced_label(field.text)) is None:
+            return field
+        self.warn(
+            field.line,
+            '"Hide entry:", "Reword entry:" and "Rejected:" work only at the beginning of a line. '
+            "This text has one of them elsewhere, so the customer's post-mortem omits the rest of it.",
+        )
+        withheld.append(replace(field, text=field.text[start:]))
+        return replace(field, text=field.text[:start].rstrip())
 
     def _add_timeline_edits(self, conclusion: Conclusion, section: Section) -> None:
         fields = [field for label in TIMELINE_EDITS for field in section.select(label)]
         nodes = self._index_entries(conclusion) if fields else {}
         for field in fields:
             try:
-                key, text = resolve_entry(field.text, nodes)
+                if not conclusion["incident"]:
+                    self.warn(field.line, f"This works only {BELOW_HEADING}. The line is ignored.")
+                elif field.label == "hidden_entries":
+                    self._hide_entries(conclusion, field, nodes)
+                else:
+                    self._reword_entry(conclusion, field, nodes)
             except PcmklogError as error:
                 self.warn(field.line, f"{error} The line is ignored.")
-                continue
-            if field.label == "hidden_entries":
-                conclusion.setdefault("hidden_entries", []).append(key)
-            elif text:
-                conclusion.setdefault("reworded_entries", []).append({"entry": key, "text": text})
+
+    def _hide_entries(self, conclusion: Conclusion, field: Field, nodes: Mapping[str, str | None]) -> None:
+        keys, reason = split_keys(field.text)
+        for written in keys:
+            try:
+                key, _ = resolve_entry(written, nodes)
+            except PcmklogError as error:
+                self.warn(field.line, f"{error} That key is ignored.")
             else:
-                self.warn(field.line, f"The new text is missing after {key}. The line is ignored.")
+                conclusion.setdefault("hidden_entries", []).append(key)
+        for written in find_keys(reason):
+            advice = "To hide that entry too, write its whole key before the reason."
+            self.warn(field.line, f"{written} is part of the reason, and hides nothing. {advice}")
+
+    def _reword_entry(self, conclusion: Conclusion, field: Field, nodes: Mapping[str, str | None]) -> None:
+        keys, _ = split_keys(field.text)
+        if any(is_entry(written, nodes) for written in keys[1:]):
+            raise PcmklogError("A line can reword only one entry, but this one begins with several keys.")
+        key, text = resolve_entry(field.text, nodes)
+        if not text:
+            raise PcmklogError(f"The new text is missing after {key}.")
+        conclusion.setdefault("reworded_entries", []).append({"entry": key, "text": text})
 
     def _index_entries(self, conclusion: Conclusion) -> dict[str, str | None]:
         """Return the keys of the entries that notes can change, each with the node of its line."""
@@ -154,8 +198,12 @@ class _Writer:
 
     def write_for_model(self, name: str | None, section: Section) -> Conclusion:
         """Return a conclusion with the safeguards for data; without a verified quotation it overrules nothing."""
-        reserved = (UNKNOWN, "impact", *TIMELINE_EDITS)
-        fields = [replace(one, label="remarks") if one.label in reserved else one for one in section.fields]
+        fields = []
+        for field in section.fields:
+            if field.label in TIMELINE_EDITS:
+                self.warn(field.line, "A language model cannot change the timeline's entries. The line is ignored.")
+            else:
+                fields.append(replace(field, label="remarks") if field.label in (UNKNOWN, "impact") else field)
         conclusion = self.write(name, replace(section, fields=fields))  # without a warning for each line of chatter
         quotations = (Quotation(cited["quote"]) for cited in conclusion["evidence"] if cited["verified"])
         if not any(len(part) >= MIN_QUOTATION for quotation in quotations for part in quotation.parts):
@@ -176,25 +224,27 @@ class _Writer:
         conclusion["closing_steps"] = [step.text for plan in plans for step in plan.select(Stage.GOAL)]
         return conclusion
 
-    def _select_rejections(self, fields: Sequence[Field], unread: list[Field]) -> Iterator[str]:
+    def _select_rejections(self, name: str | None, fields: Sequence[Field], withheld: list[Field]) -> Iterator[str]:
         for field in fields:
             if not is_denial(field.text):
+                if name is None:
+                    self.warn(field.line, f"This rejects nothing, because it works only {BELOW_HEADING}.")
                 yield field.text
             elif not NO.fullmatch(field.text):
-                unread.append(Field(field.label, field.line, f"Objections to pcmklog's cause: {field.text}"))
+                withheld.append(replace(field, text=f"Objections to pcmklog's cause: {field.text}"))
                 if not is_agreement(field.text):
-                    self.warn(field.line, "This begins with a no, so nothing is rejected; it is kept as a remark.")
+                    self.warn(field.line, f"This begins with a no, so nothing is rejected. {OMITTED}")
 
-    def _check_evidence(self, fields: Sequence[Field], unread: list[Field]) -> Iterator[CheckedCitation]:
+    def _check_evidence(self, fields: Sequence[Field], withheld: list[Field]) -> Iterator[CheckedCitation]:
         for field in fields:
             if citation := self._checker.check(field.text):
                 self.citations.append((field.line, citation))
                 yield citation
             else:
-                self.warn(field.line, 'Write evidence as FILE:LINE "quotation"; this is kept as a remark.')
-                unread.append(field)
+                self.warn(field.line, f'Write evidence as FILE:LINE "quotation". {OMITTED}')
+                withheld.append(field)
 
-    def _date_events(self, name: str | None, fields: Sequence[Field], unread: list[Field]) -> Iterator[NotedEvent]:
+    def _date_events(self, name: str | None, fields: Sequence[Field], withheld: list[Field]) -> Iterator[NotedEvent]:
         """Yield the entries for the timeline; a time without a date is the one nearest to the incident."""
         near = parse_epoch_ms(self._report["bundle"]["span"][1])
         near = parse_epoch_ms(self._incidents[name]["began"]) or near if name in self._incidents else near
@@ -202,5 +252,5 @@ class _Writer:
             try:
                 yield read_event(field.text, near and near / 1000, self._zone)
             except PcmklogError as error:
-                self.warn(field.line, f"{error}; it is kept as a remark.")
-                unread.append(field)
+                self.warn(field.line, f"{error}. {OMITTED}")
+                withheld.append(field)

@@ -10,8 +10,39 @@ from pcmklog.query.show.citations import MARKDOWN_ESCAPE
 from pcmklog.report.paths import match_paths, split_path
 from pcmklog.words import list_first
 
-KEY = re.compile(r"(?s)`?(?P<key>.{1,600}?:\d{1,12}Z?(?:#\d{1,3})?)`?[:,.]?(?:\s+(?P<text>.*))?")
+KEY = re.compile(r"(?s)`?(?P<key>.{1,600}?:\d{1,12}Z?(?:#\d{1,3})?)`?[:,;.]?(?:\s+(?P<text>.*))?")
+BARE_KEY = r"[^\s`,;:]*[^\W\d][^\s`,;:]*(?::\d\d)?:\d{1,12}Z?(?:#\d{1,3})?(?![\w:-])"
+"""A key without spaces.  It has a letter, unlike a time of day or an IP address."""
+FURTHER_KEY = re.compile(rf"(?:(?:and|[,;&+])\s+)?`?(?P<key>{BARE_KEY})`?[:,;.]?(?:\s+|$)")
+BARE_NUMBER = re.compile(r"(?:and )?(\d+)(?=$|[,;.]| and \d)")
 MAX_CANDIDATES = 3
+
+
+def split_keys(value: str) -> tuple[list[str], str]:
+    """Return the keys with which a value begins, as they are written, and the text after them.
+
+    >>> split_keys("n1/messages:7, n2/messages:9 Both are routine.")
+    (['n1/messages:7', 'n2/messages:9'], 'Both are routine.')
+    """
+    found = _match_key(re.sub(rf"(?<=[\dZ`])[,;](?=`?{BARE_KEY})", ", ", value))
+    keys, text = [found["key"]], found["text"] or ""
+    while further := FURTHER_KEY.match(text):
+        keys.append(further["key"])
+        text = text[further.end() :]
+    return keys, text
+
+
+def find_keys(reason: str) -> list[str]:
+    """Return what may be meant as a key in the text after the keys, including a line number at its beginning."""
+    number = BARE_NUMBER.match(reason)
+    words = (word.strip("`,;.()") for word in reason.split())
+    return [*(number.groups() if number else ()), *(word for word in words if re.fullmatch(BARE_KEY, word))]
+
+
+def _match_key(value: str) -> re.Match[str]:
+    if not (found := KEY.fullmatch(value)):
+        raise PcmklogError("This does not begin with the citation of a timeline entry, such as node1/messages:12.")
+    return found
 
 
 def resolve_entry(value: str, nodes: Mapping[str, str | None]) -> tuple[str, str]:
@@ -23,8 +54,7 @@ def resolve_entry(value: str, nodes: Mapping[str, str | None]) -> tuple[str, str
     >>> resolve_entry("n1/messages:7 The link failed.", {"log/messages:7": "n1"})
     ('log/messages:7', 'The link failed.')
     """
-    if not (found := KEY.fullmatch(value)):
-        raise PcmklogError("This does not begin with the citation of a timeline entry, such as node1/messages:12.")
+    found = _match_key(value)
     written = found["key"].removesuffix("#1")
     readings = (written, MARKDOWN_ESCAPE.sub("", written), written.replace("\\", "/"))
     candidates = (match_paths([*nodes], split_path(reading), lambda key: (key, nodes[key])) for reading in readings)
@@ -34,3 +64,12 @@ def resolve_entry(value: str, nodes: Mapping[str, str | None]) -> tuple[str, str
     if matches[1:]:
         raise PcmklogError(f"{written} matches several timeline entries: {list_first(matches, MAX_CANDIDATES)}.")
     return matches[0], found["text"] or ""
+
+
+def is_entry(written: str, nodes: Mapping[str, str | None]) -> bool:
+    """Return whether a key means exactly one entry."""
+    try:
+        resolve_entry(written, nodes)
+    except PcmklogError:
+        return False
+    return True

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from pcmklog.report.postmortem.anchors import is_anchor, is_reference
+from pcmklog.report.postmortem.anchors import is_anchor
 
 LABELS = {
     "author": "author", "summary": "summary", "cause": "cause", "root cause": "cause", "evidence": "evidence",
@@ -16,6 +16,8 @@ LABELS = {
 HEADER = ("author", "case")  # the fields that are about the notes, and not part of a conclusion
 CASE_LABELS = ("case", "case number")  # these are labels only in the header, and ordinary words elsewhere
 TIMELINE_EDITS = ("hidden_entries", "reworded_entries")
+WITHHELD = "withheld"  # the label of text that got a warning, and that only an engineer sees
+PRIVATE = {"rejected": "Rejected", "hidden_entries": "Hide entry"}  # the customer sees no text of these fields
 ONE_LINE, STEPS = ("author", "evidence", "timeline", *TIMELINE_EDITS), ("now", "fix", "prevention", "actions")
 BULLET = re.compile(r"(?:[-*+•·◦▪\uf0b7\uf0a7]|\d{1,3}[.)]|[o§](?=\t))\s+")
 LABEL = re.compile(
@@ -44,11 +46,3 @@ def split_heading(line: str) -> tuple[int, str]:
         return int(heading["level"] or len(heading["marks"])), heading["title"].strip("#*_` ")
     title = line.strip("*_: ")
     return INCIDENT_LEVEL * is_anchor(title), title
-
-
-def is_boundary(line: str) -> bool:
-    """Return whether a line ends even code: an incident's heading, or a label that is no lower-case key."""
-    level, title = split_heading(line)
-    name = split_label(line)[0]
-    is_label = name in LABELS and name not in line.partition(":")[0] and not line.startswith("# ")
-    return is_label or bool(level and is_reference(title))

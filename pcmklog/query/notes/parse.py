@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 from pcmklog.bundle.encodings import MARKS
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
-from pcmklog.query.notes.labels import BULLET, CASE_LABELS, HEADER, ONE_LINE, STEPS, split_label
+from pcmklog.query.notes.labels import BULLET, CASE_LABELS, HEADER, ONE_LINE, PRIVATE, STEPS, WITHHELD, split_label
 from pcmklog.report.code_blocks import fence_code
 from pcmklog.report.postmortem.anchors import is_reference
 from pcmklog.words import COMMAND, WESTERN
@@ -24,6 +24,7 @@ MAX_BYTES, MAX_FIELDS = 200_000, 500
 UNKNOWN = "unknown"
 ENTRY = re.compile(r"(?:\d{4}-\S+ )?\S*:\d")  # how a citation or a time begins
 SHORT_COMMAND = re.compile(r"(?=.{1,60}\Z)[^\s`#]+(?: [^\s`#]+)*")  # a line that the views need not wrap
+CASE_NUMBER = re.compile(r"(?:\S+ )?\S*\d{3}\S*(?: \d+)*")
 INVISIBLE = dict.fromkeys(map(ord, "\ufeff\u200b\x1a"))
 
 
@@ -118,8 +119,13 @@ class _Parser:
         self._is_below_title = block.kind == "heading"
 
     def _is_case_number(self, text: str) -> bool:
-        """Return whether a line has the label `Case`, and comes before the first incident and all other text."""
-        if split_label(text)[0] not in CASE_LABELS or any(is_reference(own.heading) for own in self.sections):
+        """Return whether a line has the label `Case`, and has only a number or comes before all other text."""
+        name, value = split_label(text)
+        if name not in CASE_LABELS:
+            return False
+        if CASE_NUMBER.fullmatch(value) and not text.startswith(name):
+            return True
+        if any(is_reference(own.heading) for own in self.sections):
             return False
         return all(own.label in HEADER for section in self.sections for own in section.fields)
 
@@ -147,6 +153,8 @@ class _Parser:
                     self._add_text(place, line[bullet.end() :], is_item=True)
                 elif line.strip("`"):
                     self._add_text(place, line)
+        elif last.label in PRIVATE:
+            self._open_unlabelled(number, written)
         else:
             self.sections[-1].fields.append(Field("remarks", number, written))
 
@@ -158,11 +166,22 @@ class _Parser:
         elif self._is_below_title and not (is_item or is_beside_code):
             last.text = f"{last.text.removesuffix(':')}: {text}"
         elif last.label == "author" or (is_apart and not is_beside_code):
-            self._open(UNKNOWN, number, text)
+            self._open_unlabelled(number, text)
         elif is_item or (last.label in ONE_LINE and ENTRY.match(text)):
             self._open(last.label, number, text)
         else:
             last.text += ("\n" if is_beside_code else " ") + text
+
+    def _open_unlabelled(self, number: int, text: str) -> None:
+        """Begin a paragraph without a label.  It is withheld if it may continue a private text."""
+        previous = self._last.label if self._last else ""
+        if previous in PRIVATE:
+            warning = (
+                f'This follows "{PRIVATE[previous]}:" and has no label, so the customer\'s post-mortem omits it. '
+                'Write "Remark:" before text for the customer.'
+            )
+            self.sections[0].warnings.append((number, warning))
+        self._open(WITHHELD if previous in (*PRIVATE, WITHHELD) else UNKNOWN, number, text)
 
     def _open(self, label: str, number: int, text: str) -> Field:
         self._last = Field(label, number, text)

@@ -8,14 +8,25 @@ from functools import cached_property
 from typing import NamedTuple
 
 from pcmklog.report import facts, wording
-from pcmklog.report.document.model import Block, Text, drop_full_stop, join_texts, make_paragraphs, plain
+from pcmklog.report.document.model import (
+    Block,
+    Text,
+    drop_full_stop,
+    end_sentence,
+    join_texts,
+    make_paragraphs,
+    plain,
+    spell_plainly,
+)
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Row
 from pcmklog.report.narrative.types import EventLine, Narrative, Prose
+from pcmklog.report.postmortem.restatements import EntryTraces, is_edited, trace_entry
 from pcmklog.report.postmortem.timeline_edits import QUOTATION_OPENING, list_event_keys
 from pcmklog.report.postmortem.types import NOTES, Entry, Incident, TimelineEntry, is_concluded, select_entries
 
 NOTED_KINDS = ("noted", "cited")
+NO_DETAILS = "This report does not give the details of the cause."
 SMALL_OUTAGE_S = 60.0
 MAX_SMALL_OUTAGES = 3  # more incidents with an outage need a table
 
@@ -77,7 +88,10 @@ class Account:
         """The title, without a full stop."""
         if self.incident["title"].get("basis") == NOTES:
             return drop_full_stop(self.writer.mark(self.incident["title"]["text"]))
-        return drop_full_stop(self.writer.resolve(self.narrative["event" if self.is_overruled else "title"]))
+        title = drop_full_stop(self.writer.resolve(self.narrative["title"]))
+        if self.is_overruled or self.is_withdrawn(title):
+            return drop_full_stop(self.writer.resolve(self.narrative["event"]))
+        return title
 
     @property
     def impact(self) -> Text:
@@ -102,12 +116,37 @@ class Account:
     def cause(self) -> list[Block]:
         """The cause sentence, or else the first failure."""
         if not self.is_overruled:
-            parts = map(self.writer.resolve, (self.narrative["cause"], self.narrative["error"]))
-            return make_paragraphs(join_texts(*parts))
+            text = join_texts(*map(self.writer.resolve, (self.narrative["cause"], self.narrative["error"])))
+            return make_paragraphs(self.plain_cause if self.is_withdrawn(text) else text)
         if not self.is_concluded:
             return make_paragraphs(plain(self.incident["not_established"]))
         texts = (entry for entry in self.incident["cause"] if not _is_citation(entry))
         return [block for entry in texts for block in self.writer.write_entry(entry)]
+
+    @property
+    def plain_cause(self) -> Text:
+        """What replaces our cause if that restates an edited entry.  It restates no entry itself."""
+        if not self.narrative["is_established"]:
+            return plain("Not established.")
+        brief = self.narrative.get("brief")
+        heading = end_sentence(self.writer.resolve(brief["cause_heading"])) if brief else []
+        entries = [*map(trace_entry, self.narrative["timeline"])]
+        return heading if heading and not _restates_any(heading, entries) else plain(NO_DETAILS)
+
+    @cached_property
+    def withdrawn_entries(self) -> list[EntryTraces]:
+        """The entries that an author has hidden, reworded or rejected as the cause."""
+        events = self.narrative["timeline"]
+        return [trace_entry(event) for event in events if is_edited(event) or (event["is_cause"] and self._drops_cause)]
+
+    def is_withdrawn(self, text: Text) -> bool:
+        """Return whether the reader is a customer, and a text of ours restates a withdrawn entry."""
+        return self.writer.reader == "customer" and _restates_any(text, self.withdrawn_entries)
+
+    @property
+    def _drops_cause(self) -> bool:
+        is_rejected = any(entry.get("basis") == NOTES for entry in self.incident["ruled_out"])
+        return self.is_overruled and (is_rejected or not self.is_established)
 
     @property
     def explanation(self) -> Text:
@@ -121,6 +160,11 @@ class Account:
         noted = (entry for entry in (*self.incident["cause"], *self.incident["evidence"]) if _is_citation(entry))
         yield from map(self.writer.write_entry, noted)
 
+    def list_noted_blocks(self) -> list[Block]:
+        """Return the cause, the evidence and the rejection that an author has written."""
+        entries = (*self.incident["cause"], *self.incident["evidence"], *self.incident["ruled_out"])
+        return [block for entry in entries if entry.get("basis") == NOTES for block in self.writer.write_entry(entry)]
+
     def list_unless_overruled(self, sentences: Sequence[Prose]) -> list[Text]:
         """Return sentences that hold only together with our diagnosis."""
         return [] if self.is_overruled else [*map(self.writer.resolve, sentences)]
@@ -133,8 +177,7 @@ class Account:
         """Return the same with the hidden entries and with our wording, for a reader who wants to edit it."""
         events = self.narrative["timeline"]
         rows = [*map(KeyedEvent, list_event_keys(events), events)]
-        is_rejected = any(entry.get("basis") == NOTES for entry in self.incident["ruled_out"])
-        if self.is_overruled and (is_rejected or not self.is_established):
+        if self._drops_cause:
             rows = [row for row in rows if not row.event["is_cause"]]
         cited = {_locate(row.event) for row in rows} - {""}
         added = (KeyedEvent(_locate(event), event) for event in self._list_noted_events())
@@ -155,6 +198,15 @@ def apply_wording(event: EventLine) -> EventLine:
     text: Prose = [{"kind": "command" if place % 2 else "unmarked", "text": part} for place, part in parts if part]
     reworded: EventLine = {**event, "text": text}
     return reworded
+
+
+def list_places(text: Text) -> set[str]:
+    """Return the lines that a text cites."""
+    return {facts.format_location(piece.line) for piece in text if piece.line}
+
+
+def _restates_any(text: Text, entries: Sequence[EntryTraces]) -> bool:
+    return any(entry.is_in_passage(spell_plainly(text), list_places(text)) for entry in entries)
 
 
 def _locate(event: EventLine) -> str:

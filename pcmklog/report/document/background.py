@@ -30,10 +30,23 @@ CLOCKS_APART_S = 0.05
 def write_statements(writer: Writer) -> Iterator[Block]:
     """Yield what notes say apart from the incidents."""
     for statement in writer.postmortem.get("statements", ()):
-        blocks = make_paragraphs(plain(statement["attribution"]), tone="quiet")
-        blocks += (block for entry in statement["entries"] for block in writer.write_entry(entry))
+        if writer.reader == "customer" and statement.get("is_for_engineer"):
+            continue
+        blocks = [block for entry in statement["entries"] for block in writer.write_entry(entry)]
         blocks += (block for step in statement["steps"] for block in writer.write_step(step))
-        yield from make_section(writer.mark(statement["title"]), blocks)
+        blocks += write_withheld(writer, statement.get("withheld", ()))
+        if blocks:
+            attribution = make_paragraphs(plain(statement["attribution"]), tone="quiet")
+            yield from make_section(writer.mark(statement["title"]), [*attribution, *blocks])
+
+
+def write_withheld(writer: Writer, texts: Sequence[str]) -> list[Block]:
+    """Return the parts of notes that are not for the customer; nothing for that reader."""
+    if writer.reader == "customer":
+        return []
+    return make_section(
+        "Notes that the customer does not see", (one for text in texts for one in writer.write_step(text))
+    )
 
 
 def write_work(writer: Writer, work: Sequence[WorkEntry], *, has_steps: bool = False) -> list[Block]:

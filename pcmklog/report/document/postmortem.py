@@ -20,6 +20,7 @@ from pcmklog.report.document.model import (
     make_section,
     plain,
 )
+from pcmklog.report.document.withdrawal import RestatementFinder
 from pcmklog.report.document.writer import Reader, Writer
 from pcmklog.report.facts import Report
 from pcmklog.report.narrative.types import OutageLine
@@ -71,10 +72,12 @@ def _write_environment(writer: Writer) -> Iterator[Block]:
 def _write_single(account: Account, small: Sequence[Account]) -> Iterator[Block]:
     writer = account.writer
     impact = join_texts(account.impact, summarize_interruptions(account))
-    yield from make_section("Summary", [*environment.write_warnings(writer), *write_summary(account, impact)])
+    finder = RestatementFinder([account, *small])
+    summary = finder.withdraw_passages(account, write_summary(account, impact))
+    yield from make_section("Summary", [*environment.write_warnings(writer), *summary])
     yield from background.write_statements(writer)
     yield from _write_environment(writer)
-    yield from write_details(account, list_interruptions(writer))
+    yield from finder.withdraw_passages(account, [*write_details(account, list_interruptions(writer))])
     yield from make_section("Other incidents", sections.list_small_incidents(small))
     yield from make_section("Final state", make_paragraphs(describe_final_state(writer, [account])))
     accounts = [account, *small]
@@ -122,10 +125,11 @@ def _write_several(writer: Writer, accounts: Sequence[Account], max_detailed: in
     yield from background.write_statements(writer)
     yield from _write_environment(writer)
     detailed = sorted(accounts, key=lambda account: not account.has_notes)[:max_detailed]
+    finder = RestatementFinder(accounts)
     for account in overview.sort_by_time(detailed):
         heading = [*plain(f"Incident {labels[account.incident['id']]}: "), *account.title]
-        blocks = [*write_summary(account, account.impact), *write_details(account), *sections.write_notes_on(account)]
-        yield from make_section(heading, blocks)
+        blocks = finder.withdraw_passages(account, [*write_summary(account, account.impact), *write_details(account)])
+        yield from make_section(heading, [*blocks, *sections.write_notes_on(account)])
     if len(detailed) < len(accounts):
         yield from make_paragraphs(plain("The HTML report has the details of the other incidents."))
     yield from make_section("Other interruptions", sections.write_outage_table(writer, list_interruptions(writer)))

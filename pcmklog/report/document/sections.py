@@ -7,7 +7,7 @@ from collections.abc import Container, Iterator, Sequence
 from pcmklog.parsers import daemons
 from pcmklog.report import facts, wording
 from pcmklog.report.document.account import Account
-from pcmklog.report.document.background import list_responses
+from pcmklog.report.document.background import list_responses, write_withheld
 from pcmklog.report.document.model import (
     Block,
     Piece,
@@ -225,7 +225,8 @@ def write_notes_on(account: Account) -> list[Block]:
     writer, incident = account.writer, account.incident
     done = make_list(map(writer.write_entry, incident.get("done", ())))
     remarks = (block for entry in incident.get("remarks", ()) for block in writer.write_entry(entry))
-    return [*make_section("Actions taken", done), *make_section("Remarks", remarks)]
+    withheld = write_withheld(writer, incident.get("withheld", ()))
+    return [*make_section("Actions taken", done), *make_section("Remarks", remarks), *withheld]
 
 
 def write_related(account: Account, entries: Sequence[Entry]) -> list[Block]:

@@ -68,3 +68,8 @@ def _find_anchored(report: Report, anchor: re.Match[str]) -> str | None:
     names = {row["id"] for row in near if row["at"]}
     incidents = [row["id"] for row in report["incidents"] if not names.isdisjoint(row["findings"])]
     return incidents[0] if len(incidents) == 1 else None
+
+
+def is_foreign_reference(report: Report, heading: str) -> bool:
+    """Return whether a heading refers to an incident that the report lacks, for example because of its time range."""
+    return is_reference(heading) and resolve_heading(report, heading) is None

@@ -24,6 +24,7 @@ def mark_conclusion(conclusion: Conclusion) -> Conclusion:
         marked[key] = _mark_text(conclusion[key])
     for steps in ("now", "fix", "prevention", "actions", "remarks"):
         marked[steps] = [join_texts(UNCHECKED, text) for text in conclusion[steps]]
+    marked["withheld"] = [join_texts(UNCHECKED, text) for text in conclusion.get("withheld", ())]
     marked["timeline"] = [event | {"text": _mark_text(event["text"])} for event in conclusion["timeline"]]
     marked["evidence"] = [cited | {"remark": _mark_text(cited["remark"])} for cited in conclusion["evidence"]]
     return marked

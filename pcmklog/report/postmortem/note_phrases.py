@@ -19,6 +19,11 @@ def _join(*kinds: str) -> str:
 
 
 END = rf"(?:{CLAUSE_END}| {_join('qualifiers')}\b)"
+REJECTED_ELSEWHERE = "The cause that pcmklog found was rejected for a similar incident."
+MISPLACED_LABEL = re.compile(
+    r"""`+[^`]*`+|"[^"\n]*"|([*_(]*(?:\b(?:[Hh]ide|[Rr]eword) [Ee]ntr(?:y|ies)[*_:]* +`?\S+:\d"""
+    r"|\bRejected[*_]*:))"
+)
 OPEN = re.compile(
     r"(?:(?:the )?(?:root )?cause (?:is |remains )?)?(?:still |currently |as yet |so far )?"
     rf"(?:not (?:yet )?established\b|tbd\b|{_join('empty', 'undecided')}{END})"
@@ -46,3 +51,8 @@ def is_agreement(rejection: str) -> bool:
 
 def _simplify(text: str) -> str:
     return re.sub(r'[*_"\[\]<>)]|^\(', "", text).replace("\u2019", "'").lower()
+
+
+def find_misplaced_label(text: str) -> int | None:
+    """Return where a label whose text is not for the customer begins within a value, outside code and quotations."""
+    return next((found.start() for found in MISPLACED_LABEL.finditer(text) if found[1]), None)

@@ -48,6 +48,7 @@ class Conclusion(TypedDict):
     actions: list[str]
     remarks: list[str]
     impact: NotRequired[str]
+    withheld: NotRequired[list[str]]  # text that got a warning, and that the customer does not see
     hidden_entries: NotRequired[list[str]]  # the keys of entries of the timeline
     reworded_entries: NotRequired[list[RewordedEntry]]
     precautions: NotRequired[list[str]]  # pcmklog's steps before those of a language model

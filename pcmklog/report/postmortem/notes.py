@@ -11,9 +11,11 @@ from pcmklog.report.chart.inferences import drop_inferences
 from pcmklog.report.code_blocks import join_texts, omit_code
 from pcmklog.report.facts import Report
 from pcmklog.report.postmortem import model_notes
-from pcmklog.report.postmortem.note_phrases import NAMED_NOTES, UNNAMED_NOTES
+from pcmklog.report.postmortem.anchors import is_foreign_reference
+from pcmklog.report.postmortem.note_phrases import NAMED_NOTES, REJECTED_ELSEWHERE, UNNAMED_NOTES
 from pcmklog.report.postmortem.note_types import CaseNotes, CheckedCitation, Conclusion
 from pcmklog.report.postmortem.plan_parts import list_plan_steps
+from pcmklog.report.postmortem.restatements import withdraw_chart_labels
 from pcmklog.report.postmortem.scope import describe_open_errors
 from pcmklog.report.postmortem.timeline import list_marked
 from pcmklog.report.postmortem.timeline_edits import edit_timeline
@@ -43,22 +45,31 @@ def lead_with_notes(report: Report, notes: CaseNotes) -> None:
     events = {row["id"]: row.get("event", row["sentence"]) for row in report["incidents"]}
     source = NAMED_NOTES.format(notes["author"]) if notes["author"] else UNNAMED_NOTES
     postmortem["statements"] = []
+    repeats = _list_rejected_repeats(postmortem, notes)
     for conclusion in notes["conclusions"]:
         name = conclusion["incident"] or ""
         if notes.get("by_model"):
             _add_model_conclusion(postmortem, told.get(name), conclusion, source, events.get(name, ""))
             continue
-        if name in told:
+        if name in repeats and not (conclusion["cause"] or conclusion["rejected"]):
+            _conclude(told[name], conclusion | {"rejected": REJECTED_ELSEWHERE}, source, events[name])
+        elif name in told:
             _conclude(told[name], conclusion, source, events[name])
         else:
-            postmortem["statements"].append(_write_statement(conclusion, source, events.get(name, "")))
+            statement = _write_statement(conclusion, source, events.get(name, ""))
+            if is_foreign_reference(report, conclusion["heading"]):
+                statement["is_for_engineer"] = True
+            postmortem["statements"].append(statement)
         _correct_overview(postmortem, conclusion, source)
-    has_cause = any(one["cause"] and one["is_established"] for one in notes["conclusions"])
+    own = notes["conclusions"]
+    if not notes.get("by_model"):
+        own = [one for one in own if not is_foreign_reference(report, one["heading"])]
+    has_cause = any(one["cause"] and one["is_established"] for one in own)
     if has_cause and postmortem["mood"] == "healthy":
         postmortem["result"], postmortem["mood"], postmortem["actions"] = NOT_FOUND_BY_RULES, "warned", []
     if notes.get("by_model"):  # its word withdraws nothing else that the rules found or ask for
         return
-    _withdraw_from_repeats(postmortem, notes, events)
+    _withdraw_from_repeats(postmortem, repeats, events)
     _recount_open_errors(report, notes)
     if told and all(incident["title"]["basis"] == NOTES and incident["grade"] == "cause" for incident in told.values()):
         postmortem["known_problems"] = [row for row in postmortem["known_problems"] if row["confirmed"]]
@@ -83,17 +94,21 @@ def _add_model_conclusion(
     _correct_overview(postmortem, marked, source)
 
 
-def _withdraw_from_repeats(postmortem: Postmortem, notes: CaseNotes, events: Mapping[str, str]) -> None:
-    """Take a rejected cause from the other incidents that have it too."""
+def _list_rejected_repeats(postmortem: Postmortem, notes: CaseNotes) -> set[str]:
+    """Return the incidents that have a cause which the notes reject for one of them."""
     rejected = {one["incident"] for one in notes["conclusions"] if one["rejected"]}
     rows = (row["ids"] for row in postmortem["overview"])
-    twins = {name for ids in rows if not rejected.isdisjoint(ids) for name in ids}
+    return {name for ids in rows if not rejected.isdisjoint(ids) for name in ids}
+
+
+def _withdraw_from_repeats(postmortem: Postmortem, twins: set[str], events: Mapping[str, str]) -> None:
+    """Take a rejected cause from the other incidents that have it too."""
     for one in (*postmortem["incidents"], *postmortem.get("other_incidents", ())):
         if one["id"] in twins and "automatic" not in one:
             one["automatic"] = deepcopy({key: value for key, value in one.items() if key in REPLACED})
             one["title"], one["grade"] = one["title"] | {"text": events[one["id"]]}, "failure"
             one["title"].pop("for_customer", None)
-            one["not_established"] = "The cause that pcmklog found was rejected for a similar incident."
+            one["not_established"] = REJECTED_ELSEWHERE
             one["timeline"] = [row for row in one["timeline"] if row["kind"] not in ("cause", "repair")]
             one.update(
                 {"cause": [], "grounds": [], "suspects": [], "actions": [], "now": [], "fix": [], "prevention": []}
@@ -149,14 +164,16 @@ def _conclude(incident: Incident, conclusion: Conclusion, source: str, event: st
     incident["done"] = [make_entry(text, basis=NOTES) for text in conclusion["actions"]]
     remarks = [conclusion["summary"]] * (summary != conclusion["summary"]) + conclusion["remarks"]  # with its code
     incident["remarks"] = [make_entry(text, basis=NOTES) for text in remarks]
+    incident["withheld"] = conclusion.get("withheld", [])
     parts: dict[str, object] = {"headline": title, "cause": is_overruled, "cited lines": cited and not is_overruled}
     parts |= {"impact": impact} | {noun: conclusion[key] for key, noun in STEPS.items()}
     parts |= {"actions": conclusion["actions"], "remarks": remarks, "noted times": conclusion["timeline"]}
     parts["changes to the timeline"] = "hidden_entries" in conclusion or "reworded_entries" in conclusion
     named = list_first([noun for noun, value in parts.items() if value], len(parts))
-    incident["attribution"] = f"From {source}: {named}. {_describe_check(conclusion['evidence'])}"
+    incident["attribution"] = f"From {source}: {named}. {_describe_check(conclusion['evidence'])}" if named else ""
     _merge_timeline(incident, conclusion)
     edit_timeline(incident, conclusion)
+    withdraw_chart_labels(incident)
 
 
 def _replace_title(incident: Incident, conclusion: Conclusion, title: str, event: str, *, is_overruled: bool) -> None:
@@ -258,12 +275,12 @@ def _write_statement(conclusion: Conclusion, source: str, event: str) -> Stateme
     texts = (conclusion["summary"], conclusion["cause"] and join_texts("Cause:", conclusion["cause"]))
     events = [f"{wording.format_timestamp(row['at']).split('.')[0]} {row['text']}" for row in conclusion["timeline"]]
     labelled = {
-        "Rejected": [conclusion["rejected"]], "Timeline": events, "Now": conclusion["now"], "Fix": conclusion["fix"],
+        "Timeline": events, "Now": conclusion["now"], "Fix": conclusion["fix"],
         "Prevent": conclusion["prevention"], "Action": conclusion["actions"], "Remark": conclusion["remarks"],
         "Impact": [conclusion.get("impact", "")],
     }  # fmt: skip
     is_plain = not (conclusion["cause"] or conclusion["evidence"] or any(conclusion[key] for key in STEPS))
-    return {
+    statement: Statement = {
         "title": event or conclusion["heading"] or "Notes",
         "attribution": f"From {source}." + f" {_describe_check(conclusion['evidence'])}" * (not is_plain),
         "entries": [
@@ -272,6 +289,10 @@ def _write_statement(conclusion: Conclusion, source: str, event: str) -> Stateme
         ],
         "steps": [join_texts(f"{label}:", text) for label, own in labelled.items() for text in own if text],
     }
+    rejected = [join_texts("Rejected:", conclusion["rejected"])] if conclusion["rejected"] else []
+    if withheld := [*rejected, *conclusion.get("withheld", ())]:
+        statement["withheld"] = withheld
+    return statement
 
 
 def _correct_overview(postmortem: Postmortem, conclusion: Conclusion, source: str) -> None:

@@ -335,6 +335,7 @@ class Incident(Steps):
     automatic: NotRequired[dict[str, Any]]  # the keys that notes replace, with the values of the rules
     noted_events: NotRequired[list[EventLine]]  # the author's entries for the timeline of the narrative
     done: NotRequired[list[Entry]]
+    withheld: NotRequired[list[str]]  # text of the notes that only an engineer sees
     remarks: NotRequired[list[Entry]]
 
 
@@ -345,6 +346,8 @@ class Statement(TypedDict):
     attribution: str
     entries: list[Entry]
     steps: list[str]
+    withheld: NotRequired[list[str]]  # what only an engineer sees
+    is_for_engineer: NotRequired[bool]  # it is about an incident that the report lacks
 
 
 class Downtime(TypedDict):
