@@ -29,6 +29,7 @@ from pcmklog.report.document.model import (
     plain,
     spell_plainly,
 )
+from pcmklog.report.document.withdrawal import RestatementFinder
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
 from pcmklog.report.html.answers import Answer, list_answers
@@ -85,6 +86,7 @@ class PageAccounts:
             writer: {account.incident["id"]: account for account in list_accounts(writer)}
             for writer in (self._engineer, self._customer)
         }
+        self._finder = RestatementFinder([*self._accounts[self._customer].values()])
         self._rows: dict[str, list[PageRow]] = {}  # a large page is rendered several times
 
     @property
@@ -130,7 +132,10 @@ class PageAccounts:
         """Return the sections about an incident."""
         if incident not in self._rows:
             is_only = len(self._accounts[self._engineer]) == 1
-            own, other = (_write_account(accounts[incident], is_only=is_only) for accounts in self._accounts.values())
+            own, other = (
+                _write_account(accounts[incident], self._finder, is_only=is_only)
+                for accounts in self._accounts.values()
+            )
             self._rows[incident] = _pair_sections(own, other)
         return self._rows[incident]
 
@@ -145,7 +150,7 @@ class PageAccounts:
         return Markup("<div>{}</div>").format(_add_customer_version(own, other)) if own else own
 
 
-def _write_account(account: Account, *, is_only: bool) -> list[PageRow]:
+def _write_account(account: Account, finder: RestatementFinder, *, is_only: bool) -> list[PageRow]:
     """Return the sections for one reader.  The only incident of a report also has what holds for the whole cluster."""
     writer, impact = account.writer, account.impact
     final_state, interruptions = writer.resolve(account.narrative["final_state"]), []
@@ -153,9 +158,9 @@ def _write_account(account: Account, *, is_only: bool) -> list[PageRow]:
         impact = join_texts(impact, postmortem.summarize_interruptions(account))
         final_state = postmortem.describe_final_state(writer, [account])
         interruptions = postmortem.list_interruptions(writer)
+    summary = make_section("Summary", postmortem.write_summary(account, impact))
     blocks = [
-        *make_section("Summary", postmortem.write_summary(account, impact)),
-        *postmortem.write_details(account, interruptions),
+        *finder.withdraw_passages(account, [*summary, *postmortem.write_details(account, interruptions)]),
         *sections.write_related(account, [] if account.incident["timeline"] else account.incident["related"]),
         *make_section("Final state", make_paragraphs(final_state)),
         *actions.write_actions(writer, [account]),

@@ -20,6 +20,8 @@ from pcmklog.report.html.headline import OUTCOMES, Tag, find_outcome
 from pcmklog.report.html.time_scale import TimeScale
 from pcmklog.report.postmortem.types import NOTES
 
+NO_CAUSE = "The root cause is not established."
+
 
 class ListedIncident(NamedTuple):
     """A row of the list.  `left` and `width` place the incident on the whole time, in percent."""
@@ -71,7 +73,7 @@ def _split_title(account: Account) -> tuple[Text, Text]:
     writer, narrative = account.writer, account.narrative
     brief = narrative.get("brief")
     if not account.is_established:
-        event, cause = account.title, plain("The root cause is not established.")
+        event, cause = account.title, plain(NO_CAUSE)
     elif account.is_overruled or account.incident["title"].get("basis") == NOTES or not brief:
         event, cause = account.title, overview.describe_cause_briefly(account, has_error=False)
     else:

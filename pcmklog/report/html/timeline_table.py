@@ -17,6 +17,7 @@ from pcmklog.report.html.chart import get_node_colours
 from pcmklog.report.html.document import format_text
 from pcmklog.report.html.prose import format_line_link
 from pcmklog.report.narrative.types import EventLine
+from pcmklog.report.postmortem.restatements import trace_entry
 from pcmklog.report.wording import escape_controls
 
 TABLE = Markup(
@@ -73,6 +74,7 @@ def _format_attributes(keyed: KeyedEvent) -> Markup:
         "class": " ".join(flag.replace("_", "-") for flag in FLAGS if event.get(flag)),
         "data-key": keyed.key,
         "data-noted": event.get("noted_text"),
+        "data-phrases": None if event.get("is_noted") else ",".join(trace_entry(event).phrases),
     }
     return Markup(" ").join(
         Markup('{}="{}"').format(name, escape_controls(value)) for name, value in values.items() if value

@@ -2,17 +2,20 @@
 
    What the draft replaces gets the class `replaced`, and what it adds the class `drafted`, so both can be taken back. */
 import { escapeControls, findAll, make } from "./dom.js";
-import { FORM, draft, readReportNotes } from "./draft.js";
+import { FORM, draft, keepLetters, readReportNotes } from "./draft.js";
 import { showEvents } from "./events.js";
 import { drawEvidence, drawValue, drawWords } from "./noted-text.js";
 import { writeActions } from "./noted-steps.js";
-import { LABELS, isBlock, splitValues } from "./notes-format.js";
+import { LABELS, isBlock, readPlace, splitValues } from "./notes-format.js";
+import { hideChartLabels } from "./restatements.js";
 import { listLines } from "./timeline-notes.js";
 
 /** @typedef {import("./table.js").Table | null} Table @typedef {import("./draft.js").Section} Section */
 
 const { words: WORDS } = FORM;
 const [OPEN, DENIAL, AGREEMENT] = [FORM.phrases.open, FORM.phrases.denial, `${FORM.phrases.agreement}$`].map((pattern) => new RegExp(`^${pattern}`, "u"));
+/** The fields whose text the customer does not see in notes that are about no incident. */
+const INSTRUCTIONS = new Set(["rejected", "hidden_entries", "reworded_entries"]);
 /** The parts of a chart that argue for our cause, as in chart/inferences.py. */
 const ARGUMENTS = ".chart-stem, .chart-elbow, .chart-tip, .chart-label.in-callout, .chart-lane.of-comparison, .chart-row.is-unit, .chart-row:has(.chart-elbow):not(:has(.chart-bar))";
 
@@ -44,6 +47,20 @@ const makeRow = (className, heading, content) => make("div", `row drafted ${clas
 
 /** @param {string} heading @param {HTMLElement[]} items */
 const makeList = (heading, items) => (items.length ? [make("div", "subsection", make("h4", "", heading), make("ul", "", ...items))] : []);
+
+/** A line that cites nothing is not for the customer. @param {Table} table @param {string} citation */
+function drawCitation(table, citation) {
+  const item = drawEvidence(table, citation);
+  if (!readPlace(citation)) item.dataset.internal = "";
+  return item;
+}
+
+/** An entry without a time is not for the customer either. @param {string[]} lines */
+function drawTimedValue(lines) {
+  const blocks = drawValue(lines);
+  if (!/^\d/u.test(lines[0])) for (const block of blocks) block.dataset.internal = "";
+  return blocks;
+}
 
 /** Shows the notes on one incident. */
 class StoryWriter {
@@ -103,6 +120,7 @@ class StoryWriter {
     if (this.#hasChanged("actions")) this.#writeDone();
     if (this.#hasChanged("remarks", "summary")) this.#writeRemarks();
     showEvents(this.#story, this.#section, this.#table, isRejected || (isOverruled && !isEstablished));
+    hideChartLabels(this.#story);
     if (this.#hasChanged(...Object.keys(LABELS))) this.#writeAttribution();
   }
 
@@ -122,10 +140,14 @@ class StoryWriter {
     const title = (summary || (isEstablished && cause) || (isOverruled && this.#section.event) || "").replace(/\.$/u, "");
     if (!title) return;
     this.#replace(".headline", make("span", "headline", ...drawWords(title)));
-    for (const link of findAll(`.overview [data-choice="${this.#section.incident}"], .of-urgent > [data-choice="${this.#section.incident}"]`, root)) {
-      const [old] = findAll(link.matches(".onto") ? ".heading" : ".incident-title", /** @type {HTMLElement} */ (link.parentElement));
-      hide([old, ...(replacesCause ? findAll(".incident-cause", link.closest("tr") ?? link) : [])]);
-      old.after(make(link.matches(".onto") ? "p" : "span", link.matches(".onto") ? "heading drafted" : "drafted", ...drawWords(title)));
+    const { incident } = this.#section;
+    for (const old of findAll(`[data-title-of="${incident}"], .of-urgent:has(> [data-choice="${incident}"]) .heading`, root)) {
+      hide([old]);
+      old.after(old.matches("p") ? make("p", "heading drafted", ...drawWords(title)) : make("span", "drafted", ...drawWords(title)));
+    }
+    for (const old of replacesCause ? findAll(`[data-cause-of="${incident}"]`, root) : []) {
+      hide([old]);
+      if (!isEstablished || summary) old.after(make("p", "incident-cause drafted", ...drawWords(isEstablished ? cause : WORDS.noCause)));
     }
   }
 
@@ -136,7 +158,7 @@ class StoryWriter {
   }
 
   #drawEvidence() {
-    return listLines(this.#section.fields.evidence).map((citation) => drawEvidence(this.#table, citation));
+    return listLines(this.#section.fields.evidence).map((citation) => drawCitation(this.#table, citation));
   }
 
   #writeCause() {
@@ -185,16 +207,24 @@ class StoryWriter {
 }
 
 /** Return notes that are about no incident, with their labels. @param {Section} section @param {Table} table */
-function drawStatement({ heading, fields }, table) {
+function drawStatement({ heading, fields, isForEngineer }, table) {
   const rows = Object.entries(LABELS).filter(([key]) => fields[key].trim()).map(([key, label]) => {
     const values = splitValues(key, fields[key]);
-    const blocks = key === "evidence" ? [make("ul", "", ...values.map(([line]) => drawEvidence(table, line)))] : values.flatMap(drawValue);
-    const row = makeRow("", label, blocks);
-    if (key === "rejected") row.dataset.internal = "";
+    const blocks = key === "evidence" ? [make("ul", "", ...values.map(([line]) => drawCitation(table, line)))] : values.flatMap(drawValue);
+    const row = makeRow("", label, key === "timeline" ? values.flatMap(drawTimedValue) : blocks);
+    if (isForEngineer || INSTRUCTIONS.has(key)) row.dataset.internal = "";
     return row;
   });
   return make("article", "postmortem statement drafted", make("h2", "", escapeControls(heading) || "Notes"), ...rows);
 }
+
+/** Return the notes with a title that the report shows before the incidents. @param {HTMLElement} root @param {string} title */
+export function findStatements(root, title) {
+  return findAll(".statement:not(.drafted)", root).filter((one) => keepLetters(one.querySelector("h2")?.textContent ?? "") === keepLetters(title));
+}
+
+/** Return the groups of incidents whose common cause the notes reject. @param {Section[]} sections */
+const listRejectedGroups = (sections) => new Set(sections.filter((one) => one.causeGroup && judgeCause(one.fields).isRejected).map((one) => one.causeGroup));
 
 /** Take back what an earlier draft has changed. @param {ParentNode} root */
 export function withdrawDraft(root) {
@@ -207,9 +237,16 @@ export function applyDraft(root, table) {
   withdrawDraft(root);
   const reported = readReportNotes().sections;
   const stories = new Map(findAll("[data-story]", root).map((story) => [story.dataset.story, story]));
+  const [rejected, rejectedInReport] = [draft.sections, reported].map(listRejectedGroups);
   draft.sections.forEach((section, at) => {
     const story = section.incident && stories.get(section.incident);
-    if (story) new StoryWriter(story, section, reported[at].fields, table).write(root);
-    else if (!section.incident && JSON.stringify(section.fields) !== JSON.stringify(reported[at].fields)) root.prepend(drawStatement(section, table));
+    if (story) {
+      const sharesRejection = rejected.has(section.causeGroup) && !rejectedInReport.has(section.causeGroup) && !judgeCause(section.fields).isOverruled;
+      const fields = sharesRejection ? { ...section.fields, rejected: WORDS.rejectedElsewhere } : section.fields;
+      new StoryWriter(story, { ...section, fields }, reported[at].fields, table).write(root);
+    } else if (!section.incident && JSON.stringify(section.fields) !== JSON.stringify(reported[at].fields)) {
+      hide(findStatements(root, section.heading || "Notes"));
+      root.prepend(drawStatement(section, table));
+    }
   });
 }

@@ -1,11 +1,13 @@
 /* The customer's copy: the story in view with the reader's draft, and the lines that it cites, without scripts, logs or files. */
-import { applyDraft, withdrawDraft } from "./conclusion.js";
+import { applyDraft, findStatements, withdrawDraft } from "./conclusion.js";
 import { byId, escapeControls, findAll, make } from "./dom.js";
+import { draft, findSection } from "./draft.js";
+import { withdrawRestatements } from "./restatements.js";
 import { findStory } from "./story.js";
 import { findRow } from "./table.js";
 
 const EDITOR = ".timeline-tools, .event-tools, .event-origin, .event-original, .event-status, .event-editor, tr.is-hidden";
-const INTERNAL = `${EDITOR}, .replaced, .onward, [data-internal], li:empty, button`;
+const INTERNAL = `${EDITOR}, .replaced, .onward, [data-internal], li:empty, button, .chart-label[hidden]`;
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
 
 /** @param {HTMLElement} element */
@@ -16,18 +18,30 @@ function removeAll(selector, root) {
   for (const element of findAll(selector, root)) element.remove();
 }
 
+/** Notes on an incident without an account are shown before all incidents, and belong only in the list's copy. @param {HTMLElement} verdict */
+function removeOtherIncidents(verdict) {
+  const described = new Set(findAll("[data-story]", verdict).map((story) => story.dataset.story));
+  removeAll("[data-story]:not(.chosen), .closing", verdict);
+  if (!findSection().incident) return;
+  for (const { incident, event } of draft.sections) {
+    if (event && !described.has(incident)) findStatements(verdict, event).forEach((statement) => statement.remove());
+  }
+}
+
 /** Return the verdict in the words for a customer.  Nothing that the author has hidden or replaced is left in it. @param {import("./table.js").Table | null} table */
 export function prepareCustomerCopy(table) {
   const verdict = copy(byId("verdict"));
   withdrawDraft(verdict);
-  if (findStory()) removeAll("[data-story]:not(.chosen), .closing", verdict);
   for (const step of verdict.querySelectorAll("template")) step.parentElement?.replaceChildren(step.content);
   applyDraft(verdict, table);
+  withdrawRestatements(verdict, table);
+  if (findStory()) removeOtherIncidents(verdict);
   removeAll(INTERNAL, verdict);
   removeAll(".row.of-timeline:not(:has(tbody tr))", verdict);
   for (const row of findAll(".row", verdict)) if (!row.lastElementChild?.textContent?.trim()) row.remove();
+  removeAll(".statement:not(:has(p, li, code))", verdict);
   for (const part of findAll(".events tr, .time-chart, .opened", verdict)) {
-    for (const name of ["data-key", "data-line", "data-noted", "data-marks"]) part.removeAttribute(name);
+    for (const name of ["data-key", "data-line", "data-noted", "data-phrases", "data-marks"]) part.removeAttribute(name);
     part.classList.remove("is-edited", "opened");
   }
   return verdict;

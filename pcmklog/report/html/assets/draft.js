@@ -6,14 +6,16 @@ import { findStory } from "./story.js";
 
 /**
  * @typedef {{heading: string, title: string, incident?: string, began?: string, event?: string, hasOwnCause?: boolean,
- *   chainRestsOnCause?: boolean, checks?: string[], fields: Record<string, string>}} Section
+ *   chainRestsOnCause?: boolean, checks?: string[], plainCause?: string, causeGroup?: string, isForEngineer?: boolean,
+ *   withheld?: string[], fields: Record<string, string>}} Section
  * @typedef {{author: string, caseNumber?: string, sections: Section[]}} Draft
  */
 
 /**
  * What notes_form.py has written.
  * @type {{author: string, caseNumber?: string, sections: (Section & {notes: Record<string, string | string[]> | null})[],
- *   words: Record<string, string>, phrases: Record<string, string>, maxMarks: number}}
+ *   words: Record<string, string>, phrases: Record<string, string>, maxMarks: number,
+ *   secretSigns: {names: string, commands: {program: string, before: string, flags: string}[], mask: string}}}
  */
 export const FORM = JSON.parse(byId("notes").dataset.form ?? "");
 
@@ -28,7 +30,7 @@ let pendingWrites = 0;
 export function readReportNotes() {
   const sections = FORM.sections.map(({ notes, ...section }) => {
     const fields = Object.keys(LABELS).map((key) => [key, [notes?.[key] ?? []].flat().map(formatValue).join("\n")]);
-    return { ...section, fields: Object.fromEntries(fields) };
+    return { ...section, withheld: [notes?.withheld ?? []].flat(), fields: Object.fromEntries(fields) };
   });
   return { author: FORM.author, caseNumber: FORM.caseNumber, sections };
 }
@@ -36,7 +38,7 @@ export function readReportNotes() {
 export const draft = readReportNotes();
 
 /** @param {string} text */
-const keepLetters = (text) => text.replace(/[^\p{L}\d]/gu, "");
+export const keepLetters = (text) => text.replace(/[^\p{L}\d]/gu, "");
 const reportedWords = keepLetters(draft.sections.flatMap(({ fields }) => Object.entries(fields)).map(([key, text]) => (key === "evidence" ? "" : text)).join(""));
 
 /** Whether a text is from the notes with which the report was written.  A bare time is not. @param {string} text */

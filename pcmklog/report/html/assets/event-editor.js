@@ -6,7 +6,7 @@ import { listRows, readMoment, readNode } from "./events.js";
 import { makeIcon } from "./menus.js";
 import { readRuns } from "./outline.js";
 import { ZONE, formatTime } from "./time.js";
-import { findEdits, formatTimedLine, listLines, readTimedLine, replaceLine } from "./timeline-notes.js";
+import { findEdits, formatTimedLine, listLines, readEdit, readTimedLine, replaceLine } from "./timeline-notes.js";
 
 /** @typedef {import("./draft.js").Section} Section */
 
@@ -92,7 +92,9 @@ export class EventEditor {
 
   /** Replace what a field says about an entry. @param {HTMLElement} row @param {string} name @param {string} line */
   #change(row, name, line) {
-    for (const old of findEdits(this.#fields[name], row.dataset.key ?? "", readNode(row))) replaceLine(this.#fields, name, old.line, "");
+    for (const old of findEdits(this.#fields, name, row.dataset.key ?? "", readNode(row))) {
+      replaceLine(this.#fields, name, old.line, old.otherKeys.length ? `${old.otherKeys.join(", ")} ${old.text}`.trim() : "");
+    }
     replaceLine(this.#fields, name, "", line);
     this.#store(row);
   }
@@ -120,15 +122,21 @@ export class EventEditor {
     };
     this.#removed = "";
     const undoing = removed ? [make("span", "", "The entry was removed. ", makeButton("Undo", undo, "link"))] : [];
-    this.#status.replaceChildren(...undoing, ...(hidden ? [toggle] : []), ...this.#listProblems(rows).map((text) => make("span", "problem", text)));
+    const isEdited = rows.some((row) => row.dataset.phrases && (row.matches(".is-hidden") || row.dataset.noted));
+    const notice = isEdited ? [make("span", "", "The customer's copy also omits the passages that repeat a hidden or reworded entry.")] : [];
+    this.#status.replaceChildren(...undoing, ...(hidden ? [toggle] : []), ...notice, ...this.#listProblems(rows).map((text) => make("span", "problem", text)));
   }
 
   /** Return a sentence for each line of the draft that has no effect here. @param {HTMLElement[]} rows */
   #listProblems(rows) {
     const fields = this.#fields;
     const untimed = listLines(fields.timeline).filter((line) => !rows.some((row) => row.dataset.line === line));
-    const edits = [...listLines(fields.hidden_entries), ...listLines(fields.reworded_entries)];
-    const unmatched = edits.filter((line) => !rows.some((row) => findEdits(line, row.dataset.key ?? "", readNode(row)).length));
+    const hidden = listLines(fields.hidden_entries).flatMap((line) => {
+      const { keys } = readEdit(line, true);
+      return keys.length > 1 ? keys : [line];
+    });
+    const edits = [...hidden, ...listLines(fields.reworded_entries)];
+    const unmatched = edits.filter((line) => !rows.some((row) => findEdits({ line }, "line", row.dataset.key ?? "", readNode(row)).length));
     return [
       ...untimed.map((line) => `The page cannot place "${line}". Begin it with a time such as 14:20 or 14:20 UTC+1.`),
       ...unmatched.map((line) => `The timeline has no entry that matches "${line}".`),

@@ -19,7 +19,7 @@ export const readMoment = (row) => Date.parse(findPart(row, "time").getAttribute
 export const readNode = (row) => findPart(row, ".event-node").textContent ?? "";
 
 /** @param {HTMLElement} row */
-const readSource = (row) => findAll(".event-source [data-place]", row)[0]?.dataset.place ?? "";
+export const readSource = (row) => findAll(".event-source [data-place]", row)[0]?.dataset.place ?? "";
 
 /** @param {ParentNode} story */
 export const listRows = (story) => findAll(".events > tbody > tr:not(.event-editor)", story);
@@ -127,7 +127,7 @@ export function showEvents(story, section, table, dropsCause) {
   const rows = [...ours, ...listWrittenRows(noted, section), ...listPinnedRows(noted, section, table, cited)];
   rows.sort((one, other) => readMoment(one) - readMoment(other));
   for (const row of rows.filter((one) => one.dataset.key)) {
-    const find = (/** @type {string} */ name) => findEdits(section.fields[name], row.dataset.key ?? "", readNode(row));
+    const find = (/** @type {string} */ name) => findEdits(section.fields, name, row.dataset.key ?? "", readNode(row));
     row.classList.toggle("is-hidden", find("hidden_entries").length > 0);
     reword(row, find("reworded_entries").at(-1)?.text ?? "");
   }

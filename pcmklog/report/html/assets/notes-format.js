@@ -64,8 +64,10 @@ function writeValue(label, lines) {
 
 /** @param {import("./draft.js").Draft} draft */
 export function writeNotes({ author, caseNumber, sections }) {
-  const written = sections.flatMap(({ heading, fields }, at) => {
+  const written = sections.flatMap(({ heading, fields, withheld = [] }, at) => {
     const lines = Object.entries(LABELS).flatMap(([key, label]) => splitValues(key, fields[key]).flatMap((value) => writeValue(label, value)));
+    /* What pcmklog did not understand has no field, and must not get lost. */
+    lines.push(...withheld.map((text) => `<!-- ${text.replaceAll("-->", "-- >")} -->`));
     /* Without any heading, notes on the case would pass for notes on its only incident. */
     return at === 1 || (at && lines.length) ? ["", `## ${heading}`, ...lines] : lines;
   });

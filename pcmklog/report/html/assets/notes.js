@@ -1,12 +1,13 @@
 /* The editor of the draft, with the buttons that save and discard it. */
 import { followAddress } from "./address.js";
 import { applyDraft } from "./conclusion.js";
-import { byId, findAll, getField, make, makeButton, saveFile } from "./dom.js";
+import { byId, findAll, findTarget, getField, make, makeButton, saveFile } from "./dom.js";
 import { draft, findSection, followDraft, isDraftPending, isDraftStored, loadDraft, readReportNotes, storeDraft } from "./draft.js";
 import { EventEditor } from "./event-editor.js";
+import { checkExport } from "./export-check.js";
 import { LABELS, writeNotes } from "./notes-format.js";
 import { makeStoryMenu, makeTimelineMenu, saveCustomerPage } from "./sharing.js";
-import { followUnpacking } from "./story.js";
+import { followUnpacking, unpackStory } from "./story.js";
 import { REPORT_ZONE } from "./time.js";
 
 /** @type {Record<string, string>} */
@@ -76,6 +77,8 @@ function addTimelineTools(root, table) {
 
 /** @param {import("./table.js").Table | null} table */
 function showDraft(table) {
+  /* The entries that the draft edits must be known for the copies of the list and of other incidents. */
+  for (const { incident, fields } of draft.sections) if (incident && (fields.hidden_entries || fields.reworded_entries)) unpackStory(incident);
   applyDraft(byId("verdict"), table);
   for (const editor of editors) editor.update();
 }
@@ -106,9 +109,11 @@ export async function connectNotes(table) {
     status.textContent = "Next, run: pcmklog analyze BUNDLE --notes notes.md";
   });
   byId("notes-page").addEventListener("click", () => {
-    saveCustomerPage(table);
+    if (!saveCustomerPage(table)) return;
     status.textContent = "The saved page has the story in view and its cited lines. Read it before you send it.";
   });
+  /* A picture of a chart has the author's entries as labels. */
+  byId("verdict").addEventListener("click", (event) => { if (findTarget(event, ".chart-save") && !checkExport(table)) event.stopPropagation(); });
   byId("notes-discard").addEventListener("click", discardDraft);
   addEventListener("beforeunload", (event) => { if ((isDraftPending() || !isDraftStored()) && writeNotes(draft) !== saved) event.preventDefault(); });
 }

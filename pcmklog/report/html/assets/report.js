@@ -62,8 +62,7 @@ function markSection() {
 }
 
 export function connectSections() {
-  const dialog = /** @type {HTMLDialogElement} */ (byId("by-hand"));
-  dialog.querySelector("button")?.addEventListener("click", () => dialog.close());
+  for (const dialog of document.querySelectorAll("dialog")) dialog.querySelector("button")?.addEventListener("click", () => dialog.close());
   showButtons(document);
   followUnpacking(showButtons);
   document.addEventListener("click", copyClicked);

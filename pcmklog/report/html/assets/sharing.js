@@ -2,6 +2,7 @@
 import { copyContent } from "./clipboard.js";
 import { prepareCustomerCopy, writeCustomerPage } from "./customer.js";
 import { findAll, make, makeButton, saveFile } from "./dom.js";
+import { checkExport } from "./export-check.js";
 import { writeMarkdown } from "./markdown.js";
 import { makeIcon, makeMenu } from "./menus.js";
 import { readBlocks } from "./outline.js";
@@ -30,6 +31,7 @@ function readDocument(table, selector) {
 function makeCopyMenu(table, title, selector, ...further) {
   const label = make("span", "", title);
   const copy = (/** @type {boolean} */ isRich) => {
+    if (!checkExport(table)) return;
     const blocks = readDocument(table, selector);
     copyContent({ text: writeMarkdown(blocks), html: isRich ? writeRichText(blocks) : "" }, label);
   };
@@ -39,8 +41,12 @@ function makeCopyMenu(table, title, selector, ...further) {
   return makeMenu([makeIcon(COPY_ICON), label], [markdown, rich, ...further]);
 }
 
-/** @param {Table} table */
-export const saveCustomerPage = (table) => saveFile("post-mortem.html", writeCustomerPage(table), "text/html");
+/** Return whether the page was saved. @param {Table} table */
+export function saveCustomerPage(table) {
+  if (!checkExport(table)) return false;
+  saveFile("post-mortem.html", writeCustomerPage(table), "text/html");
+  return true;
+}
 
 /** @param {Table} table */
 export function makeStoryMenu(table) {

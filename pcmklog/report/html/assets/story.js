@@ -61,6 +61,11 @@ async function unpackAccount(account) {
   for (const listener of listeners) listener(account);
 }
 
+/** @param {string} incident */
+export function unpackStory(incident) {
+  findAll(`[data-story="${incident}"] [data-packed]`).forEach(unpackAccount);
+}
+
 function showChosen() {
   const chosen = findStory();
   if (!chosen || chosen.classList.contains("chosen")) return;

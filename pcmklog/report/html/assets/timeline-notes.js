@@ -6,7 +6,9 @@ import { DAY_MS, findMoment, formatIso, makeClock } from "./time.js";
 const TIME = /^(?:(\d{4}-\d\d-\d\d)[T ])?(\d\d?):(\d\d(?::\d\d(?:\.\d+)?)?)(?: ?([ap])m\b)?(?: ?(Z|(?:UTC|GMT)(?:[+-][\d:]+)?|[+-]\d\d:?\d\d|(?:Africa|America|Asia|Atlantic|Australia|Europe|Indian|Pacific|Etc|US)\/[\w/+-]+)(?=[:,]?\s|$))?(?:[:,]?\s+(?:[-–—] )?(.*))?$/iu;
 /** Only pcmklog knows the abbreviations of zones. */
 const OTHER_ZONE = /^[([]?(?:[A-Z]{1,4}T|MSK|\w+ time)\b/u;
-const KEY = /^(.+?:\d+Z?(?:#\d+)?)(?:\s+(.*))?$/u;
+const KEY = /^`?(.+?:\d+Z?(?:#\d+)?)`?(?:[:,;.]?(?:\s+|$)|[,;])(.*)$/u;
+/** A further key has no spaces and at least one letter, as in query/notes/entry_keys.py. */
+const FURTHER_KEY = /^(?:(?:and|[,;&+])\s+)?`?([^\s`,;:]*\p{L}[^\s`,;:]*(?::\d\d)?:\d+Z?(?:#\d+)?)`?(?:[:,;.]?(?:\s+|$)|[,;])(.*)$/u;
 
 /** @param {string} text */
 export const listLines = (text) => text.split("\n").map((line) => line.trim()).filter(Boolean);
@@ -42,10 +44,25 @@ function matchesKey(written, key, node) {
   return `/${key}`.endsWith(end);
 }
 
-/** Return the lines of a field that are about an entry, each with its text. @param {string} field @param {string} key @param {string} node */
-export function findEdits(field, key, node) {
-  return listLines(field).flatMap((line) => {
-    const [, written = "", text = ""] = KEY.exec(line) ?? [];
-    return key && written && matchesKey(written, key, node) ? [{ line, text }] : [];
+/** Return the keys with which a line begins, and the text after them. @param {string} line @param {boolean} allowsSeveral */
+export function readEdit(line, allowsSeveral = false) {
+  const keys = [];
+  let text = line;
+  for (let found = KEY.exec(line); found; found = allowsSeveral ? FURTHER_KEY.exec(text) : null) {
+    keys.push(found[1]);
+    text = found[2];
+  }
+  return { keys, text };
+}
+
+/**
+ * Return the lines of a field that are about an entry, each with its text and its other keys.
+ * @param {Fields} fields @param {string} name @param {string} key @param {string} node
+ */
+export function findEdits(fields, name, key, node) {
+  return listLines(fields[name]).flatMap((line) => {
+    const { keys, text } = readEdit(line, name === "hidden_entries");
+    const otherKeys = keys.filter((written) => !matchesKey(written, key, node));
+    return key && otherKeys.length < keys.length ? [{ line, text, otherKeys }] : [];
   });
 }

@@ -1,0 +1,102 @@
+/* Withdraw what restates a hidden, reworded or rejected entry of a timeline, by the rules of `--notes`
+   (postmortem/restatements.py and document/withdrawal.py). */
+import { findAll, make } from "./dom.js";
+import { draft, isAuthorsText, keepLetters } from "./draft.js";
+import { listRows, readMoment, readSource } from "./events.js";
+import { drawWords } from "./noted-text.js";
+import { findRow } from "./table.js";
+import { formatReportTime, formatTime } from "./time.js";
+
+/** @typedef {{place: string, at: number, clocks: string[], phrases: string[], isEdited: boolean}} Traces */
+
+const SAME_MOMENT_MS = 1000;
+const PASSAGES = ".answer.of-cause p, .row:is(.of-summary, .of-impact, .of-cause) :is(p, td.main)";
+const KEPT = ".drafted, .replaced, .impact, .attribution, .noted-citation, .unverified";
+
+/** @param {string} text */
+const joinWords = (text) => ` ${(text.toLowerCase().match(/[\p{L}\p{N}_]+/gu) ?? []).join(" ")} `;
+
+/** Return the traces of our entries that the notes withdraw from an incident. @param {HTMLElement} story @returns {Traces[]} */
+function listWithdrawn(story) {
+  return listRows(story).flatMap((row) => {
+    const isEdited = row.matches(".is-hidden") || Boolean(row.dataset.noted);
+    if (!row.dataset.phrases || !(isEdited || row.matches(".replaced"))) return [];
+    const at = readMoment(row);
+    const clocks = [formatTime, formatReportTime].map((format) => format(at).slice(11, 19));
+    return [{ place: readSource(row), at, clocks, phrases: row.dataset.phrases.split(","), isEdited }];
+  });
+}
+
+/** @param {string} text @param {Traces} entry */
+const hasPhrase = (text, entry) => entry.phrases.some((phrase) => joinWords(text).includes(` ${phrase} `));
+
+/** @param {string} text @param {Traces} entry */
+const hasClock = (text, entry) => entry.clocks.some((clock) => text.includes(clock));
+
+/** @param {HTMLElement} passage @param {Traces[]} own the entries of its incident @param {Traces[]} edited those of all incidents */
+function isRestatement(passage, own, edited) {
+  const text = passage.textContent ?? "";
+  if (passage.closest(KEPT) || isAuthorsText(text)) return false;
+  const places = new Set(findAll("[data-place]", passage).map((link) => link.dataset.place));
+  const isOwn = own.some((entry) => places.has(entry.place) || hasClock(text, entry) || hasPhrase(text, entry));
+  return isOwn || edited.some((entry) => places.has(entry.place) || (hasClock(text, entry) && hasPhrase(text, entry)));
+}
+
+/** @param {HTMLElement} bar @param {Traces} entry */
+function isShownByBar(bar, entry) {
+  const { place, at = "", until = "" } = bar.dataset;
+  const isAtEdge = [at, until].some((edge) => Math.abs(Date.parse(edge) - entry.at) < SAME_MOMENT_MS);
+  return (place === entry.place && isAtEdge && !bar.closest(".of-service")) || hasPhrase(bar.title, entry);
+}
+
+/** @param {HTMLElement} story @param {Traces[]} entries */
+const listShowingBars = (story, entries) => findAll(".chart-track > .chart-bar", story).filter((bar) => entries.some((entry) => isShownByBar(bar, entry)));
+
+/** Hide the labels of the bars that restate an entry, so that a saved picture lacks them too. @param {HTMLElement} story */
+export function hideChartLabels(story) {
+  const bars = listShowingBars(story, listWithdrawn(story).filter((entry) => entry.isEdited));
+  for (const track of new Set(bars.map((bar) => /** @type {HTMLElement} */ (bar.parentElement)))) {
+    const others = findAll(".chart-bar", track).filter((bar) => !bars.includes(bar));
+    for (const label of findAll(".chart-label:not(.is-of-mark, .in-callout)", track)) {
+      const isOfOtherBar = others.some((bar) => bar.title.includes(label.textContent ?? ""));
+      if (!isOfOtherBar) label.classList.add("replaced");
+    }
+  }
+}
+
+/** Remove a passage, and the item, list or subsection that it leaves empty. @param {HTMLElement} passage */
+function removePassage(passage) {
+  if (passage.matches("td")) return passage.replaceChildren();
+  let part = passage;
+  while (part.parentElement?.matches("li, ul, .subsection") && findAll(":scope > :not(h4, h5)", part.parentElement).length === 1) part = part.parentElement;
+  return part.remove();
+}
+
+/** @param {HTMLElement} root @param {HTMLElement} story @param {Traces[]} own @param {Traces[]} edited */
+function withdrawFromStory(root, story, own, edited) {
+  const { incident, event = "", plainCause = "" } = draft.sections.find((one) => one.incident === story.dataset.story) ?? {};
+  const select = (/** @type {string} */ selector, /** @type {HTMLElement} */ parent) => findAll(selector, parent).filter((part) => isRestatement(part, own, edited));
+  const titles = [...select(".headline", story), ...select(`[data-title-of="${incident}"], .of-urgent:has(> [data-choice="${incident}"]) .heading`, root)];
+  for (const title of titles) title.replaceChildren(...drawWords(event));
+  const causes = [...select(".row.of-cause > div > p:first-child, .answer.of-cause p:not(.heading)", story), ...select(`[data-cause-of="${incident}"]`, root)];
+  for (const cause of causes) {
+    const isSaid = cause.matches(".answer :not(.heading) + p") || (cause.matches(".heading + p") && keepLetters(plainCause) === keepLetters(cause.previousElementSibling?.textContent ?? ""));
+    if (isSaid) cause.remove();
+    else cause.replaceWith(make("p", `${cause.className} drafted`, ...drawWords(plainCause)));
+  }
+  select(PASSAGES, story).forEach(removePassage);
+  for (const bar of listShowingBars(story, own.filter((entry) => entry.isEdited))) bar.removeAttribute("title");
+}
+
+/** Change a copy of the verdict, which has all incidents and the draft. @param {HTMLElement} root @param {import("./table.js").Table | null} table */
+export function withdrawRestatements(root, table) {
+  const stories = findAll("article[data-story]", root).map((story) => ({ story, own: listWithdrawn(story) }));
+  const edited = stories.flatMap(({ own }) => own.filter((entry) => entry.isEdited));
+  for (const { story, own } of stories) if (own.length || edited.length) withdrawFromStory(root, story, own, edited);
+  /* The saved page quotes each line that it can find by this attribute. */
+  for (const link of edited.length ? findAll(".chosen .file[data-place]", root) : []) {
+    const { place = "" } = link.dataset;
+    const line = table?.texts[findRow(table, place)] ?? "";
+    if (edited.some((entry) => entry.place === place || hasPhrase(line, entry))) delete link.dataset.place;
+  }
+}

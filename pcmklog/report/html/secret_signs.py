@@ -1,0 +1,48 @@
+"""Give the page the names and commands that announce a password, so that it can check a draft of notes.
+
+The page cannot mask a draft as pcmklog would, because it must not contain the secrets of the bundle.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import TypedDict
+
+from pcmklog.parsers.secret_names import NAMES, WORDS
+from pcmklog.report.privacy.secrets.commands import PROGRAMS
+from pcmklog.report.privacy.secrets.masking import HIDDEN
+
+FLAGS = re.compile(r"^\(\?[im]+\)")
+CASE_SENSITIVE = "(?-i:"
+PYTHON_GROUP = re.compile(r"\(\?(?:P<\w+>|>|-i:)")
+
+
+class CommandSign(TypedDict):
+    """Patterns in JavaScript's syntax for a command, and for what precedes the password in that command."""
+
+    program: str
+    before: str
+    flags: str
+
+
+class SecretSigns(TypedDict):
+    """What assets/export-check.js looks for, and the text that replaces a masked value."""
+
+    names: str
+    commands: list[CommandSign]
+    mask: str
+
+
+def list_secret_signs() -> SecretSigns:
+    """Return the patterns by which pcmklog itself finds passwords, as far as a browser can use them."""
+    commands: list[CommandSign] = []
+    for program, place in PROGRAMS:
+        if program:
+            flags = "" if CASE_SENSITIVE in place.head else "i"
+            commands.append({"program": _translate(program), "before": _translate(place.head), "flags": flags})
+    return {"names": _translate(f"{NAMES}|{WORDS}"), "commands": commands, "mask": HIDDEN}
+
+
+def _translate(pattern: str) -> str:
+    """Turn the groups that JavaScript lacks into plain ones, which match at least as much."""
+    return PYTHON_GROUP.sub("(?:", FLAGS.sub("", pattern))
