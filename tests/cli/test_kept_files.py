@@ -58,7 +58,7 @@ def test_an_edited_file_is_kept_and_the_new_one_has_the_name(here, tmp_path, com
     (kept,) = list_kept(tmp_path)
     assert (tmp_path / kept).read_bytes() == edited
     assert b"my own words" not in output.read_bytes()
-    assert done.stderr == f"pcmklog: warning: {name} was changed after pcmklog wrote it, so it was moved to {kept}.\n"
+    assert done.stderr == f"pcmklog: warning: {name} was changed after pcmklog wrote it, so it was moved to {kept}\n"
 
 
 @pytest.mark.parametrize(("command", "name"), [entry for entry in WRITERS.items() if "a/logs" in entry[0]])

@@ -34,3 +34,8 @@ def test_the_missing_node_is_started_before_its_resources_are_managed_again():
     plan = write_plan("placement/left_unmanaged")
     assert plan.index("Start the cluster on kestrel") < plan.index("is-managed=true")
     assert "systemctl start corosync pacemaker" in COMMAND_LINE.findall(plan)
+
+
+def test_clearing_the_move_of_a_service_that_is_still_down_has_a_caution():
+    steps = write_plan("service_start/certificate_without_key")
+    assert steps.index("Caution: portal may move") < steps.index("once all services are working")

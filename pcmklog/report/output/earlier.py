@@ -56,7 +56,7 @@ def keep_files(reasons: Mapping[Path, Reason], label: str) -> None:
                 folders[file.parent] = _create_folder(file.parent, label)
             kept = folders[file.parent] / file.name
             move_stamped(file, kept)
-            logger.warning("%s %s, so it was moved to %s.", path, reason.value, kept)
+            logger.warning("%s %s, so it was moved to %s", path, reason.value, kept)
     except OSError:
         for folder in folders.values():
             with suppress(OSError):  # it stays if it has a file

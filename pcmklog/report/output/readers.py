@@ -71,7 +71,7 @@ def inherit_access(new: Path, old: Path) -> None:
 
 def _change_mode(path: Path, mode: int) -> None:
     """Set the mode, unless the file system refuses because it has fixed permissions, as FAT does."""
-    with suppress(PermissionError, NotImplementedError):
+    with suppress(PermissionError):
         path.chmod(mode)
 
 

@@ -83,7 +83,8 @@ class Forecaster:
             return Effects()
         old = placement if before is placement.cib else explain_cib(before)
         released = _list_released(self.state, placement.cib, edits)
-        return predict_effects(self._drop_lost(old), self._drop_lost(explain_cib(after)), hosts, released)
+        effects = predict_effects(self._drop_lost(old), self._drop_lost(explain_cib(after)), hosts, released)
+        return effects._replace(undecided=effects.undecided | _list_awaited(placement.cib, edits, hosts, effects))
 
     def _drop_lost(self, placement: Placement) -> Placement:
         """Return a placement without the nodes that have left the cluster since its CIB was saved."""
@@ -140,6 +141,17 @@ def _list_released(state: FinalState, cib: Cib, edits: Sequence[Edit]) -> set[st
     moved = {location.resource for location in cib.locations if location.id.startswith("cli-")}
     cleared = {edit.arguments[0] for edit in edits if edit.verb == CLEAR_MOVES}
     return {name for resource in cleared - moved for name in state.list_tied(resource)}
+
+
+def _list_awaited(cib: Cib, edits: Sequence[Edit], running: Collection[str], effects: Effects) -> set[str]:
+    """Return the resources of a service that stays down when its move is cleared.
+
+    The reader clears the move when the service runs again, and the node on which it then runs is not known yet.
+    """
+    services = ({*cib.units(edit.arguments[0])} for edit in edits if edit.verb == CLEAR_MOVES)
+    return {
+        name for units in services if units.difference(running, effects.starts) for name in units
+    } - effects.interrupted
 
 
 def _describe_interruptions(cib: Cib, effects: Effects, known: Collection[str]) -> Iterator[str]:

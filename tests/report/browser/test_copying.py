@@ -6,24 +6,12 @@ import pytest
 from markdown_it import MarkdownIt
 
 from pcmklog.report import render
+from tests.support.clipboard import copy, paste
 from tests.support.page import LATE_DATABASE, ROWS, analyze_sample, render_sample
 
 pytestmark = pytest.mark.slow
 
 HOSTILE = "# <img src=x onerror=alert(1)> **a** | [b](c) _d_ &amp;"
-
-
-def paste(reader):
-    """Return the text and the HTML that the clipboard has."""
-    reader.allow_pasting()
-    return reader.evaluate("""navigator.clipboard.read().then(([item]) => Promise.all(['text/plain', 'text/html']
-      .map(async (type) => item.types.includes(type) ? (await item.getType(type)).text() : '')))""")
-
-
-def copy(reader, tools, form):
-    reader.click(f"{tools} summary")
-    reader.click(f"{tools} .menu-items button", form)
-    return paste(reader)
 
 
 def list_sections(markdown):

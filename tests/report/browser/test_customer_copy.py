@@ -10,7 +10,7 @@ from pcmklog.analyze import build_report, examine
 from pcmklog.query.notes.parse import parse_notes
 from pcmklog.report import render
 from pcmklog.report.html import page
-from tests.report.browser.test_copying import copy, paste
+from tests.support.clipboard import copy, paste
 from tests.support.page import LATE_DATABASE, render_sample
 from tests.support.paths import SAMPLES
 

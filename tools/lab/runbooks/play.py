@@ -79,14 +79,22 @@ def play_scene(scene: Scene, cluster: Cluster, further_command: str = "") -> dic
     return {"releases": releases, "runbook": runbook, "plays": {scene.title: play}}
 
 
+def list_questions(scene: Scene) -> list[plan.Action]:
+    """Return the actions with the goals of a scene.  Only a more urgent runbook precedes one of a lower rank."""
+    goals = tuple(scene.list_asked_goals())
+    ranks = [load_runbooks()[goal.name].rank for goal in goals]
+    if ranks == sorted(ranks):
+        return [plan.Action(AdviceStep("", goals=goals))]
+    return [plan.Action(AdviceStep("", goals=(goal,)), restores=goal == goals[0]) for goal in goals]
+
+
 def ask_for_steps(scene: Scene, bundle: Sequence[Path]) -> Answer:
     """Return pcmklog's plan for the goals of a scene."""
     goals = scene.list_goals()
     with closing(pipeline.examine(bundle, jobs=1).store) as store:
         state = read_final_state(store)
         repairs = render_template(scene.repair, state.environment, {"node": goals[0].node}) if scene.repair else []
-        question = AdviceStep("", goals=tuple(scene.list_asked_goals()))
-        actions = plan.plan_actions(map(plan.Action, (*repairs, question)), state).actions
+        actions = plan.plan_actions([*map(plan.Action, repairs), *list_questions(scene)], state).actions
     print(f"pcmklog sees {dict(state.nodes)} and {state.hazards}", flush=True)
     given = [action for action in actions if action.stage == plan.Stage.RUNBOOK]
     due = goals[:-1] if scene.is_withheld else goals

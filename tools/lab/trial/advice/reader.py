@@ -24,6 +24,7 @@ from tools.lab.trial.repair import settle
 from tools.steps import Advised, list_powered, parse_step
 
 PLACEHOLDER = re.compile(r"<[\w -]+>")
+DESCRIBED_PLACE = re.compile(r"\b[Oo]n (?:a|the) (?:node|host) (?:that|where|on which|with)\b")
 COMMAND_S = 120
 READING_S = 3
 MAX_PLANS = 3  # for one fault
@@ -41,7 +42,7 @@ def leaves_repair_to_reader(step: PrintedStep) -> bool:
     """Return whether a step needs the reader's own work or decision to remove a cause."""
     if step.stage in {"hazard", "runbook"}:
         return False
-    if step.has_manual_change or not step.is_safe:
+    if step.has_manual_change or not step.is_safe or DESCRIBED_PLACE.search(step.text):
         return True
     if not step.changing_commands:
         return step.stage in {"repair", "goal"}  # a final check asks for nothing
@@ -117,7 +118,8 @@ class Reader:
         nodes = {node.name: node for node in members_first}
         for advised in place_commands(step.text, list(nodes)):
             is_change = advised.command in step.changing_commands
-            if is_change and not advised.nodes and not PLACEHOLDER.search(advised.command):
+            is_left_to_reader = PLACEHOLDER.search(advised.command) or DESCRIBED_PLACE.search(step.text)
+            if is_change and not advised.nodes and not is_left_to_reader:
                 record["typed"].append({"node": "no named node", "command": advised.command, "has_failed": True})
             for name in advised.nodes:
                 has_failed = not self._type_command(nodes[name], advised.command, is_change=is_change)
