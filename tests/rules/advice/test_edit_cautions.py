@@ -117,7 +117,7 @@ def place_blocked(threshold):
 def test_unblocking_a_member_moves_its_group_only_at_the_migration_threshold(threshold, expected):
     step = advise(place_blocked(threshold), "@set-operation-option operation=check name=on-fail value=restart")
     assert list_warnings(step) == expected
-    assert "First fix the cause of the failure of db" in step.text
+    assert "Fix the cause of the failure of db first" in step.text
 
 
 def test_a_repair_that_retries_a_failed_resource_follows_the_other_repairs():
