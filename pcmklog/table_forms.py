@@ -115,7 +115,7 @@ _WHEN = Keys(
 )
 _SPELLING = (
     "run purpose effect on source label is_harmless recovers log drastic precondition consequence note is_free_form "
-    "only_with edits if_stopped"
+    "only_with edits unchecked_edits keeps_placement if_stopped"
 )
 _CAUTION = Keys("consequence precondition")
 _UNITS = Keys("names descriptions")
@@ -177,6 +177,10 @@ FORMS: dict[str, Form] = {
         context=Keys("families patterns offset needs_text program", samples=WORDS)
     ),
     "parsers/result_codes/families.toml": Names(Keys("title any_sign by_text", codes=WORDS)),
+    "parsers/setting_names.toml": Keys(
+        "quantities choices components password_stores labels references topics carriers keywords agent_parameters"
+    ),
+    "parsers/software/setting_formats.toml": Names(Keys("path shown free_form")),
     "parsers/software/declared/*": Keys(
         "release promotable",
         timeouts=WORDS,
@@ -215,7 +219,8 @@ FORMS: dict[str, Form] = {
     "report/privacy/secrets/own_words.toml": Keys("clauses states"),
     "report/upstream.toml": Keys(page=Keys("title book chapter url rules stack")),
     "rules/advice/cautions.toml": Keys(
-        interruption=Keys("moves moves-back restarts resets"),
+        interruption=Keys("moves moves-back restarts stops reduced undecided resets"),
+        edit=Keys("retries"),
         resource=Keys("mounted worked volatile busy busy-fences on-fail held-fencing"),
         unmodelled=Keys("alone others", construct=WORDS),
         unfencing=Keys("probe probe-if-old"),
@@ -255,7 +260,7 @@ FORMS: dict[str, Form] = {
     "rules/advice/trial.toml": Keys(
         "untried fences fences-by-logs",
         completion=WORDS,
-        **dict.fromkeys(("unfencing", "dependents", "moves-back"), _CAUTION),
+        unfencing=_CAUTION,
     ),
     "rules/advice/variants.toml": Names(Keys(_SPELLING, when=_WHEN)),
     "rules/checks/checks.toml": Names(
@@ -306,7 +311,7 @@ FORMS: dict[str, Form] = {
     "state/host/logs/programs.toml": Keys("bystanders supervisors hardware"),
     "state/host/peers/known_formats.toml": Names(Keys("path shown")),
     "state/host/peers/peer_listings.toml": Names(Keys("commands line ignored")),
-    "state/host/peers/plain_values.toml": Keys("switches words"),
+    "state/host/peers/plain_values.toml": Keys("switches words name_words"),
     "state/procedures/procedures.toml": Names(RECORD),
     "state/procedures/steps.toml": Names(Keys("text ended command command_kinds setting")),
     "state/reactions/reactions.toml": Names(RECORD),
