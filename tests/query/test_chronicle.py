@@ -70,12 +70,13 @@ def test_repeats_are_folded_and_quiet_periods_are_marked(run, tmp_path):
         "User `ann` ran `pcs resource cleanup web`.",
     ]
     assert "| 2026-03-05 14:03:00 |" in rows[-1]
-    assert len(json.loads(run("timeline", logs, "--format", "json").stdout)["entries"]) == 5
+    entries = json.loads(run("timeline", logs, "--format", "json").stdout)["entries"]
+    assert [entry["kind"] for entry in entries].count("operation-failed") == 4
 
 
 @pytest.mark.parametrize("fmt", ["text", "md", "csv", "json"])
 def test_a_command_stays_text_and_loses_its_password(run, tmp_path, fmt):
-    command = "/usr/sbin/pcs stonith update pdu password=Heron-4411 note=\x1b[2J<user>[x|y]"
+    command = "/usr/sbin/pcs stonith update pdu password=Heron-4411 <user>[x|y] \x1b[0m"
     logs = write_log(tmp_path, ("02T10:00:00", FAILED), ("02T10:01:00", f"{SUDO}{command}"))
     printed = run("timeline", logs, "--format", fmt, "--width", "300").stdout
     assert "pcs stonith update pdu" in printed
