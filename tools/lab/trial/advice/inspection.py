@@ -33,6 +33,14 @@ def has_quorum(status: ET.Element) -> bool:
     return status.find("summary/current_dc[@with_quorum='true']") is not None
 
 
+def list_unclean_nodes(cluster: Cluster) -> list[str]:
+    """Return the nodes that a partition with quorum is about to fence."""
+    status = read_status(cluster)
+    if status is None or not has_quorum(status):
+        return []
+    return [node.get("name", "") for node in status.findall("nodes/node[@unclean='true']")]
+
+
 def list_status_faults(status: ET.Element) -> Iterator[str]:
     """Yield what is wrong in the output of crm_mon. A standby mode or a move is the operator's choice, not a fault."""
     for node in status.findall("nodes/node"):

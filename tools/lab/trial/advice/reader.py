@@ -15,7 +15,7 @@ from typing import Any
 
 from tools.lab.client import Client
 from tools.lab.node import Node, wait_until
-from tools.lab.trial.advice.inspection import is_cause_there, list_faults, list_hazards, list_hosts
+from tools.lab.trial.advice.inspection import is_cause_there, list_faults, list_hazards, list_hosts, list_unclean_nodes
 from tools.lab.trial.advice.printed import PrintedStep, ask_for_steps
 from tools.lab.trial.moments import list_further_paths
 from tools.lab.trial.play import Play
@@ -135,18 +135,22 @@ class Reader:
 
     @contextmanager
     def _watch_for_harm(self, record: dict[str, Any]) -> Iterator[None]:
-        """Add the running services that stop, and the nodes that are fenced, until the cluster is at rest again."""
+        """Add the running services that stop, and the nodes that are fenced, until the cluster is at rest again.
+
+        A fencing that the cluster had already decided on is no effect of the step.
+        """
         cluster, self._last_change = self.play.cluster, record
         running = {name: len(client.outages) for name, client in cluster.clients.items() if self._is_running(client)}
         hosts = {name: list_hosts(self.recorder, name) for name in running}
-        earlier_fencings = len(cluster.power_switch.fencings)
+        earlier_fencings, doomed = len(cluster.power_switch.fencings), list_unclean_nodes(cluster)
         yield
         time.sleep(READING_S)
         settle(self.play)
         for name, earlier_outages in running.items():
             if len(cluster.clients[name].outages) > earlier_outages:
                 record["stopped"][name] = hosts[name]
-        record["fenced"] += [str(fencing.node) for fencing in cluster.power_switch.fencings[earlier_fencings:]]
+        fenced = (str(fencing.node) for fencing in cluster.power_switch.fencings[earlier_fencings:])
+        record["fenced"] += [node for node in fenced if node not in doomed]
 
     def _is_running(self, client: Client) -> bool:
         """Return whether a service answers, unless the fault is still in force and keeps restarting that service."""
