@@ -179,6 +179,7 @@ FORMS: dict[str, Form] = {
     "parsers/result_codes/families.toml": Names(Keys("title any_sign by_text", codes=WORDS)),
     "parsers/setting_names.toml": Keys(
         "quantities choices components password_stores labels references topics carriers keywords agent_parameters"
+        " ambiguous_references accounts facilities commands readers flag_beginnings flag_endings"
     ),
     "parsers/software/setting_formats.toml": Names(Keys("path shown free_form")),
     "parsers/software/declared/*": Keys(
@@ -308,6 +309,7 @@ FORMS: dict[str, Form] = {
     "state/host/commands/runtime_changes.toml": Keys(change=RECORD),
     "state/host/filters/services.toml": WORDS,
     "state/host/logs/programs.toml": Keys("bystanders supervisors hardware"),
+    "state/host/peers/compound_values.toml": Keys(parts=WORDS, forms=Names(Keys("path line form"))),
     "state/host/peers/known_formats.toml": Names(Keys("path shown")),
     "state/host/peers/peer_listings.toml": Names(Keys("commands line ignored")),
     "state/host/peers/plain_values.toml": Keys("switches words name_words"),

@@ -214,10 +214,44 @@ def announces_name(name: str) -> bool:
     return rate_name(name) is Rating.HARMLESS or PLACE_WORD.fullmatch(words[-1]) is not None
 
 
+def is_flag(option: str) -> bool:
+    """Return whether an option takes no value, so that the next word is an operand.
+
+    >>> [*map(is_flag, ("--password-stdin", "--ask-vault-pass", "--password", "no_password"))]
+    [True, True, False, False]
+    """
+    return option.startswith("-") and setting_names.names_flag(_split_name(option))
+
+
+def locate_secret(name: str, value: str) -> int:
+    """Return where the secret may begin in the value of a secret's name; a command keeps its program and its paths.
+
+    >>> locate_secret("password_command", "/bin/echo tulip"), locate_secret("password", "/bin/echo tulip")
+    (10, 0)
+    """
+    if not setting_names.names_command(_split_name(name)):
+        return 0
+    begin = setting_names.measure_plain_command(value)
+    return begin if begin < len(value) else 0
+
+
 def takes_choices(name: str) -> bool:
     """Return whether the value of a setting lists several methods or components."""
     words = _split_name(name)
     return bool(words) and setting_names.names_choices(words)
+
+
+@lru_cache(1 << 12)
+def takes_words(name: str) -> bool:
+    """Return whether all words behind the name of a setting are part of a title, a label or a choice.
+
+    >>> [*map(takes_words, ("site_title", "replacement_policy", "auth_type", "server"))]
+    [True, True, False, False]
+    """
+    words = _split_name(name)
+    if not words or any(map(may_name_secret, (name, *words))):
+        return False
+    return setting_names.names_label(words) or setting_names.names_choice(words)
 
 
 def mentions_secret(text: str) -> bool:

@@ -5,6 +5,7 @@ One word of a name does not make its value secret: `password_min_length` is a le
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from functools import cache
 
@@ -33,6 +34,39 @@ SWITCH = compile_lazily(r"(?i)[01]|always|never|on_create|required|optional|mand
 PASSWORD_WORD = compile_lazily(r"\w*(?:pass|pw)\w*|pin")
 LIST_WORD = compile_lazily(r"\w*(?:s|cipher|suite)")
 BOUNDS = frozenset(("max", "min", "maximum", "minimum", "num", "total"))
+NAME_PART = rf"(?:[a-z]{{1,16}}\d{{1,4}}|{CHOICE_PART}|[a-z]|\d{{1,4}})"
+NAME = compile_lazily(rf"(?=.{{1,80}}$)(?!\d){NAME_PART}(?:[_./-]{NAME_PART})*(?:@[A-Z-]+(?:\.[A-Z-]+)+|[_.:/-])?")
+"""Words and small numbers, as people choose them for names."""
+PATH = r"~?(?:/[a-z.][a-z_.-]*\d{0,3}){2}[\w./@-]*"
+HOST = (
+    r"(?:[a-z][a-z\d-]*\.){2,8}[a-z]{2,12}|[a-z][a-z\d-]*\.(?:com|net|org|local|lan|internal)|\d{1,3}(?:\.\d{1,3}){3}"
+)
+FORMS_BY_HEAD = tuple(
+    (compile_lazily(head), compile_lazily(form))
+    for head, form in (
+        (
+            FILE_WORD.pattern,
+            rf"{FILE.pattern}|{PATH}|[a-z_-]+\d{{0,4}}(?:/[a-z_-]+\d{{0,4}})+|[\w./-]+\.(?:txt|key|pem|gpg|json|ya?ml|jks|p12)",
+        ),
+        (
+            "header",
+            r"(?i:authorization|cookie|x(?:-[a-z]{2,16}){1,5})|[A-Z][a-z]+(?:-[A-Z][a-z]+)*-(?:Key|Token|Auth|Id)",
+        ),
+        ("env|var|envvar", r"[A-Z]{2,16}\d?(?:_[A-Z]{1,16}\d?)+|[A-Z]{0,12}(?:PASS|PASSWORD|PWD|TOKEN|SECRET|KEY)"),
+        ("url|uri|endpoint|issuer|audience", r"https?://[a-z\d.-]+(?::\d{1,5})?(?!\S*hook)(?:/[a-z._-]{0,24}\d{0,2})*"),
+        ("host|hostname|server|address|addr|domain", rf"(?:{HOST})(?::\d{{1,5}})?"),
+        (
+            "prompt",
+            r"(?:[A-Za-z]{1,16} ){0,8}(?i:password|passphrase|pin|token|code)(?: [A-Za-z%]{1,16}){0,4} ?[:?>] ?",
+        ),
+        ("id", r"[a-z]+(?:[/_-][a-z]+\d{0,4})+"),
+        ("credentials", FILE.pattern),
+    )
+)
+"""For the last word of a name, the form that its value has if the value is what that word says."""
+COMMAND_WORD = compile_lazily(r"\S+")
+PLAIN_ARGUMENT = compile_lazily(rf"{FILE.pattern}|{PATH}|/s?bin/[a-z\d_.-]+|--[a-z-]+|-[A-Za-z]|%[a-z]|\|")
+PRINTERS = ("echo", "printf", "yes")
 VERBS = frozenset(("update", "use", "ask", "require", "enable", "disable", "allow", "permit", "skip", "no", "force"))
 
 
@@ -59,6 +93,39 @@ def names_label(words: Sequence[str]) -> bool:
 def names_carrier(words: Sequence[str]) -> bool:
     """Return whether the last word of a name leaves open what its value is, as in `token_value` and `DB_ROOT`."""
     return _is_listed("carriers", words[-1])
+
+
+def names_command(words: Sequence[str]) -> bool:
+    """Return whether the words of a name end like those of a command, as in `ssl_passphrase_command`."""
+    return len(words) > 1 and _is_listed("commands", words[-1])
+
+
+def names_flag(words: Sequence[str]) -> bool:
+    """Return whether an option with these words takes no value, as `--password-stdin` and `--ask-pass` do."""
+    return len(words) > 1 and (_is_listed("flag_beginnings", words[0]) or _is_listed("flag_endings", words[-1]))
+
+
+def measure_plain_command(command: str) -> int:
+    """Return where the first word of a command that supplies a secret begins which may be that secret.
+
+    >>> [*map(measure_plain_command, ("/usr/bin/getpw -f /etc/pw", "/usr/bin/getpw tulip", "echo /a/b", "tulip"))]
+    [25, 15, 5, 0]
+    """
+    prints = False
+    for word in COMMAND_WORD.finditer(command):
+        is_printer = word[0].rpartition("/")[2] in PRINTERS
+        if word.start() == 0:
+            is_plain = word[0] in PRINTERS or _is_listed("readers", word[0]) or _is_program_path(word[0])
+        else:
+            is_plain = not prints and PLAIN_ARGUMENT.fullmatch(word[0]) is not None
+        if not is_plain:
+            return word.start()
+        prints = is_printer or re.fullmatch(r"-[pPw]|--[a-z-]*(?:pass|password|passphrase|secret)", word[0]) is not None
+    return len(command)
+
+
+def _is_program_path(word: str) -> bool:
+    return word.startswith("/") and PLAIN_ARGUMENT.fullmatch(word) is not None
 
 
 def is_keyword(value: str) -> bool:
@@ -93,11 +160,27 @@ def matches_kind(words: Sequence[str], value: str) -> bool:
 
 
 def _matches_word(words: Sequence[str], value: str, *, is_about_password: bool) -> bool:
-    if FILE_WORD.fullmatch(words[-1]):
-        return FILE.fullmatch(value) is not None
+    if any(head.fullmatch(words[-1]) and form.fullmatch(value) for head, form in FORMS_BY_HEAD):
+        return True
+    if names_command(words):
+        return 0 < measure_plain_command(value) == len(value)
     if is_about_password and _is_listed("components", words[-1]):
         return _is_listed("password_stores", value.lower()) or is_keyword(value) or bool(ALGORITHM.fullmatch(value))
-    return (names_choice(words) or _is_listed("references", words[-1])) and CHOICE.fullmatch(value) is not None
+    if _is_listed("references", words[-1]):
+        may_be_password = is_about_password and _is_listed("ambiguous_references", words[-1])
+        return not may_be_password and bool(CHOICE.fullmatch(value) or NAME.fullmatch(value))
+    if _is_listed("accounts", words[-1]):
+        return _names_other_subject(words) and NAME.fullmatch(value) is not None
+    return names_choice(words) and CHOICE.fullmatch(value) is not None
+
+
+def _names_other_subject(words: Sequence[str]) -> bool:
+    """Return whether the last word belongs to something else than a secret; `password_user` may be a user's password."""
+    if len(words) < 2:
+        return False
+    if words[-1] == "id":
+        return words[-2] == "key" and "access" not in words
+    return words[-1] != "user" or _is_listed("facilities", words[-2])
 
 
 def _is_listed(kind: str, word: str) -> bool:

@@ -15,6 +15,8 @@ from pcmklog.state.host.peers.peer_files import COMMENTS
 
 VALUE_BELOW = re.compile(r"\s*(?:\\|(?<=\s)[|>][+-]?|\"\"\"|''')$")
 """The end of a line whose value follows: in a shell, in YAML and in TOML."""
+LIST_NAME = re.compile(r"\s*([A-Za-z][\w.-]*):\s*")
+LIST_ITEM = re.compile(r"""\s*- +["']?[\w.-]+["']?\s*""")
 LINES_BELOW = 5  # in which a value is sought; some may be empty
 MAX_COMMAND_CHARS = 1000  # of the lines above that end in a backslash
 
@@ -44,6 +46,21 @@ def hide_values_in_line(line: str, values: Collection[str]) -> str:
 def measure_indent(line: str) -> int:
     """Return the number of blanks with which a line begins."""
     return len(line) - len(line.lstrip())
+
+
+def name_list_items(lines: Sequence[str]) -> Iterator[str]:
+    """Yield for each line the name of the YAML list in which it is an item of one word, or else an empty string.
+
+    >>> [*name_list_items(["methods:", "  - rsync", "port: 22", "  - tulip"])]
+    ['', 'methods', '', '']
+    """
+    name = ""
+    for line in lines:
+        if LIST_ITEM.fullmatch(line):
+            yield name
+        else:
+            name = found[1] if (found := LIST_NAME.fullmatch(line)) else ""
+            yield ""
 
 
 def mark_secret_blocks(lines: Sequence[str]) -> Iterator[bool]:

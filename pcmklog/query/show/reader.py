@@ -12,7 +12,14 @@ from functools import partial
 
 from pcmklog.bundle.files import SCHEDULER_INPUT, SHELL_HISTORY
 from pcmklog.ingest.files.classify import LOG_NAME
-from pcmklog.query.show.continued import find_values_below, hide_values_in_line, mark_secret_blocks, measure_indent
+from pcmklog.parsers.secret_names import announces_name
+from pcmklog.query.show.continued import (
+    find_values_below,
+    hide_values_in_line,
+    mark_secret_blocks,
+    measure_indent,
+    name_list_items,
+)
 from pcmklog.query.show.files import SECRET_KIND, Clean, StoredFile
 from pcmklog.query.show.outputs import LISTED_FILE, LISTING, PROCESSES, UNIT_VARIABLES, is_plain_output, is_system_state
 from pcmklog.report.paths import split_path
@@ -93,7 +100,11 @@ class FileReader:
                 shown = [self._hide_arguments(file, line) for line in shown]
             if hides_values:
                 marks = [*mark_secret_blocks([*above, *lines])][len(above) :]
-                shown = [self._hide_values(file, line, is_secret=mark) for line, mark in zip(shown, marks, strict=True)]
+                names = [*name_list_items([*above, *lines])][len(above) :]
+                shown = [
+                    self._hide_values(file, line, is_secret=mark, list_name=name)
+                    for line, mark, name in zip(shown, marks, names, strict=True)
+                ]
             yield from self._rename(shown)
 
     def _is_private_key(self, file: StoredFile) -> bool:
@@ -116,12 +127,16 @@ class FileReader:
             return self._hide_values(file, line, is_secret=False)
         return hide_values_in_line(line, drop_names(self.store, guess_in_process(line)))
 
-    def _hide_values(self, file: StoredFile, line: str, *, is_secret: bool) -> str:
+    def _hide_values(self, file: StoredFile, line: str, *, is_secret: bool, list_name: str = "") -> str:
         """Hide the values in a line whose named secrets are hidden already."""
         if is_secret:
             return hide_spans(line, [(measure_indent(line), len(line))])
         covered = line.replace(HIDDEN, COVERED)
         hidden = [found.span() for found in re.finditer(re.escape(HIDDEN), line)]
+        if list_name and announces_name(list_name):
+            item = covered.replace("-", " ", 1)
+            is_public = partial(is_public_value, self.store)
+            return hide_spans(line, [*hidden, *list_hidden_spans(item, "unknown", is_public, name=list_name)])
         return hide_spans(line, [*hidden, *self._find_values(file, covered)])
 
     def _find_values(self, file: StoredFile, line: str) -> list[Span]:

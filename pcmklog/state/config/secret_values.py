@@ -17,7 +17,15 @@ from collections.abc import Iterator
 from functools import lru_cache
 
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.parsers.secret_names import Rating, describes_value, is_descriptive, may_name_secret, rate_name
+from pcmklog.parsers.secret_names import (
+    Rating,
+    describes_value,
+    is_descriptive,
+    is_flag,
+    locate_secret,
+    may_name_secret,
+    rate_name,
+)
 from pcmklog.state.host.commands.option_owners import is_other_argument
 from pcmklog.state.host.peers.plain_values import Span, is_built_from_words, is_plain_value
 
@@ -136,7 +144,7 @@ def find_secrets(name: str, value: str) -> tuple[Span, ...]:
     """
     value = value.replace(MASK, "*" * len(MASK))
     if _is_wholly_secret(name, value):
-        return ((0, len(value)),)
+        return ((locate_secret(name, value), len(value)),)
     if name in MAPS_OF_NODES or value.isdecimal() or _is_cipher_list(name, value):
         return ()
     if NUMBERED_NAME.fullmatch(value) and is_descriptive(name):
@@ -257,7 +265,7 @@ def _find_named_values(text: str) -> Iterator[Span]:
             is_relevant = rate_name(name) is Rating.SECRET
         else:
             is_relevant = may_name_secret(name) or USER_NAME.search(name) is not None
-        if named.end() < done or not is_relevant:
+        if named.end() < done or not is_relevant or (named["option"] and is_flag(f"-{name}")):
             continue
         begin, done = _locate_value(text, named.end())
         value = text[begin:done]

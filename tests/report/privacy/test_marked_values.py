@@ -15,9 +15,11 @@ HIDDEN_BY_DESIGN = {
     "shop": [],
     "variants": ["Quarterly2026"],  # a description, in which it looks like a password
     "hospital": [],
-    "shipping": ["credentialsttl 2 hours", "heap LFUDA"],  # later words of a line in an unknown format
+    "shipping": ["credentialsttl 2 hours"],  # later words of a line in an unknown format
+    "compound": [],
+    "university": [],
 }
-WITH_OPEN_SECRETS = ("shop", "variants")
+WITH_OPEN_SECRETS = ("shop", "variants", "compound")
 
 
 @pytest.mark.parametrize(
@@ -51,7 +53,7 @@ def read_outputs(run, folder, bundle, options):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("name", "options"), [("shop", []), ("hospital", ["--redact"])])
+@pytest.mark.parametrize(("name", "options"), [("shop", []), ("hospital", ["--redact"]), ("compound", [])])
 def test_no_output_has_a_secret(run, tmp_path, name, options):
     cases = read_cases(TABLES / f"values-{name}.txt", "word")
     bundle, _ = write_bundle(tmp_path / "in", cases)

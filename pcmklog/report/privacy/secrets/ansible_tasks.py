@@ -16,7 +16,7 @@ from typing import NamedTuple
 
 from pcmklog import automata
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.parsers.secret_names import Rating, may_name_secret, rate_name
+from pcmklog.parsers.secret_names import Rating, locate_secret, may_name_secret, rate_name
 from pcmklog.state.config.secret_values import find_secrets
 from pcmklog.state.host.commands.written_texts import FileEdit, WrittenText, find_hidden_in_edit, locate_lines
 from pcmklog.state.host.peers.line_values import classify_files
@@ -130,9 +130,10 @@ def find_named_secrets(task: Task) -> Iterator[Span]:
         if not may_name_secret(name):
             continue
         value = task.text[begin:end]
-        is_whole_value = find_secrets(name, value) == ((0, len(value)),)
+        start = locate_secret(name, value)
+        is_whole_value = find_secrets(name, value) == ((start, len(value)),)
         if is_whole_value and (rate_name(name) is Rating.SECRET or not value.startswith(("[", "{"))):
-            yield begin, end
+            yield begin + start, end
 
 
 def find_hidden_values(task: Task, is_public: IsPublic) -> Iterator[Span]:

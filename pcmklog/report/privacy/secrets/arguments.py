@@ -28,11 +28,14 @@ LABEL = compile_lazily(r"^(?:[\w.-]+=(?=[^=]))*(?:[\w.@-]+:(?=[^:]+$))?")
 """An option, a variable or a user before the value."""
 NO_PASSWORD = compile_lazily(
     r"^[-+%^*~$.]|[/:,\\|`\[\]{}()<>]|\*$|\$[A-Z_]{3}|\.[a-z][a-z\d_]{0,7}$|^[a-z][\w.-]{2,}@(?:[a-z][a-z\d.-]*|\d\d?)$"
+    r"|^[a-z][\w.-]*@[A-Z-]+(?:\.[A-Z-]+)+$"
     r"|^v?\d+\.\d|^0x"
 )
 """An option, a path, a list, a pattern, a variable, a file or domain, a user at a host, a version or a number."""
 WITHOUT_MIX = compile_lazily(r"[A-Z][a-z]+[_.-]\d{4}\W?|(?=.*[g-z])(?=(?:\d*+[a-z]++\d){4})[a-z\d]{20,}")
 """A word with a year, and a generated token in lower case."""
+SQL_ACCOUNT = compile_lazily(r"""(?i)\b(user|exists|for|to|from) \\?['"`][\w.-]+\\?['"`]@\\?['"`][\w.%-]+\\?['"`]""")
+SAMBA_USER = compile_lazily(r"""(?<= -U )(["']?)[\w.-]+%""")
 COMMENT = compile_lazily(r"(?<!\S)#+")
 FOLDER = compile_lazily(r"/([\w.-]+)")
 NAMES = """
@@ -62,7 +65,8 @@ def guess_passwords(command: str) -> frozenset[str]:
     command = command[:MAX_COMMAND_CHARS].replace("#040", " ")
     if not (HINT.search(command) or NAME_HINT.search(command)):
         return frozenset()
-    words = [*_list_arguments(COMMENT.sub(";", command), 0)]
+    without_users = SAMBA_USER.sub(r"\1", SQL_ACCOUNT.sub(r"\1", command))
+    words = [*_list_arguments(COMMENT.sub(";", without_users), 0)]
     found = {*filter(looks_like_password, (LABEL.sub("", word) for word in words))}
     found.update(word for name, word in pairwise(words) if _is_named_value(name, word, command))
     found.difference_update(FOLDER.findall(command))

@@ -14,7 +14,7 @@ from itertools import accumulate
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.parsers.secret_names import Rating, may_name_secret, rate_name
+from pcmklog.parsers.secret_names import Rating, locate_secret, may_name_secret, rate_name
 from pcmklog.state.config.secret_values import find_secrets
 from pcmklog.state.config.values import is_named_by_id
 from pcmklog.state.host.peers.plain_values import Span, is_plain_value
@@ -87,8 +87,9 @@ def find_named_secrets(text: str) -> Iterator[Span]:
     """Yield the values whose name alone marks them as secret, so that they can be hidden in other texts too."""
     for parameter in list_parameters(text):
         name = parameter.name or parameter.element_id
-        if rate_name(name) is Rating.SECRET and find_secrets(name, text[slice(*parameter.span)]):
-            yield parameter.span
+        begin, end = parameter.span
+        if rate_name(name) is Rating.SECRET and find_secrets(name, text[begin:end]):
+            yield begin + locate_secret(name, text[begin:end]), end
 
 
 def list_parameters(text: str) -> Iterator[Parameter]:

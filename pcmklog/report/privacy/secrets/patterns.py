@@ -10,7 +10,16 @@ from collections.abc import Callable, Iterator, Sequence
 from functools import cache
 from typing import NamedTuple
 
-from pcmklog.parsers.secret_names import NAMES, WORDS, Rating, describes_value, may_name_secret, rate_name
+from pcmklog.parsers.secret_names import (
+    NAMES,
+    WORDS,
+    Rating,
+    describes_value,
+    is_flag,
+    locate_secret,
+    may_name_secret,
+    rate_name,
+)
 from pcmklog.parsers.setting_names import FILE
 from pcmklog.state.config.secret_values import MASK
 
@@ -28,7 +37,7 @@ QUOTED = (
     rf"""(?P<quoted>{IN_QUOTES}+(?=(?P=quote))|(?<!\$)(?![\s,;)\]}}"'/>])(?>{IN_QUOTES}+)$)(?P=quote)?"""
 )
 BARE = (
-    r"""(?![,;&"'`<>])(?P<bare>(?:[^\s,;"'`<>&\\]|\\ |\\(?!["']|n[\w.-]+\s*[=:])"""
+    r"""(?![,;&"'`<>])(?P<bare>(?:[^\s,;"'`<>&\\#]|\#(?!012[\w.-]+\s*[=:])|\\ |\\(?!["']|n[\w.-]+\s*[=:])"""
     r"""|(?!["'][)\]}]+(?:[\s,;]|$))[,;&"'`<>](?=[^\s,;"'`<>&/])(?!\w[\w.-]*=))+)"""
 )
 VALUE = rf"(?:{QUOTED}|{BARE})"
@@ -61,7 +70,7 @@ PLAIN_ARGUMENT = re.compile(
     re.IGNORECASE,
 )
 VERSION = re.compile(r"\(|/|https?:|\d[\w:]*[.-]\d", re.IGNORECASE)
-COVERED_VALUE = re.compile(r"\**|[@\w.-]+[=:]\*+")
+COVERED_VALUE = re.compile(r"\**|[@\w.-]+[=:]\*+|\*+@(?://)?[\w.-]+:\d{4,5}[:/][\w.-]+")
 ANY_TEXT = re.compile(r"[()]*(?:(?:\.|\\+[sSdw]|\[0-9\])\\?[*+][?()$]*)+")
 """A regular expression that stands for any value, as in `^password=.*`."""
 NAME_END = re.compile(r"[\w.-]{0,60}\Z")
@@ -202,10 +211,25 @@ class SecretPattern(NamedTuple):
             is_file = (FILE.fullmatch(value) and "key" in found["head"].lower()) or names_file(found["head"], value)
             if COVERED_VALUE.fullmatch(value) or ANY_TEXT.fullmatch(value) or is_file or self.exempt(value):
                 continue
-            if not self.needs.isdisjoint(BEHIND_NAMES) and (described := _find_described(found, value)):
-                place = found.start(group) + len(described)
-                continue
-            yield SecretSpan(found.start(group) + offset, found.end(group) + offset, self.is_certain)
+            begin = found.start(group)
+            if not self.needs.isdisjoint(BEHIND_NAMES):
+                if described := _find_described(found, value):
+                    place = begin + len(described)
+                    continue
+                name, separator = _read_last_name(found)
+                if separator.isspace() and is_flag(name) and not is_random(value):
+                    place = begin
+                    continue
+                begin += locate_secret(name, value)
+            yield SecretSpan(begin + offset, found.end(group) + offset, self.is_certain)
+
+
+def _read_last_name(found: re.Match[str]) -> tuple[str, str]:
+    """Return the name directly before the value of a match, and what separates the two."""
+    before = found.string[max(found.end("head") - REACH_BEFORE, 0) : found.end("head")]
+    rest = before.removesuffix(" value=").rstrip(" \t=:\"'")
+    name = NAME_END.search(rest)
+    return name[0] if name else "", before[len(rest) :]
 
 
 def _find_described(found: re.Match[str], value: str) -> str:
@@ -344,6 +368,12 @@ WAYS = (
         r"\b(?:curl|wget|https?|\w+client|etcdctl)\b[^|\n]{0,300}?"
         r"""\s(?:-u|--user|--proxy-user|-U)(?:\s*|=)["']?[\w.@\\-]+[:%](?!//)""",
     )._replace(hints=(" -u", "--user", "--proxy-user")),
+    # chpasswd splits its input at the first colon.
+    make_secret_pattern(
+        "chpasswd",
+        r"""\b(?:echo|printf)\s+(?>(?:-\w+\s+)*)\\?["']?[a-z_][\w.-]{0,31}:["']?""",
+        NO_QUOTES + r"""(?P<bare>(?:(?!&& |; )[^\n]){1,300}?)(?=\\?["']?\s*\|\s*(?:sudo\s+)?[\w/]{0,20}chpasswd)""",
+    ),
     make_secret_pattern(
         "echo yes printf",
         r"""\b(?:echo|yes|printf)\s+(?>(?:-\w+\s+|["']?%s\S*\s+)*)""",
@@ -353,6 +383,9 @@ WAYS = (
     ),
     make_secret_pattern("<<<", r"\b(?:passwd|sudo\s+-S|cryptsetup|kinit|zfs|clevis)\b[^|\n]{0,200}<<<\s*"),
     make_secret_pattern("assword:", r"assword:[^\n]*\bsend\s+(?:--\s+)?", QUOTED + "(?P<bare>)"),
+    make_secret_pattern(
+        "thin:", r"\bthin:\w+/", NO_QUOTES + r"(?P<bare>\S{1,200})(?=@(?://)?[\w.-]+:\d{4,5}[:/][\w.-]+(?![^\s\"']))"
+    ),
     make_secret_pattern(
         "sqlplus rman dp dgmgrl brconnect thin:",
         r"\b(?:sqlplus|rman(?:\s+target)?|expdp|impdp|dgmgrl|brconnect|thin:)\s*(?:-\w+\s+)*\w+/",

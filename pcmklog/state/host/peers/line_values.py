@@ -18,11 +18,14 @@ from pcmklog.parsers.secret_names import (
     announces_name,
     describes_value,
     is_descriptive,
+    is_flag,
     may_name_secret,
     rate_name,
     takes_choices,
+    takes_words,
 )
 from pcmklog.state.config.secret_values import has_secret
+from pcmklog.state.host.peers.compound_values import narrow_hidden_spans
 from pcmklog.state.host.peers.known_formats import blank_known_parts, is_free_form, names_its_secrets
 from pcmklog.state.host.peers.plain_values import (
     MAX_VALUE_CHARS,
@@ -47,19 +50,24 @@ WORD = compile_lazily(
 )
 """Blanks may be escaped, as syslog, printf and sed have them."""
 NAME = (
-    r"(?>[a-z]{2,}[246][a-z]{2,}|(?>(?:[A-Z]{0,5}+[a-z]{2,}+(?:11)?){1,8})[A-Z]{0,7}+"
+    r"(?>[a-z]{2,}[246][a-z]{2,}|(?>(?:[A-Z]{0,7}+[a-z]{2,}+(?:11)?){1,8})[A-Z]{0,7}+"
     r"|[A-Za-z][a-z]+(?:[A-Z][a-z]+)*|[A-Z]+|[a-z])"
     r"(?:\d?[_.-][A-Za-z]+)*"
 )
 DIRECTIVE = compile_lazily(rf"{NAME}:?")
+SECTION = compile_lazily(rf"\s*+(?:- )?{NAME}\d{{0,2}}:\s*+")
+"""A key of YAML whose values follow on the next lines."""
 ASSIGNED = compile_lazily(rf"""-{{0,2}}({NAME})(?:=(?!=)|":)["']?""")
 OPENING, CLOSING = "\\\"'^#$(<{", "\\\"'$;,)>}"
 LIST_BEGINS, LIST_ENDS = compile_lazily(r"""^\[(?=["'])"""), compile_lazily(r"""(?<=["'])\]$""")
 OPERATORS = ("=", ":", "=>", ":=", "to", "TO")
 KEYWORD = compile_lazily(r"[a-z][a-z_-]{1,19}")
-LIKE_NAME = compile_lazily(r"(?:[\w.,+*@/\[\]-]|:(?=[\d/:]))+")
+LIKE_NAME = compile_lazily(r"(?:[\w.,+*@/\[\]-]|:(?=[\d/:])|(?<=/)%)+")
 """A name, a path or a list of them.  Any other colon, and any other sign, may introduce a password."""
 LIKE_CHOICES = compile_lazily(r"[\w.,:+!@=/-]+")
+LIKE_HOST = compile_lazily(r"[\w.-]+\.(?:com|net|org|edu|gov|local|lan|internal)")
+"""A line that begins with a host may go on with the secret for that host."""
+LIKE_TEXT = compile_lazily(r"[A-Za-z]+(?:[_-][A-Za-z]+)*")
 LIKE_WORDS = compile_lazily(r"(?!\d+$)[\w.,-]+")
 
 
@@ -97,6 +105,8 @@ def list_hidden_spans(
     takes keywords, and the one in its place is shown too.  More is shown if the files at `paths` have a known format.
     A `name` is given if the text is only the value of that setting.
     """
+    if secrecy != "secret" and not name and SECTION.fullmatch(line):
+        return []
     paths = [*paths]
     rest = line if secrecy == "secret" or name else blank_known_parts(line, paths)
     others = [counterpart[slice(*other.span)] for other in _split_values(counterpart)] if rest == line else []
@@ -118,7 +128,7 @@ def list_hidden_spans(
             )
         if not is_shown:
             spans.append((spans.pop()[0] if spans and line[spans[-1][1] : begin].isspace() else begin, end))
-    return spans
+    return spans if rate_name(name) is Rating.SECRET else narrow_hidden_spans(line, spans, paths)
 
 
 def _is_description(found: Value, value: str) -> bool:
@@ -134,7 +144,7 @@ def _is_description(found: Value, value: str) -> bool:
 
 def _is_announced(found: Value, value: str, *, is_known_format: bool) -> bool:
     """Return whether the name or the format says what a value is, and the rule for parameters finds no secret in it."""
-    if not found.name or len(value) > MAX_VALUE_CHARS:
+    if not found.name or len(value) > MAX_VALUE_CHARS or LIKE_HOST.fullmatch(found.name):
         return False
     is_choice = takes_choices(found.name) and announces_name(found.name)
     is_name = not is_free_form(found.name) if is_known_format else found.is_first and announces_name(found.name)
@@ -144,6 +154,8 @@ def _is_announced(found: Value, value: str, *, is_known_format: bool) -> bool:
         form = LIKE_NAME
     elif found.is_first and is_descriptive(found.name):
         form = LIKE_WORDS
+    elif takes_words(found.name):
+        form = LIKE_TEXT
     else:
         return False
     if not form.fullmatch(value):
@@ -189,7 +201,7 @@ def _strip_syntax(found: re.Match[str]) -> tuple[int, str]:
 
 def _read_label(typed: str, word: str, *, is_first: bool) -> str:
     """Return the name that a word gives to the values behind it: that of the line's setting, or that of a secret."""
-    if not DIRECTIVE.fullmatch(word.lstrip("-")):
+    if not DIRECTIVE.fullmatch(word.lstrip("-")) or is_flag(word):
         return ""
     name = word.strip("-:")
     is_quoted = typed[0] in "\"'"

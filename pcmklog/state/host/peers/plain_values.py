@@ -19,7 +19,7 @@ PATTERN = compile_lazily(
 """Parts of a regular expression, or of its replacement."""
 HOST = (
     r"(?:\d{1,3}(?:\.\d{1,3}){3}|-?\[?(?=[\da-f]*:[\da-f]*:)[\da-f]{0,4}(?::[\da-f]{0,4}){2,7}\]?|localhost|\*"
-    r"|(?:[a-z\d_@-]+\.)+(?:com|net|org|example|local|lan|internal|conf|cfg|cnf|log|pid|sock|so|service|target|mount))"
+    r"|(?:[a-z\d_@-]+\.)+(?:com|net|org|edu|gov|io|eu|corp|intra|example|local|lan|internal|conf|cfg|cnf|log|pid|sock|so|service|target|mount))"
 )
 PATH = r"(?:\.{0,2}/[a-z][a-z_.-]*\d{0,3}(?:/[\w.@%*:-]*)*)"
 PLACE = compile_lazily(rf"(?:unix:|-)?{PATH}|(?:{HOST}|[a-z]+://[a-z\d._-]+)(?:[:/]\d{{1,5}})?(?::?/[a-z/._-]*)?")
@@ -37,6 +37,8 @@ BONDING_MODE = compile_lazily(r"(?:mode=)?(?:active-backup|balance-(?:rr|xor|tlb
 SYNTAX = compile_lazily(r"\W{0,3}|\*+|%[sd]|\*/\d+|-[A-Za-z]|--[a-z-]+|\[[A-Za-z][a-z_-]*\]")
 WITH_PORT = compile_lazily(r"([\w.-]+):\d{1,5}")
 GENERATED = compile_lazily(r"(?<![A-Za-z\d])(?=[A-Za-z\d]{10})\d*[A-Za-z]+\d+[A-Za-z]+\d")
+WEBHOOK = compile_lazily(r"://\S*/\w*hooks?/\w")
+"""What follows this part of a URL is a credential, even if it is a plain word."""
 SITE_NAME = compile_lazily(r"(?:[a-z]++|\d{1,8}+(?!\d)|[_.-]){1,12}")
 MAX_VALUE_CHARS = 300
 MAX_ABBREVIATION_CHARS = 2
@@ -71,7 +73,7 @@ def is_never_secret(value: str) -> bool:
     if len(value) > MAX_VALUE_CHARS:
         return False
     value = PATTERN.sub("", value)
-    is_place = PLACE.fullmatch(value) and not GENERATED.search(value)
+    is_place = PLACE.fullmatch(value) and not (GENERATED.search(value) or WEBHOOK.search(value))
     return bool(is_place or SYNTAX.fullmatch(value)) or value.lower() in _load_words("switches")
 
 
