@@ -101,6 +101,7 @@ PLACE_WORD = compile_lazily(
 VAGUE_WORD = compile_lazily(r"root|master|primary|login|account|info|env|var|prompt|config|conf|cfg|list|script|ids?")
 """The last word of a name whose value is usually a name or a place, but may be a password, as in `DB_ROOT`."""
 NAME_WORD = compile_lazily(r"[A-Z]{2,}(?=[A-Z][a-z]{2})|[A-Z]+(?![a-z])|[A-Z]*[^\W\dA-Z_]+")
+LOGIN_USER = compile_lazily(r"[a-z][a-z_.-]{0,30}\d{0,2}:(?=.)")
 SETTING_PARTS = compile_lazily(r"[.\[\]]")
 
 MISSPELLABLE = {
@@ -224,12 +225,17 @@ def is_flag(option: str) -> bool:
 
 
 def locate_secret(name: str, value: str) -> int:
-    """Return where the secret may begin in the value of a secret's name; a command keeps its program and its paths.
+    """Return where the secret may begin in the value of a secret's name.
+
+    A login keeps its user, and a command keeps its program and its paths.
 
     >>> locate_secret("password_command", "/bin/echo tulip"), locate_secret("password", "/bin/echo tulip")
     (10, 0)
     """
-    if not setting_names.names_command(_split_name(name)):
+    words = _split_name(name)
+    if setting_names.names_login(words) and (user := LOGIN_USER.match(value)):
+        return user.end()
+    if not setting_names.names_command(words):
         return 0
     begin = setting_names.measure_plain_command(value)
     return begin if begin < len(value) else 0
@@ -251,7 +257,7 @@ def takes_words(name: str) -> bool:
     words = _split_name(name)
     if not words or any(map(may_name_secret, (name, *words))):
         return False
-    return setting_names.names_label(words) or setting_names.names_choice(words)
+    return setting_names.names_label(words) or (len(words) > 1 and setting_names.names_choice(words))
 
 
 def mentions_secret(text: str) -> bool:

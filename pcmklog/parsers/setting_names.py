@@ -46,20 +46,25 @@ FORMS_BY_HEAD = tuple(
     for head, form in (
         (
             FILE_WORD.pattern,
-            rf"{FILE.pattern}|{PATH}|[a-z_-]+\d{{0,4}}(?:/[a-z_-]+\d{{0,4}})+|[\w./-]+\.(?:txt|key|pem|gpg|json|ya?ml|jks|p12)",
+            rf"{FILE.pattern}|{PATH}|[\w./-]+\.(?:txt|key|pem|gpg|json|ya?ml|jks|p12)",
         ),
         (
             "header",
             r"(?i:authorization|cookie|x(?:-[a-z]{2,16}){1,5})|[A-Z][a-z]+(?:-[A-Z][a-z]+)*-(?:Key|Token|Auth|Id)",
         ),
         ("env|var|envvar", r"[A-Z]{2,16}\d?(?:_[A-Z]{1,16}\d?)+|[A-Z]{0,12}(?:PASS|PASSWORD|PWD|TOKEN|SECRET|KEY)"),
-        ("url|uri|endpoint|issuer|audience", r"https?://[a-z\d.-]+(?::\d{1,5})?(?!\S*hook)(?:/[a-z._-]{0,24}\d{0,2})*"),
+        (
+            "url|uri|endpoint|issuer|audience",
+            r"https?://[a-z\d.-]+(?::\d{1,5})?(?!\S*hook)(?:/[a-z._-]{0,24}+[\d.]{0,4})*",
+        ),
         ("host|hostname|server|address|addr|domain", rf"(?:{HOST})(?::\d{{1,5}})?"),
         (
             "prompt",
             r"(?:[A-Za-z]{1,16} ){0,8}(?i:password|passphrase|pin|token|code)(?: [A-Za-z%]{1,16}){0,4} ?[:?>] ?",
         ),
         ("id", r"[a-z]+(?:[/_-][a-z]+\d{0,4})+"),
+        ("path", r"(?:kv|secrets?)\d?(?:/[a-z_-]+\d{0,4})+|[a-z_-]+(?:/[a-z_-]+\d{0,4}){2,}"),
+        (r"\w*dir|directory", r"/[a-z]+/?"),
         ("credentials", FILE.pattern),
     )
 )
@@ -98,6 +103,11 @@ def names_carrier(words: Sequence[str]) -> bool:
 def names_command(words: Sequence[str]) -> bool:
     """Return whether the words of a name end like those of a command, as in `ssl_passphrase_command`."""
     return len(words) > 1 and _is_listed("commands", words[-1])
+
+
+def names_login(words: Sequence[str]) -> bool:
+    """Return whether the words of a name announce a value of the form `user:password`."""
+    return [*words[-2:]] in (["sst", "auth"], ["basic", "auth"], ["stats", "auth"])
 
 
 def names_flag(words: Sequence[str]) -> bool:
@@ -170,17 +180,16 @@ def _matches_word(words: Sequence[str], value: str, *, is_about_password: bool) 
         may_be_password = is_about_password and _is_listed("ambiguous_references", words[-1])
         return not may_be_password and bool(CHOICE.fullmatch(value) or NAME.fullmatch(value))
     if _is_listed("accounts", words[-1]):
-        return _names_other_subject(words) and NAME.fullmatch(value) is not None
+        is_unlike_word = not (is_about_password or value.isalpha() or words[-1] == "id")
+        return len(words) > 1 and (is_unlike_word or _names_other_subject(words)) and NAME.fullmatch(value) is not None
     return names_choice(words) and CHOICE.fullmatch(value) is not None
 
 
 def _names_other_subject(words: Sequence[str]) -> bool:
     """Return whether the last word belongs to something else than a secret; `password_user` may be a user's password."""
-    if len(words) < 2:
-        return False
     if words[-1] == "id":
         return words[-2] == "key" and "access" not in words
-    return words[-1] != "user" or _is_listed("facilities", words[-2])
+    return words[-1] not in ("user", "host") or _is_listed("facilities", words[-2])
 
 
 def _is_listed(kind: str, word: str) -> bool:

@@ -82,6 +82,14 @@ BEFORE_HOST = compile_lazily(
     r"""://[^\s/:@]{0,100}:(?!\d{1,5}/)(?P<in_url>[^\s"']{1,300})@"""
     r"""|(?:(?<![^\s"'=])|(?<=thin:)|(?<=oci:))[\w.-]{1,64}[:/](?!/)(?P<bare>[^\s"'/]{3,300})@(?!sha256:)(?=[\w/])"""
 )
+URL_USER = (
+    r"(?:(?:sql|postgres|db|rediss?|amqps?)://[\w.-]{0,64}:(?=\d{1,5}/\S{1,200}@)"
+    r"|://[\w.-]{0,64}:(?!\d{1,5}\b|[$%{<\[*/\s]))"
+)
+"""What precedes the password in a URL.  In the URL of a database, the password may begin like a port."""
+UNENCODED_PASSWORD = r"(?P<bare>(?:[^\s@<>]{1,64} ){0,5}[^\s<>]{1,200})(?=@\w)"
+"""A password in a URL, which may have blanks and quotes."""
+URL_LOGIN = compile_lazily(URL_USER + UNENCODED_PASSWORD)
 URL = compile_lazily(r"""://(?:(?P<user>[^\s/:@"']{1,300})@)?(?P<host>[^\s/?#"']*)(?P<rest>[^\s"']*)""")
 URL_PART = compile_lazily(r"[^/?#&=;@:]{8,}")
 HOST_LABEL = compile_lazily(r"[\w-]{12,}")
@@ -153,7 +161,7 @@ def find_secrets(name: str, value: str) -> tuple[Span, ...]:
     spans += (word.span() for word in NAME_OR_KEY.finditer(value) if _is_random(word[0]))
     spans += _find_after_user(name, value, 0)
     is_command = value.startswith(("/", "-")) and " " in value
-    if is_command or rate_name(name) is Rating.UNKNOWN:
+    if is_command or (rate_name(name) is Rating.UNKNOWN and not describes_value(name, value)):
         spans += _find_by_appearance(value)
     return _merge(span for span in spans if not NO_SECRET.fullmatch(value, *span))
 
@@ -326,6 +334,7 @@ def _find_in_urls(name: str, text: str) -> Iterator[Span]:
         yield receiver.span(receiver.lastindex or 0)
     if "@" in text:
         yield from (login.span("in_url" if login["in_url"] else "bare") for login in BEFORE_HOST.finditer(text))
+        yield from (login.span("bare") for login in URL_LOGIN.finditer(text))
     is_receiver = RECEIVER_NAME.search(name) is not None
     if is_receiver and name != "recipient" and "://" not in text:  # a part of an address, as in `webhook_path`
         yield from (part.span() for part in URL_PART.finditer(text) if looks_generated(part[0]))

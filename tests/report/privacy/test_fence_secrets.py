@@ -46,7 +46,7 @@ def test_each_secret_parameter_is_hidden(form):
         ("fence_ipmilan[3]: Executing: ipmitool -H 192.0.2.9 -p 623 -y {} chassis power status", "0x5eedf00d42"),
         ("  Attributes: community={} ip=192.0.2.9", "404177"),
         ('<nvpair id="p" name="proxy" value="ops:{}@192.0.2.8:3128"/>', "maplewood"),
-        ('<nvpair id="p" name="passwd_script" value="{}"/>', "/usr/bin/echo maplewood"),
+        ('<nvpair id="p" name="passwd_script" value="/usr/bin/echo {}"/>', "maplewood"),
         ("rsecssfx put DB_CONNECT/DEFAULT_DB_PASSWORD {}", "maplewood"),
         ("shopctl config set smtp.pass {} --now", "40417788"),
         (f"{SUDO}/opt/shop/bin/keys rotate db_password {{}}", "maplewood"),

@@ -84,6 +84,12 @@ PROGRAMS = (
     (_program(r"virsh\s+secret-set-value"), make_secret_pattern("virsh", r"(?:\s--base64|-value\s+[\da-f-]+)\s+(?!-)")),
     (
         _program(r"net\s+(?:ads|rpc)|smb\w+|rpcclient|wbinfo"),
+        make_secret_pattern(
+            "net smb rpcclient wbinfo", r"""\s-[aU]\s*'[\w.@\\-]+%""", NO_QUOTES + r"(?P<bare>.{1,200}?)(?='(?!\S))"
+        )._replace(hints=("net ", "smb", "rpcclient", "wbinfo")),
+    ),
+    (
+        _program(r"net\s+(?:ads|rpc)|smb\w+|rpcclient|wbinfo"),
         make_secret_pattern("net smb rpcclient wbinfo", r"""\s-[aU]\s*["']?[\w.@\\-]+%""")._replace(
             hints=("net ", "smb", "rpcclient", "wbinfo")
         ),

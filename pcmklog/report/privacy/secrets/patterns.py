@@ -363,6 +363,13 @@ WAYS = (
     make_secret_pattern(
         "-p", rf"""\s["']?{USER}\s*\S+\s(?:[^|\n]{{0,300}}\s)?["']?-p{FOLLOWS}(?!-)""", exempt=is_harmless_argument
     )._replace(hints=(" -p", '"-p', "'-p")),
+    # A quote before the user encloses the password too.
+    make_secret_pattern(
+        "-u",
+        r"\b(?:curl|wget|https?|\w+client|etcdctl)\b[^|\n]{0,300}?"
+        r"""\s(?:-u|--user|--proxy-user)(?:\s*|=)(?P<around>["'])[\w.@\\-]+[:%](?!//)""",
+        NO_QUOTES + r"(?P<bare>.{1,200}?)(?=(?P=around)(?!\S))",
+    )._replace(hints=(" -u", "--user", "--proxy-user")),
     make_secret_pattern(
         "-u",
         r"\b(?:curl|wget|https?|\w+client|etcdctl)\b[^|\n]{0,300}?"

@@ -12,6 +12,7 @@ from pcmklog.report.privacy.secrets.patterns import (
     is_unlike_password,
     make_secret_pattern,
 )
+from pcmklog.state.config.secret_values import UNENCODED_PASSWORD, URL_USER
 
 PARAMETER_ENDINGS = ("key", "sid", "session", "sess", "auth", "ticket", "jwt", "assertion", "verifier", "hmac", "nonce")
 PARAMETER_NAMES = ("code", "samlresponse", "samlrequest", "samlart", "wresult", "authcode", "authorization_code")
@@ -57,6 +58,7 @@ WEB = (
         rf"{SCHEME}(?:[^\s/:@\[]{{0,100}}|[\w.+-]{{1,64}}@[\w.-]{{1,100}}):",
         NO_QUOTES + r"""(?P<bare>[^\s/]{1,200}(?=@)|(?!\d{1,5}/|[${%])[^\s@"',]{1,200}(?=@))""",
     )._replace(hints=("@",)),
+    make_secret_pattern("://", URL_USER, NO_QUOTES + UNENCODED_PASSWORD)._replace(hints=("@",)),
     make_secret_pattern(
         "://", r"\bhttps?://", NO_QUOTES + r"(?P<bare>[^\s/:@]{6,300})(?=(?::(?:x-oauth-basic)?)?@)", _is_user
     )._replace(hints=("@",)),

@@ -15,6 +15,7 @@ from pcmklog.state.host.peers.plain_values import Span
 PART = compile_lazily(r"@([A-Z_]+)@")
 NAME = compile_lazily(r"[\w.-]{8,}")
 HIDDEN_RUN = compile_lazily(rb"\x01+")
+MIN_TOKEN_CHARS = 10  # a shorter word in the place of a user is a name
 SYNTAX = " \t\"'"
 
 
@@ -62,7 +63,8 @@ def _select_forms(paths: tuple[str, ...]) -> tuple[list[Form], list[Form]]:
 def _shows_only_names(found: re.Match[str]) -> bool:
     """Return whether nothing in the shown parts of a match looks like a key, which may take the place of a name."""
     groups = found.groupdict(default="")
-    if looks_generated(groups.get("token", "")) or has_secret("webhook", groups.get("web", "")):
+    user = groups.get("token", "")
+    if (len(user) >= MIN_TOKEN_CHARS and looks_generated(user)) or has_secret("webhook", groups.get("web", "")):
         return False
     shown = found[0]
     if groups.get("secret"):

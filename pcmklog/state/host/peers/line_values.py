@@ -146,6 +146,8 @@ def _is_announced(found: Value, value: str, *, is_known_format: bool) -> bool:
     """Return whether the name or the format says what a value is, and the rule for parameters finds no secret in it."""
     if not found.name or len(value) > MAX_VALUE_CHARS or LIKE_HOST.fullmatch(found.name):
         return False
+    if found.is_first and describes_value(found.name, value) and not has_secret(found.name, value):
+        return True
     is_choice = takes_choices(found.name) and announces_name(found.name)
     is_name = not is_free_form(found.name) if is_known_format else found.is_first and announces_name(found.name)
     if is_choice:
