@@ -155,6 +155,7 @@ def may_name_secret(name: str) -> bool:
     return rate_name(name) in (Rating.SECRET, Rating.REFERENCE, Rating.SUSPECT, Rating.DESCRIPTION)
 
 
+@lru_cache(1 << 12)
 def describes_value(name: str, value: str) -> bool:
     """Return whether the whole name describes a limit, a time or a choice, and the value is of that kind.
 
@@ -301,6 +302,7 @@ def _is_near_secret(ending: str) -> bool:
     )
 
 
+@lru_cache(1 << 12)
 def _split_name(name: str) -> list[str]:
     """Return the words of a name in lower case, without accents and digits."""
     if not name.isascii():

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from functools import cache
+from functools import cache, lru_cache
 
 from pcmklog import packaged
 from pcmklog.lazy_regex import compile_lazily
@@ -34,7 +34,7 @@ SWITCH = compile_lazily(r"(?i)[01]|always|never|on_create|required|optional|mand
 PASSWORD_WORD = compile_lazily(r"\w*(?:pass|pw)\w*|pin")
 LIST_WORD = compile_lazily(r"\w*(?:s|cipher|suite)")
 BOUNDS = frozenset(("max", "min", "maximum", "minimum", "num", "total"))
-NAME_PART = rf"(?:[a-z]{{1,16}}\d{{1,4}}|{CHOICE_PART}|[a-z]|\d{{1,4}})"
+NAME_PART = rf"(?>(?:[a-z]{{1,16}}\d{{1,4}}|{CHOICE_PART}|[a-z]|\d{{1,4}})(?![A-Za-z\d]))"
 NAME = compile_lazily(rf"(?=.{{1,80}}$)(?!\d){NAME_PART}(?:[_./-]{NAME_PART})*(?:@[A-Z-]+(?:\.[A-Z-]+)+|[_.:/-])?")
 """Words and small numbers, as people choose them for names."""
 PATH = r"~?(?:/[a-z.][a-z_.-]*\d{0,3}){2}[\w./@-]*"
@@ -186,12 +186,13 @@ def _matches_word(words: Sequence[str], value: str, *, is_about_password: bool) 
 
 
 def _names_other_subject(words: Sequence[str]) -> bool:
-    """Return whether the last word belongs to something else than a secret; `password_user` may be a user's password."""
+    """Return whether the last word does not say whose secret a value is, as it may in `password_user`."""
     if words[-1] == "id":
         return words[-2] == "key" and "access" not in words
     return words[-1] not in ("user", "host") or _is_listed("facilities", words[-2])
 
 
+@lru_cache(1 << 12)
 def _is_listed(kind: str, word: str) -> bool:
     words, endings = _load_words(kind)
     return word in words or word.endswith(endings)

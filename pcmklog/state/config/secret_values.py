@@ -87,7 +87,7 @@ URL_USER = (
     r"|://[\w.-]{0,64}:(?!\d{1,5}\b|[$%{<\[*/\s]))"
 )
 """What precedes the password in a URL.  In the URL of a database, the password may begin like a port."""
-UNENCODED_PASSWORD = r"(?P<bare>(?:[^\s@<>]{1,64} ){0,5}[^\s<>]{1,200})(?=@\w)"
+UNENCODED_PASSWORD = r"(?P<bare>(?:[^\s@<>]{1,64} ){0,5}[^\s<>]{1,200})(?=@\w)"  # noqa: S105 - a pattern
 """A password in a URL, which may have blanks and quotes."""
 URL_LOGIN = compile_lazily(URL_USER + UNENCODED_PASSWORD)
 URL = compile_lazily(r"""://(?:(?P<user>[^\s/:@"']{1,300})@)?(?P<host>[^\s/?#"']*)(?P<rest>[^\s"']*)""")

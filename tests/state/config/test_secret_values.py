@@ -44,7 +44,7 @@ recipient <9f3a7c1e5b8d4f20a6c3e7b1d5f9a248>
 recipient <tulips>@trap01:162
 license_number <4417-2290-1183>
 login ops:<tulips>
-passwd_script </usr/bin/echo tulips>
+passwd_script /usr/bin/echo <tulips>
 unheard_of <kestrel28vx>
 unheard_of <Plover-Gate-71>
 unheard_of <Heron_mist_2904>

@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache
+from string import ascii_letters, digits
 from typing import NamedTuple
 
 from pcmklog.parsers.secret_names import (
@@ -74,6 +75,7 @@ COVERED_VALUE = re.compile(r"\**|[@\w.-]+[=:]\*+|\*+@(?://)?[\w.-]+:\d{4,5}[:/][
 ANY_TEXT = re.compile(r"[()]*(?:(?:\.|\\+[sSdw]|\[0-9\])\\?[*+][?()$]*)+")
 """A regular expression that stands for any value, as in `^password=.*`."""
 NAME_END = re.compile(r"[\w.-]{0,60}\Z")
+NAME_CHARACTERS = f"{ascii_letters}{digits}_.-"
 IN_SUBSTITUTION = re.compile(r"""[\s'";]s([/|#,])""")
 ASSIGNMENT = re.compile(r"([\w.-]+)(?: ?[=:] ?| )(\S+)")
 FILE_NAME = re.compile(r"(?i)[_-](?:script|file)(?![\w-])")
@@ -228,8 +230,7 @@ def _read_last_name(found: re.Match[str]) -> tuple[str, str]:
     """Return the name directly before the value of a match, and what separates the two."""
     before = found.string[max(found.end("head") - REACH_BEFORE, 0) : found.end("head")]
     rest = before.removesuffix(" value=").rstrip(" \t=:\"'")
-    name = NAME_END.search(rest)
-    return name[0] if name else "", before[len(rest) :]
+    return rest[len(rest.rstrip(NAME_CHARACTERS)) :], before[len(rest) :]
 
 
 def _find_described(found: re.Match[str], value: str) -> str:
