@@ -14,6 +14,8 @@ from pcmklog.report.privacy.secrets.masking import HIDDEN
 
 FLAGS = re.compile(r"^\(\?[im]+\)")
 CASE_SENSITIVE = "(?-i:"
+POSSESSIVE = re.compile(r"(\\.|\[(?:\\.|[^\]\\])*\])|([*+?}])\+")
+"""A possessive quantifier; escapes and character classes are matched too, so that they stay as they are."""
 PYTHON_GROUP = re.compile(r"\(\?(?:P<\w+>|>|-i:)")
 
 
@@ -44,5 +46,5 @@ def list_secret_signs() -> SecretSigns:
 
 
 def _translate(pattern: str) -> str:
-    """Turn the groups that JavaScript lacks into plain ones, which match at least as much."""
-    return PYTHON_GROUP.sub("(?:", FLAGS.sub("", pattern))
+    """Turn the groups and quantifiers that JavaScript lacks into plain ones, which match at least as much."""
+    return PYTHON_GROUP.sub("(?:", POSSESSIVE.sub(r"\1\2", FLAGS.sub("", pattern)))
