@@ -9,7 +9,8 @@ PAGES = [name for name in map(str, FILES) if name.endswith(".md")]
 READERS_FOLDER = "site/"
 NOT_OURS = {
     "accepted.toml", "reports/case.db.postmortem.md", "reports/out/",  # the reader makes them
-    "reports/logs.postmortem.md", "reports/logs.kept-1/logs.postmortem.md", "reports/customer.kept-1/",  # and these
+    "reports/logs.postmortem.md", "reports/logs.kept-1/logs.postmortem.md", "reports/customer.kept-1/",
+    "reports/logs.kept-1/",  # and these
     "systemReplicationStatus.py", "--basic-auth", "--force", "--full", "--lifetime", "--output-format", "--password",
     "--type",
 }  # fmt: skip

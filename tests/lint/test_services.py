@@ -18,6 +18,7 @@ ELSEWHERE = (
     "state/host/commands/",  # the command lines of programs
     "report/privacy/",  # which programs take a password, and which words are no names
     "state/host/filters/services.toml",  # firewalld's own table
+    "state/host/peers/compound_values.toml",  # the schemes of URLs, some of which are spelled like agents
 )
 WORD = re.compile(r"[\w-]+")
 PLAIN_WORDS = {"attribute", "remote", "ssh", "null", "ids", "ping", "pingd", "named", "symlink", "crypt", "anything"}
