@@ -101,6 +101,7 @@ PLACE_WORD = compile_lazily(
 VAGUE_WORD = compile_lazily(r"root|master|primary|login|account|info|env|var|prompt|config|conf|cfg|list|script|ids?")
 """The last word of a name whose value is usually a name or a place, but may be a password, as in `DB_ROOT`."""
 NAME_WORD = compile_lazily(r"[A-Z]{2,}(?=[A-Z][a-z]{2})|[A-Z]+(?![a-z])|[A-Z]*[^\W\dA-Z_]+")
+LOGIN_USER = compile_lazily(r"[a-z][a-z_.-]{0,30}\d{0,2}:(?=.)")
 SETTING_PARTS = compile_lazily(r"[.\[\]]")
 
 MISSPELLABLE = {
@@ -154,6 +155,7 @@ def may_name_secret(name: str) -> bool:
     return rate_name(name) in (Rating.SECRET, Rating.REFERENCE, Rating.SUSPECT, Rating.DESCRIPTION)
 
 
+@lru_cache(1 << 12)
 def describes_value(name: str, value: str) -> bool:
     """Return whether the whole name describes a limit, a time or a choice, and the value is of that kind.
 
@@ -214,10 +216,49 @@ def announces_name(name: str) -> bool:
     return rate_name(name) is Rating.HARMLESS or PLACE_WORD.fullmatch(words[-1]) is not None
 
 
+def is_flag(option: str) -> bool:
+    """Return whether an option takes no value, so that the next word is an operand.
+
+    >>> [*map(is_flag, ("--password-stdin", "--ask-vault-pass", "--password", "no_password"))]
+    [True, True, False, False]
+    """
+    return option.startswith("-") and setting_names.names_flag(_split_name(option))
+
+
+def locate_secret(name: str, value: str) -> int:
+    """Return where the secret may begin in the value of a secret's name.
+
+    A login keeps its user, and a command keeps its program and its paths.
+
+    >>> locate_secret("password_command", "/bin/echo tulip"), locate_secret("password", "/bin/echo tulip")
+    (10, 0)
+    """
+    words = _split_name(name)
+    if setting_names.names_login(words) and (user := LOGIN_USER.match(value)):
+        return user.end()
+    if not setting_names.names_command(words):
+        return 0
+    begin = setting_names.measure_plain_command(value)
+    return begin if begin < len(value) else 0
+
+
 def takes_choices(name: str) -> bool:
     """Return whether the value of a setting lists several methods or components."""
     words = _split_name(name)
     return bool(words) and setting_names.names_choices(words)
+
+
+@lru_cache(1 << 12)
+def takes_words(name: str) -> bool:
+    """Return whether all words behind the name of a setting are part of a title, a label or a choice.
+
+    >>> [*map(takes_words, ("site_title", "replacement_policy", "auth_type", "server"))]
+    [True, True, False, False]
+    """
+    words = _split_name(name)
+    if not words or any(map(may_name_secret, (name, *words))):
+        return False
+    return setting_names.names_label(words) or (len(words) > 1 and setting_names.names_choice(words))
 
 
 def mentions_secret(text: str) -> bool:
@@ -261,6 +302,7 @@ def _is_near_secret(ending: str) -> bool:
     )
 
 
+@lru_cache(1 << 12)
 def _split_name(name: str) -> list[str]:
     """Return the words of a name in lower case, without accents and digits."""
     if not name.isascii():
