@@ -14,6 +14,7 @@ from tools.score import answers, campaigns, codes, evidence, misses, partial, pl
 from tools.score.cases import ScoreError, find_cases, format_totals, list_bundles, load_truth
 from tools.score.runner import run_for_output, run_for_report
 from tools.score.trials import command as trial
+from tools.score.trials.timeline import command as timeline
 
 
 def score_answers(options: argparse.Namespace) -> int:
@@ -128,6 +129,7 @@ def build_parser() -> argparse.ArgumentParser:
     add_command("rounds", print_rounds, rounds.__doc__)
     partial.add_arguments(add_command("partial", partial.run, partial.__doc__))
     trial.add_arguments(add_command("trial", trial.run, trial.__doc__, "the folder of a trial"))
+    timeline.add_arguments(add_command("timeline", timeline.run, timeline.__doc__, "the folder of a trial"))
     plans.add_arguments(add_command("plans", plans.run, plans.__doc__, "the folder of a trial"))
     of_evidence = add_command("evidence", score_evidence, evidence.__doc__)
     of_evidence.add_argument("--only", default="", metavar="TEXT", help="only the cases whose path has this text")

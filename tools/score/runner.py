@@ -75,14 +75,28 @@ def run_for_all_formats(
     return Output(json.loads(report), screen.read_text("utf-8"), postmortem, page=page)
 
 
+def run_for_timeline(bundles: Sequence[Path], run: Run | None = None) -> list[Json]:
+    """Return the entries that `pcmklog timeline` prints; raise ScoreError if it fails."""
+    try:
+        done = _run_command(bundles, "--format", "json", run=run, command="timeline")
+    except (OSError, subprocess.TimeoutExpired) as error:
+        raise ScoreError(f"no timeline: {error}") from error
+    if done.returncode:
+        raise ScoreError(f"no timeline: exit {done.returncode}: {done.stderr.strip()[-200:]}")
+    entries: list[Json] = json.loads(done.stdout)["entries"]
+    return entries
+
+
 def render_output(report: Report) -> Output:
     """Return the same as `run_for_output`, for a report that was made in this process."""
     return Output(report, render(report, "text"), render(report, "postmortem"))
 
 
-def _run_command(bundles: Sequence[Path], *options: str, run: Run | None = None) -> subprocess.CompletedProcess[str]:
+def _run_command(
+    bundles: Sequence[Path], *options: str, run: Run | None = None, command: str = "analyze"
+) -> subprocess.CompletedProcess[str]:
     env = {**os.environ, "COLUMNS": str(SCREEN_COLUMNS), "PCMKLOG_NO_CACHE": "1"}
-    return (run or _run_program)("analyze", *bundles, *options, env=env, timeout=TIMEOUT_S)
+    return (run or _run_program)(command, *bundles, *options, env=env, timeout=TIMEOUT_S)
 
 
 def _run_program(*arguments: str | Path, env: dict[str, str], timeout: float) -> subprocess.CompletedProcess[str]:

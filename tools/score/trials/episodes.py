@@ -31,6 +31,7 @@ class Act:
     command: str
     nodes: list[str]
     span: Span
+    task: Json | None = field(default=None, compare=False)  # what Ansible ran in place of the command
 
     @property
     def is_guilty(self) -> bool:
@@ -131,4 +132,4 @@ def _read_count(row: Json) -> tuple[float, list[Loss] | None]:
 
 def _read_act(row: Json) -> Act:
     span = Span(row["at"], row.get("until", row["at"]))
-    return Act(row["role"], row["way"], row["command"], row["nodes"], span)
+    return Act(row["role"], row["way"], row["command"], row["nodes"], span, row.get("task"))

@@ -11,7 +11,12 @@ from tools.score.trials.views.view import LEAD_S, Truth, View, select_episodes, 
 
 def list_whole(folder: Path, truth: Truth, _work: Path, _episodes: Collection[int]) -> Iterator[View]:
     """Yield the bundle of the end."""
-    yield view_all_episodes("whole", list_bundles(folder, truth) if truth.get("bundle") else [find_logs(folder)], truth)
+    yield view_all_episodes("whole", list_collected_bundles(folder, truth), truth)
+
+
+def list_collected_bundles(folder: Path, truth: Truth) -> list[Path]:
+    """Return what the trial's collector made at the end, or the plain logs if the trial kept nothing else."""
+    return list_bundles(folder, truth) if truth.get("bundle") else [find_logs(folder)]
 
 
 def list_windows(folder: Path, truth: Truth, _work: Path, episodes: Collection[int]) -> Iterator[View]:
