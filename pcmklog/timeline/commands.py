@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
@@ -30,6 +30,7 @@ CLUSTER_WORDS = frozenset({
 """The names in the cluster's own paths, accounts and packages."""
 PACKAGE_TOOL = re.compile(r"(?:apt(?:-get|itude)?|dpkg|dnf|yum|zypper|rpm)\s")
 NAME = re.compile(r"[a-z0-9]+(?:[-_][a-z0-9]+)*")
+WORD = re.compile(r"[\w.-]+")
 PATH = re.compile(r"/[\w.@+-]+(?:/[\w.@+-]+)+")
 COMMAND_S = 30.0  # from a command to its effect
 PACKAGE_TOOL_S = 1800.0
@@ -89,7 +90,32 @@ def list_linked_activities(store: Store) -> list[Activity]:
             verdicts[key] = _acts_on_cluster(activity, names)
         if verdicts[key]:
             linked.add(activity)
-    return [activity for activity in activities if activity in linked]
+    return _drop_echoes([activity for activity in activities if activity in linked])
+
+
+def _drop_echoes(activities: Sequence[Activity]) -> list[Activity]:
+    """Leave out the line in which a tool logs its own run, if the command of the user who started it is known.
+
+    crmsh omits its options there, and a shell or `timeout` may have started the tool.
+    """
+    named = _index(activity for activity in activities if activity.user and not activity.is_anonymous)
+    echoed: set[Activity] = set()
+    kept = []
+    for activity in activities:
+        if activity.kind == "command" and activity.is_anonymous:
+            recent = named.between([activity.node or ""], activity.ts - COMMAND_S, activity.ts + 1)
+            origins = (row.activity for row in recent if row.activity not in echoed)
+            if origin := next((other for other in origins if _has_words(other.subject, activity.subject)), None):
+                echoed.add(origin)
+                continue
+        kept.append(activity)
+    return kept
+
+
+def _has_words(command: str, part: str) -> bool:
+    """Return whether a command has all words of another in their order."""
+    words = iter(WORD.findall(command))
+    return all(word in words for word in WORD.findall(part))
 
 
 def _acts_on_cluster(activity: Activity, names: ClusterNames) -> bool:

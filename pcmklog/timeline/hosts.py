@@ -8,13 +8,12 @@ from math import isfinite
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.state.host.boots.boot_history import read_boot_history
-from pcmklog.state.host.boots.shutdowns import find_host_shutdown, list_host_shutdowns
-from pcmklog.state.host.logs.lines import read_lines
-from pcmklog.state.nodes.node_losses import NodeLoss, find_node_losses
+from pcmklog.state.host.boots.shutdowns import list_host_shutdowns
 from pcmklog.state.sequences.gaps import read_gaps
-from pcmklog.store import Store, once
+from pcmklog.store import Store
 from pcmklog.timeline.commands import follows_command
-from pcmklog.timeline.entry import Bounds, Details, Entry, Proof
+from pcmklog.timeline.entry import Details, Entry
+from pcmklog.timeline.sudden_ends import list_sudden_ends
 
 MIN_JUMP_S = 1.0
 SAME_JUMP_S = 120.0  # within which the time daemon's line and the comparison of the clocks show one jump
@@ -23,7 +22,7 @@ SAME_JUMP_S = 120.0  # within which the time daemon's line and the comparison of
 def list_host_entries(store: Store) -> Iterator[Entry]:
     """Yield the entries about the hosts of all nodes."""
     for boot in read_boot_history(store):
-        yield Entry(boot.ts, "booted", boot.node, (boot.event,))
+        yield Entry(boot.ts, "booted", boot.node, boot.events)
     for node in store.table("node"):
         for shutdown in list_host_shutdowns(store, node.name):
             is_requested = follows_command(store, [node.name], shutdown.began, "reboots")
@@ -31,31 +30,6 @@ def list_host_entries(store: Store) -> Iterator[Entry]:
     yield from list_sudden_ends(store)
     yield from _list_clock_jumps(store)
     yield from _list_gaps(store)
-
-
-@once
-def list_sudden_ends(store: Store) -> list[Entry]:
-    """Return an entry for each time that a node ended without a shutdown, and before any fencing could end it."""
-    entries = []
-    for loss in find_node_losses(store):
-        onset = loss.onset
-        if onset is None or onset.sign != "last line" or find_host_shutdown(store, loss.node, onset.ts):
-            continue
-        bounds = None if onset.basis == "seen" else Bounds(onset.earliest, onset.latest)
-        if proofs := _cite_sudden_end(store, loss):
-            entries.append(Entry(onset.ts, "host-down", loss.node, proofs, bounds=bounds))
-    return entries
-
-
-def _cite_sudden_end(store: Store, loss: NodeLoss) -> tuple[Proof, ...]:
-    """Return the last line of a node, and the line with which a peer missed it."""
-    proofs: list[Proof] = []
-    if loss.last_line is not None:
-        lines = read_lines(store, loss.node, loss.last_line - 1, loss.last_line + 0.001)
-        proofs += [line.proof for line in lines if line.node == loss.node][-1:]
-    if loss.onset and loss.onset.event is not None:
-        proofs.append(loss.onset.event)
-    return tuple(proofs)
 
 
 def _list_clock_jumps(store: Store) -> Iterator[Entry]:

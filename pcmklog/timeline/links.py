@@ -10,10 +10,11 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.membership.links import list_link_changes
+from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
 from pcmklog.store import Store
 from pcmklog.timeline.entry import Details, Entry
-from pcmklog.timeline.hosts import list_sudden_ends
+from pcmklog.timeline.sudden_ends import list_sudden_ends
 
 SLACK_S = 2.0
 TOGETHER_S = 5.0
@@ -85,7 +86,7 @@ def _list_other_changes(store: Store) -> Iterator[Entry]:
 
 def _is_off(node: str, ts: float, ends: TimeIndex, starts: TimeIndex) -> bool:
     end = ends.last(node, ts + SLACK_S)
-    return end is not None and ts - end.ts <= NOTICE_S and not starts.has(node, end.ts + SLACK_S, ts - SLACK_S)
+    return end is not None and ts - end.ts <= NOTICE_S and not starts.has(node, end.ts, ts - SLACK_S)
 
 
 def _index_ends(store: Store) -> TimeIndex:
@@ -93,12 +94,19 @@ def _index_ends(store: Store) -> TimeIndex:
     runs = (run for run in read_runs(store) if run.role == MESSAGING and run.how in ("stopped", "exited", "killed"))
     ends: list[tuple[str | None, float | None]] = [(run.node, run.ended) for run in runs]
     ends += [(fencing.target, fencing.ended) for fencing in read_fencings(store) if fencing.is_done]
-    ends += [(entry.node, entry.ts) for entry in list_sudden_ends(store)]
+    ends += [(entry.node, entry.ts) for entry in list_sudden_ends(store) if entry.kind == "host-down"]
+    ends += [(absence.node, absence.left) for absence in _list_orderly_absences(store)]
     return _index(ends)
 
 
 def _index_starts(store: Store) -> TimeIndex:
-    return _index((run.node, run.began) for run in read_runs(store) if run.role == MESSAGING)
+    starts = [(run.node, run.began) for run in read_runs(store) if run.role == MESSAGING]
+    return _index([*starts, *((absence.node, absence.rejoined) for absence in _list_orderly_absences(store))])
+
+
+def _list_orderly_absences(store: Store) -> list[Absence]:
+    """Return the shutdowns that the peers saw.  The bundle may lack the logs of the node itself."""
+    return [absence for absence in read_absences(store) if absence.kind == "shutdown"]
 
 
 def _index(times: Iterable[tuple[str | None, float | None]]) -> TimeIndex:

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
-from math import inf
+from math import inf, nextafter
 
 from pcmklog.database.near import TimeIndex
-from pcmklog.database.rows import make_row
+from pcmklog.database.rows import add_columns, make_row
+from pcmklog.state.membership.deciding_votes import list_deciding_votes
 from pcmklog.state.membership.member_lines import find_member_line, read_member_lines
-from pcmklog.state.nodes.absences import Absence, read_absences, select_departures
+from pcmklog.state.nodes.absences import Absence, find_absence, read_absences, select_departures
 from pcmklog.state.nodes.departures import TRAIL_S
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
 from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
@@ -81,14 +82,28 @@ def _list_first_joins(store: Store, rejoins: Sequence[Entry]) -> list[Entry]:
 
     Where two nodes meet, each logs that the other has joined.  The entry is for the node that started last.
     """
-    lines, returns = read_member_lines(store).joins, _index_entries(rejoins)
-    starts = [run for run in read_runs(store) if run.role == MESSAGING and run.began is not None]
-    entries = []
-    for run in starts:
-        line = find_member_line(lines, run.node, (run.began or 0.0) - SLACK_S, run.ended or inf)
-        if line and not returns.has(run.node, (run.began or 0.0) - SLACK_S, line.ts + SLACK_S):
-            entries.append(Entry(line.ts, "node-joined", run.node, (line.id,)))
-    return [*{(entry.node, entry.ts): entry for entry in entries}.values()]
+    lines, returns, starts = read_member_lines(store).joins, _index_entries(rejoins), _index_starts(store)
+    entries = {}
+    for run in read_runs(store):
+        if run.role != MESSAGING or run.began is None:
+            continue
+        line = find_member_line(lines, run.node, run.began - SLACK_S, run.ended or inf)
+        if line is None:
+            continue
+        absence = find_absence(store, run.node, run.began + SLACK_S)
+        back = max(line.ts, absence.rejoined or -inf) if absence else line.ts
+        if returns.has(run.node, run.began - SLACK_S, back + SLACK_S):
+            continue
+        is_observer_newer = starts.has(line.observer, run.began + SLACK_S, line.ts + SLACK_S)
+        if is_observer_newer and lines.has(line.observer, line.ts - SLACK_S, line.ts + SLACK_S):
+            continue
+        kind = "node-rejoined" if absence and absence.left < run.began else "node-joined"
+        entries[run.node, line.ts] = Entry(line.ts, kind, run.node, (line.id,))
+    return [*entries.values()]
+
+
+def _index_starts(store: Store) -> TimeIndex:
+    return TimeIndex(add_columns(run, ts=run.began) for run in read_runs(store) if run.role == MESSAGING)
 
 
 def _index_entries(entries: Sequence[Entry]) -> TimeIndex:
@@ -106,26 +121,22 @@ def _list_refusals(store: Store) -> Iterator[Entry]:
 
 
 def _list_quorum_changes(store: Store, joins: Sequence[Entry]) -> Iterator[Entry]:
-    """Yield one entry for the nodes that lose or gain quorum together.  A gain by joining is routine."""
-    joined, changes = _index_entries(joins), []
+    """Yield one entry for the nodes that lose, keep or gain quorum together.  A gain by joining is routine."""
+    joined, starts, changes = _index_entries(joins), _index_starts(store), []
     for node, intervals in group_intervals(store, "quorum").items():
         for before, now in pairwise([None, *intervals]):
-            was_quorate = before is None or before.value == "yes"
             if now.proof is None:
                 continue
-            if now.value == "no" and was_quorate and not _is_starting(store, node, now.since):
-                changes.append(Entry(now.since, "quorum-lost", node, (now.proof,)))
+            if now.value == "no" and (before is None or before.value == "yes"):
+                # A Corosync that has just started reports that it lacks quorum, but it has lost nothing.
+                is_starting = starts.has(node, nextafter(before.since, inf) if before else -inf, now.since)
+                if not is_starting:
+                    changes.append(Entry(now.since, "quorum-lost", node, (now.proof,)))
             elif now.value == "yes" and (before is not None and before.value != "unknown"):
                 is_by_joining = joined.has(node, now.since - SLACK_S, now.since + SLACK_S)
                 changes.append(Entry(now.since, "quorum-gained", node, (now.proof,), is_routine=is_by_joining))
+    changes += [Entry(vote.ts, "device-voted", vote.node, vote.events) for vote in list_deciding_votes(store)]
     yield from _merge_simultaneous(changes)
-
-
-def _is_starting(store: Store, node: str, ts: float) -> bool:
-    """Return whether a node reports that it lacks quorum only because its Corosync has just started."""
-    starts = (run.began for run in read_runs(store) if run.node == node and run.role == MESSAGING and run.began)
-    quorate = (interval.since for interval in group_intervals(store, "quorum")[node] if interval.value == "yes")
-    return max((at for at in starts if at <= ts), default=-inf) > max((at for at in quorate if at <= ts), default=-inf)
 
 
 def _merge_simultaneous(changes: Sequence[Entry]) -> list[Entry]:

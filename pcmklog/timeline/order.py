@@ -1,6 +1,7 @@
 """Put the entries of the timeline in order, although some timestamps have only whole seconds.
 
-Within one second, two entries that are logged in the same file keep the order of that file.
+Within one second, two entries that are logged in the same file keep the order of that file.  Entries from
+different files follow the entries that they need, so that a node does not join before its Corosync has started.
 """
 
 from __future__ import annotations
@@ -19,6 +20,13 @@ WITNESSES = """
 select w.event, w.source, w.line, e.digits from witness w join event e on e.id = w.event
 where w.event in (select unnest(?::bigint[]))
 """
+PREREQUISITES = {
+    "node-joined": ("software-started", "Corosync"),
+    "node-rejoined": ("software-started", "Corosync"),
+    "node-left": ("software-stopped", "Pacemaker"),
+    "quorum-lost": ("node-lost", ""),
+}
+"""The kind and the program of the entry that precedes an entry about the same node in the same second."""
 
 
 def order_entries(store: Store, entries: Sequence[Entry]) -> Iterator[Entry]:
@@ -57,7 +65,10 @@ def _get_order(entry: Entry) -> tuple[float, bool, int]:
 def _order_by_files(entries: Sequence[Entry], lines: Mapping[Proof, Sequence[Line]]) -> Iterator[Entry]:
     """Yield the entries of one second.  Their times decide where no file does, or where the files disagree."""
     followers, waiting = defaultdict(list), [0] * len(entries)
-    for earlier, later in _list_neighbours(entries, lines):
+    for earlier, later in (*_list_neighbours(entries, lines), *_list_prerequisites(entries)):
+        first, second = entries[earlier], entries[later]
+        if first.ts > second.ts and not (first.is_coarse or second.is_coarse):  # their times say otherwise
+            continue
         followers[earlier].append(later)
         waiting[later] += 1
     ready = [place for place, count in enumerate(waiting) if not count]
@@ -72,11 +83,17 @@ def _order_by_files(entries: Sequence[Entry], lines: Mapping[Proof, Sequence[Lin
 
 
 def _list_neighbours(entries: Sequence[Entry], lines: Mapping[Proof, Sequence[Line]]) -> Iterator[tuple[int, int]]:
-    """Yield the places of each two entries that follow each other in a file, unless their times say otherwise."""
+    """Yield the places of each two entries that follow each other in a file."""
     dated_by_line = (place for place, entry in enumerate(entries) if entry.bounds is None and entry.kind != "booted")
     logged = sorted((line, place) for place in dated_by_line for line in lines.get(entries[place].proofs[0], ()))
     for (line, earlier), (next_line, later) in pairwise(logged):
-        first, second = entries[earlier], entries[later]
-        is_refuted = first.ts > second.ts and not (first.is_coarse or second.is_coarse)
-        if line.source == next_line.source and earlier != later and not is_refuted:
+        if line.source == next_line.source and earlier != later:
             yield earlier, later
+
+
+def _list_prerequisites(entries: Sequence[Entry]) -> Iterator[tuple[int, int]]:
+    """Yield the places of each two entries of which the first must have happened before the second."""
+    places = {(entry.node, entry.kind, entry.details.program): place for place, entry in enumerate(entries)}
+    for later, entry in enumerate(entries):
+        if entry.kind in PREREQUISITES and (key := (entry.node, *PREREQUISITES[entry.kind])) in places:
+            yield places[key], later

@@ -14,7 +14,7 @@ from pcmklog.database.rows import coalesce
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event
 from pcmklog.state.config.config_files import ConfigFile
-from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRunRow, read_runs
+from pcmklog.state.sequences.daemon_run import MESSAGING, OF_CHILDREN, DaemonRunRow, read_runs
 from pcmklog.state.sequences.failed_joins import list_failed_joins
 from pcmklog.state.sequences.start_failure import CMAN, COROSYNC, ENDINGS, PACEMAKER, UNDATED, FailedStart, FailureKind
 from pcmklog.state.sequences.units import (
@@ -34,6 +34,7 @@ ORDER_S = 5.0  # from an order to stop to its begin
 ATTEMPT_S = 2.0  # in which the lines about one failure follow each other
 SAME_ATTEMPT_S = 10.0  # from a start that is reported as good to the exit that still belongs to it
 SBD_WAIT_S = 300.0  # from the begin of pacemakerd's wait for sbd to the timeout of its unit, at most
+NO_LAST_WORDS = ("corosync.failed", "corosync.exited", *OF_CHILDREN)  # the plugin reports the ends of its children
 UNUSABLE = compile_lazily(
     "parser error|No interfaces defined|requires an explicit nodeid|appears twice|number of links"
 )
@@ -102,7 +103,7 @@ def find_last_words(store: Store, run: Row | DaemonRunRow) -> Row | None:
         return None
     until = end + (OVERTAKING_S if run.how == "failed" else 0.0)
     errors = _index_errors(store).between([run.node], max(end - LAST_WORDS_S, coalesce(run.began, -inf)), until)
-    return next((row for row in reversed(errors) if row.kind not in ("corosync.failed", "corosync.exited")), None)
+    return next((row for row in reversed(errors) if row.kind not in NO_LAST_WORDS), None)
 
 
 def find_failed_start(store: Store, node: str, since: float = -inf, until: float = inf) -> FailedStart | None:

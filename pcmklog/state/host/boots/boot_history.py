@@ -6,6 +6,7 @@ of the syslog daemon logs the same line, so these only count where something els
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple
@@ -21,15 +22,16 @@ from pcmklog.state.sequences.daemon_run import MESSAGING, parse_boot_duration, r
 from pcmklog.store import Store, once
 
 KERNEL, JOURNAL, SYSLOG, SYSTEMD = "kernel.booted", "journal.started", "syslog.started", "system.booted"
+BEFORE_KERNEL = re.compile(r"([^+()]{1,40}) \((?:firmware|loader)\)")
 SLACK_S = 3.0  # by which a line of a boot can be written before or after the time that systemd gives for the boot
 
 
 class LoggedBoot(NamedTuple):
-    """A boot of a node, with its first line."""
+    """A boot of a node, with the line that dates it and its first line."""
 
     node: str
     ts: float
-    event: int
+    events: tuple[int, ...]
 
 
 @once
@@ -50,10 +52,22 @@ def read_boot_history(store: Store) -> list[LoggedBoot]:
 
 
 def _date_boot(node: str, signs: Sequence[Event], first_start: float) -> LoggedBoot:
-    """Date a boot by its first line, or earlier: Corosync can start before the syslog daemon does."""
+    """Date a boot by its first line, or earlier.
+
+    Corosync can start before the syslog daemon does, and a slow machine runs for long before its journal starts.
+    """
     first = signs[0]
-    took = parse_boot_duration(first.fields.get("duration", ""))
-    return LoggedBoot(node, min(_get_time(first) - took, first_start), first.id)
+    earliest = min(signs, key=_date_kernel_start)
+    if earliest is not first and _date_kernel_start(earliest) < _get_time(first) - SLACK_S:
+        return LoggedBoot(node, min(_date_kernel_start(earliest), first_start), (earliest.id, first.id))
+    return LoggedBoot(node, min(_date_kernel_start(first), first_start), (first.id,))
+
+
+def _date_kernel_start(sign: Event) -> float:
+    """Return when the kernel started, if a line says how long the boot took, and otherwise the time of the line."""
+    duration = sign.fields.get("duration", "")
+    before_kernel = sum(map(parse_boot_duration, BEFORE_KERNEL.findall(duration)))
+    return _get_time(sign) - parse_boot_duration(duration) + before_kernel
 
 
 def _list_confirmed_events(store: Store, node: str, signs: Sequence[Event]) -> set[int]:

@@ -146,7 +146,8 @@ def _read_command(words: Sequence[str], place: _Place) -> Iterator[Change]:
         host, *rest = call.operands
         yield from _read_script(" ".join(rest), inner._replace(node=host.rpartition("@")[2], folder=""))
     elif call.program in _load_table().wrappers:
-        yield from _read_command(call.operands, inner)
+        wrapped = call.operands[1:] if call.program == "timeout" else call.operands  # the duration comes first
+        yield from _read_command(wrapped, inner)
         yield from () if place.lists_commands else _apply_entries(call, place)
     elif call.is_inert:
         return

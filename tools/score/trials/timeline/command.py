@@ -50,7 +50,8 @@ def run(options: argparse.Namespace) -> int:
     for folder in options.folders:
         for outcome in judge_timeline(folder):
             outcomes.append(outcome)
-            if outcome.verdict in shown:
+            is_optional = outcome.subject is Subject.OTHER_COMMAND and not outcome.is_of_row
+            if outcome.verdict in shown and (options.verbose or not is_optional):
                 print(f"{folder.resolve().name}: {format_outcome(outcome)}", flush=True)
     print("", *format_table(outcomes), sep="\n")
     return 0

@@ -7,23 +7,22 @@ A *cluster command* changes the cluster with one of its tools, starts or stops i
 import re
 import shlex
 from collections.abc import Iterator, Sequence
-from pathlib import PurePosixPath
 
 from tools.score.trials.episodes import Act
 from tools.score.trials.timeline.comparison import Outcome, Row, Subject, TimelineComparison, judge_event, judge_row
 
 ADVICE_WRAPPER = re.compile(r"timeout \d+ bash -c (.*) </dev/null", re.DOTALL)
+CLUSTER_TOOL = r"pcs|crm|crm_(?:attribute|resource|node|standby|failcount)|cibadmin|attrd_updater|stonith_admin"
+UNIT_COMMAND = r"systemctl (?:start|stop|restart|kill|enable|disable|mask|unmask) .*\b(?:corosync|pacemaker|sbd)"
 CLUSTER_COMMAND = re.compile(
-    r"(?:timeout \d+ )?(?:pcs|crm|crm_(?:attribute|resource|node|standby|failcount)|cibadmin|attrd_updater|stonith_admin"
-    r"|corosync-(?:cfgtool|keygen|quorumtool)|reboot|poweroff"
-    r"|systemctl (?:reboot|poweroff|(?:start|stop|restart|kill|enable|disable|mask|unmask) .*\b(?:corosync|pacemaker|sbd)))"
-    r"(?![\w-])"
+    rf"(?:timeout \d+ )?(?:{CLUSTER_TOOL}|corosync-\w+|{UNIT_COMMAND}|(?:systemctl )?(?:reboot|poweroff))(?![\w-])"
 )
 QUERY = re.compile(
-    r" (?:status|show|config|history|--(?:query[\w-]*|history|why|validate|locate|list[\w-]*|get-parameter)|-[GQ])(?!\S)"
-    r"|^corosync-\w+(?: -[snl]\w*)*$(?<!keygen)"
+    r" (?:status|show|config|history|-[GQ]|--(?:query|history|why|validate|locate|list|get)[\w-]*)(?!\S)"
+    r"|^corosync-(?:cfgtool|quorumtool|cmapctl)(?: -[gnls]\w*| [a-z.]+)*$"
 )
 FAULT_ROLES = ("inject", "trigger", "heal", "failed repair")
+HIDDEN = "[hidden by pcmklog]"
 WORD = re.compile(r"[A-Za-z0-9]+")
 ESCAPED_CHARACTER = re.compile(r"#0\d\d")  # how sudo and rsyslog write a blank or a control character
 
@@ -68,18 +67,23 @@ def _unwrap(command: str) -> str:
 
 def _list_words(act: Act) -> list[str]:
     """Return the words that identify a command.  For an Ansible module, these are the path or unit that it acts on."""
+    if act.way == "ansible" and act.task is None:  # an old record has only the equivalent command
+        return WORD.findall(act.command.split()[-1])
     ((module, arguments),) = (act.task or {"shell": _unwrap(act.command)}).items()
     if module == "shell":
         return WORD.findall(arguments)
-    return WORD.findall(str(PurePosixPath(arguments.get("path") or arguments.get("dest") or arguments["name"])))
+    return WORD.findall(arguments.get("path") or arguments.get("dest") or arguments["name"])
 
 
 def _shows(case: TimelineComparison, row: Row, act: Act, node: str) -> bool:
     """Return whether a row has the words of a command, on its node and while it ran."""
     if row.node != node or not act.span.widen(case.record.slack_s).has(row.at):
         return False
-    shown = WORD.findall(ESCAPED_CHARACTER.sub(" ", row.details.get("command", "")))
-    return _has_in_order(shown, _list_words(act))
+    command, wanted = ESCAPED_CHARACTER.sub(" ", row.details.get("command", "")), _list_words(act)
+    if HIDDEN in command:  # then the words that are shown must be those of the command
+        shown = WORD.findall(command.replace(HIDDEN, " "))
+        return _has_in_order(WORD.findall(act.command), shown)
+    return _has_in_order(WORD.findall(command), wanted)
 
 
 def _has_in_order(words: Sequence[str], wanted: Sequence[str]) -> bool:

@@ -5,16 +5,20 @@ from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from math import inf
 
+from tools.score.cases import Json
 from tools.score.trials.record import End, Fencing, Record
 from tools.score.trials.timeline.comparison import Outcome, Row, Subject, TimelineComparison, judge_event, judge_row
 from tools.score.trials.times import Span
 from tools.score.trials.verdicts import Verdict
 
-BOOT_LINE = r"Linux version \d|Journal started|Startup finished in|Reached target (?:sysinit|System Init)|rsyslogd.* start$"
+BOOT_LINE = (
+    r"Linux version \d|Journal started|Startup finished in|Reached target (?:sysinit|System Init)|rsyslogd.* start$"
+)
 SHUTDOWN_LINE = r"System is (?:rebooting|powering down)|systemd\[1\]: Stopped target (?:multi-user|Multi-User)"
 LOSS_LINE = r"Members left|A processor failed|state is now lost"
 FENCED_LINE = r"Peer {node}\S* was terminated|targeting {node}\b.*(?:: OK\b|returned 0)"
 SHUTDOWN_COMMAND = re.compile(r"\b(?:reboot|poweroff)\b")
+SILENT = "host-silent"  # such a row does not claim that the node was off
 REPEATED = "an earlier row shows the same event"
 
 
@@ -44,23 +48,29 @@ def check_shutdowns(case: TimelineComparison) -> Iterator[Outcome]:
         if not case.span.has(row.at):
             continue
         is_asked = any(row.node in act.nodes and act.span.widen(record.slack_s).has(row.at) for act in acts)
-        has_ended = any(end.node == row.node and end.how == "shutdown" and case.is_near(row, end.at) for end in record.ends)
+        has_ended = any(
+            end.node == row.node and end.how == "shutdown" and case.is_near(row, end.at) for end in record.ends
+        )
         yield judge_row(Subject.SHUTDOWN, row, "" if is_asked or has_ended else "no shutdown began at that time")
 
 
 def check_power_losses(case: TimelineComparison) -> Iterator[Outcome]:
     """Yield the verdicts on sudden ends.  A fencing operation counts as one if no line has its result."""
-    record, rows = case.record, case.list_rows("host-down")
+    record, rows = case.record, case.list_rows("host-down", SILENT)
     for end in record.ends:
         if end.how == "sudden" or (end.how == "fenced" and not _is_fencing_logged(case, end.node, end.at)):
             has_row = any(row.node == end.node and case.is_near(row, end.at) for row in rows)
             is_logged = has_row or _is_end_logged(case, end)
-            yield judge_event(Subject.POWER_LOSS, end.at, f"{end.node} lost its power", has_row=has_row, is_logged=is_logged)
+            yield judge_event(
+                Subject.POWER_LOSS, end.at, f"{end.node} lost its power", has_row=has_row, is_logged=is_logged
+            )
     abrupt = [end for end in record.ends if end.how != "shutdown"]
     for row, objection in _pair_rows(case, rows, [(end.at, end.node) for end in abrupt]):
         ends = [end for end in abrupt if end.node == row.node and case.is_near(row, end.at)]
         if ends and all(end.how == "fenced" and _list_fenced_rows(case, end.node, end.at) for end in ends):
             yield judge_row(Subject.POWER_LOSS, row, "the row of the fencing operation shows the same event")
+        elif not ends and row.kind == SILENT and _was_frozen(record, row):
+            yield judge_row(Subject.POWER_LOSS, row)
         else:
             yield judge_row(Subject.POWER_LOSS, row, objection)
 
@@ -128,6 +138,16 @@ def _is_end_logged(case: TimelineComparison, end: End) -> bool:
     peers = [node for node in record.nodes if node != end.node]
     is_missed = case.has_line(peers, LOSS_LINE, Span(end.at, end.at + 2 * record.blind_s))
     return is_missed or case.has_line([end.node], BOOT_LINE, Span(end.at, inf))
+
+
+def _was_frozen(record: Record, row: Row) -> bool:
+    """Return whether a node was paused, or its Corosync was frozen, at the time of a row."""
+
+    def is_frozen(nodes: Json) -> bool:
+        state = nodes.get(row.node)
+        return bool(state and (state["paused"] or "corosync" in state.get("stopped", ())))
+
+    return record.held_in(is_frozen, row.span.widen(record.slack_s))
 
 
 def _shows_fencing(record: Record, row: Row, target: str, at: float) -> bool:

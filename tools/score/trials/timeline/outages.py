@@ -1,6 +1,6 @@
 """Each outage that a client noticed has its rows, and each row about an outage happened."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
@@ -37,8 +37,21 @@ def check_outages(case: TimelineComparison) -> Iterator[Outcome]:
                 is_logged = has_row or _is_logged(case, group, felt)
                 event = f"{group} was down {felt}"
                 yield judge_event(Subject.OUTAGE, felt.since, event, has_row=has_row, is_logged=is_logged)
-        for outage in printed:
-            yield from _judge_rows(case, group, outage)
+        for place, outage in enumerate(printed):
+            if outage.down and _is_repeat(outage.down, printed[:place]):
+                yield judge_row(Subject.OUTAGE, outage.down, "an earlier row shows the same outage")
+            else:
+                yield from _judge_rows(case, group, outage)
+
+
+def _is_repeat(down: Row, earlier: Sequence[PrintedOutage]) -> bool:
+    """Return whether a resource goes down during an outage of its own that another row has begun."""
+    for other in earlier:
+        if other.down is None or other.down.details["resource"] != down.details["resource"]:
+            continue
+        if down.at < (other.up.at if other.up else other.down.at + 1):
+            return True
+    return False
 
 
 def _list_printed_outages(case: TimelineComparison, group: str) -> list[PrintedOutage]:

@@ -1,0 +1,79 @@
+"""The entries about hosts that ended without a shutdown, unless the entry of a fencing operation shows that end."""
+
+from __future__ import annotations
+
+from math import inf
+
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import add_columns, coalesce
+from pcmklog.state.fencing.requests import read_fencings
+from pcmklog.state.host.boots.boot_history import read_boot_history
+from pcmklog.state.host.boots.shutdowns import find_host_shutdown
+from pcmklog.state.host.logs.lines import read_lines
+from pcmklog.state.nodes.node_losses import NodeLoss, find_node_losses
+from pcmklog.state.onset import Onset
+from pcmklog.store import Store, once
+from pcmklog.timeline.entry import Bounds, Entry, Proof
+
+SLACK_S = 2.0
+RESULT_S = 180.0  # from the reset of a node to the result of its fencing, for which SBD waits out a timeout
+
+
+@once
+def list_sudden_ends(store: Store) -> list[Entry]:
+    """Return an entry for each time that a node went down or fell silent by itself."""
+    boots = TimeIndex(add_columns(boot, id=boot.events[0]) for boot in read_boot_history(store))
+    fencings = TimeIndex(add_columns(row, node=row.target, ts=row.ended) for row in read_fencings(store) if row.is_done)
+    entries = []
+    for loss in find_node_losses(store):
+        onset = loss.onset
+        if onset is None or find_host_shutdown(store, loss.node, onset.ts):
+            continue
+        if onset.sign in ("last line", "fencing"):
+            entry = None if _is_ended_by_fencing(loss.node, onset, fencings) else _make_end(store, loss, onset)
+        else:
+            entry = _make_silence(store, loss, onset, boots, fencings)
+        if entry is not None and entry.proofs:
+            entries.append(entry)
+    return entries
+
+
+def _is_ended_by_fencing(node: str, onset: Onset, fencings: TimeIndex) -> bool:
+    """Return whether a logged fencing operation explains an end.  After a fencing race, one result may be missing."""
+    earliest = coalesce(onset.earliest, onset.ts)
+    if onset.sign == "fencing":
+        return fencings.has(node, earliest, onset.latest + RESULT_S)
+    return onset.basis != "seen" and fencings.has(node, earliest, onset.latest)
+
+
+def _make_end(store: Store, loss: NodeLoss, onset: Onset) -> Entry:
+    bounds = None if onset.basis == "seen" else Bounds(onset.earliest, onset.latest)
+    return Entry(onset.ts, "host-down", loss.node, _cite_end(store, loss, onset), bounds=bounds)
+
+
+def _make_silence(store: Store, loss: NodeLoss, onset: Onset, boots: TimeIndex, fencings: TimeIndex) -> Entry | None:
+    """Return the entry of a node whose log has nothing between the loss of the token and its next boot.
+
+    If the node was fenced before that boot, the logs do not show whether it was off or only hung.
+    """
+    if onset.sign not in ("no response", "noticed") or loss.silent_by is None or loss.last_line is None:
+        return None
+    boot = boots.after(loss.node, loss.last_line)
+    if boot is None or loss.last_line > loss.silent_by + SLACK_S:
+        return None
+    earliest = max(coalesce(onset.earliest, -inf), loss.last_line)
+    bounds = Bounds(earliest, max(earliest, min(loss.silent_by, boot.ts)))
+    kind = "host-silent" if fencings.has(loss.node, earliest, boot.ts) else "host-down"
+    proofs = tuple(dict.fromkeys((*reversed(_cite_end(store, loss, onset)), boot.id)))
+    return Entry(min(onset.ts, bounds.latest), kind, loss.node, proofs, bounds=bounds)
+
+
+def _cite_end(store: Store, loss: NodeLoss, onset: Onset) -> tuple[Proof, ...]:
+    """Return the last line of a node, and the line with which a peer missed it."""
+    proofs: list[Proof] = []
+    if loss.last_line is not None:
+        lines = read_lines(store, loss.node, loss.last_line - 1, loss.last_line + 0.001)
+        proofs += [line.proof for line in lines if line.node == loss.node][-1:]
+    if onset.event is not None:
+        proofs.append(onset.event)
+    return tuple(proofs)

@@ -1,0 +1,155 @@
+"""The entries about links, members, quorum, the DC and fencing."""
+
+import pytest
+
+from tests.support.shop import LOST, boot, controller, corosync, join, startup
+from tests.support.timelines import leave, list_routine, list_rows, read_entries, stop_cluster, sudo
+
+NODES = "".join(f" node {{\n  name: n{n}\n  nodeid: {n}\n  ring0_addr: 192.0.2.{n}\n }}\n" for n in (1, 2))
+DEVICE = " device {\n  model: net\n  votes: 1\n }\n"
+PRIMARY = "[QUORUM] This node is within the primary component and will provide service."
+NON_PRIMARY = "[QUORUM] This node is within the non-primary component and will NOT provide any services."
+MEMBERSHIP = ("node-joined", "node-rejoined", "node-left", "node-lost")
+FENCING = ("fencing-decided", "fencing-requested", "fencing-delayed", "fencing-failed", "fenced", "fencing-confirmed")
+
+
+def write_config(quorum=""):
+    text = f"totem {{\n version: 2\n}}\nnodelist {{\n{NODES}}}\nquorum {{\n provider: corosync_votequorum\n{quorum}}}\n"
+    return {f"{node}/corosync.conf": text for node in ("n1", "n2")}
+
+
+def read(folder, *lines, quorum="", **options):
+    return read_entries(folder, *lines, more=write_config(quorum), **options)
+
+
+def link(at, node, state):
+    peer = 2 if node == "n1" else 1
+    text = "link: host: {} link: 0 is down" if state == "down" else "rx: host: {} link: 0 is up"
+    return corosync(at, node, f"[KNET  ] {text.format(peer)}")
+
+
+def fencer(at, text, node="n2"):
+    return at, node, f"pacemaker-fenced[61]:  notice: {text}"
+
+
+def test_a_link_that_both_ends_report_has_one_entry_for_each_change(tmp_path):
+    entries = read(tmp_path, link(100, "n1", "down"), link(101, "n2", "down"), link(130, "n2", "up"), link(131, "n1", "up"))
+    assert list_rows(entries, "link-down", "link-up") == [
+        (100, "n1", "Link 0 to n2 went down."),
+        (130, "n2", "Link 0 to n1 was up again."),
+    ]
+    assert list_routine(entries, "link-down", "link-up") == [False, False]
+
+
+@pytest.mark.parametrize("nodes", [("n1", "n2"), ("n2",)])
+def test_the_link_to_a_node_that_left_is_routine(tmp_path, nodes):
+    shutdown = controller(99, "n2", "Creating shutdown request for n1 (state=S_IDLE)")
+    entries = read(tmp_path, shutdown, *stop_cluster(100), *leave(102), link(105, "n2", "down"), nodes=nodes)
+    assert list_rows(entries, *MEMBERSHIP) == [(102, "n1", "The node left the membership.")]
+    assert list_routine(entries, "link-down") == [True]
+
+
+def test_a_link_that_fails_soon_after_a_quick_restart_is_not_routine(tmp_path):
+    restart = [*stop_cluster(100), *leave(102), *startup(103.5, "n1"), *join(108, 13)]
+    assert list_routine(read(tmp_path, *restart, link(160, "n2", "down")), "link-down") == [False]
+
+
+def test_a_lost_node_rejoins_and_its_gain_of_quorum_is_routine(tmp_path):
+    back = [*boot(400), corosync(404, "n1", NON_PRIMARY), corosync(410, "n1", PRIMARY), *join(410, 13)]
+    entries = read(tmp_path, corosync(2, "n1", PRIMARY), *LOST, *back)
+    assert list_rows(entries, *MEMBERSHIP, "quorum-lost", "quorum-gained") == [
+        (322, "n1", "The other node lost this node."),
+        (410, "n1", "The node gained quorum."),
+        (410, "n1", "The node rejoined the cluster."),
+    ]
+    assert list_routine(entries, "quorum-gained") == [True]
+
+
+def test_of_two_nodes_that_meet_the_one_that_started_last_joins(tmp_path):
+    formed = "[TOTEM ] A new membership (1.5) was formed. Members joined:"
+    start = [*startup(0, "n1"), *startup(60, "n2"), corosync(65, "n1", f"{formed} 2"), corosync(65, "n2", f"{formed} 1")]
+    assert list_rows(read(tmp_path, start=start), *MEMBERSHIP) == [(65, "n2", "The node joined the cluster.")]
+
+
+def test_nodes_that_lose_and_regain_quorum_together_share_the_entries(tmp_path):
+    changes = [(2, PRIMARY), (100, NON_PRIMARY), (200, PRIMARY)]
+    entries = read(tmp_path, *(corosync(at, node, text) for at, text in changes for node in ("n1", "n2")))
+    assert list_rows(entries, "quorum-lost", "quorum-gained") == [
+        (100, "n1", "n1 and n2 lost quorum."),
+        (200, "n1", "n1 and n2 gained quorum."),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("verdict", "expected"),
+    [([], "The node kept quorum with the vote of the quorum device."), ([NON_PRIMARY], "The node lost quorum.")],
+)
+def test_the_quorum_device_decides_whether_a_lone_node_keeps_quorum(tmp_path, verdict, expected):
+    wait = corosync(322, "n2", "[VOTEQ ] waiting for quorum device Qdevice poll (but maximum for 30000 ms)")
+    decision = [corosync(327, "n2", text) for text in (*verdict, "[QUORUM] Members[1]: 2")]
+    entries = read(tmp_path, corosync(2, "n2", PRIMARY), *LOST[:3], wait, *decision, quorum=DEVICE)
+    assert list_rows(entries, "device-voted", "quorum-lost") == [(327, "n2", expected)]
+
+
+def test_a_lone_node_of_a_two_node_cluster_needs_no_device(tmp_path):
+    entries = read(tmp_path, corosync(2, "n2", PRIMARY), *LOST, quorum=" two_node: 1\n")
+    assert list_rows(entries, "device-voted") == []
+
+
+def test_a_refusal_that_both_nodes_log_has_one_entry(tmp_path):
+    reason = "because feature set 3.0.7 is incompatible with ours (3.16.2)"
+    lines = [
+        controller(100, "n2", f"Rejecting join-7 request from node n1 {reason}"),
+        controller(100.2, "n1", "Shutting down because cluster join with leader n2 failed"),
+    ]
+    assert list_rows(read(tmp_path, *lines), "node-refused") == [(100, "n1", "The DC, n2, refused to let this node join.")]
+
+
+def test_a_new_dc_has_one_routine_entry(tmp_path):
+    views = [(5, "n1"), (100, "n2")]
+    lines = [controller(at, node, f"Set DC to {dc} (3.16.2)") for at, dc in views for node in ("n1", "n2")]
+    entries = read(tmp_path, *lines)
+    assert list_rows(entries, "dc-changed") == [(100, "n2", "The node became the DC.")]
+    assert list_routine(entries, "dc-changed") == [True]
+
+
+def test_the_steps_of_a_fencing_operation(tmp_path):
+    reason = "peer is no longer part of the cluster"
+    lines = [
+        (322.2, "n2", f"pacemaker-schedulerd[64]:  notice: Actions: Fence (reboot) n1 '{reason}'"),
+        fencer(322.6, "Delaying 'reboot' action targeting n1 using pdu for 1s"),
+        fencer(323.9, "Operation 'reboot' [77] (call 2 from pacemaker-controld.65) targeting n1 using pdu returned 0 (OK)"),
+    ]
+    assert list_rows(read(tmp_path, *LOST, *lines), *FENCING) == [
+        (322, "n2", f'Pacemaker decided to fence n1: "{reason}".'),
+        (322, "n2", "The fencing of n1 was delayed by 1 second."),
+        (323, "n1", "The node was fenced by n2, with device pdu."),
+    ]
+
+
+@pytest.mark.parametrize("is_typed", [True, False])
+def test_a_request_is_routine_only_if_its_command_has_an_entry(tmp_path, is_typed):
+    typed = [sudo(98, "n2", "/usr/sbin/pcs stonith fence n1")] if is_typed else []
+    entries = read(tmp_path, *typed, fencer(100, "Client stonith_admin.900 wants to fence (reboot) n1 using any device"))
+    assert list_rows(entries, *FENCING) == [(100, "n2", "stonith_admin requested the fencing of n1.")]
+    assert list_routine(entries, "fencing-requested") == [is_typed]
+
+
+def test_a_failure_that_a_peer_logs_before_the_request_is_one_attempt(tmp_path):
+    failed = "Operation 'reboot' targeting n3 by unknown node for pacemaker-controld.65@n2: No such device | id=4c733d5d"
+    lines = [
+        controller(100.11, "n2", "Requesting fencing (reboot) of node n3"),
+        fencer(100.12, failed, "n1"),
+        fencer(100.13, "Client pacemaker-controld.65 wants to fence (reboot) n3 using any device"),
+        fencer(100.14, "Couldn't find anyone to fence (reboot) n3 using any device"),
+        fencer(100.15, failed),
+    ]
+    assert list_rows(read(tmp_path, *lines), *FENCING) == [
+        (100, "n2", "pacemaker-controld requested the fencing of n3."),
+        (100, "n3", 'An attempt to fence this node failed: "No such device".'),
+    ]
+
+
+def test_a_manual_confirmation_is_not_called_a_fencing_operation(tmp_path):
+    entries = read(tmp_path, *LOST[:4], fencer(400, "Received manual confirmation that n1 has been fenced"))
+    assert list_rows(entries, *FENCING) == [(400, "n1", "The fencing of this node was confirmed manually.")]

@@ -1,0 +1,88 @@
+"""The entries about outages, roles, failed operations and their consequences."""
+
+from tests.support.shop import CIB, FAILED, controller, result, start_shop, stop
+from tests.support.timelines import list_rows, read_entries
+
+OUTAGE = ("service-down", "service-doubtful", "service-up", "service-found")
+ROLES = ("primary-down", "primary-up", "promoted", "demoted")
+LIMITS = ("resource-barred", "resource-barred-everywhere", "resource-blocked")
+PROMOTABLE = CIB.replace(
+    "</resources>",
+    '<clone id="pg-clone"><meta_attributes id="m"><nvpair id="p" name="promotable" value="true"/></meta_attributes>'
+    '<primitive id="pg" class="ocf" provider="heartbeat" type="pgsql"/></clone></resources>',
+)
+
+
+def scheduler(at, text):
+    return at, "n2", f"pacemaker-schedulerd[64]:  notice: {text}"
+
+
+def list_sentences(entries, *kinds, since=20):
+    return [row[1:] for row in list_rows(entries, *kinds, since=since)]
+
+
+def test_a_group_is_started_when_its_last_member_runs(tmp_path):
+    assert list_rows(read_entries(tmp_path), "service-started", since=0) == [(12, "n1", "shop was started.")]
+
+
+def test_a_move_is_one_outage_of_the_group(tmp_path):
+    plan = [scheduler(99, f"Actions: Move       {name}     ( n1 -> n2 )") for name in ("db", "vip")]
+    plan.append(scheduler(99, "Calculated transition 7, saving inputs in /var/lib/pacemaker/pengine/pe-input-1.bz2"))
+    entries = read_entries(tmp_path, *plan, *stop(100, "n1", "vip"), *stop(101, "n1", "db"), *start_shop(103, "n2"))
+    assert list_sentences(entries, *OUTAGE) == [
+        ("n1", "shop went down for the move to n2."),
+        ("n2", "shop was running again."),
+    ]
+
+
+def test_a_failed_health_check_lies_within_its_outage(tmp_path):
+    assert list_sentences(read_entries(tmp_path, *FAILED), "monitor-failed", *OUTAGE) == [
+        ("n1", "shop went down."),
+        ("n1", 'db failed a health check: "Not running".'),
+        ("n1", "shop was running again."),
+    ]
+
+
+def test_a_service_that_only_a_probe_shows_again_was_found_running(tmp_path):
+    probe = controller(200, "n2", "Result of probe operation for vip on n2: OK | call=5 key=vip_monitor_0 rc=0")
+    entries = read_entries(tmp_path, *stop(100, "n1", "vip"), probe)
+    assert list_sentences(entries, *OUTAGE) == [("n1", "vip went down."), ("n2", "vip was found running again.")]
+
+
+def test_a_switchover_has_the_entries_of_an_outage_in_place_of_those_of_the_roles(tmp_path):
+    starts = [result(30, node, "start", "pg") for node in ("n1", "n2")]
+    roles = [result(40, "n1", "promote", "pg"), result(100, "n1", "demote", "pg"), result(104, "n2", "promote", "pg")]
+    assert list_sentences(read_entries(tmp_path, *starts, *roles, more={"n2/cib.xml": PROMOTABLE}), *ROLES) == [
+        ("n1", "pg was promoted."),
+        ("n1", "pg stopped running in the promoted role."),
+        ("n2", "pg was promoted again."),
+    ]
+
+
+def test_a_demotion_that_leaves_another_primary_is_no_outage(tmp_path):
+    lines = [result(at, node, task, "pg") for at, task in ((30, "start"), (40, "promote")) for node in ("n1", "n2")]
+    entries = read_entries(tmp_path, *lines, result(100, "n1", "demote", "pg"), more={"n2/cib.xml": PROMOTABLE})
+    assert list_sentences(entries, *ROLES, since=50) == [("n1", "pg was demoted.")]
+
+
+def test_a_limit_that_the_scheduler_repeats_has_one_entry_for_each_failure(tmp_path):
+    barred = "Forcing db away from n2 after 1000000 failures (max=1000000)"
+    failures = [result(at, "n2", "start", "db", 1) for at in (100, 300)]
+    entries = read_entries(tmp_path, *failures, *(scheduler(at, barred) for at in (101, 102, 200, 301)))
+    assert list_rows(entries, "operation-failed", *LIMITS) == [
+        (100, "n2", 'db failed to start: "Error".'),
+        (101, "n2", "Pacemaker barred db from this node."),
+        (300, "n2", 'db failed to start: "Error".'),
+        (301, "n2", "Pacemaker barred db from this node."),
+    ]
+
+
+def test_limits_that_concern_all_nodes(tmp_path):
+    lines = [
+        scheduler(100, "Preventing db from restarting anywhere because of fatal failure (not configured)"),
+        scheduler(200, "No further recovery can be attempted for vip: stop action failed with 'unknown error' (1)"),
+    ]
+    assert list_rows(read_entries(tmp_path, *lines), *LIMITS) == [
+        (100, None, "Pacemaker barred db from all nodes."),
+        (200, None, "Pacemaker could attempt no further recovery of vip."),
+    ]

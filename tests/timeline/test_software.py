@@ -1,0 +1,135 @@
+"""The entries about Corosync, Pacemaker and their daemons.  No process has two ends."""
+
+from tests.support.shop import LOST, boot, controller, corosync, startup
+from tests.support.timelines import list_routine, list_rows, pacemakerd, read_entries, stop_cluster, systemd
+
+ENDS = ("software-stopped", "start-failed", "daemon-exited", "daemon-killed", "daemon-failed", "daemon-vanished")
+UNIT = "corosync.service - Corosync Cluster Engine"
+
+
+def plugin(at, text):
+    return corosync(at, "n1", f"[pcmk  ] {text}")
+
+
+def test_an_orderly_stop_and_a_manual_start(tmp_path):
+    entries = read_entries(tmp_path, *stop_cluster(100), *startup(200, "n1"))
+    kinds = "software-stopping", "software-stopped", "software-started"
+    assert list_rows(entries, *kinds) == [
+        (100, "n1", "Pacemaker began to shut down."),
+        (101, "n1", "Pacemaker stopped."),
+        (103, "n1", "Corosync stopped."),
+        (200, "n1", "Corosync started."),
+        (200, "n1", "Pacemaker started."),
+    ]
+    assert list_routine(entries, *kinds) == [False, False, True, False, False]
+
+
+def test_a_successful_start_at_boot_is_routine(tmp_path):
+    assert list_routine(read_entries(tmp_path, *LOST, *boot(400)), "software-started") == [True, True]
+
+
+def test_all_reports_of_one_failed_start_make_one_entry_with_the_reason(tmp_path):
+    failure = [
+        systemd(200, "n1", f"Starting {UNIT}..."),
+        (200.1, "n1", "corosync[90]: parser error: /etc/corosync/corosync.conf:9: Missing closing brace"),
+        systemd(200.2, "n1", "corosync.service: Main process exited, code=exited, status=8/n/a"),
+        systemd(200.3, "n1", "corosync.service: Failed with result 'exit-code'."),
+        systemd(200.4, "n1", f"Failed to start {UNIT}."),
+    ]
+    rows = list_rows(read_entries(tmp_path, *stop_cluster(100), *failure), "software-started", *ENDS, since=150)
+    assert rows == [(200, "n1", 'Corosync failed to start: "/etc/corosync/corosync.conf:9: Missing closing brace".')]
+
+
+def test_a_corosync_that_gives_up_did_not_also_stop(tmp_path):
+    reason = "Received config version (5) is different than my config version (4)! Exiting"
+    lines = [startup(200, "n1")[0], (204, "n1", f"corosync[40]:   [CMAP  ] {reason}"), *stop_cluster(202.2)[2:]]
+    rows = list_rows(read_entries(tmp_path, *stop_cluster(100), *lines), *ENDS, since=150)
+    assert rows == [(204, "n1", f'Corosync failed to start: "{reason}".')]
+
+
+def test_a_unit_that_fails_after_the_stop_of_its_process_did_not_fail_to_start(tmp_path):
+    lines = [
+        *startup(200, "n1"),
+        systemd(200.2, "n1", f"Started {UNIT}."),
+        pacemakerd(201, "n1", "Shutting cluster down because pacemaker-based[154] had fatal failure"),
+        *stop_cluster(201.1),
+        systemd(204.2, "n1", "corosync.service: Failed with result 'exit-code'."),
+    ]
+    assert list_rows(read_entries(tmp_path, *stop_cluster(100), *lines), *ENDS, since=150) == [
+        (201, "n1", "pacemaker-based (PID 154) had a fatal failure."),
+        (202, "n1", "Pacemaker stopped."),
+        (204, "n1", "Corosync stopped."),
+    ]
+
+
+def test_a_daemon_whose_exit_is_fatal_has_one_end(tmp_path):
+    lines = [
+        pacemakerd(100, "n1", "pacemaker-based[60] exited with status 100 (Fatal error occurred, will not respawn)"),
+        pacemakerd(100.1, "n1", "Shutting cluster down because pacemaker-based[60] had fatal failure"),
+    ]
+    assert list_rows(read_entries(tmp_path, *lines), *ENDS) == [
+        (100, "n1", "pacemaker-based (PID 60) exited with status 100.")
+    ]
+
+
+def test_a_killed_daemon_is_respawned(tmp_path):
+    lines = [
+        pacemakerd(100, "n1", "pacemaker-attrd[63] terminated with signal 9 (Killed)"),
+        pacemakerd(100.1, "n1", "Respawning pacemaker-attrd subdaemon after unexpected exit"),
+    ]
+    assert list_rows(read_entries(tmp_path, *lines), "daemon-respawned", *ENDS) == [
+        (100, "n1", "pacemaker-attrd (PID 63) was killed by signal 9."),
+        (100, "n1", "pacemaker-attrd was respawned."),
+    ]
+
+
+def test_an_end_that_only_the_clients_show_is_not_called_a_kill(tmp_path):
+    lost = 100, "n1", "pacemaker-attrd[63]:  error: Connection to the CPG API failed: Library error (2)"
+    text = "Other daemons lost their connection to the cluster, and corosync (PID 40) logged nothing more."
+    assert list_rows(read_entries(tmp_path, lost), *ENDS) == [(100, "n1", text)]
+
+
+def test_a_failed_fork(tmp_path):
+    line = 100, "n1", "pacemakerd[50]:  error: start_child: Triggered fatal assert at main.c:1417 : child->pid != -1"
+    rows = list_rows(read_entries(tmp_path, line), "fork-failed", *ENDS)
+    assert rows == [(100, "n1", "pacemakerd could not fork a daemon.")]
+
+
+def test_a_startup_that_cannot_reach_the_cib_stalls(tmp_path):
+    retry = "Could not connect to the CIB manager: Transport endpoint is not connected"
+    lines = [*stop_cluster(100), *startup(200, "n1"), *(controller(at, "n1", retry) for at in range(202, 290, 3))]
+    assert list_rows(read_entries(tmp_path, *lines), "start-stalled") == [
+        (202, "n1", "The startup of Pacemaker stalled.")
+    ]
+
+
+def test_the_plugin_shuts_pacemaker_down_and_waits_for_a_daemon(tmp_path):
+    lines = [
+        plugin(100, "notice: pcmk_shutdown: Shutting down Pacemaker"),
+        plugin(130, "notice: pcmk_shutdown: Still waiting for crmd (pid=46, seq=6) to terminate..."),
+    ]
+    assert list_rows(read_entries(tmp_path, *lines), "software-stopping", "shutdown-stalled") == [
+        (100, "n1", "Pacemaker began to shut down."),
+        (130, "n1", "The shutdown of Pacemaker was still waiting for crmd."),
+    ]
+
+
+def test_a_repeated_refusal_to_stop_has_one_entry(tmp_path):
+    refusal = "notice: pcmk_shutdown: Preventing Corosync shutdown.  Please ensure Pacemaker is stopped first."
+    rows = list_rows(read_entries(tmp_path, plugin(100, refusal), plugin(130, refusal)), "stop-refused")
+    assert rows == [(100, "n1", "Corosync refused to stop while Pacemaker was running.")]
+
+
+def test_the_end_of_a_plugins_child_is_no_failed_start_of_corosync(tmp_path):
+    exited = plugin(230, "ERROR: pcmk_wait_dispatch: Child process cib exited (pid=90, rc=127)")
+    lines = [*stop_cluster(100), startup(200, "n1")[0], exited, *stop_cluster(228.5)[2:]]
+    assert list_rows(read_entries(tmp_path, *lines), *ENDS, since=150) == [
+        (230, "n1", "cib (PID 90) exited with status 127."),
+        (231, "n1", "Corosync stopped."),
+    ]
+
+
+def test_a_pause_of_corosync(tmp_path):
+    text = "was not scheduled for 17000.0 ms (threshold is 2400.0 ms). Consider token timeout increase."
+    entries = read_entries(tmp_path, corosync(100, "n1", f"[MAIN  ] Corosync main process {text}"))
+    assert list_rows(entries, "software-paused") == [(100, "n1", "Corosync had not been scheduled for 17 seconds.")]
