@@ -123,6 +123,7 @@ def _list_refusals(store: Store) -> Iterator[Entry]:
 def _list_quorum_changes(store: Store, joins: Sequence[Entry]) -> Iterator[Entry]:
     """Yield one entry for the nodes that lose, keep or gain quorum together.  A gain by joining is routine."""
     joined, starts, changes = _index_entries(joins), _index_starts(store), []
+    reminders = {event.id for event in store.events("quorum.still_lost")}
     for node, intervals in group_intervals(store, "quorum").items():
         for before, now in pairwise([None, *intervals]):
             if now.proof is None:
@@ -130,7 +131,7 @@ def _list_quorum_changes(store: Store, joins: Sequence[Entry]) -> Iterator[Entry
             if now.value == "no" and (before is None or before.value == "yes"):
                 # A Corosync that has just started reports that it lacks quorum, but it has lost nothing.
                 is_starting = starts.has(node, nextafter(before.since, inf) if before else -inf, now.since)
-                if not is_starting:
+                if not is_starting and now.proof not in reminders:
                     changes.append(Entry(now.since, "quorum-lost", node, (now.proof,)))
             elif now.value == "yes" and (before is not None and before.value != "unknown"):
                 is_by_joining = joined.has(node, now.since - SLACK_S, now.since + SLACK_S)

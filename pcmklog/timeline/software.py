@@ -37,7 +37,7 @@ def list_software_entries(store: Store) -> Iterator[Entry]:
     failed = TimeIndex(make_row(id=0, node=entry.node, ts=entry.ts, entry=entry) for entry in failures)
     yield from failures
     yield from _list_starts(store, leading_runs, failed)
-    yield from _list_stops(leading_runs, failed)
+    yield from _list_stops(store, leading_runs, failed)
     ends = [*_list_ends(store, {entry.proofs[0] for entry in failures})]
     yield from ends
     yield from _list_fatal_failures(store, ends)
@@ -127,12 +127,13 @@ def _list_starts(store: Store, runs: Sequence[DaemonRunRow], failed: TimeIndex) 
     boots = TimeIndex(make_row(id=boot.events[0], node=boot.node, ts=boot.ts) for boot in read_boot_history(store))
     started_at_boot: set[tuple[str, int]] = set()
     parents: set[int | None] = set()
+    retries = {event.id for event in store.events("pacemakerd.no_messaging")}
     for run in runs:
         is_respawn = run.role == CONTROLLER and run.parent is not None and run.parent in parents
         parents.add(run.parent if run.role == CONTROLLER else None)
         if run.began is None or run.began_event is None or run.how == "refused" or is_respawn:
             continue
-        if run.began_event == run.ended_event:  # its only line is the error with which it failed
+        if run.began_event == run.ended_event or run.began_event in retries:  # only an error shows this run
             continue
         name, is_routine = _name_software(run), False
         boot = boots.last(run.node, run.began + SLACK_S)
@@ -143,9 +144,10 @@ def _list_starts(store: Store, runs: Sequence[DaemonRunRow], failed: TimeIndex) 
         yield Entry(run.began, "software-started", run.node, (run.began_event,), Details(program=name), is_routine)
 
 
-def _list_stops(runs: Sequence[DaemonRunRow], failed: TimeIndex) -> Iterator[Entry]:
+def _list_stops(store: Store, runs: Sequence[DaemonRunRow], failed: TimeIndex) -> Iterator[Entry]:
     """Yield the requested stops.  That of Corosync is routine if Pacemaker had stopped before."""
     managers = TimeIndex(add_columns(run, ts=run.began or -inf) for run in runs if run.role != MESSAGING)
+    of_clients = {event.id for event in store.events("pacemaker.messaging_lost")}
     for run in runs:
         details = Details(program=_name_software(run))
         if run.role != MESSAGING and run.stopping is not None and run.stopping_event is not None:
@@ -155,6 +157,8 @@ def _list_stops(runs: Sequence[DaemonRunRow], failed: TimeIndex) -> Iterator[Ent
         if run.role == MESSAGING and _has_given_up(run.node, run.ended, failed):
             continue
         stop = Entry(run.ended, "software-stopped", run.node, (run.ended_event,), details)
+        if run.ended_event in of_clients and run.stopping_event is not None:  # that line alone shows no stop
+            stop = stop._replace(proofs=(run.ended_event, run.stopping_event))
         manager = managers.last(run.node, run.ended) if run.role == MESSAGING else None
         if manager and manager.how == "stopped" and manager.ended is not None and manager.ended < run.ended + SLACK_S:
             stop = stop._replace(ts=max(run.ended, nextafter(manager.ended, inf)), is_routine=True)

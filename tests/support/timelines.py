@@ -2,15 +2,19 @@
 
 from datetime import UTC, datetime
 
+from pcmklog.analyze import load
 from pcmklog.report.narrative.entries import spell_prose, word_entry
+from pcmklog.store import Store
 from pcmklog.timeline.build import read_timeline
-from tests.support.shop import corosync, examine_shop
+from tests.support.shop import corosync, write_shop
 
 T0 = datetime(2026, 11, 2, 10, tzinfo=UTC).timestamp()
 
 
 def read_entries(folder, *lines, **options):
-    return read_timeline(examine_shop(folder, *lines, jobs=1, **options).store)
+    store = Store()
+    load([write_shop(folder, *lines, **options)], store)
+    return read_timeline(store)
 
 
 def list_rows(entries, *kinds, since=20):

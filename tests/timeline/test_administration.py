@@ -13,11 +13,13 @@ def change_cib(at, epoch, path, element):
     """The lines with which the CIB manager logs a new element."""
     texts = (f"Diff: --- 0.{epoch}.0 2", f"Diff: +++ 0.{epoch + 1}.0 (null)", f"+  /cib:  @epoch={epoch + 1}")
     added = f"++ /cib/configuration/{path}:  {element}"
-    return [(at, "n2", f"pacemaker-based[60]:  info: {text}") for text in (*texts, added)]
+    result = f"OK (rc=0, origin=n2/cibadmin/2, version=0.{epoch + 1}.0)"
+    done = f"Completed cib_apply_diff operation for section 'all': {result}"
+    return [(at, "n2", f"pacemaker-based[60]:  info: {text}") for text in (*texts, added, done)]
 
 
 def set_value(at, epoch, path, name, value):
-    return change_cib(at, epoch, path, f'<nvpair id="value{epoch}" name="{name}" value="{value}"/>')
+    return change_cib(at, epoch, path, f'<nvpair id="value-{name}" name="{name}" value="{value}"/>')
 
 
 @pytest.mark.parametrize(
@@ -71,7 +73,9 @@ def test_a_change_of_the_cib_is_routine_only_if_its_command_has_an_entry(tmp_pat
     typed = [sudo(99, "n2", "/usr/sbin/pcs property set batch-limit=5")] if is_typed else []
     change = set_value(100, 1, "crm_config/cluster_property_set[@id='options']", "batch-limit", "5")
     entries = read_entries(tmp_path, *typed, *change)
-    assert list_rows(entries, "cib-changed") == [(100, "n2", 'The configuration was changed: "property batch-limit = 5".')]
+    assert list_rows(entries, "cib-changed") == [
+        (100, "n2", 'The configuration was changed: "property batch-limit = 5".')
+    ]
     assert list_routine(entries, "cib-changed") == [is_typed]
 
 

@@ -33,7 +33,9 @@ def fencer(at, text, node="n2"):
 
 
 def test_a_link_that_both_ends_report_has_one_entry_for_each_change(tmp_path):
-    entries = read(tmp_path, link(100, "n1", "down"), link(101, "n2", "down"), link(130, "n2", "up"), link(131, "n1", "up"))
+    entries = read(
+        tmp_path, link(100, "n1", "down"), link(101, "n2", "down"), link(130, "n2", "up"), link(131, "n1", "up")
+    )
     assert list_rows(entries, "link-down", "link-up") == [
         (100, "n1", "Link 0 to n2 went down."),
         (130, "n2", "Link 0 to n1 was up again."),
@@ -43,7 +45,7 @@ def test_a_link_that_both_ends_report_has_one_entry_for_each_change(tmp_path):
 
 @pytest.mark.parametrize("nodes", [("n1", "n2"), ("n2",)])
 def test_the_link_to_a_node_that_left_is_routine(tmp_path, nodes):
-    shutdown = controller(99, "n2", "Creating shutdown request for n1 (state=S_IDLE)")
+    shutdown = corosync(101.9, "n2", "[CFG   ] Node 1 was shut down by sysadmin")
     entries = read(tmp_path, shutdown, *stop_cluster(100), *leave(102), link(105, "n2", "down"), nodes=nodes)
     assert list_rows(entries, *MEMBERSHIP) == [(102, "n1", "The node left the membership.")]
     assert list_routine(entries, "link-down") == [True]
@@ -67,7 +69,12 @@ def test_a_lost_node_rejoins_and_its_gain_of_quorum_is_routine(tmp_path):
 
 def test_of_two_nodes_that_meet_the_one_that_started_last_joins(tmp_path):
     formed = "[TOTEM ] A new membership (1.5) was formed. Members joined:"
-    start = [*startup(0, "n1"), *startup(60, "n2"), corosync(65, "n1", f"{formed} 2"), corosync(65, "n2", f"{formed} 1")]
+    start = [
+        *startup(0, "n1"),
+        *startup(60, "n2"),
+        corosync(65, "n1", f"{formed} 2"),
+        corosync(65, "n2", f"{formed} 1"),
+    ]
     assert list_rows(read(tmp_path, start=start), *MEMBERSHIP) == [(65, "n2", "The node joined the cluster.")]
 
 
@@ -91,6 +98,13 @@ def test_the_quorum_device_decides_whether_a_lone_node_keeps_quorum(tmp_path, ve
     assert list_rows(entries, "device-voted", "quorum-lost") == [(327, "n2", expected)]
 
 
+def test_a_reminder_that_quorum_is_still_lost_is_no_loss(tmp_path):
+    assert (
+        list_rows(read(tmp_path, controller(100, "n2", "Membership 24: quorum still lost"), start=[]), "quorum-lost")
+        == []
+    )
+
+
 def test_a_lone_node_of_a_two_node_cluster_needs_no_device(tmp_path):
     entries = read(tmp_path, corosync(2, "n2", PRIMARY), *LOST, quorum=" two_node: 1\n")
     assert list_rows(entries, "device-voted") == []
@@ -102,7 +116,9 @@ def test_a_refusal_that_both_nodes_log_has_one_entry(tmp_path):
         controller(100, "n2", f"Rejecting join-7 request from node n1 {reason}"),
         controller(100.2, "n1", "Shutting down because cluster join with leader n2 failed"),
     ]
-    assert list_rows(read(tmp_path, *lines), "node-refused") == [(100, "n1", "The DC, n2, refused to let this node join.")]
+    assert list_rows(read(tmp_path, *lines), "node-refused") == [
+        (100, "n1", "The DC, n2, refused to let this node join.")
+    ]
 
 
 def test_a_new_dc_has_one_routine_entry(tmp_path):
@@ -118,7 +134,9 @@ def test_the_steps_of_a_fencing_operation(tmp_path):
     lines = [
         (322.2, "n2", f"pacemaker-schedulerd[64]:  notice: Actions: Fence (reboot) n1 '{reason}'"),
         fencer(322.6, "Delaying 'reboot' action targeting n1 using pdu for 1s"),
-        fencer(323.9, "Operation 'reboot' [77] (call 2 from pacemaker-controld.65) targeting n1 using pdu returned 0 (OK)"),
+        fencer(
+            323.9, "Operation 'reboot' [77] (call 2 from pacemaker-controld.65) targeting n1 using pdu returned 0 (OK)"
+        ),
     ]
     assert list_rows(read(tmp_path, *LOST, *lines), *FENCING) == [
         (322, "n2", f'Pacemaker decided to fence n1: "{reason}".'),
@@ -130,13 +148,17 @@ def test_the_steps_of_a_fencing_operation(tmp_path):
 @pytest.mark.parametrize("is_typed", [True, False])
 def test_a_request_is_routine_only_if_its_command_has_an_entry(tmp_path, is_typed):
     typed = [sudo(98, "n2", "/usr/sbin/pcs stonith fence n1")] if is_typed else []
-    entries = read(tmp_path, *typed, fencer(100, "Client stonith_admin.900 wants to fence (reboot) n1 using any device"))
+    entries = read(
+        tmp_path, *typed, fencer(100, "Client stonith_admin.900 wants to fence (reboot) n1 using any device")
+    )
     assert list_rows(entries, *FENCING) == [(100, "n2", "stonith_admin requested the fencing of n1.")]
     assert list_routine(entries, "fencing-requested") == [is_typed]
 
 
 def test_a_failure_that_a_peer_logs_before_the_request_is_one_attempt(tmp_path):
-    failed = "Operation 'reboot' targeting n3 by unknown node for pacemaker-controld.65@n2: No such device | id=4c733d5d"
+    failed = (
+        "Operation 'reboot' targeting n3 by unknown node for pacemaker-controld.65@n2: No such device | id=4c733d5d"
+    )
     lines = [
         controller(100.11, "n2", "Requesting fencing (reboot) of node n3"),
         fencer(100.12, failed, "n1"),
@@ -148,6 +170,13 @@ def test_a_failure_that_a_peer_logs_before_the_request_is_one_attempt(tmp_path):
         (100, "n2", "pacemaker-controld requested the fencing of n3."),
         (100, "n3", 'An attempt to fence this node failed: "No such device".'),
     ]
+
+
+def test_a_result_alone_shows_no_request(tmp_path):
+    device = "Operation 'reboot' [77] (call 2 from crmd.65) for host 'n1' with device 'pdu' returned: 0 (OK)"
+    result = "Operation reboot of n1 by n2 for crmd.65@n2.17be02c4: OK"
+    entries = read(tmp_path, fencer(100, device), fencer(100.1, result))
+    assert list_rows(entries, *FENCING) == [(100, "n1", "The node was fenced by n2, with device pdu.")]
 
 
 def test_a_manual_confirmation_is_not_called_a_fencing_operation(tmp_path):

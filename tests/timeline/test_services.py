@@ -38,15 +38,15 @@ def test_a_move_is_one_outage_of_the_group(tmp_path):
 def test_a_failed_health_check_lies_within_its_outage(tmp_path):
     assert list_sentences(read_entries(tmp_path, *FAILED), "monitor-failed", *OUTAGE) == [
         ("n1", "shop went down."),
-        ("n1", 'db failed a health check: "Not running".'),
+        ("n1", "db failed a health check."),
         ("n1", "shop was running again."),
     ]
 
 
 def test_a_service_that_only_a_probe_shows_again_was_found_running(tmp_path):
-    probe = controller(200, "n2", "Result of probe operation for vip on n2: OK | call=5 key=vip_monitor_0 rc=0")
-    entries = read_entries(tmp_path, *stop(100, "n1", "vip"), probe)
-    assert list_sentences(entries, *OUTAGE) == [("n1", "vip went down."), ("n2", "vip was found running again.")]
+    probe = controller(200, "n2", "Result of probe operation for db on n2: OK | call=5 key=db_monitor_0 rc=0")
+    entries = read_entries(tmp_path, result(100, "n1", "monitor", "db", 7), probe)
+    assert list_sentences(entries, *OUTAGE) == [("n1", "db went down."), ("n2", "db was found running again.")]
 
 
 def test_a_switchover_has_the_entries_of_an_outage_in_place_of_those_of_the_roles(tmp_path):
@@ -61,7 +61,9 @@ def test_a_switchover_has_the_entries_of_an_outage_in_place_of_those_of_the_role
 
 def test_a_demotion_that_leaves_another_primary_is_no_outage(tmp_path):
     lines = [result(at, node, task, "pg") for at, task in ((30, "start"), (40, "promote")) for node in ("n1", "n2")]
-    entries = read_entries(tmp_path, *lines, result(100, "n1", "demote", "pg"), more={"n2/cib.xml": PROMOTABLE})
+    entries = read_entries(
+        tmp_path, *lines, result(100, "n1", "demote", "pg"), *stop(101, "n1", "pg"), more={"n2/cib.xml": PROMOTABLE}
+    )
     assert list_sentences(entries, *ROLES, since=50) == [("n1", "pg was demoted.")]
 
 
@@ -70,9 +72,9 @@ def test_a_limit_that_the_scheduler_repeats_has_one_entry_for_each_failure(tmp_p
     failures = [result(at, "n2", "start", "db", 1) for at in (100, 300)]
     entries = read_entries(tmp_path, *failures, *(scheduler(at, barred) for at in (101, 102, 200, 301)))
     assert list_rows(entries, "operation-failed", *LIMITS) == [
-        (100, "n2", 'db failed to start: "Error".'),
+        (100, "n2", "db failed to start."),
         (101, "n2", "Pacemaker barred db from this node."),
-        (300, "n2", 'db failed to start: "Error".'),
+        (300, "n2", "db failed to start."),
         (301, "n2", "Pacemaker barred db from this node."),
     ]
 

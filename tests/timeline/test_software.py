@@ -96,8 +96,12 @@ def test_a_failed_fork(tmp_path):
 
 
 def test_a_startup_that_cannot_reach_the_cib_stalls(tmp_path):
-    retry = "Could not connect to the CIB manager: Transport endpoint is not connected"
-    lines = [*stop_cluster(100), *startup(200, "n1"), *(controller(at, "n1", retry) for at in range(202, 290, 3))]
+    retry = "Couldn't complete CIB registration {} times... pause and retry"
+    lines = [
+        *stop_cluster(100),
+        *startup(200, "n1"),
+        *(controller(200 + 2 * n, "n1", retry.format(n)) for n in range(1, 20)),
+    ]
     assert list_rows(read_entries(tmp_path, *lines), "start-stalled") == [
         (202, "n1", "The startup of Pacemaker stalled.")
     ]
@@ -127,6 +131,15 @@ def test_the_end_of_a_plugins_child_is_no_failed_start_of_corosync(tmp_path):
         (230, "n1", "cib (PID 90) exited with status 127."),
         (231, "n1", "Corosync stopped."),
     ]
+
+
+def test_a_pacemaker_that_only_waits_for_corosync_did_not_start(tmp_path):
+    lines = [
+        pacemakerd(200, "n1", "cmap connection setup failed: CS_ERR_LIBRARY.  Retrying in 1s"),
+        pacemakerd(201, "n1", "Could not obtain corosync config data, exiting"),
+    ]
+    rows = list_rows(read_entries(tmp_path, *stop_cluster(100), *lines), "software-started", *ENDS, since=150)
+    assert rows == [(201, "n1", 'Pacemaker failed to start: "Could not obtain corosync config data, exiting".')]
 
 
 def test_a_pause_of_corosync(tmp_path):

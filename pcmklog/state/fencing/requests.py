@@ -57,7 +57,6 @@ EVIDENCE_RANKS = {
 
 MAX_GAP_S = 180.0  # seconds of silence after which a new word is about a new request
 SAME_RESULT_S = 5.0  # seconds in which all nodes and daemons tell of one result
-INTERLEAVED_S = 0.1  # seconds by which the lines of different files about one request can be out of order
 ATTEMPT_KINDS = (
     "fencing.wanted",
     "fencing.initiated",
@@ -143,9 +142,6 @@ class Request:
             return True
         if self.closed is None:
             return row.ts - last < MAX_GAP_S
-        if row.kind in ATTEMPT_KINDS and row.ts % 1 and row.ts - self.closed < INTERLEAVED_S and not self.is_done:
-            # A request that fails at once can have its result in one file before its beginning in another.
-            return not self.select_lines((row.kind,))
         return (row.kind not in REQUEST_KINDS and row.ts - last < SAME_RESULT_S) or row.kind == "fencing.gave_up"
 
 
