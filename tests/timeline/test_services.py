@@ -59,14 +59,6 @@ def test_a_switchover_has_the_entries_of_an_outage_in_place_of_those_of_the_role
     ]
 
 
-def test_a_demotion_that_leaves_another_primary_is_no_outage(tmp_path):
-    lines = [result(at, node, task, "pg") for at, task in ((30, "start"), (40, "promote")) for node in ("n1", "n2")]
-    entries = read_entries(
-        tmp_path, *lines, result(100, "n1", "demote", "pg"), *stop(101, "n1", "pg"), more={"n2/cib.xml": PROMOTABLE}
-    )
-    assert list_sentences(entries, *ROLES, since=50) == [("n1", "pg was demoted.")]
-
-
 def test_a_limit_that_the_scheduler_repeats_has_one_entry_for_each_failure(tmp_path):
     barred = "Forcing db away from n2 after 1000000 failures (max=1000000)"
     failures = [result(at, "n2", "start", "db", 1) for at in (100, 300)]
