@@ -123,19 +123,22 @@ def _list_refusals(store: Store) -> Iterator[Entry]:
 def _list_quorum_changes(store: Store, joins: Sequence[Entry]) -> Iterator[Entry]:
     """Yield one entry for the nodes that lose, keep or gain quorum together.  A gain by joining is routine."""
     joined, starts, changes = _index_entries(joins), _index_starts(store), []
-    reminders = {event.id for event in store.events("quorum.still_lost")}
+    losses, gains = TimeIndex(store.events("quorum.lost")), TimeIndex(store.events("quorum.gained"))
     for node, intervals in group_intervals(store, "quorum").items():
         for before, now in pairwise([None, *intervals]):
             if now.proof is None:
                 continue
-            if now.value == "no" and (before is None or before.value == "yes"):
+            # The interval may cite a reminder from the same second, such as "quorum still lost".
+            line = (losses if now.value == "no" else gains).first(node, now.since, now.since)
+            proofs = (line.id if line else now.proof,)
+            if now.value == "no" and (before.value == "yes" if before else line is not None):
                 # A Corosync that has just started reports that it lacks quorum, but it has lost nothing.
                 is_starting = starts.has(node, nextafter(before.since, inf) if before else -inf, now.since)
-                if not is_starting and now.proof not in reminders:
-                    changes.append(Entry(now.since, "quorum-lost", node, (now.proof,)))
+                if not is_starting:
+                    changes.append(Entry(now.since, "quorum-lost", node, proofs))
             elif now.value == "yes" and (before is not None and before.value != "unknown"):
                 is_by_joining = joined.has(node, now.since - SLACK_S, now.since + SLACK_S)
-                changes.append(Entry(now.since, "quorum-gained", node, (now.proof,), is_routine=is_by_joining))
+                changes.append(Entry(now.since, "quorum-gained", node, proofs, is_routine=is_by_joining))
     changes += [Entry(vote.ts, "device-voted", vote.node, vote.events) for vote in list_deciding_votes(store)]
     yield from _merge_simultaneous(changes)
 

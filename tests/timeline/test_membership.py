@@ -105,6 +105,12 @@ def test_a_reminder_that_quorum_is_still_lost_is_no_loss(tmp_path):
     )
 
 
+def test_a_reminder_in_the_same_second_does_not_hide_a_loss_of_quorum(tmp_path):
+    states = [(50, "acquired"), (100, "lost"), (100, "still lost")]
+    entries = read(tmp_path, *(controller(at, "n2", f"Membership 24: quorum {text}") for at, text in states), digits=0)
+    assert list_rows(entries, "quorum-lost") == [(100, "n2", "The node lost quorum.")]
+
+
 def test_a_lone_node_of_a_two_node_cluster_needs_no_device(tmp_path):
     entries = read(tmp_path, corosync(2, "n2", PRIMARY), *LOST, quorum=" two_node: 1\n")
     assert list_rows(entries, "device-voted") == []
