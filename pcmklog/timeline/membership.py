@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from itertools import pairwise
 from math import inf, nextafter
 
 from pcmklog.database.near import TimeIndex
@@ -125,7 +124,7 @@ def _list_quorum_changes(store: Store, joins: Sequence[Entry]) -> Iterator[Entry
     joined, starts, changes = _index_entries(joins), _index_starts(store), []
     losses, gains = TimeIndex(store.events("quorum.lost")), TimeIndex(store.events("quorum.gained"))
     for node, intervals in group_intervals(store, "quorum").items():
-        for before, now in pairwise([None, *intervals]):
+        for before, now in zip([None, *intervals], intervals, strict=False):
             if now.proof is None:
                 continue
             # The interval may cite a reminder from the same second, such as "quorum still lost".

@@ -144,7 +144,7 @@ def _was_frozen(record: Record, row: Row) -> bool:
     """Return whether a node was paused, or its Corosync was frozen, at the time of a row."""
 
     def is_frozen(nodes: Json) -> bool:
-        state = nodes.get(row.node)
+        state = nodes.get(row.node or "")
         return bool(state and (state["paused"] or "corosync" in state.get("stopped", ())))
 
     return record.held_in(is_frozen, row.span.widen(record.slack_s))
@@ -176,4 +176,4 @@ def _was_off(record: Record, row: Row) -> bool:
     """Return whether a node was off around the time of a row, as after a reset by SBD."""
     span = row.span.widen(record.blind_s)
     has_ended = any(end.node == row.node and span.has(end.at) for end in record.ends)
-    return has_ended or record.held_in(lambda nodes: not nodes.get(row.node), span)
+    return has_ended or record.held_in(lambda nodes: not nodes.get(row.node or ""), span)
