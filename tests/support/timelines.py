@@ -28,7 +28,7 @@ def list_routine(entries, *kinds, since=20):
 
 
 def sudo(at, node, command):
-    return at, node, f"sudo:      ops : PWD=/home/ops ; USER=root ; COMMAND={command}"
+    return at, node, f"sudo:      ops : PWD=/ ; USER=root ; COMMAND={command}"
 
 
 def systemd(at, node, text):
