@@ -72,6 +72,7 @@ def _make_service_form(reason: Form) -> Keys:
         fencing=Keys("kind does"),
         wordings=Keys(
             "added found_at_stop last_work log_header no_device no_type not_activated not_released io_failed"
+            " ready stopping"
         ),
         replication=Keys(
             "ports by_hand caveat reporter stops_to_demote "

@@ -34,7 +34,7 @@ from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.blocked import list_barred
 from pcmklog.state.resources.occupancy import find_second_copies
 from pcmklog.state.resources.places import ServiceHistory, read_service_history
-from pcmklog.state.resources.tables import NO_SERVICES, Outage, date_by_request, list_outages
+from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
@@ -106,7 +106,6 @@ class History(NamedTuple):
     lasting: frozenset[str] = frozenset()  # the findings that keep a node or clients out, or a second copy running
     barred: Sequence[Outage] = ()
     is_device: Callable[[str], bool] = lambda _resource: False  # for fencing
-    date_by_request: Callable[[Outage], Outage] = lambda outage: outage
 
     def is_about_devices(self, finding: Finding) -> bool:
         """Return whether only fencing devices failed; a service that failed at the same time matters more."""
@@ -119,9 +118,7 @@ def find_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
     absences, ties = partial(list_absences, store), cache(partial(_load_ties, store))
     services = partial(read_service_history, store)
     history = History(find_disruptions(store), outages, select_shut_down(store, outages), absences, ties, services)
-    history = history._replace(
-        is_device=partial(is_fence_device, store), date_by_request=partial(date_by_request, store)
-    )
+    history = history._replace(is_device=partial(is_fence_device, store))
     of_stack = (one for one in findings if not one.code.startswith("SYS"))  # a stopped node may fill its disk, too
     lasting = {} if is_excerpt(store) else find_lasting_faults(store, of_stack)
     unreachable = [one.id for one in findings if one.code in causes.load_graph().unreachable]
@@ -159,7 +156,7 @@ def group_findings(findings: Sequence[Finding], history: History | None = None) 
     drafts = [draft for group in groups for draft in _list_drafts(group, periods, history)]
     drafts.sort(key=lambda draft: draft.owner.began)
     owners = [draft.owner for draft in drafts]
-    down = assign_outages(history.outages, owners, history.shut_down, history.barred, history.date_by_request)
+    down = assign_outages(history.outages, owners, history.shut_down, history.barred)
     incidents = [*_point_back([*map(_Draft.finish, drafts, down)], findings), *undated]
     of_devices = {one.id for one in findings if history.is_about_devices(one)}
     return order_incidents(sorted(incidents, key=lambda one: one.headline in of_devices), findings)

@@ -319,7 +319,7 @@ class _Parts:
                 status=", ".join(sorted({pasted[name] for name in row.resources if name in pasted and not row.ended})),
                 is_earlier=self._is_before_fault(row.ended, is_clean=row.cause == "stopped"),
                 is_aftermath=row.reason == "failback" and (self.root.at or inf) < row.began - EARLIER_S,
-                **cite("logged" if row.basis == "seen" else "inferred", row.began_event, row.began, row.source),
+                **cite("logged" if row.basis == "seen" else "inferred", row.began_proof, row.began, row.source),
             )
             for row in merge_outages(map(self._bound_by_acts, self.incident.outages))
         ]

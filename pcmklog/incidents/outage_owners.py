@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 from operator import attrgetter
 from typing import NamedTuple
@@ -15,7 +15,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.causes import is_aside, load_graph
 from pcmklog.state.resources.places import find_places
 from pcmklog.state.resources.service_outages import MOMENT_S, REACTION_S
-from pcmklog.state.resources.tables import NO_WRITES, Outage
+from pcmklog.state.resources.tables import NO_WRITES, Outage, date_by_request
 from pcmklog.state.resources.waits import WAITING_S
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
@@ -51,18 +51,21 @@ def assign_outages(
     owners: Sequence[Owner],
     shut_down: Sequence[Outage] = (),
     barred: Sequence[Outage] = (),
-    date_by_request: Callable[[Outage], Outage] = lambda outage: outage,
 ) -> list[tuple[Outage, ...]]:
     """Return the outages of each owner.  All are in order of time; see `select_shut_down` and `list_barred`.
 
-    The strongest claim wins, and the rest of a group goes with the member that was claimed.
+    The strongest claim wins, and the rest of a group goes with the member that was claimed.  A fault is compared with
+    the times of Pacemaker's operations, because these are what it caused or disturbed.
     """
     faults = (one for owner in owners for one in owner.faults)
     deleted = {name for one in faults if one.variant.startswith("deleted") for name in one.resources}
-    book = _Assignment([row for row in outages if row.cause != "removed" or row.resource in deleted], owners)
+    originals = {date_by_request(row): row for row in (*outages, *shut_down, *barred)}
+    relevant = (date_by_request(row) for row in outages if row.cause != "removed" or row.resource in deleted)
+    shut_down, barred = [*map(date_by_request, shut_down)], [*map(date_by_request, barred)]
+    book = _Assignment(sorted(relevant, key=attrgetter("began")), owners)
     book.grant(book.claim_by_time("node lost", "no quorum", "paused"))
     book.grant(book.claim_failed())
-    book.grant(book.claim_named(date_by_request))
+    book.grant(book.claim_named())
     book.grant(book.claim_groups())
     book.grant(book.claim_by_time("failed", "recovery", NO_WRITES))
     book.grant(book.claim_disturbed())
@@ -73,7 +76,8 @@ def assign_outages(
     book.grant(book.claim_groups())
     book.grant_barred(barred)
     found: list[list[Outage]] = [[] for _ in owners]
-    for row, place in sorted(book.granted.items(), key=lambda one: (one[0].began, one[0].resource, one[0].role)):
+    granted = ((originals[row], place) for row, place in book.granted.items())
+    for row, place in sorted(granted, key=lambda one: (one[0].began, one[0].resource, one[0].role)):
         found[place].append(row)
     return [*map(tuple, found)]
 
@@ -119,7 +123,7 @@ class _Assignment:
                 if self._owners[place].began <= until and row.began <= self._owners[place].ended + AFTER_S:
                     yield row, place
 
-    def claim_named(self, date_by_request: Callable[[Outage], Outage]) -> Claims:
+    def claim_named(self) -> Claims:
         """Claim the outages of the resources that a fault names, also those that began with a clean stop."""
         members = {group: {row.resource for row in rows} for group, rows in self._by_group.items()}
         for fault, place in self._faults:
@@ -128,12 +132,11 @@ class _Assignment:
             for name in sorted(names):
                 under_way = _select(self._by_resource[name], since, until, earlier=ROLES)
                 yield from ((row, place) for row in under_way if _is_about(fault, row))
-                # What needs a resource is stopped first, and a stop may be slow to take effect.
+                # What needs a resource is stopped first.
                 for row in _select(self._by_resource[name], until, until + AFTER_S)[:1]:
                     near = _select(self._outages, since, until)
                     sooner = (one for one in near if one.resource in names or (row.parent and one.parent == row.parent))
-                    is_asked_for = since - MOMENT_S <= date_by_request(row).began <= until
-                    if is_asked_for or any(other.cause in CLEAN and _overlap(row, other) for other in sooner):
+                    if row.began <= until or any(other.cause in CLEAN and _overlap(row, other) for other in sooner):
                         yield row, place
 
     def claim_groups(self) -> Claims:

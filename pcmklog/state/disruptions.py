@@ -27,7 +27,7 @@ from pcmklog.state.resources.blocked import find_blockages
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.places import ServiceHistory, find_places
 from pcmklog.state.resources.stranded import find_stranded
-from pcmklog.state.resources.tables import NO_SERVICES, NO_WRITES, Outage, list_outages
+from pcmklog.state.resources.tables import NO_SERVICES, NO_WRITES, Outage, date_by_request, list_outages
 from pcmklog.state.sequences.daemon_run import MCP, read_runs
 from pcmklog.state.sequences.failed_starts import find_failed_start
 from pcmklog.store import Store, once
@@ -245,8 +245,9 @@ def _list_service_harms(store: Store) -> Iterator[Harm]:
         if one.intent == "fault" and one.at is not None and one.until is not None:
             yield Harm(one.at, one.at, one.until, one.until, resource=one.resources[0])
     stranded = {row for one in find_stranded(store) for row in one.outages}
-    for row in list_outages(store):
-        if row.cause in ("stopped", "removed") and row not in stranded:
+    for outage in list_outages(store):
+        row = date_by_request(outage)
+        if row.cause in ("stopped", "removed") and outage not in stranded:
             continue
         if row.cause == NO_WRITES:
             yield _describe_write_gap(store, row)

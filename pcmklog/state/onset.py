@@ -5,6 +5,8 @@ from __future__ import annotations
 import re
 from typing import Literal, NamedTuple
 
+from pcmklog.model import Line
+
 SPAN = re.compile(r"(\d{1,9}(?:\.\d+)?)(ms|s|m|h)")
 UNITS = {"ms": 0.001, "s": 1.0, "m": 60.0, "h": 3600.0}
 Sign = Literal[
@@ -29,6 +31,7 @@ class Onset(NamedTuple):
 
     It lies between `earliest` (None: the logs give no bound) and `latest`; `ts` is the best estimate.  `noticed` is
     when the cluster reacted, `event` the line that shows it, and `is_coarse` whether timestamps have whole seconds.
+    If another line than `event` gives the time, `line` is its address.
     """
 
     ts: float
@@ -38,6 +41,7 @@ class Onset(NamedTuple):
     event: int | None
     noticed: float | None = None
     is_coarse: bool = False
+    line: Line | None = None
 
     @classmethod
     def seen(cls, ts: float, sign: Sign, event: int | None, *, is_coarse: bool = False) -> Onset:

@@ -156,7 +156,7 @@ def find_order_of_stop(store: Store, rows: Sequence[Outage], earlier: Iterable[I
 
     A service that is stopped as soon as another one has stopped shares the order of that one.
     """
-    first = date_by_request(store, rows[0])
+    first = date_by_request(rows[0])
     if find_shutdown(store, first.source, first.began):
         return _find_order_of_shutdown(store, first.source, first.began)
     if change := _find_change(store, first):

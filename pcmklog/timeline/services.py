@@ -9,7 +9,15 @@ from pcmklog.database.rows import group_rows, make_row
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.resources.failures import Failure, find_failures
 from pcmklog.state.resources.service_outages import MOMENT_S, merge_outages
-from pcmklog.state.resources.tables import NO_SERVICES, NO_WRITES, Outage, index_services, list_outages, list_runs
+from pcmklog.state.resources.tables import (
+    NO_SERVICES,
+    NO_WRITES,
+    Outage,
+    date_by_request,
+    index_services,
+    list_outages,
+    list_runs,
+)
 from pcmklog.state.resources.transitions import list_transitions
 from pcmklog.store import Row, Store
 from pcmklog.timeline.entry import Bounds, Details, Entry
@@ -26,10 +34,11 @@ def list_service_entries(store: Store) -> Iterator[Entry]:
     """Yield the entries about all services.  Fence devices and remote connections have only their failures."""
     outages = [outage for outage in list_outages(store) if outage.form not in NO_SERVICES]
     moves = _index_planned_moves(store) if outages else TimeIndex(())
-    milestones = [entry for outage in merge_outages(outages) for entry in _list_outage(outage, moves)]
-    yield from milestones
+    merged = merge_outages(outages)
+    for outage in merged:
+        yield from _list_outage(outage, moves)
     yield from _list_first_starts(store, outages)
-    yield from _list_role_changes(store, milestones)
+    yield from _list_role_changes(store, merged)
     failures = [failure for failure in find_failures(store) if failure.ts is not None and failure.events]
     yield from _list_failures(store, failures)
     yield from _list_limits(store, failures)
@@ -48,26 +57,26 @@ def _find_move(outage: Outage, moves: TimeIndex) -> Row | None:
     first = outage.members[0]
     if outage.sign not in ("operation", "slow stop") or first.cause == "node lost":
         return None
-    planned = moves.last(first.resource, outage.began + 1)
+    requested = date_by_request(outage).began
+    planned = moves.last(first.resource, requested + 1)
     is_move = planned is not None and (planned.move.action, planned.move.source) == ("move", outage.source)
-    return planned if planned and is_move and outage.began - planned.ts <= PLAN_TO_STOP_S else None
+    return planned if planned and is_move and requested - planned.ts <= PLAN_TO_STOP_S else None
 
 
 def _list_outage(outage: Outage, moves: TimeIndex) -> Iterator[Entry]:
     down_kind, up_kind = _choose_kinds(outage)
     details = Details(service=outage.parent or outage.resource, resource=outage.resource)
-    if outage.began_event is not None:
+    if outage.began_proof is not None:
         is_exact = outage.earliest is not None and outage.latest - outage.earliest <= MOMENT_S
         bounds = None if is_exact else Bounds(outage.earliest, outage.latest)
-        down = Entry(outage.began, down_kind, outage.source, (outage.began_event,), details, bounds=bounds)
+        down = Entry(outage.began, down_kind, outage.source, (outage.began_proof,), details, bounds=bounds)
         if down_kind == "service-down" and (planned := _find_move(outage, moves)):
             down = down._replace(
                 proofs=(*down.proofs, planned.id), details=details._replace(peer=planned.move.target or "")
             )
         yield down
-    last = next((member for member in outage.members if member.ended == outage.ended), outage)
-    if outage.ended is not None and last.ended_event is not None:
-        yield Entry(outage.ended, up_kind, outage.target, (last.ended_event,), details)
+    if outage.ended is not None and outage.ended_proof is not None:
+        yield Entry(outage.ended, up_kind, outage.target, (outage.ended_proof,), details)
 
 
 def _choose_kinds(outage: Outage) -> tuple[str, str]:
@@ -96,9 +105,9 @@ def _list_first_starts(store: Store, outages: Sequence[Outage]) -> Iterator[Entr
             yield Entry(last.since, "service-started", last.node, (last.since_event,), Details(service=name))
 
 
-def _list_role_changes(store: Store, milestones: Sequence[Entry]) -> Iterator[Entry]:
+def _list_role_changes(store: Store, outages: Sequence[Outage]) -> Iterator[Entry]:
     """Yield the promotions and demotions that neither begin nor end an outage."""
-    cited = {entry.proofs[0] for entry in milestones}
+    cited = {event for outage in outages for event in (outage.began_event, outage.ended_event) if event is not None}
     for run in (run for run in list_runs(store) if run.role == "promoted"):
         details = Details(resource=run.resource)
         if run.since is not None and run.since_event is not None and run.since_event not in cited:

@@ -27,7 +27,7 @@ def test_a_service_is_up_until_its_stop_reaches_it(tmp_path, cib, at, line, seco
     store = examine_shop(tmp_path, *MOVE, (at, "n1", line), more={"n2/cib.xml": cib}).store
     outage = list_outages(store)[0]
     assert outage.seconds == seconds
-    assert outage.ended - date_by_request(store, outage).began == 57
+    assert outage.ended - date_by_request(outage).began == 57
 
 
 @pytest.mark.slow

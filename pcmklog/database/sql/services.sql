@@ -26,13 +26,13 @@ create table outage (
   seconds double,
   source varchar,         -- the node where it ran before
   target varchar,         -- the node where it ran after; null: no later start in this log
-  began_event bigint, ended_event bigint,
+  began_event bigint, ended_event bigint,  -- with which the cluster caused or noticed it, and confirmed its end
   parent varchar,         -- its group
   earliest double,        -- the bounds of `began`; null: the logs give none
   latest double,
   basis varchar,          -- seen (a line dates the begin), assumed (estimated within the bounds)
-  sign varchar,           -- what dates the begin: operation (the request for its stop, a failed start), slow stop (the
-                          -- line with which a stop reached the service, seconds after the request), last words (of
+  sign varchar,           -- what dates the begin: operation (its stop, a failed start), slow stop (a clean stop that
+                          -- reached the service 3 seconds or more after the request), last words (of
                           -- the service), monitor (it failed within an interval before), last line (of its node), no
                           -- response (of its node, by the peers' token timer), fencing, noticed (the loss of its node),
                           -- pause (of its machine), silence (of all programs during a pause of Corosync: it may have run on),
@@ -49,10 +49,14 @@ create table outage (
   resumed double,         -- when the cluster first asked for a start on `target` after that
   unseen_on varchar,      -- the nodes that may have run it meanwhile and whose logs are missing, separated by spaces
   reason varchar,         -- why its service was down: failure, fencing, move, failback, stop
-  starting_on varchar     -- the node on which its start, or that of its group, has no result when the logs end
+  starting_on varchar,    -- the node on which its start, or that of its group, has no result when the logs end
+  stop_requested double,  -- when the cluster asked for its stop, if a line of the service, its agent or systemd dates `began`
+  confirmed double,       -- when the cluster had the result of its start, if such a line dates `ended`
+  began_log integer, began_line integer,  -- the source and number of the line that dates `began`; null: see began_event
+  ended_log integer, ended_line integer   -- the same for `ended`
 );
 
--- when a copy of a resource had a role on a node
+-- when a copy of a resource had a role on a node; starts count from their result, and stops from their request
 create table resource_run (
   resource varchar,
   role varchar,           -- started, promoted; a promoted copy has a row of each

@@ -9,8 +9,8 @@ comment on view outages is 'When a resource ran nowhere, or was promoted nowhere
 comment on column outages.resource is 'The resource';
 comment on column outages.role is 'started, or promoted where only the promoted copy was missing';
 comment on column outages.cause is 'failed, node lost, no quorum, recovery (stopped because something else had failed), stopped (on request, or to be moved), paused (its node stood still, or may have), or removed (from the configuration)';
-comment on column outages.began is 'When it went down; see basis';
-comment on column outages.ended is 'When it was up again; null: not in these logs';
+comment on column outages.began is 'When it went down, according to the service or systemd if they logged it; see basis';
+comment on column outages.ended is 'When it was up again, according to the service or systemd if they logged it; null: not in these logs';
 comment on column outages.seconds is 'How long it was down';
 comment on column outages.from_node is 'Where it ran before';
 comment on column outages.to_node is 'Where it ran after';

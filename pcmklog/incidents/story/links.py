@@ -326,9 +326,9 @@ def _list_outages(outages: Sequence[Row], causes: Sequence[float], doubted: Sequ
             names, NO_WRITES if row.cause == NO_WRITES else row.role, row.earliest, row.latest, row in doubted
         )
         began = max([row.began, *(at for at in causes if at <= row.latest)])
-        yield StoryEntry(began, row.source, "down", down, row.began_event, OUTAGE, "service")
+        yield StoryEntry(began, row.source, "down", down, row.began_proof, OUTAGE, "service")
     for rows in ends.values():
         row, names = rows[0], tuple(one.resource for one in rows)
         is_in_place = row.cause == NO_WRITES and row.requested is None
         back = CameBack(names, NO_WRITES if is_in_place else row.role, row.is_end_seen)
-        yield StoryEntry(row.ended, row.target, "up", back, row.ended_event, OUTAGE, "service")
+        yield StoryEntry(row.ended, row.target, "up", back, row.ended_proof, OUTAGE, "service")

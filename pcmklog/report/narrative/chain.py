@@ -34,7 +34,7 @@ from pcmklog.report.narrative.prose import (
 from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.engine.causes import is_mismatch, load_graph
 from pcmklog.state.host.actions.activity import Activity
-from pcmklog.state.resources.tables import IN_PLACE, MOVES, Outage
+from pcmklog.state.resources.tables import IN_PLACE, MOVES, Outage, date_by_request
 from pcmklog.words import clock, times
 
 MAX_ACTS, MAX_TRIGGERS, MAX_FAILURES = 2, 2, 5
@@ -225,7 +225,7 @@ def _describe_move(case: IncidentContext, since: float) -> Prose:
 def _began_orderly(case: IncidentContext, row: Outage) -> bool:
     """Return whether Pacemaker began an outage by a stop, before any operation had failed."""
     failures = (coalesce(finding.at, inf) for finding in case.report.findings if finding.operation)
-    is_first = row.reason in MOVES or all(row.began < at for at in failures)
+    is_first = row.reason in MOVES or all(date_by_request(row).began < at for at in failures)
     return row.sign == "operation" and row.stopped is not None and is_first
 
 

@@ -15,7 +15,7 @@ from pcmklog.state.nodes.run_index import find_running_pacemaker
 from pcmklog.state.planned import has_lost_service
 from pcmklog.state.procedures.model import SETTLING_S, Procedure, Work
 from pcmklog.state.procedures.work import list_work
-from pcmklog.state.resources.tables import NO_SERVICES, list_outages
+from pcmklog.state.resources.tables import NO_SERVICES, date_by_request, list_outages
 from pcmklog.store import Store
 
 REACTION_S = 10.0  # from a loss of quorum to the stops
@@ -37,7 +37,7 @@ def _still_halts(store: Store, fault: Finding) -> bool:
     """Return whether a node lost its quorum, runs on, and the services that it stopped then are still down."""
     if fault.code not in load_graph().halting or fault.at is None or fault.names_end:
         return False
-    down = (row for row in list_outages(store) if row.ended is None and row.form not in NO_SERVICES)
+    down = (date_by_request(row) for row in list_outages(store) if row.ended is None and row.form not in NO_SERVICES)
     has_stopped = any(row.source == fault.node and -STAMP_SLACK <= row.began - fault.at <= REACTION_S for row in down)
     return has_stopped and find_running_pacemaker(store, fault.node, "mcp") is not None
 

@@ -46,6 +46,8 @@ TABLES = {
         "no_type",
         "not_activated",
         "not_released",
+        "ready",
+        "stopping",
         "io_failed",
     ),
 }

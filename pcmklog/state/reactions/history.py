@@ -30,7 +30,7 @@ from pcmklog.state.reactions.option_history import FILES, OptionHistory
 from pcmklog.state.reactions.plans import PlanJudge
 from pcmklog.state.reactions.settings import CibSettings
 from pcmklog.state.reactions.unusual import list_unusual_settings
-from pcmklog.state.resources.tables import NO_SERVICES, list_outages, list_runs
+from pcmklog.state.resources.tables import NO_SERVICES, date_by_request, list_outages, list_runs
 from pcmklog.state.resources.transitions import Transition, list_transitions
 from pcmklog.store import Store, once
 
@@ -185,7 +185,11 @@ class _Search:
 
     def _list_stays(self) -> Iterator[Decision]:
         """Yield why services stayed down, by the input with which the cluster went on waiting."""
-        rows = (row for row in list_outages(self.store) if self.since <= row.latest and row.began <= self.until)
+        rows = (
+            row
+            for row in map(date_by_request, list_outages(self.store))
+            if self.since <= row.latest and row.began <= self.until
+        )
         rows = (row for row in rows if row.form not in NO_SERVICES and row.role == "started" and not row.is_removed)
         for row in [row for row in rows if (row.ended or inf) - (row.noticed or row.latest) >= MIN_STAY_S][
             :MAX_ACTIONS

@@ -14,7 +14,7 @@ from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.reactions.model import Reaction
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.operations import ResourceOperation, select_operations
-from pcmklog.state.resources.tables import index_services, list_outages
+from pcmklog.state.resources.tables import date_by_request, index_services, list_outages
 from pcmklog.state.resources.transitions import Transition
 from pcmklog.store import Store, once
 
@@ -126,7 +126,7 @@ def list_failures(store: Store, since: float, until: float) -> Iterator[Reaction
 
 def list_outage_waits(store: Store, since: float, until: float) -> Iterator[Reaction]:
     """Yield how long a failure may have gone unnoticed, and the outages for lack of quorum."""
-    for row in (row for row in list_outages(store) if since <= row.latest and row.began <= until):
+    for row in (row for row in map(date_by_request, list_outages(store)) if since <= row.latest and row.began <= until):
         known = Reaction("", row.noticed or row.latest, row.source, row.resource, proof=row.began_event)
         if row.cause == "failed" and row.noticed is None:
             yield known._replace(kind="never-noticed", operation="monitor")

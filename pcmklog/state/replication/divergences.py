@@ -19,7 +19,7 @@ from pcmklog.state.replication.config import read_resources
 from pcmklog.state.replication.gaps import RESOLVED, SAME_CHANGE_S, SPLIT, Gap, list_gaps, list_members
 from pcmklog.state.replication.lines import DrbdLine, read_lines
 from pcmklog.state.resources.failures import find_failures
-from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages, list_runs
+from pcmklog.state.resources.tables import NO_SERVICES, Outage, date_by_request, list_outages, list_runs
 from pcmklog.store import Row, Store, once
 
 PROMOTIONS = """
@@ -106,7 +106,11 @@ def list_moved(store: Store, divergence: Divergence) -> list[Outage]:
     """Return the outages of the switchover in which the stale copy was promoted."""
     at, way = divergence.promoted, ("stopped", divergence.writer, divergence.stale)
     moved = (row for row in list_outages(store) if (row.cause, row.source, row.target) == way)
-    return [row for row in moved if at and row.form not in NO_SERVICES and row.began <= at <= (row.ended or 0) + 1]
+    return [
+        row
+        for row in moved
+        if at and row.form not in NO_SERVICES and row.began <= at <= (date_by_request(row).ended or 0) + 1
+    ]
 
 
 def has_third_copy(store: Store, gap: Gap) -> bool:

@@ -20,7 +20,7 @@ from pcmklog.state.placement.history import CIB_FILE, Input, find_input, list_in
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.operations import Results
 from pcmklog.state.resources.places import read_service_history
-from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages
+from pcmklog.state.resources.tables import NO_SERVICES, Outage, date_by_request, list_outages
 from pcmklog.state.resources.transitions import list_transitions
 from pcmklog.state.status.status_facts import group_by_snapshot, has_dated_logs
 from pcmklog.store import Store, once
@@ -130,7 +130,11 @@ def list_barred(store: Store) -> list[Outage]:
     stops = (
         (row for row in list_outages(store) if row.cause == "stopped" and row.form not in NO_SERVICES) if failed else ()
     )
-    rows = [row for row in stops if any(0 < row.began - ts <= SAME_TIME_S for ts in failed.get(row.resource, ()))]
+    rows = [
+        row
+        for row in stops
+        if any(0 < date_by_request(row).began - ts <= SAME_TIME_S for ts in failed.get(row.resource, ()))
+    ]
     if not rows:
         return []
     blockages = (*_Finder(store).find_past(rows, SLACK_S), *find_blockages(store))

@@ -16,7 +16,7 @@ from pcmklog.state.placement.history import Input, find_input, load_cib
 from pcmklog.state.renames import list_renames
 from pcmklog.state.resources.removals import find_removal
 from pcmklog.state.resources.services import IMPLICIT
-from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages
+from pcmklog.state.resources.tables import NO_SERVICES, Outage, date_by_request, list_outages
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.store import Store
 
@@ -52,7 +52,7 @@ def find_unlogged_replacements(store: Store) -> Iterator[tuple[CibUpdate, list[O
     """Yield the replacements without a logged command that deleted running resources, with their outages."""
     rows = [row for row in list_outages(store) if row.cause == "removed" and row.form not in NO_SERVICES]
     for update in (update for update in list_updates(store) if update.is_replacement and rows):
-        later = (row for row in rows if update.ts - SLACK_S / 2 <= row.began <= update.ts + STOPPING_S)
+        later = (row for row in rows if update.ts - SLACK_S / 2 <= date_by_request(row).began <= update.ts + STOPPING_S)
         own = [row for row in later if _is_removed_by(update, row)]
         if own and not any(change.command for change in read_changes(store) if abs(change.ts - update.ts) <= SLACK_S):
             rows = [row for row in rows if row not in own]

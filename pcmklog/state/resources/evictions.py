@@ -54,7 +54,7 @@ def find_evictions(store: Store) -> list[Eviction]:
     times = [*map(get_time, changes)]
     found: dict[int | Line, Eviction] = {}
     for rows in group_by_service(stops) if changes else ():
-        first = rows[0]
+        first = date_by_request(rows[0])
         recent = changes[bisect_left(times, first.began - REACTION_S) : bisect_right(times, first.began + SLACK_S)]
         scores = (
             one for one in reversed(recent) if one.name == f"{SCORE}{first.resource}" and first.role == "promoted"
@@ -62,7 +62,7 @@ def find_evictions(store: Store) -> list[Eviction]:
         near = [one for one in recent if one.node == first.source and not one.name.startswith(SCORE)]
         near += (one for one in scores if not _is_of_stop(store, one, first))
         eviction = next(filter(None, (_explain_stop(store, rows, one) for one in near)), None)
-        if eviction is None or was_asked_for(store, first.source, date_by_request(store, first).began, first.began):
+        if eviction is None or was_asked_for(store, first.source, first.began, rows[0].began):
             continue
         if not _is_blocked(store, eviction):
             known = found.get(eviction.change.proof)
@@ -91,7 +91,7 @@ def _is_of_stop(store: Store, change: Assignment, stop: Outage) -> bool:
 def _explain_stop(store: Store, rows: Sequence[Outage], change: Assignment) -> Eviction | None:
     from pcmklog.state.placement.attributes import blame_attribute, blame_score, set_attribute  # noqa: PLC0415 - rare
 
-    first, is_new = date_by_request(store, rows[0]), not change.old
+    first, is_new = date_by_request(rows[0]), not change.old
     since = get_time(change) - SETTLED_S * is_new
     own = (run for run in list_runs(store) if (run.resource, run.node) == (first.resource, first.source))
     is_score = change.name.startswith(SCORE)

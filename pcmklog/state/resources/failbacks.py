@@ -14,6 +14,6 @@ def find_long_failbacks(store: Store) -> Iterator[list[Outage]]:
     """Yield the outages of each completed failback that took long.  The members of a group come together."""
     failbacks = (row for row in list_outages(store) if row.form == "primitive" and row.reason == "failback")
     for rows in group_by_service(failbacks):
-        ends = [row.ended for row in rows if row.ended is not None and row.is_end_seen]
-        if len(ends) == len(rows) and max(ends) - date_by_request(store, rows[0]).began >= MIN_OUTAGE_S:
+        ends = [row.ended for row in map(date_by_request, rows) if row.ended is not None and row.is_end_seen]
+        if len(ends) == len(rows) and max(ends) - date_by_request(rows[0]).began >= MIN_OUTAGE_S:
             yield rows

@@ -17,7 +17,7 @@ from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.state.config.changes import list_manual_change_times
 from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.resources.operation_spans import list_operation_spans
-from pcmklog.state.resources.tables import MOVES, Outage, OutageReason, choose_reason, find_stop_requests
+from pcmklog.state.resources.tables import MOVES, Outage, OutageReason, choose_reason
 from pcmklog.state.resources.tracker import MOVE_S
 from pcmklog.state.spans import OperationSpan
 from pcmklog.store import Store
@@ -30,7 +30,7 @@ STARTING_TASKS = ("start", "promote")
 
 
 def assign_reasons(store: Store, outages: Sequence[Outage]) -> list[Outage]:
-    """Return the outages with `reason` and `starting_on`.  They must be in order of time."""
+    """Return the outages with `reason` and `starting_on`.  They must be dated by request, and in order of time."""
     judge = _Judge(store, outages)
     previous: dict[tuple[str, str], Outage] = {}
     judged = []
@@ -65,7 +65,6 @@ class _Judge:
 
     def __init__(self, store: Store, outages: Sequence[Outage]) -> None:
         self._store = store
-        self._stop_requests = find_stop_requests(store, outages)
         self._spans = list_operation_spans(store) if outages else []
         self._starts = group_rows((span for span in self._spans if span.task in STARTING_TASKS), "name", "task")
 
@@ -107,7 +106,7 @@ class _Judge:
         """Return whether a move only reverses the previous outage because the former node is back."""
         if (previous.source, previous.target) != (move.destination, move.source):
             return False
-        began = self._stop_requests.get(move.began_event, move.began)
+        began = move.began
         if find_return_before(self._store, move.destination, began) is None:
             return False
         return not was_asked_for(self._store, move.source, began, coalesce(move.ended, began))

@@ -1,6 +1,7 @@
 """Fill the tables of services: which was down from when to when, where it ran, and where it runs in the end.
 
-`tracker.py` finds the outages.  Here they are dated by other lines, and limited to what the logs can show.
+`tracker.py` finds the outages.  `outage_dating.py` dates them by other lines, and here they are limited to what the
+logs can show.
 """
 
 from __future__ import annotations
@@ -18,9 +19,19 @@ from pcmklog.state.nodes.absences import find_absence
 from pcmklog.state.nodes.ends.pauses import LOOK_SHARE, Pause, find_pauses
 from pcmklog.state.onset import Onset, Sign
 from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.resources.outage_dating import date_beginnings, date_ends
 from pcmklog.state.resources.outage_reasons import assign_reasons
 from pcmklog.state.resources.removals import is_regrouped_in
-from pcmklog.state.resources.tables import IN_PLACE, NO_WRITES, Outage, Run, Service, sum_known_downtime
+from pcmklog.state.resources.service_lines import Config
+from pcmklog.state.resources.tables import (
+    IN_PLACE,
+    NO_WRITES,
+    Outage,
+    Run,
+    Service,
+    date_by_request,
+    sum_known_downtime,
+)
 from pcmklog.state.resources.tracker import PLANNING_S, REACTION_S, Course, Downtime, Step, Tracker
 from pcmklog.state.resources.witnesses import Sight, read_witnesses
 from pcmklog.state.sequences.coverage import find_coverage
@@ -50,17 +61,9 @@ order by i.source, w.path
 )
 IMPLICIT = re.compile(r"-ip-[\d.a-f:-]+$|bundle")  # the parts of a bundle are no primitives of the CIB
 WRAPPERS = ("master", "clone", "bundle")
-MAX_SEARCHED = 20
-"""For so many failed monitors, the latest, the last words of the service are sought: each unpacks logs."""
-MAX_SLOW_STOPS = 50  # the same for the effect of slow stops, of which few unpack logs
-MAX_SEARCH_S = 600.0
-SLOW_STOP_S = 3.0  # from the request for a stop to its effect; below that, the request dates the outage
 TAKEOVER_S = 30.0  # in a shorter wait for its start, a service has hardly run elsewhere and been stopped again
 WAKING_S = 2.0  # too short for a service to count as back after a pause
 PAUSE_SIGNS: Mapping[str, Sign] = {"machine": "pause", "all-silent": "silence"}
-
-Config = dict[str, dict[str, str]]
-"""Class, type and the wrappers of each primitive in the CIB."""
 
 
 def fill_services(store: Store) -> None:
@@ -78,15 +81,14 @@ def fill_services(store: Store) -> None:
         forms = dict.fromkeys(guessed, "fencing") | forms
         for service in services if store.has("dc.another") else ():
             service.outages = [one for one in service.outages if not _has_run_on(store, service, one)]
-        _date_by_last_words(store, services, config)
-        _date_slow_stops(store, services, config)
-        _bound_hung_primaries(store, services, config)
+        date_beginnings(store, services, config)
         _bound_by_cut_off(store, services)
         _bound_unseen_ends(store, services)
         for pause in find_pauses(store) if store.has("totem.not_scheduled", "totem.paused") else ():
             _add_pause(services, pause)
         for service in (one for one in services if one.promoted.known):
             _add_write_gaps(store, service)
+        date_ends(store, services, config)
         _write(store, services, config, forms)
 
 
@@ -121,13 +123,21 @@ def _write(store: Store, services: list[Course], config: Config, forms: Mapping[
             for node in sorted(role.nodes):
                 service.end_run(role, node, None, None)
     store.add("service", rows)
-    outages.sort(key=lambda row: (row.began, row.resource))
     if outages:
-        judged = assign_reasons(store, outages if config else join_dependents(outages))
+        judged = sorted(_judge(store, outages, config), key=lambda row: (row.began, row.resource))
         columns = dict(zip(Outage._fields, zip(*judged, strict=True), strict=True))
         del columns["members"]
         store.insert("outage", columns)
     store.add("resource_run", [run for service in services for run in service.runs])
+
+
+def _judge(store: Store, outages: Sequence[Outage], config: Config) -> Iterator[Outage]:
+    """Yield the outages with their reasons, which follow from the times of Pacemaker's operations."""
+    ordered = sorted(outages, key=lambda row: (date_by_request(row).began, row.resource))
+    requested = [date_by_request(row) for row in ordered]
+    judged = assign_reasons(store, requested if config else join_dependents(requested))
+    for dated, row in zip(ordered, judged, strict=True):
+        yield dated._replace(parent=row.parent, reason=row.reason, starting_on=row.starting_on)
 
 
 def _select_group(store: Store, resource: str, group: str | None, outage: Downtime) -> str | None:
@@ -287,65 +297,6 @@ def _is_removed(store: Store, name: str, since: float, config: Config) -> bool:
     return bool(later) and not any(other.startswith(name) for other in later)
 
 
-def _date_by_last_words(store: Store, services: list[Course], config: Config) -> None:
-    """Move the begin of outages that a monitor found to the line with which the service ended, where there is one."""
-    found = [(one, service) for service in services for one in service.outages if one.onset.sign == "monitor"]
-    for outage, service in sorted(found, key=lambda pair: -pair[0].onset.ts)[:MAX_SEARCHED]:
-        onset = outage.onset
-        noticed = coalesce(onset.noticed, onset.latest)
-        from pcmklog.state.resources.last_words import find_last_words  # noqa: PLC0415 - only where a monitor failed
-
-        # The last good monitor began a moment before `earliest`, and a line of whole seconds is dated early.
-        since = max(noticed - MAX_SEARCH_S, noticed - PLANNING_S if onset.earliest is None else onset.earliest - 1)
-        starts = (run.since for run in service.runs if run.node == outage.source and run.since is not None)
-        since = max([since, *(start for start in starts if start <= onset.latest - 1)])
-        names = service.name, config.get(service.name, {}).get("type", "")
-        if line := find_last_words(store, outage.source, names, since, noticed - 1):  # not those of the recovery
-            seen = Onset.seen(line.ts, "last words", onset.event, is_coarse=onset.is_coarse or line.ts % 1 == 0)
-            outage.onset = seen._replace(noticed=noticed)
-            ended = outage.role, outage.source, onset.ts
-            service.runs = [
-                run._replace(until=max(line.ts, run.first_seen)) if (run.role, run.node, run.until) == ended else run
-                for run in service.runs
-            ]
-
-
-def _date_slow_stops(store: Store, services: list[Course], config: Config) -> None:
-    """Move the begin of the latest outages by a clean stop to when it reached the service, if that took long."""
-    slow = [
-        (one, one.stopped, service.name)
-        for service in services
-        for one in service.outages
-        if (one.cause, one.onset.sign) == ("stopped", "operation")
-        if one.stopped is not None and one.stopped - one.onset.ts >= SLOW_STOP_S
-    ]
-    for outage, stopped, name in sorted(slow, key=lambda found: -found[1])[:MAX_SLOW_STOPS]:
-        from pcmklog.state.resources.slow_stops import find_stop_effect  # noqa: PLC0415 - only where a stop was slow
-
-        effect = find_stop_effect(store, name, config.get(name, {}), outage.source, (outage.onset.ts, stopped))
-        if effect is not None and effect - outage.onset.ts >= SLOW_STOP_S:
-            later = outage.onset.no_earlier_than(effect) if name in config else outage.onset._replace(latest=effect)
-            outage.onset = later._replace(sign="slow stop")
-
-
-def _bound_hung_primaries(store: Store, services: list[Course], config: Config) -> None:
-    """Widen the outages that began with the timeout of a monitor: the primary may have served until its stop."""
-    found = [
-        (one, own) for own in services for one in own.outages if (one.role, one.onset.sign) == ("promoted", "monitor")
-    ]
-    hung = {row.event for row in read_witnesses(store).operations if row.timed_out} if found else set()
-    for outage, service in [one for one in found if one[0].onset.event in hung and one[1].name in config][
-        -MAX_SEARCHED:
-    ]:
-        from pcmklog.state.resources.slow_stops import find_stop_effect  # noqa: PLC0415 - only where a monitor hung
-
-        onset, node = outage.onset, outage.source
-        own = (run for run in service.runs if (run.role, run.node, run.until) == ("started", node, onset.ts))
-        stopped = next((run.stopped for run in own), None)
-        effect = stopped and find_stop_effect(store, service.name, config[service.name], node, (onset.latest, stopped))
-        outage.onset = onset._replace(latest=effect or onset.latest)
-
-
 def _bound_by_cut_off(store: Store, services: list[Course]) -> None:
     """Widen the outages that began with a stop on a node that was cut off: clients may have lost it with its peers."""
     for outage in (one for service in services for one in service.outages):
@@ -370,6 +321,8 @@ def _describe_outage(outage: Downtime, fencings: TimeIndex) -> dict[str, Any]:
     is_coarse = onset.is_coarse or bool(ended and ended.is_coarse)
     fencing = fencings.first(outage.source, onset.ts, ended.ts + is_coarse if ended else inf)
     seconds = None if ended is None else float(round(ended.ts - onset.ts)) if is_coarse else ended.ts - onset.ts
+    began_log, began_line = onset.line or (None, None)
+    ended_log, ended_line = ended.line if ended and ended.line else (None, None)
     return {
         "role": outage.role, "cause": outage.cause, "began": onset.ts, "ended": ended and ended.ts, "seconds": seconds,
         "source": outage.source, "target": outage.target, "began_event": onset.event,
@@ -377,6 +330,8 @@ def _describe_outage(outage: Downtime, fencings: TimeIndex) -> dict[str, Any]:
         "sign": onset.sign, "noticed": onset.noticed, "stopped": outage.stopped, "requested": outage.requested,
         "fenced": fencing and fencing.ts, "stalled": outage.stalled, "resumed": outage.resumed,
         "is_coarse": is_coarse, "is_end_seen": outage.is_end_seen, "unseen_on": " ".join(outage.unseen_on),
+        "stop_requested": outage.stop_requested, "confirmed": outage.confirmed,
+        "began_log": began_log, "began_line": began_line, "ended_log": ended_log, "ended_line": ended_line,
     }  # fmt: skip
 
 

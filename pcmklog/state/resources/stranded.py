@@ -17,7 +17,7 @@ from pcmklog.state.nodes.intervals import get_value_at, group_intervals, select_
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.nodes.shutdowns import FOLLOWING_S, find_shutdown
 from pcmklog.state.resources.places import find_places
-from pcmklog.state.resources.tables import NO_SERVICES, Outage, group_by_service, list_outages
+from pcmklog.state.resources.tables import NO_SERVICES, Outage, date_by_request, group_by_service, list_outages
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRunRow
 from pcmklog.store import Store, once
 
@@ -112,7 +112,7 @@ def _was_left_waiting(store: Store, stranding: Stranding) -> bool:
 
 
 def _examine(store: Store, rows: Sequence[Outage]) -> Stranding | None:
-    node, at = rows[0].source, rows[0].began
+    node, at = rows[0].source, date_by_request(rows[0]).began
     trigger: Trigger
     if shutdown := find_shutdown(store, node, at):
         trigger, event = "shutdown", shutdown.stopping_event

@@ -7,6 +7,8 @@ from math import inf
 from operator import attrgetter
 from typing import Literal, NamedTuple
 
+from pcmklog.database.rows import coalesce
+from pcmklog.model import Line
 from pcmklog.state.onset import Sign
 from pcmklog.store import Store, once
 
@@ -73,7 +75,27 @@ class Outage(NamedTuple):
     unseen_on: str = ""
     reason: OutageReason = "failure"
     starting_on: str | None = None
+    stop_requested: float | None = None
+    confirmed: float | None = None
+    began_log: int | None = None
+    began_line: int | None = None
+    ended_log: int | None = None
+    ended_line: int | None = None
     members: tuple[Outage, ...] = ()  # not in the table
+
+    @property
+    def began_proof(self) -> int | Line | None:
+        """The line that dates the beginning, or else the event with which the cluster caused or noticed it."""
+        if self.began_log is None or self.began_line is None:
+            return self.began_event
+        return Line(self.began_log, self.began_line)
+
+    @property
+    def ended_proof(self) -> int | Line | None:
+        """The line that dates the end, or else the event with which the cluster confirmed it."""
+        if self.ended_log is None or self.ended_line is None:
+            return self.ended_event
+        return Line(self.ended_log, self.ended_line)
 
     @property
     def resources(self) -> tuple[str, ...]:
@@ -92,8 +114,9 @@ class Outage(NamedTuple):
         return is_clean and self.ended is None and self.requested is None and self.starting_on is None
 
     def covers(self, ts: float) -> bool:
-        """Return whether the resource was down at a time."""
-        return self.began <= ts and (self.ended is None or ts < self.ended)
+        """Return whether the resource was down at a time, or was being stopped or started for this outage."""
+        until = coalesce(self.confirmed, self.ended)
+        return coalesce(self.stop_requested, self.began) <= ts and (until is None or ts < until)
 
 
 class Run(NamedTuple):
@@ -128,23 +151,18 @@ def list_outages(store: Store) -> list[Outage]:
     return [Outage(*row) for row in store.table("outage")]
 
 
-def date_by_request(store: Store, outage: Outage) -> Outage:
-    """Return an outage as if it began with the request for its stop: its reason is to be sought at that time."""
-    if outage.sign != "slow stop" or outage.began_event is None:
+def date_by_request(outage: Outage) -> Outage:
+    """Return an outage from Pacemaker's request for the stop to its confirmation of the start.
+
+    Use these times to reason about what Pacemaker did.  Reports state the times of the outage itself.
+    """
+    if outage.stop_requested is None and outage.confirmed is None:
         return outage
-    return outage._replace(began=_load_stop_requests(store).get(outage.began_event, outage.began))
-
-
-@once
-def _load_stop_requests(store: Store) -> dict[int | None, float]:
-    return find_stop_requests(store, list_outages(store))
-
-
-def find_stop_requests(store: Store, outages: Iterable[Outage]) -> dict[int | None, float]:
-    """Return when each slow stop was requested, by the `began_event` of its outage."""
-    numbers = [row.began_event for row in outages if row.sign == "slow stop" and row.began_event is not None]
-    events = store.known(numbers) if numbers else {}
-    return {number: event.ts for number, event in events.items() if event.ts is not None}
+    began, latest = coalesce(outage.stop_requested, outage.began), coalesce(outage.stop_requested, outage.latest)
+    earliest = None if outage.earliest is None else min(outage.earliest, began)
+    return outage._replace(
+        began=began, earliest=earliest, latest=latest, ended=coalesce(outage.confirmed, outage.ended)
+    )
 
 
 def choose_reason(members: Iterable[Outage]) -> OutageReason:

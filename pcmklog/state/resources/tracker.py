@@ -20,6 +20,7 @@ from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, coalesce, make_row
+from pcmklog.model import Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.nodes.absences import find_absence, read_absences
 from pcmklog.state.nodes.departures import list_departures
@@ -53,14 +54,15 @@ MAX_COPIES = 64  # of a clone: two roles on each of 32 nodes
 
 
 class Step(NamedTuple):
-    """When something happened, and the event that says so."""
+    """When something happened, and the event that says so.  `line` is a better witness that gives the time."""
 
     ts: float
     event: int | None
     is_coarse: bool = False
+    line: Line | None = None
 
     def to_onset(self) -> Onset:
-        return Onset.seen(self.ts, "operation", self.event, is_coarse=self.is_coarse)
+        return Onset.seen(self.ts, "operation", self.event, is_coarse=self.is_coarse)._replace(line=self.line)
 
 
 @dataclass
@@ -83,6 +85,8 @@ class Downtime:
     resumed: float | None = None
     asked: set[str] = field(default_factory=set)  # the nodes that were to start it, and whose result is not logged
     unseen_on: Sequence[str] = ()
+    stop_requested: float | None = None  # if another line than that request dates the onset
+    confirmed: float | None = None  # the result of its start, if another line dates the end
     is_of_former_name: bool = False  # it was stopped under that, so the cluster may take it to be running
 
     @property
@@ -410,7 +414,8 @@ class Tracker:
 
     def _apply_unit(self, service: Course, row: Row) -> None:
         """Apply the death of a unit that no monitor watched, or its next start."""
-        at = Step(row.ts, row.id if isinstance(row.id, int) else None, is_coarse=row.ts % 1 == 0)
+        event, line = (row.id, None) if isinstance(row.id, int) else (None, row.id)
+        at = Step(row.ts, event, is_coarse=row.ts % 1 == 0, line=line)
         if row.is_end:
             for role in [service.promoted] * service.promoted.known + [service.running]:
                 service.off(role, row.node, at.to_onset()._replace(sign="last words"), "failed")

@@ -54,6 +54,16 @@ where e.ts between ? and ? and list_contains(?, e.kind) and coalesce(e.pid, 1) =
 order by e.ts, e.id
 """,
 )
+CHANGES_OF_UNITS = Query(
+    requires="unit.*",
+    sql="""
+select e.ts, e.node, e.kind, coalesce(e.fields->>'unit', '') as unit,
+  coalesce(e.fields->>'description', '') as description, w.source, w.line
+from event e join witness w on w.event = e.id and w.rank = 1
+where list_contains(?, e.kind) and coalesce(e.pid, 1) = 1 and e.ts is not null and regexp_matches(e.text, ?)
+order by e.ts, e.id
+""",
+)
 LAST_CHANGES = Query(
     requires="unit.*",
     sql="""
@@ -120,6 +130,15 @@ def read_unit_changes(
         if not _is_target(change):
             changes.append(change)
     return changes
+
+
+def read_changes_of_units(store: Store, units: Collection[str]) -> list[UnitChange]:
+    """Return all steps of some units on all nodes in order of time, with a single query."""
+    if not units:
+        return []
+    names = "|".join(sorted(re.escape(unit.removesuffix(".service")) for unit in units))
+    changes = map(_make_change, store.rows(CHANGES_OF_UNITS, [*KINDS], names))
+    return [change for change in changes if change.unit in units]
 
 
 def read_last_unit_changes(store: Store, until: float) -> dict[tuple[str, str], UnitChange]:

@@ -1,0 +1,162 @@
+"""Date the beginning and the end of each outage by its best witness.
+
+`tracker.py` dates outages by Pacemaker's operations.  A line of the service or of systemd is closer to what clients
+noticed, so it replaces that time where the logs have one.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import coalesce, make_row
+from pcmklog.state.host.boots.units import read_unit_changes
+from pcmklog.state.onset import Onset
+from pcmklog.state.resources.operation_spans import list_operation_spans
+from pcmklog.state.resources.service_lines import SLOW_STOP_S, Config, Moment, Period, ServiceLines
+from pcmklog.state.resources.tracker import PLANNING_S, Course, Downtime, Step
+from pcmklog.state.resources.witnesses import read_witnesses
+from pcmklog.store import Store
+
+MAX_SEARCHED = 20
+"""For so many failed monitors, the latest, the last words of the service are sought: each unpacks logs."""
+MAX_UNKNOWN_STOPS = 50  # the same for the slow stops of resources whose agent is unknown
+MAX_SEARCH_S = 600.0
+UNFINISHED_STOP_S = 10.0  # after the request for a stop without a result, a later line may be about another stop
+
+
+def date_beginnings(store: Store, services: Sequence[Course], config: Config) -> None:
+    """Move the beginning of each outage to the line that shows the service going down, where there is one."""
+    lines = ServiceLines(store, config)
+    _date_failures(store, services, config, lines)
+    _date_stops(store, services, config, lines)
+    _bound_hung_primaries(store, services, config, lines)
+
+
+def date_ends(store: Store, services: Sequence[Course], config: Config) -> None:
+    """Move the end of each outage from the result of the start to the line that shows the service to be ready."""
+    ends = [
+        (outage, outage.ended, service)
+        for outage, service in _list_latest_first(services)
+        if outage.role == "started" and outage.ended and outage.is_end_seen and service.name in config
+    ]
+    spans = list_operation_spans(store) if ends else ()
+    starts = {span.proof: span for span in spans if span.task == "start" and span.outcome == "ok"}
+    lines = ServiceLines(store, config)
+    for outage, result, service in ends:
+        start = starts.get(result.event) if result.event is not None else None
+        if start is None or start.began is None:
+            continue
+        if ready := lines.find_start(Period(service.name, start.node, start.began, result.ts)):
+            outage.confirmed = result.ts
+            outage.ended = Step(ready.ts, result.event, ready.is_coarse, ready.line)
+            _move_last_change(service, result.event, ready)
+
+
+def _list_latest_first(services: Sequence[Course]) -> Iterator[tuple[Downtime, Course]]:
+    """Yield the outages in the order in which they get the limited searches."""
+    outages = [(outage, service) for service in services for outage in service.outages]
+    yield from sorted(outages, key=lambda pair: -pair[0].onset.ts)
+
+
+def _move_last_change(service: Course, event: int | None, moment: Moment) -> None:
+    """Give the last change of a service the same time as the outage that it began or ended."""
+    if (changed := service.running.changed) and changed.event == event:
+        service.running.changed = changed._replace(ts=moment.ts)
+
+
+def _date_failures(store: Store, services: Sequence[Course], config: Config, lines: ServiceLines) -> None:
+    """Move the beginning of the outages that a monitor found to the line with which the service ended."""
+    found = [(outage, service) for outage, service in _list_latest_first(services) if outage.onset.sign == "monitor"]
+    operations = read_witnesses(store).operations if found else ()
+    found_stopped = {row.event for row in operations if row.result == "not running"}
+    starts = TimeIndex(
+        make_row(id=0, node=f"{service.name} {run.node}", ts=run.since)
+        for service in (services if found else ())
+        for run in service.runs
+    )
+    run_ends: dict[tuple[str, str, str, float | None], float] = {}
+    for place, (outage, service) in enumerate(found):
+        onset, period = outage.onset, _bound_failure(service.name, outage, starts)
+        names = service.name, config.get(service.name, {}).get("type", "")
+        end = _find_last_words(store, period, names) if place < MAX_SEARCHED else None
+        if end is None and onset.event in found_stopped:  # the recovery had no running unit left to stop
+            end = lines.find_unit_end(period)
+        if end is None:
+            continue
+        seen = Onset.seen(end.ts, "last words", onset.event, is_coarse=onset.is_coarse or end.is_coarse)
+        outage.onset = seen._replace(noticed=period.until, line=end.line)
+        run_ends[service.name, outage.role, outage.source, onset.ts] = end.ts
+    for service in services if run_ends else ():
+        for place, run in enumerate(service.runs):
+            if (until := run_ends.get((service.name, run.role, run.node, run.until))) is not None:
+                service.runs[place] = run._replace(until=max(until, run.first_seen))
+
+
+def _bound_failure(resource: str, outage: Downtime, starts: TimeIndex) -> Period:
+    """Return the period in which a service ended, up to the result of the monitor that failed."""
+    onset = outage.onset
+    noticed = coalesce(onset.noticed, onset.latest)
+    # The last good monitor began a moment before `earliest`, and a line of whole seconds is dated early.
+    since = max(noticed - MAX_SEARCH_S, noticed - PLANNING_S if onset.earliest is None else onset.earliest - 1)
+    if start := starts.last(f"{resource} {outage.source}", onset.latest - 1):
+        since = max(since, start.ts)
+    return Period(resource, outage.source, since, noticed)
+
+
+def _find_last_words(store: Store, period: Period, names: Collection[str]) -> Moment | None:
+    from pcmklog.state.resources.last_words import find_last_words  # noqa: PLC0415 - only where a monitor failed
+
+    line = find_last_words(store, period.node, names, period.since, period.until)
+    if line is None:
+        return None
+    is_coarse = line.ts % 1 == 0
+    may_be_of_recovery = (is_coarse or period.until % 1 == 0) and line.ts > period.until - 1
+    return None if may_be_of_recovery else Moment(line.ts, line.proof, is_coarse)
+
+
+def _date_stops(store: Store, services: Sequence[Course], config: Config, lines: ServiceLines) -> None:
+    """Move the beginning of the outages that began with the request for a stop to when it reached the service."""
+    operations = read_witnesses(store).operations
+    requests = {row.event for row in operations if (row.task, row.stage) == ("stop", "request")}
+    unknown: list[tuple[Downtime, Period]] = []
+    for outage, service in _list_latest_first(services):
+        onset = outage.onset
+        if onset.sign != "operation" or onset.event not in requests:
+            continue
+        stop = Period(service.name, outage.source, onset.ts, coalesce(outage.stopped, onset.ts + UNFINISHED_STOP_S))
+        is_clean = outage.cause == "stopped" and outage.stopped is not None
+        if service.name not in config:
+            if is_clean and stop.until - stop.since >= SLOW_STOP_S:
+                unknown.append((outage, stop))
+        elif effect := lines.find_stop(stop):
+            sign = "slow stop" if is_clean and effect.ts - onset.ts >= SLOW_STOP_S else onset.sign
+            seen = Onset.seen(effect.ts, sign, onset.event, is_coarse=effect.is_coarse)
+            outage.onset, outage.stop_requested = seen._replace(line=effect.line), onset.ts
+            _move_last_change(service, onset.event, effect)
+    for outage, stop in unknown[:MAX_UNKNOWN_STOPS]:
+        _bound_unknown_stop(store, outage, stop)
+
+
+def _bound_unknown_stop(store: Store, outage: Downtime, stop: Period) -> None:
+    """Widen the beginning of a slow stop: without the configuration, any unit that stopped then may be the service."""
+    changes = read_unit_changes(store, stop.node, stop.since, stop.until)
+    latest = max((change.ts for change in changes if change.action == "stopping"), default=stop.since)
+    if latest - stop.since >= SLOW_STOP_S:
+        outage.onset = outage.onset._replace(latest=latest, sign="slow stop")
+
+
+def _bound_hung_primaries(store: Store, services: Sequence[Course], config: Config, lines: ServiceLines) -> None:
+    """Widen the outages that began with the timeout of a monitor: the primary may have served until its stop."""
+    found = [
+        (outage, service)
+        for outage, service in _list_latest_first(services)
+        if (outage.role, outage.onset.sign) == ("promoted", "monitor") and service.name in config
+    ]
+    hung = {row.event for row in read_witnesses(store).operations if row.timed_out} if found else set()
+    for outage, service in [pair for pair in found if pair[0].onset.event in hung][:MAX_SEARCHED]:
+        onset, node = outage.onset, outage.source
+        own = (run for run in service.runs if (run.role, run.node, run.until) == ("started", node, onset.ts))
+        stopped = next((run.stopped for run in own), None)
+        if stopped and (effect := lines.find_stop(Period(service.name, node, onset.latest, stopped))):
+            outage.onset = onset._replace(latest=effect.ts)
