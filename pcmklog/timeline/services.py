@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows, make_row
@@ -20,7 +20,8 @@ from pcmklog.state.resources.tables import (
 )
 from pcmklog.state.resources.transitions import list_transitions
 from pcmklog.store import Row, Store
-from pcmklog.timeline.entry import Bounds, Details, Entry
+from pcmklog.timeline.entry import Bounds, Details, Entry, Proof
+from pcmklog.timeline.hosts import list_sudden_ends
 from pcmklog.timeline.quotes import cite_reason
 
 PLAN_TO_STOP_S = 300.0  # the earlier members of a group wait for the stops of the later ones
@@ -35,8 +36,9 @@ def list_service_entries(store: Store) -> Iterator[Entry]:
     outages = [outage for outage in list_outages(store) if outage.form not in NO_SERVICES]
     moves = _index_planned_moves(store) if outages else TimeIndex(())
     merged = merge_outages(outages)
+    host_ends = {(entry.node, entry.ts): entry.proofs for entry in list_sudden_ends(store)}
     for outage in merged:
-        yield from _list_outage(outage, moves)
+        yield from _list_outage(outage, moves, _cite_beginning(outage, host_ends))
     yield from _list_first_starts(store, outages)
     yield from _list_role_changes(store, merged)
     failures = [failure for failure in find_failures(store) if failure.ts is not None and failure.events]
@@ -63,13 +65,22 @@ def _find_move(outage: Outage, moves: TimeIndex) -> Row | None:
     return planned if planned and is_move and requested - planned.ts <= PLAN_TO_STOP_S else None
 
 
-def _list_outage(outage: Outage, moves: TimeIndex) -> Iterator[Entry]:
+def _cite_beginning(
+    outage: Outage, host_ends: Mapping[tuple[str | None, float], tuple[Proof, ...]]
+) -> tuple[Proof, ...]:
+    """Return the lines that date the beginning.  A service that went down with its host has the lines of that end."""
+    if outage.sign == "last line" and (proofs := host_ends.get((outage.source, outage.began))):
+        return proofs
+    return () if outage.began_proof is None else (outage.began_proof,)
+
+
+def _list_outage(outage: Outage, moves: TimeIndex, proofs: tuple[Proof, ...]) -> Iterator[Entry]:
     down_kind, up_kind = _choose_kinds(outage)
     details = Details(service=outage.parent or outage.resource, resource=outage.resource)
-    if outage.began_proof is not None:
+    if proofs:
         is_exact = outage.earliest is not None and outage.latest - outage.earliest <= MOMENT_S
         bounds = None if is_exact else Bounds(outage.earliest, outage.latest)
-        down = Entry(outage.began, down_kind, outage.source, (outage.began_proof,), details, bounds=bounds)
+        down = Entry(outage.began, down_kind, outage.source, proofs, details, bounds=bounds)
         if down_kind == "service-down" and (planned := _find_move(outage, moves)):
             down = down._replace(
                 proofs=(*down.proofs, planned.id), details=details._replace(peer=planned.move.target or "")

@@ -18,7 +18,7 @@ MOVE = [*STOPS, *start_shop(155, "n2")]
         (CIB, 108, "IPaddr2(vip)[7]: INFO: IP status = no, IP_CIP=", 57),
         (CIB, 108, "IPaddr2(other)[7]: INFO: IP status = ok, IP_CIP=", 57),
         (WITH_UNIT, 108, "systemd[1]: Stopping nginx.service - A web server...", 49),
-        (WITH_UNIT, 101, "systemd[1]: Stopping nginx.service - A web server...", 57),
+        (WITH_UNIT, 101, "systemd[1]: Stopping nginx.service - A web server...", 56),
         (WITH_UNIT, 108, "systemd[1]: Stopping cron.service - A daemon...", 57),
     ],
     ids=["address", "address gone", "other address", "unit", "unit at once", "other unit"],
