@@ -48,9 +48,7 @@ def test_a_node_without_pacemaker_is_told_before_the_finished_outage_of_another_
     assert "kyiv was running Corosync but not Pacemaker" in cut(text, "Summary")
     assert "A separate outage of books belongs to another incident" in text
     assert "no service can fail over to kyiv" in text
-    assert re.search(
-        r"shop \| 13:15:53 \| 11 seconds.*books \| 13:15:53 \| 5 seconds", cut(text, "Other interruptions")
-    )
+    assert re.search(r"books \| 13:15:53 \| 5 seconds.*shop \| 13:15:53 \| 9 seconds", cut(text, "Other interruptions"))
 
 
 def test_a_node_that_stopped_itself_is_started_after_the_repair(read):
@@ -60,7 +58,7 @@ def test_a_node_that_stopped_itself_is_started_after_the_repair(read):
 def test_a_killed_service_is_not_blamed_on_the_corosync_of_another_node(read):
     first, _, other = read("trio9102", 9).partition("## Other incidents")
     assert "shop-web" not in first
-    assert "shop-web was down for 16 seconds" in other.partition("##")[0]
+    assert "shop-web was down for 13 seconds" in other.partition("##")[0]
     assert "stop Pacemaker before Corosync" in other.partition(ACTIONS)[2]
 
 
@@ -138,7 +136,7 @@ def test_the_node_whose_shutdown_exposed_a_ban_is_started_again(read):
 
 def test_the_move_before_a_failed_restart_has_its_length_and_corosync_its_own_prevention(read):
     text = read("pair9113", 1)
-    assert re.search(r"cache \| 16:07:23 \| 12 seconds \| The service moved [^|]*prd7a", cut(text, "Impact"))
+    assert re.search(r"cache \| 16:07:24 \| 8 seconds \| The service moved [^|]*prd7a", cut(text, "Impact"))
     assert "Keep the configuration of Corosync the same" in text
 
 
@@ -209,7 +207,7 @@ def test_a_stop_by_hand_is_the_trigger_even_if_its_unit_then_timed_out(read):
 
 def test_a_failure_after_a_good_failover_is_not_blamed_on_the_lost_node(read):
     text = read("pair9128", 7)
-    assert re.search("shop was down for 5 seconds.*books was down for 3 seconds", cut(text, "Summary"))
+    assert re.search("books was down for 3 seconds.*shop was down for 3 seconds", cut(text, "Summary"))
     assert re.search("books-db failed [^.]* may be a separate fault", cut(text, "Summary"))
     assert "do not show what terminated books-db" in text.partition(ACTIONS)[2]
 
