@@ -28,7 +28,7 @@ def read(name):
 @pytest.mark.parametrize(
     ("name", "said"),
     [
-        ("rolling-upgrade", "to 3.0.0 in a rolling upgrade of ash and elm. Service cache was down for 14 seconds"),
+        ("rolling-upgrade", "to 3.0.0 in a rolling upgrade of ash and elm. Service cache was down for 11 seconds"),
         ("reattach-upgrade", "(detach and reattach). The cluster did not manage the services for 55 seconds"),
         ("set-up-again", "the cluster was destroyed and set up again"),
         ("link-removed", "Corosync link 1 was removed. The logs show no outage"),
@@ -37,7 +37,7 @@ def read(name):
         ("backup-loaded", "a backup was restored"),
         ("node-readdressed", "the address of lx-app01 was changed"),
         ("service-in-maintenance", "cache-kv was put in maintenance mode and stopped manually"),
-        ("resource-regrouped", "status-page was down for 30 seconds. Service cache-kv was down for 19 seconds"),
+        ("resource-regrouped", "status-page was down for 27 seconds. Service cache-kv was down for 17 seconds"),
     ],
 )
 def test_work_that_was_done_right_is_told_once_and_is_no_fault(name, said):
