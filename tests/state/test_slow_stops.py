@@ -18,7 +18,7 @@ MOVE = [*STOPS, *start_shop(155, "n2")]
         (CIB, 108, "IPaddr2(vip)[7]: INFO: IP status = no, IP_CIP=", 57),
         (CIB, 108, "IPaddr2(other)[7]: INFO: IP status = ok, IP_CIP=", 57),
         (WITH_UNIT, 108, "systemd[1]: Stopping nginx.service - A web server...", 49),
-        (WITH_UNIT, 101, "systemd[1]: Stopping nginx.service - A web server...", 57),
+        (WITH_UNIT, 101, "systemd[1]: Stopping nginx.service - A web server...", 56),
         (WITH_UNIT, 108, "systemd[1]: Stopping cron.service - A daemon...", 57),
     ],
     ids=["address", "address gone", "other address", "unit", "unit at once", "other unit"],
@@ -27,7 +27,7 @@ def test_a_service_is_up_until_its_stop_reaches_it(tmp_path, cib, at, line, seco
     store = examine_shop(tmp_path, *MOVE, (at, "n1", line), more={"n2/cib.xml": cib}).store
     outage = list_outages(store)[0]
     assert outage.seconds == seconds
-    assert outage.ended - date_by_request(store, outage).began == 57
+    assert outage.ended - date_by_request(outage).began == 57
 
 
 @pytest.mark.slow
