@@ -29,6 +29,7 @@ from pcmklog.state.procedures import model as procedures
 from pcmklog.state.reactions import matching
 from pcmklog.table_forms import FORMS, find_kind
 from pcmklog.table_keys import CheckedByLoader, Keys, Names, check_form, read_record
+from pcmklog.timeline.entry import load_kinds
 
 PACKAGE = Path(packaged.__file__).parent
 PATHS_BY_KIND = defaultdict(list)
@@ -56,6 +57,7 @@ LOADERS = {
     "state/host/commands/runtime_changes.toml": runtime_changes.load_settings.__wrapped__,
     "state/procedures/procedures.toml": procedures.load_procedures.__wrapped__,
     "state/reactions/reactions.toml": matching.load_entries.__wrapped__,
+    "timeline/kinds.toml": load_kinds.__wrapped__,
 }
 """The loaders, without their caches, of the kinds whose forms leave some keys to the loader."""
 

@@ -21,8 +21,8 @@ from pcmklog.state.resources.tables import (
 from pcmklog.state.resources.transitions import list_transitions
 from pcmklog.store import Row, Store
 from pcmklog.timeline.entry import Bounds, Details, Entry, Proof
-from pcmklog.timeline.hosts import list_sudden_ends
 from pcmklog.timeline.quotes import cite_reason
+from pcmklog.timeline.sudden_ends import list_sudden_ends
 
 PLAN_TO_STOP_S = 300.0  # the earlier members of a group wait for the stops of the later ones
 VERBS = {"migrate_to": "migrate", "migrate_from": "migrate"} | {
@@ -124,8 +124,8 @@ def _list_role_changes(store: Store, outages: Sequence[Outage]) -> Iterator[Entr
         if run.since is not None and run.since_event is not None and run.since_event not in cited:
             yield Entry(run.since, "promoted", run.node, (run.since_event,), details)
         is_demoted = run.ending in ("stopped", "recovery") and run.until_event not in cited
-        if is_demoted and run.stopped is not None and run.stopped_event is not None:
-            yield Entry(run.stopped, "demoted", run.node, (run.stopped_event,), details)
+        if is_demoted and run.until is not None and run.until_event is not None:
+            yield Entry(run.until, "demoted", run.node, (run.until_event,), details)
 
 
 def _list_failures(store: Store, failures: Sequence[Failure]) -> Iterator[Entry]:

@@ -65,7 +65,7 @@ def test_repeats_are_folded_and_quiet_periods_are_marked(run, tmp_path):
     logs = write_log(tmp_path, *failures, ("05T14:03:00", f"{SUDO}/usr/sbin/pcs resource cleanup web"))
     rows = run("timeline", logs, "--format", "md").stdout.splitlines()
     assert [row.split(" | ")[2] for row in rows if row.startswith("| ")][-3:] == [
-        '`web` failed to start. This happened 4 times, the last time at 10:03:00.',
+        "`web` failed to start. This happened 4 times, the last time at 10:03:00.",
         "(The next event is 3 days 4 hours later.)",
         "User `ann` ran `pcs resource cleanup web`.",
     ]
@@ -88,3 +88,8 @@ def test_a_command_stays_text_and_loses_its_password(run, tmp_path, fmt):
 def test_the_manual_lists_every_kind(root):
     page = (root / "docs/reference/timeline.md").read_text()
     assert [kind for kind in load_kinds() if f"`{kind}`" not in page] == []
+
+
+def test_lines_without_timestamps_have_no_timeline(tmp_path):
+    with pytest.raises(PcmklogError, match="has no timeline"):
+        analyze.timeline_entries([bundle(tmp_path, {"paste.log": f"{FAILED}\n"})])

@@ -54,6 +54,8 @@ def select_chronicle(analysis: Analysis, wanted: Wanted, *, folds_repeats: bool 
     if wanted.filters_messages:
         raise PcmklogError("The entries of the timeline cannot be filtered by daemon, severity or message text.")
     store = analysis.store
+    if not store.rows("select 1 from event where ts is not null limit 1"):
+        raise PcmklogError("No cluster message in this input has a timestamp, so it has no timeline.")
     wanted = take_incident_as_time(store, analysis.incidents, wanted)
     since, until = resolve_time_range(store, analysis.findings, wanted, analysis.incidents, of_all_lines=True)
     nodes = _resolve_nodes(store, wanted.nodes)

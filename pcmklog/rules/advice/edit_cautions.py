@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from pcmklog import packaged
 from pcmklog.parsers.cib.edits import apply_edits
+from pcmklog.parsers.software.facts import find_software
 from pcmklog.rules.advice.edits import CLEAR_MOVES, SET_COROSYNC, UNKNOWN_EDIT, Edit, EditCautions, describe_without_cib
 from pcmklog.rules.advice.final_state import FinalState, read_cib_state, read_final_state
 from pcmklog.rules.advice.interruptions import map_hosts
@@ -57,6 +58,7 @@ class Forecaster:
             return describe_without_cib(edits)
         cib, effects = placement.cib, self.predict(edits, earlier)
         known = {unit for service in (announced or "").split() for unit in cib.units(service)}
+        known |= _list_idle_supports(cib, effects.moves | effects.restarts, map_hosts(placement, self.state))
         interruptions = [*_describe_interruptions(cib, effects, known)]
         if announced is not None:
             return EditCautions(tuple(interruptions))
@@ -141,6 +143,17 @@ def _list_released(state: FinalState, cib: Cib, edits: Sequence[Edit]) -> set[st
     moved = {location.resource for location in cib.locations if location.id.startswith("cli-")}
     cleared = {edit.arguments[0] for edit in edits if edit.verb == CLEAR_MOVES}
     return {name for resource in cleared - moved for name in state.list_tied(resource)}
+
+
+def _list_idle_supports(cib: Cib, moving: Collection[str], running: Collection[str]) -> set[str]:
+    """Return the addresses and file systems of the groups in which no program runs.  Their move interrupts nothing."""
+    idle = set()
+    for service in {name_service(cib, name) for name in moving}:
+        members = cib.units(service)
+        programs = [name for name in members if not find_software(cib.resources[name].agent_type).is_infrastructure]
+        if programs and not any(name in running for name in programs):
+            idle.update(name for name in members if name in moving)
+    return idle
 
 
 def _list_awaited(cib: Cib, edits: Sequence[Edit], running: Collection[str], effects: Effects) -> set[str]:

@@ -55,11 +55,13 @@ NAME = (
     r"(?:\d?[_.-][A-Za-z]+)*"
 )
 DIRECTIVE = compile_lazily(rf"{NAME}:?")
-SECTION = compile_lazily(rf"\s*+(?:- )?{NAME}\d{{0,2}}:\s*+")
-"""A key of YAML whose values follow on the next lines."""
+SECTION = compile_lazily(rf"\s*+(?:(?:- )?{NAME}\d{{0,2}}:|</{NAME}>)\s*+")
+"""A key of YAML whose values follow on the next lines, or the closing tag of an XML element."""
+ATTRIBUTE = compile_lazily(rf'{NAME}="[^"\\]*"')
+"""A setting with its whole value, so that the next word begins another setting."""
 ASSIGNED = compile_lazily(rf"""-{{0,2}}({NAME})(?:=(?!=)|":)["']?""")
 OPENING, CLOSING = "\\\"'^#$(<{", "\\\"'$;,)>}"
-LIST_BEGINS, LIST_ENDS = compile_lazily(r"""^\[(?=["'])"""), compile_lazily(r"""(?<=["'])\]$""")
+LIST_BEGINS, LIST_ENDS = compile_lazily(r"""^\[(?=["'])"""), compile_lazily(r"""(?<=["'])(?:\]|/>)$""")
 OPERATORS = ("=", ":", "=>", ":=", "to", "TO")
 KEYWORD = compile_lazily(r"[a-z][a-z_-]{1,19}")
 LIKE_NAME = compile_lazily(r"(?:[\w.,+*@/\[\]-]|:(?=[\d/:])|(?<=/)%)+")
@@ -192,6 +194,8 @@ def _split_values(line: str, name: str = "", *, is_first: bool = True) -> Iterat
         if word:
             yield Value((begin, begin + len(word)), name, secret_name, is_first_value)
             is_first_value = is_first_value and (word in OPERATORS or found[0].endswith(('",', "',")))
+        if label and ATTRIBUTE.fullmatch(found[0]) and line.lstrip().startswith("<"):
+            name = secret_name = ""
         is_first = False
 
 
