@@ -216,6 +216,25 @@ def announces_name(name: str) -> bool:
     return rate_name(name) is Rating.HARMLESS or PLACE_WORD.fullmatch(words[-1]) is not None
 
 
+@lru_cache(1 << 12)
+def leaves_value_open(name: str) -> bool:
+    """Return whether a name only says whose value it is, or does not say what the value is.
+
+    >>> [*map(leaves_value_open, ("value", "ldap_bind", "session_id", "merchant_id", "barcode", "PermitRootLogin"))]
+    [True, True, True, False, False, False]
+    """
+    words = _split_name(name)
+    if len("".join(words)) < 2 or any(map(may_name_secret, words)):
+        return True
+    is_id = len(words) > 1 and words[-1] == "id"
+    return setting_names.names_carrier(words) and not (is_id or is_switch(name))
+
+
+def is_switch(name: str) -> bool:
+    """Return whether a setting permits or forbids something, as `PermitRootLogin` does."""
+    return setting_names.names_switch(_split_name(name))
+
+
 def is_flag(option: str) -> bool:
     """Return whether an option takes no value, so that the next word is an operand.
 

@@ -62,7 +62,8 @@ FORMS_BY_HEAD = tuple(
             "prompt",
             r"(?:[A-Za-z]{1,16} ){0,8}(?i:password|passphrase|pin|token|code)(?: [A-Za-z%]{1,16}){0,4} ?[:?>] ?",
         ),
-        ("id", r"[a-z]+(?:[/_-][a-z]+\d{0,4})+"),
+        ("id", r"[a-z]+(?:[/_-][a-z]+\d{0,4})+|[a-z][a-z_.-]*\d{0,2}@[a-z]+![a-z][a-z_-]*\d{0,2}"),
+        ("module|plugin|provider|handler|driver|engine|backend", r"[a-z]+(?:[_.][a-z]+\d{0,3}){1,7}"),
         ("path", r"(?:kv|secrets?)\d?(?:/[a-z_-]+\d{0,4})+|[a-z_-]+(?:/[a-z_-]+\d{0,4}){2,}"),
         (r"\w*dir|directory", r"/[a-z]+/?"),
         ("credentials", FILE.pattern),
@@ -108,6 +109,11 @@ def names_command(words: Sequence[str]) -> bool:
 def names_login(words: Sequence[str]) -> bool:
     """Return whether the words of a name announce a value of the form `user:password`."""
     return [*words[-2:]] in (["sst", "auth"], ["basic", "auth"], ["stats", "auth"])
+
+
+def names_switch(words: Sequence[str]) -> bool:
+    """Return whether the words of a name begin like those of a permission, as in `PermitRootLogin`."""
+    return len(words) > 1 and words[0] in ("permit", "allow", "deny", "enable", "disable")
 
 
 def names_flag(words: Sequence[str]) -> bool:

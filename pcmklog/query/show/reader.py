@@ -29,9 +29,9 @@ from pcmklog.report.privacy.secrets.masking import COVERED, HIDDEN, hide_spans
 from pcmklog.report.privacy.secrets.multiline import KEY_BLOCK
 from pcmklog.report.wording import format_count, format_size
 from pcmklog.state.host.changes.history import may_be_password
-from pcmklog.state.host.peers.line_values import classify_files, list_hidden_spans
+from pcmklog.state.host.peers.line_values import classify_files, has_account_section, is_comment, list_hidden_spans
 from pcmklog.state.host.peers.named_values import is_public_value
-from pcmklog.state.host.peers.peer_files import COMMENTS, UNDER_ETC
+from pcmklog.state.host.peers.peer_files import UNDER_ETC
 from pcmklog.state.host.peers.plain_values import Span
 from pcmklog.state.host.peers.quoted_lines import LOG, find_hidden_in_line, name_foreign_file
 from pcmklog.store import Store
@@ -101,8 +101,9 @@ class FileReader:
             if hides_values:
                 marks = [*mark_secret_blocks([*above, *lines])][len(above) :]
                 names = [*name_list_items([*above, *lines])][len(above) :]
+                has_accounts = has_account_section([*above, *lines])
                 shown = [
-                    self._hide_values(file, line, is_secret=mark, list_name=name)
+                    self._hide_values(file, line, is_secret=mark, list_name=name, has_accounts=has_accounts)
                     for line, mark, name in zip(shown, marks, names, strict=True)
                 ]
             yield from self._rename(shown)
@@ -127,7 +128,9 @@ class FileReader:
             return self._hide_values(file, line, is_secret=False)
         return hide_values_in_line(line, drop_names(self.store, guess_in_process(line)))
 
-    def _hide_values(self, file: StoredFile, line: str, *, is_secret: bool, list_name: str = "") -> str:
+    def _hide_values(
+        self, file: StoredFile, line: str, *, is_secret: bool, list_name: str = "", has_accounts: bool = False
+    ) -> str:
         """Hide the values in a line whose named secrets are hidden already."""
         if is_secret:
             return hide_spans(line, [(measure_indent(line), len(line))])
@@ -137,16 +140,17 @@ class FileReader:
             item = covered.replace("-", " ", 1)
             is_public = partial(is_public_value, self.store)
             return hide_spans(line, [*hidden, *list_hidden_spans(item, "unknown", is_public, name=list_name)])
-        return hide_spans(line, [*hidden, *self._find_values(file, covered)])
+        return hide_spans(line, [*hidden, *self._find_values(file, covered, has_accounts=has_accounts)])
 
-    def _find_values(self, file: StoredFile, line: str) -> list[Span]:
+    def _find_values(self, file: StoredFile, line: str, *, has_accounts: bool) -> list[Span]:
         if file.shown.lines <= MAX_COMPARED_LINES and (path := name_foreign_file(self.store, file.path)):
             return find_hidden_in_line(self.store, path, line)
         if LISTED_FILE.fullmatch(line) and LISTING.search(file.source.path):
             return []
-        if line.lstrip().startswith(COMMENTS):
+        if is_comment(line):
             return [(len(line) - len(rest), len(line))] if (rest := line.lstrip("#; \t")) else []
-        return list_hidden_spans(line, "unknown", partial(is_public_value, self.store), paths=[file.source.path])
+        is_public = partial(is_public_value, self.store)
+        return list_hidden_spans(line, "unknown", is_public, paths=[file.source.path], has_accounts=has_accounts)
 
 
 def is_log(file: StoredFile) -> bool:

@@ -40,7 +40,7 @@ ExecStart=/opt/shop <coconut>""",
 node.conn[0].iscsi.HeaderDigest = CRC32C,None
 node.session.auth.password_in = <4711>""",
     "etc/logrotate.d/shop": "create 640 www-data adm",
-    "etc/shop.conf": "floating <nutmeg>;\nAlso=<pistachio>",
+    "etc/shop.conf": "floating ipv4 <nutmeg>;\nAlso=shop <pistachio>",
 }
 
 

@@ -18,8 +18,9 @@ HIDDEN_BY_DESIGN = {
     "shipping": ["credentialsttl 2 hours"],  # later words of a line in an unknown format
     "compound": [],
     "university": [],
+    "settings": [],
 }
-WITH_OPEN_SECRETS = ("shop", "variants", "compound")
+WITH_OPEN_SECRETS = ("shop", "variants", "compound", "settings")
 
 
 @pytest.mark.parametrize(

@@ -18,7 +18,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.state.host.peers.line_values import classify_files, list_hidden_spans
+from pcmklog.state.host.peers.line_values import classify_files, has_account_section, list_hidden_spans
 from pcmklog.state.host.peers.plain_values import IsPublic, Span
 
 MARKS = (
@@ -133,9 +133,13 @@ def find_hidden_in_edit(text: str, edit: FileEdit, is_public: IsPublic) -> Itera
     paths = [name for path in edit.files if (name := path.strip(".,'\""))]
     secrecy = classify_files(paths)
     for written in edit.texts:
-        for start, stop in locate_lines(text, written.span):
+        lines = [*locate_lines(text, written.span)]
+        has_accounts = has_account_section(text[start:stop] for start, stop in lines)
+        for start, stop in lines:
             begin, name = _find_setting(text, start, written)
-            spans = list_hidden_spans(text[begin:stop], secrecy, is_public, written.counterpart, paths, name=name)
+            spans = list_hidden_spans(
+                text[begin:stop], secrecy, is_public, written.counterpart, paths, name=name, has_accounts=has_accounts
+            )
             yield from ((begin + first, begin + last) for first, last in spans)
 
 

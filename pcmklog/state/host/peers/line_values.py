@@ -1,15 +1,14 @@
 """Tell which values in a line of another program's configuration may be shown.
 
-If the name of a setting says what its value is, the value is judged like a parameter of the CIB.  So are the settings
-of the well-known formats that name all their secrets.  No list knows where other programs have their secrets, so any
-other value is hidden unless it is plainly harmless or public: an error names it.  The names of the settings stay.
+A value that has its own name is judged like a parameter of the CIB.  So are the arguments in the well-known formats
+that name all their secrets.  Among the unnamed arguments of other programs a password can be anywhere, so these are
+hidden unless they are plainly harmless or public: an error names them.  The names of the settings stay.
 """
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterable, Iterator
-from typing import Literal, NamedTuple
+from collections.abc import Iterable
+from typing import Literal
 
 from pcmklog.bundle.files import SECRET_PATH
 from pcmklog.lazy_regex import compile_lazily
@@ -18,15 +17,17 @@ from pcmklog.parsers.secret_names import (
     announces_name,
     describes_value,
     is_descriptive,
-    is_flag,
-    may_name_secret,
+    leaves_value_open,
+    mentions_secret,
     rate_name,
     takes_choices,
     takes_words,
 )
-from pcmklog.state.config.secret_values import has_secret
+from pcmklog.state.config.secret_values import has_secret, looks_generated
 from pcmklog.state.host.peers.compound_values import narrow_hidden_spans
 from pcmklog.state.host.peers.known_formats import blank_known_parts, is_free_form, names_its_secrets
+from pcmklog.state.host.peers.line_settings import DEFINITION, SECTION, Value, is_assignment, split_values
+from pcmklog.state.host.peers.peer_files import COMMENTS
 from pcmklog.state.host.peers.plain_values import (
     MAX_VALUE_CHARS,
     IsPublic,
@@ -45,24 +46,11 @@ OPEN_FILE = compile_lazily(
 )
 """Files that have no secret, or only behind a name that says so."""
 SECRET_FILE = compile_lazily(r"(?i)passw|secret|credential|(?:pass|pwd?|key|token|psk|creds?|\bpin)(?![a-z])")
-WORD = compile_lazily(
-    r"(?:[#\\]0(?:40|1[12])|\\+[nt]|\\+s[*+]?|\\ )|(?P<word>(?:(?![#\\]0(?:40|1[12])|\\{1,4}[nst ])\S)+)"
-)
-"""Blanks may be escaped, as syslog, printf and sed have them."""
-NAME = (
-    r"(?>[a-z]{2,}[246][a-z]{2,}|(?>(?:[A-Z]{0,7}+[a-z]{2,}+(?:11)?){1,8})[A-Z]{0,7}+"
-    r"|[A-Za-z][a-z]+(?:[A-Z][a-z]+)*|[A-Z]+|[a-z])"
-    r"(?:\d?[_.-][A-Za-z]+)*"
-)
-DIRECTIVE = compile_lazily(rf"{NAME}:?")
-SECTION = compile_lazily(rf"\s*+(?:(?:- )?{NAME}\d{{0,2}}:|</{NAME}>)\s*+")
-"""A key of YAML whose values follow on the next lines, or the closing tag of an XML element."""
-ATTRIBUTE = compile_lazily(rf'{NAME}="[^"\\]*"')
-"""A setting with its whole value, so that the next word begins another setting."""
-ASSIGNED = compile_lazily(rf"""-{{0,2}}({NAME})(?:=(?!=)|":)["']?""")
-OPENING, CLOSING = "\\\"'^#$(<{", "\\\"'$;,)>}"
-LIST_BEGINS, LIST_ENDS = compile_lazily(r"""^\[(?=["'])"""), compile_lazily(r"""(?<=["'])(?:\]|/>)$""")
-OPERATORS = ("=", ":", "=>", ":=", "to", "TO")
+ACCOUNT_FILE = compile_lazily(r"(?i)(?:users?|logins?|accounts?|auth)(?![a-z])[^/]*$")
+"""In such a file, the first word of a line may be a user, and its value the password."""
+HEADING = compile_lazily(r"""\s*+(?:\[([\w .-]{1,60})\]|["']?([\w.-]{1,60})["']?\s*+(?::|[:=]?\s*+\{))\s*+""")
+"""The beginning of a section in an INI file, in YAML or in braces."""
+ACCOUNTS = ("users", "logins", "accounts")
 KEYWORD = compile_lazily(r"[a-z][a-z_-]{1,19}")
 LIKE_NAME = compile_lazily(r"(?:[\w.,+*@/\[\]-]|:(?=[\d/:])|(?<=/)%)+")
 """A name, a path or a list of them.  Any other colon, and any other sign, may introduce a password."""
@@ -70,16 +58,13 @@ LIKE_CHOICES = compile_lazily(r"[\w.,:+!@=/-]+")
 LIKE_HOST = compile_lazily(r"[\w.-]+\.(?:com|net|org|edu|gov|local|lan|internal)")
 """A line that begins with a host may go on with the secret for that host."""
 LIKE_TEXT = compile_lazily(r"[A-Za-z]+(?:[_-][A-Za-z]+)*")
-LIKE_WORDS = compile_lazily(r"(?!\d+$)[\w.,-]+")
-
-
-class Value(NamedTuple):
-    """A value in a line.  `name` is the setting that it belongs to, and `secret_name` a secret's name before it."""
-
-    span: Span
-    name: str
-    secret_name: str
-    is_first: bool
+LIKE_PHRASE = compile_lazily(r"(?![/$]|.*\s-)[\w\s.,@+*&/-]+")
+"""Several words that are neither a command nor a call of a function."""
+LIKE_PAIR = compile_lazily(r""":(?![\d/:])|:\d++[^\W\d]|:\d{6}|["'(=|]|\w%\w|^[\w.-]+/[^/]*$(?<!\d)""")
+"""A value with several parts, one of which may be a password, as in `user:password`."""
+LIKE_PASSWORD = compile_lazily(r"(?=.{8})[A-Za-z]+\d+[A-Za-z\d]*")
+LIKE_ACCOUNT = compile_lazily(r"[a-z]+\d{0,2}(?:_[a-z]+\d{0,2}){1,2}")
+LIKE_ADDRESS = compile_lazily(r"(?:[a-z][a-z\d._-]*@|[a-z][a-z\d-]*\.)(?:[a-z][a-z\d-]*\.)+[a-z]{2,3}(?::\d{1,5})?")
 
 
 def classify_files(paths: Iterable[str]) -> Secrecy:
@@ -92,6 +77,17 @@ def classify_files(paths: Iterable[str]) -> Secrecy:
     return "secret" if any(SECRET_PATH.search(path) or SECRET_FILE.search(path) for path in paths) else "unknown"
 
 
+def has_account_section(lines: Iterable[str]) -> bool:
+    """Return whether some lines have a section such as `[passwords]`, in which a name may be that of a user."""
+    titles = (found[1] or found[2] for found in map(HEADING.fullmatch, lines) if found)
+    return any(title.lower() in ACCOUNTS or rate_name(title.removesuffix("s")) is Rating.SECRET for title in titles)
+
+
+def is_comment(line: str) -> bool:
+    """Return whether a line is a comment, which may be a former setting or a note of a password."""
+    return line.lstrip().startswith(COMMENTS) and not DEFINITION.match(line)
+
+
 def list_hidden_spans(
     line: str,
     secrecy: Secrecy,
@@ -100,23 +96,25 @@ def list_hidden_spans(
     paths: Iterable[str] = (),
     *,
     name: str = "",
+    has_accounts: bool = False,
 ) -> list[Span]:
     """Return where a line has values that are not shown; neighbours are joined.
 
     `counterpart` is the same setting before an edit, or on a peer.  If an error names a keyword of that, the setting
     takes keywords, and the one in its place is shown too.  More is shown if the files at `paths` have a known format.
-    A `name` is given if the text is only the value of that setting.
+    A `name` is given if the text is only the value of that setting, or a part of it.  The lines around it
+    may show that the file `has_accounts`.
     """
     if secrecy != "secret" and not name and SECTION.fullmatch(line):
         return []
     paths = [*paths]
     rest = line if secrecy == "secret" or name else blank_known_parts(line, paths)
-    others = [counterpart[slice(*other.span)] for other in _split_values(counterpart)] if rest == line else []
+    others = [counterpart[slice(*other.span)] for other in split_values(counterpart)] if rest == line else []
     is_known_format = names_its_secrets(paths)
-    spans: list[Span] = []
-    for place, found in enumerate(_split_values(rest, name, is_first=rest == line and not name)):
-        begin, end = found.span
-        value, other = line[begin:end], others[place] if place < len(others) else ""
+    may_list_users = has_accounts or bool(name) or any(map(ACCOUNT_FILE.search, paths))
+    hidden: list[Value] = []
+    for place, found in enumerate(split_values(rest, name, is_first=rest == line and not name)):
+        value, other = line[slice(*found.span)], others[place] if place < len(others) else ""
         if found.secret_name or secrecy == "secret":
             is_shown = is_never_secret(value) or _is_description(found, value)
         else:
@@ -126,11 +124,56 @@ def list_hidden_spans(
                 or is_plain_value(value, is_public)
                 or is_built_from_words(value)
                 or bool(is_choice)
+                or _is_harmless_parameter(rest, found, may_list_users=may_list_users)
                 or _is_announced(found, value, is_known_format=is_known_format)
             )
         if not is_shown:
-            spans.append((spans.pop()[0] if spans and line[spans[-1][1] : begin].isspace() else begin, end))
+            hidden.append(found)
+    spans = _join_neighbours(line, hidden if secrecy == "secret" else _drop_names_of_login(line, hidden))
     return spans if rate_name(name) is Rating.SECRET else narrow_hidden_spans(line, spans, paths)
+
+
+def _join_neighbours(line: str, values: list[Value]) -> list[Span]:
+    spans: list[Span] = []
+    for begin, end in (value.span for value in values):
+        spans.append((spans.pop()[0] if spans and line[spans[-1][1] : begin].isspace() else begin, end))
+    return spans
+
+
+def _is_harmless_parameter(line: str, found: Value, *, may_list_users: bool) -> bool:
+    """Return whether a word is part of a value with its own name, and the rule for parameters finds no secret in it."""
+    name, whole = found.name, found.whole
+    if not whole or len(whole) > MAX_VALUE_CHARS or LIKE_HOST.fullmatch(name) or leaves_value_open(name):
+        return False
+    if LIKE_PAIR.search(whole) or is_free_form(name) or (" " in whole and not LIKE_PHRASE.fullmatch(whole)):
+        return False
+    if not (is_descriptive(name) or announces_name(name)):
+        # A single word may also be a user, or the directive of a line of which an edit has only a part.
+        if may_list_users or (not is_assignment(line, found) and _is_likely_password(whole)):
+            return False
+    elif found.name_end == 0 and " " in whole:
+        return False
+    # Any address may be that of a webhook, for which the strictest rule applies.
+    return not has_secret("webhook" if "://" in whole else name, whole)
+
+
+def _drop_names_of_login(line: str, hidden: list[Value]) -> list[Value]:
+    """Return the hidden arguments without the hosts, mailboxes and the account that precede a likely password."""
+    if not hidden or not all(value.name and not value.secret_name and not value.whole for value in hidden):
+        return hidden
+    *before, password = hidden
+    if not _is_likely_password(line[slice(*password.span)]):
+        return hidden
+    unknown = [value for value in before if not LIKE_ADDRESS.fullmatch(line[slice(*value.span)])]
+    if len(unknown) == 1 and line[unknown[0].span[1] : password.span[0]].isspace():
+        account = line[slice(*unknown[0].span)]
+        if LIKE_ACCOUNT.fullmatch(account) and not mentions_secret(account):
+            return [password]
+    return [*unknown, password]
+
+
+def _is_likely_password(word: str) -> bool:
+    return bool(LIKE_PASSWORD.fullmatch(word)) or looks_generated(word)
 
 
 def _is_description(found: Value, value: str) -> bool:
@@ -156,8 +199,6 @@ def _is_announced(found: Value, value: str, *, is_known_format: bool) -> bool:
         form = LIKE_CHOICES
     elif is_name:
         form = LIKE_NAME
-    elif found.is_first and is_descriptive(found.name):
-        form = LIKE_WORDS
     elif takes_words(found.name):
         form = LIKE_TEXT
     else:
@@ -167,55 +208,3 @@ def _is_announced(found: Value, value: str, *, is_known_format: bool) -> bool:
     if "://" in value:  # any address may be that of a webhook, for which the strictest rule applies
         return not has_secret("webhook", value)
     return not has_secret(found.name if found.is_first or is_choice else "", value)
-
-
-def _split_values(line: str, name: str = "", *, is_first: bool = True) -> Iterator[Value]:
-    """Yield the values without names and quotes.
-
-    If the text `is_first` in its line, it may begin with the name of a setting.  Otherwise `name` may give that.
-    """
-    words = [found for found in WORD.finditer(line) if found["word"]]
-    secret_name, is_first_value = name if _names_secret(name) else "", True
-    for found in words:
-        begin, word = _strip_syntax(found)
-        if found[0].startswith("#") and not is_first:  # a comment belongs to no setting
-            name = ""
-        if not word:
-            continue
-        label = _read_label(found[0], word, is_first=is_first) if found is not words[-1] and not secret_name else ""
-        assigned = None if secret_name else ASSIGNED.match(word)
-        if assigned and (assigned.end() < len(word) or is_first):
-            label, begin, word = assigned[1], begin + assigned.end(), word[assigned.end() :]
-        elif label:
-            word = ""
-        if label:
-            name, is_first_value = label, True
-            secret_name = label if _names_secret(label) else ""
-        if word:
-            yield Value((begin, begin + len(word)), name, secret_name, is_first_value)
-            is_first_value = is_first_value and (word in OPERATORS or found[0].endswith(('",', "',")))
-        if label and ATTRIBUTE.fullmatch(found[0]) and line.lstrip().startswith("<"):
-            name = secret_name = ""
-        is_first = False
-
-
-def _strip_syntax(found: re.Match[str]) -> tuple[int, str]:
-    """Return where a word begins behind its quotes and the bracket of its list, and the word without them."""
-    word = LIST_BEGINS.sub("", found[0]).lstrip(OPENING)
-    return found.end() - len(word), LIST_ENDS.sub("", word).rstrip(CLOSING)
-
-
-def _read_label(typed: str, word: str, *, is_first: bool) -> str:
-    """Return the name that a word gives to the values behind it: that of the line's setting, or that of a secret."""
-    if not DIRECTIVE.fullmatch(word.lstrip("-")) or is_flag(word):
-        return ""
-    name = word.strip("-:")
-    is_quoted = typed[0] in "\"'"
-    return name if _names_secret(name) or (is_first and not is_quoted) else ""
-
-
-def _names_secret(name: str) -> bool:
-    """Return whether a setting may hold a secret; a login may include the password, and Corosync's token is a time."""
-    if name in ("token", "totem.token"):
-        return False
-    return name.lower().endswith("login") or may_name_secret(name)

@@ -7,9 +7,9 @@ from collections.abc import Callable, Iterator
 from functools import lru_cache, partial
 
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.state.host.peers.line_values import classify_files, list_hidden_spans
+from pcmklog.state.host.peers.line_values import classify_files, has_account_section, is_comment, list_hidden_spans
 from pcmklog.state.host.peers.named_values import is_public_value
-from pcmklog.state.host.peers.peer_files import COMMENTS, UNDER_ETC, list_etc_files, read_file_lines
+from pcmklog.state.host.peers.peer_files import UNDER_ETC, list_etc_files, read_file_lines
 from pcmklog.state.host.peers.plain_values import Span
 from pcmklog.store import Row, Store, once
 
@@ -34,11 +34,12 @@ def has_line(store: Store, path: str, line: str) -> bool:
 def find_hidden_in_line(store: Store, path: str, line: str) -> list[Span]:
     """Return what is not shown of a line of a file.  A comment may be a former setting, or a note of a password."""
     text, secrecy = " ".join(line.split()), classify_files([path]) if _is_foreign(store, path) else "open"
-    if text.startswith(COMMENTS) and secrecy != "open":
+    if is_comment(text) and secrecy != "open":
         return [(len(line) - len(rest), len(line))] if (rest := line.lstrip("#; \t")) else []
     others = [other for other in _make_reader(store)(path).get(DIRECTIVE.findall(text)[0], ()) if other != text]
     counterpart = others[0] if len(others) == 1 else ""
-    return list_hidden_spans(line, secrecy, partial(is_public_value, store), counterpart, [path])
+    is_public, has_accounts = partial(is_public_value, store), _make_account_test(store)(path)
+    return list_hidden_spans(line, secrecy, is_public, counterpart, [path], has_accounts=has_accounts)
 
 
 def find_hidden_in_quotes(store: Store, text: str) -> Iterator[Span]:
@@ -72,6 +73,14 @@ def _map_files(store: Store) -> dict[str, list[Row]]:
 @once
 def _make_reader(store: Store) -> Callable[[str], dict[str, set[str]]]:
     return lru_cache(64)(partial(_group_lines, store))
+
+
+@once
+def _make_account_test(store: Store) -> Callable[[str], bool]:
+    def has_accounts(path: str) -> bool:
+        return has_account_section(line for lines in _make_reader(store)(path).values() for line in lines)
+
+    return lru_cache(64)(has_accounts)
 
 
 def _group_lines(store: Store, path: str) -> dict[str, set[str]]:

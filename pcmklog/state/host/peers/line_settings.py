@@ -1,0 +1,157 @@
+"""Split a line of another program's configuration into values, and find the name that each value belongs to."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from itertools import groupby
+from typing import NamedTuple
+
+from pcmklog.lazy_regex import compile_lazily
+from pcmklog.parsers.secret_names import is_flag, is_switch, may_name_secret
+from pcmklog.state.host.peers.plain_values import MAX_VALUE_CHARS, Span
+
+WORD = compile_lazily(
+    r"(?:[#\\]0(?:40|1[12])|\\+[nt]|\\+s[*+]?|\\ )|(?P<word>(?:(?![#\\]0(?:40|1[12])|\\{1,4}[nst ])\S)+)"
+)
+"""Blanks may be escaped, as syslog, printf and sed have them."""
+NAME = (
+    r"(?>[a-z]{2,}[246][a-z]{2,}|(?>(?:[A-Z]{0,7}+[a-z]{2,}+(?:11)?){1,8})[A-Z]{0,7}+"
+    r"|[A-Za-z][a-z]+(?:[A-Z][a-z]+)*|[A-Z]+|[a-z])"
+    r"(?:\d?[_.-][A-Za-z]+)*"
+)
+DIRECTIVE = compile_lazily(rf"{NAME}:?")
+SECTION = compile_lazily(rf"\s*+(?:(?:- )?{NAME}\d{{0,2}}:|</{NAME}>)\s*+")
+"""A key of YAML whose values follow on the next lines, or the closing tag of an XML element."""
+ATTRIBUTE = compile_lazily(rf'{NAME}="[^"\\]*"')
+"""A setting with its whole value, so that the next word begins another setting."""
+KEY = r"[A-Za-z]++(?:\d{1,3}+[a-z]?+)?+(?:[_.-](?:[A-Za-z]++(?:\d{1,3}+[a-z]?+)?+|\d{1,3}+)|\[\d{1,3}\])++"
+"""A name with numbers, such as `auth_mechanisms.1`.  Only an operator behind it tells it from a password."""
+NUMBERED_KEY = compile_lazily(rf"{KEY}(?=\s++=\s|:\s)")
+ASSIGNED = compile_lazily(rf"""-{{0,2}}({NAME}|{KEY}(?=..[^=]))(?:=(?!=)|":)["']?""")
+ELEMENT = compile_lazily(rf"<({NAME})>(?=[^<>]{{1,{MAX_VALUE_CHARS}}}</\1>)")
+CALL = compile_lazily(r"""[a-z_]{2,40}\((?=["'])""")
+DEFINITION = compile_lazily(r"\s*+#!(?:define|trydef|redefine|ifn?def)\s")
+"""A directive of Kamailio's preprocessor, which looks like a comment."""
+OPENING, CLOSING = "\\\"'^#$(<{", "\\\"'$;,)>}"
+LIST_BEGINS = compile_lazily(r"""^\[(?=["'])""")
+LIST_ENDS = compile_lazily(rf"""(?<=["'])(?:\]|/>)$|(?<=[^>])</{NAME}>$""")
+OPERATORS = ("=", ":", "=>", ":=", "to", "TO")
+SPACED_OPERATOR = compile_lazily(r"""["']?(?::|\s++(?:=>?|:=?))\s""")
+QUOTED = compile_lazily(rf"""(["'])[^"']{{1,{MAX_VALUE_CHARS}}}\1""")
+
+
+class Value(NamedTuple):
+    """A word of a line.  `name` is the setting that it belongs to, and `secret_name` a secret's name before it.
+
+    `whole` is the value of the setting if the word is part of it, and empty if the word is one of several arguments.
+    """
+
+    span: Span
+    name: str
+    secret_name: str
+    is_first: bool
+    name_end: int
+    whole: str = ""
+
+
+def split_values(line: str, name: str = "", *, is_first: bool = True) -> list[Value]:
+    """Return the values without names and quotes.
+
+    If the text `is_first` in its line, it may begin with the name of a setting.  Otherwise `name` may give that.
+
+    >>> [[value.whole for value in split_values(line)] for line in ("engine turbo;", "engine v8 turbo")]
+    [['turbo'], ['', '']]
+    """
+    words = _read_words(line, name, is_first=is_first)
+    settings = [[*values] for _, values in groupby(words, lambda value: value.name_end)]
+    is_alone = sum(bool(values[0].name) for values in settings) == 1
+    found = []
+    for values in settings:
+        begin, end = _locate_whole_value(line, values, is_alone=is_alone)
+        whole = line[begin:end]
+        found += [value._replace(whole=whole) if begin <= value.span[0] < end else value for value in values]
+    return found
+
+
+def is_assignment(line: str, value: Value) -> bool:
+    """Return whether an operator, and not only a blank, follows the name of a value."""
+    return bool(SPACED_OPERATOR.match(line, value.name_end)) or line.startswith(("=", '":', ">"), value.name_end)
+
+
+def _locate_whole_value(line: str, values: list[Value], *, is_alone: bool) -> Span:
+    """Return the part of the words behind a name that is its value; nothing if they are several arguments."""
+    words = [value.span for value in values if line[slice(*value.span)] not in OPERATORS]
+    first = values[0]
+    if not words or not first.name or line.startswith(")", first.name_end):
+        return 0, 0
+    begin, end = words[0][0], words[-1][1]
+    quoted = QUOTED.match(line, max(begin - 1, 0))
+    if first.name_end == 0 or SPACED_OPERATOR.match(line, first.name_end) or line.startswith(">", first.name_end):
+        return begin, end
+    if is_assignment(line, first):
+        return (begin, quoted.end() - 1) if quoted else words[0]
+    has_one_argument = len(words) == 1 or (quoted is not None and quoted.end() > end)
+    return (begin, end) if is_alone and has_one_argument else (0, 0)
+
+
+def _read_words(line: str, name: str, *, is_first: bool) -> Iterator[Value]:
+    definition = DEFINITION.match(line)
+    words = [found for found in WORD.finditer(line, definition.end() if definition else 0) if found["word"]]
+    secret_name, is_first_value, name_end = name if _names_secret(name) else "", True, 0
+    for found in words:
+        begin, word = _strip_syntax(found, is_first=is_first)
+        if found[0].startswith("#") and not is_first:  # a comment belongs to no setting
+            name, name_end = "", found.start()
+        if not word:
+            continue
+        label = _read_label(found, word, is_first=is_first) if found is not words[-1] and not secret_name else ""
+        if not secret_name and (assigned := _read_assignment(found, begin, word, is_first=is_first)):
+            label, length = assigned
+            name_end = line.index(label, begin) + len(label)
+            begin, word = begin + length, word[length:]
+        elif label:
+            name_end, word = line.index(label, begin) + len(label), ""
+        if label:
+            name, is_first_value = label, True
+            secret_name = label if _names_secret(label) else ""
+        if word:
+            yield Value((begin, begin + len(word)), name, secret_name, is_first_value, name_end)
+            is_first_value = is_first_value and (word in OPERATORS or found[0].endswith(('",', "',")))
+        if label and ATTRIBUTE.fullmatch(found[0]) and line.lstrip().startswith("<"):
+            name, secret_name, name_end = "", "", found.end()
+        is_first = False
+
+
+def _strip_syntax(found: re.Match[str], *, is_first: bool) -> tuple[int, str]:
+    """Return where a word begins behind its quotes, its list's bracket or its function, and the word without them."""
+    call = CALL.match(found[0]) if is_first else None
+    word = LIST_BEGINS.sub("", found[0][call.end() if call else 0 :]).lstrip(OPENING)
+    return found.end() - len(word), LIST_ENDS.sub("", word).rstrip(CLOSING)
+
+
+def _read_assignment(found: re.Match[str], begin: int, word: str, *, is_first: bool) -> tuple[str, int] | None:
+    """Return the name with which a word such as `name=value` or `<name>value` begins, and where its value begins."""
+    if element := ELEMENT.match(found.string, found.start()):
+        return element[1], element.end() - begin
+    assigned = ASSIGNED.match(word)
+    return (assigned[1], assigned.end()) if assigned and (assigned.end() < len(word) or is_first) else None
+
+
+def _read_label(found: re.Match[str], word: str, *, is_first: bool) -> str:
+    """Return the name that a word gives to the values behind it: that of the line's setting, or that of a secret."""
+    is_key = is_first and NUMBERED_KEY.match(found.string, found.start())
+    if not (is_key or DIRECTIVE.fullmatch(word.lstrip("-"))) or is_flag(word):
+        return ""
+    name = word.strip("-:")
+    if CALL.match(found[0]):
+        return name if _names_secret(name) else ""
+    is_quoted = found[0][0] in "\"'" and not found[0].endswith('":')
+    return name if _names_secret(name) or (is_first and not is_quoted) else ""
+
+
+def _names_secret(name: str) -> bool:
+    """Return whether a setting may hold a secret; a login may include the password, and Corosync's token is a time."""
+    if name in ("token", "totem.token"):
+        return False
+    return (name.lower().endswith("login") and not is_switch(name)) or may_name_secret(name)
