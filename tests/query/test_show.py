@@ -209,7 +209,7 @@ def test_the_evidence_of_a_report_is_found_in_its_saved_database(tmp_path):
 @pytest.mark.slow
 def test_the_command_takes_the_last_word_for_a_file_even_if_this_machine_has_it(run, folder):
     done = run("show", folder, f"{folder}/beta2/etc/squid.conf:5", "-C", "0", "--format", "json")
-    text = f"cache_peer {HIDDEN} parent 3128 0 login={HIDDEN}"
+    text = f"cache_peer up1 parent 3128 0 login={HIDDEN}"
     assert json.loads(done.stdout)["lines"] == [{"number": 5, "text": text, "is_cited": True}]
     done = run("show", folder, "--diff")
     assert (done.returncode, done.stderr.count("\n")) == (2, 1)

@@ -150,7 +150,7 @@ class FileReader:
         if is_comment(line):
             return [(len(line) - len(rest), len(line))] if (rest := line.lstrip("#; \t")) else []
         is_public = partial(is_public_value, self.store)
-        return list_hidden_spans(line, "unknown", is_public, paths=[file.source.path], has_accounts=has_accounts)
+        return list_hidden_spans(line, "unknown", is_public, paths=[file.source.path], has_doubtful_names=has_accounts)
 
 
 def is_log(file: StoredFile) -> bool:

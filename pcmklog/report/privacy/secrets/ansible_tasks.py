@@ -144,7 +144,7 @@ def find_hidden_values(task: Task, is_public: IsPublic) -> Iterator[Span]:
     if option := task.read("option"):
         for begin, end in task.select(*SETTING_VALUES):
             text = text[:begin] + LIST_SYNTAX.sub(_blank, text[begin:end]) + text[end:]
-            written.append(WrittenText((begin, end), setting=option))
+            written.append(WrittenText((begin, end), setting=option, section=task.read("section")))
     elif task.select(*SELECTORS):  # `value` is another name for `line`
         written += (WrittenText(span, selector) for span in task.select("value"))
     yield from find_hidden_in_edit(text, FileEdit(written, [path]), is_public)

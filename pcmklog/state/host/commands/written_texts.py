@@ -47,7 +47,7 @@ CONTINUED = compile_lazily(r"(?<=\(command )continued\) .+")
 PROGRAM = compile_lazily(
     rf"(?<![\w.-])(?:(?P<script>sed|perl)|(?P<printer>echo|printf)(?:{BLANK}-[neE]+)*|(?P<reader>cat|tee)"
     r"|(?P<editor>(?:n?vim?|ex)(?= [-+])|g?awk(?= -i)|ruby(?= -\w*i))"
-    r"|crudini(?: --\S+){0,8} --set(?: --\S+){0,8} (?P<file>\S+) \S+"
+    r"|crudini(?: --\S+){0,8} --set(?: --\S+){0,8} (?P<file>\S+) (?P<section>\S+)"
     rf"|augtool{OPTIONS} setm?|postconf{OPTIONS}(?= [^\s=]{{1,200}} ?=)"
     r"|yq(?: e| eval)? (?:-i|--inplace)(?: e| eval)?"
     rf"|(?i:alter system set)|redis-cli(?: \S+){{0,8}}? (?i:config set)){BLANK}+"
@@ -90,12 +90,14 @@ FULL_RECORD_CHARS = 800  # a longer record of sudo may have its redirection in t
 class WrittenText(NamedTuple):
     """Where a command has a text; `counterpart` is the other side of a substitution.
 
-    If the text is only a value, `setting` is the name that the command gives for it.
+    If the text is only a value, `setting` is the name that the command gives for it.  A command that sets a
+    whole value in an INI file also gives the `section`.
     """
 
     span: Span
     counterpart: str = ""
     setting: str = ""
+    section: str | None = None
 
 
 class FileEdit(NamedTuple):
@@ -123,7 +125,8 @@ def find_hidden_values(text: str, is_public: IsPublic) -> Iterator[Span]:
         elif program["reader"]:
             edit = _parse_here_text(rest)
         else:
-            edit = FileEdit([WrittenText((0, _skip(SETTING, rest, 0)))], [program["file"] or ""])
+            setting = WrittenText((0, _skip(SETTING, rest, 0)), section=program["section"])
+            edit = FileEdit([setting], [program["file"] or ""])
         yield from ((done + begin, done + end) for begin, end in find_hidden_in_edit(rest, edit, is_public))
         done += max((written.span[1] for written in edit.texts), default=0)
 
@@ -134,11 +137,19 @@ def find_hidden_in_edit(text: str, edit: FileEdit, is_public: IsPublic) -> Itera
     secrecy = classify_files(paths)
     for written in edit.texts:
         lines = [*locate_lines(text, written.span)]
-        has_accounts = has_account_section(text[start:stop] for start, stop in lines)
+        headings = [f"[{written.section or ''}]", *(text[start:stop] for start, stop in lines)]
+        has_accounts = has_account_section(headings)
         for start, stop in lines:
             begin, name = _find_setting(text, start, written)
+            is_doubtful = has_accounts or (bool(name) and written.section is None)
             spans = list_hidden_spans(
-                text[begin:stop], secrecy, is_public, written.counterpart, paths, name=name, has_accounts=has_accounts
+                text[begin:stop],
+                secrecy,
+                is_public,
+                written.counterpart,
+                paths,
+                name=name,
+                has_doubtful_names=is_doubtful,
             )
             yield from ((begin + first, begin + last) for first, last in spans)
 

@@ -27,12 +27,16 @@ ATTRIBUTE = compile_lazily(rf'{NAME}="[^"\\]*"')
 """A setting with its whole value, so that the next word begins another setting."""
 KEY = r"[A-Za-z]++(?:\d{1,3}+[a-z]?+)?+(?:[_.-](?:[A-Za-z]++(?:\d{1,3}+[a-z]?+)?+|\d{1,3}+)|\[\d{1,3}\])++"
 """A name with numbers, such as `auth_mechanisms.1`.  Only an operator behind it tells it from a password."""
-NUMBERED_KEY = compile_lazily(rf"{KEY}(?=\s++=\s|:\s)")
-ASSIGNED = compile_lazily(rf"""-{{0,2}}({NAME}|{KEY}(?=..[^=]))(?:=(?!=)|":)["']?""")
+NUMBERED_KEY = compile_lazily(rf"(?:{KEY}|[A-Za-z]++\d{{1,2}})(?=\s++=\s|:\s)")
+SPACED_NAME = compile_lazily(r"\s*+([a-z]++(?: [a-z]++){1,4})(?=\s++=\s)")
+"""A name of several words, as Samba has them."""
+ASSIGNED = compile_lazily(rf"""-{{0,2}}({NAME}|(?![A-Z][a-z])(?:{KEY}|[A-Z]++\d)(?=..[^=]))(?:=(?!=)|":)["']?""")
 ELEMENT = compile_lazily(rf"<({NAME})>(?=[^<>]{{1,{MAX_VALUE_CHARS}}}</\1>)")
 CALL = compile_lazily(r"""[a-z_]{2,40}\((?=["'])""")
 DEFINITION = compile_lazily(r"\s*+#!(?:define|trydef|redefine|ifn?def)\s")
 """A directive of Kamailio's preprocessor, which looks like a comment."""
+LIST_ITEM = compile_lazily(rf"\s*+- (?={NAME}:\s)")
+"""The dash before the first key of an item in YAML."""
 OPENING, CLOSING = "\\\"'^#$(<{", "\\\"'$;,)>}"
 LIST_BEGINS = compile_lazily(r"""^\[(?=["'])""")
 LIST_ENDS = compile_lazily(rf"""(?<=["'])(?:\]|/>)$|(?<=[^>])</{NAME}>$""")
@@ -96,9 +100,13 @@ def _locate_whole_value(line: str, values: list[Value], *, is_alone: bool) -> Sp
 
 
 def _read_words(line: str, name: str, *, is_first: bool) -> Iterator[Value]:
-    definition = DEFINITION.match(line)
-    words = [found for found in WORD.finditer(line, definition.end() if definition else 0) if found["word"]]
-    secret_name, is_first_value, name_end = name if _names_secret(name) else "", True, 0
+    prefix = (DEFINITION.match(line) or LIST_ITEM.match(line)) if is_first else None
+    start, name_end = prefix.end() if prefix else 0, 0
+    spaced = SPACED_NAME.match(line) if is_first else None
+    if spaced and not any(map(_names_secret, spaced[1].split())):
+        name, start, name_end, is_first = spaced[1], spaced.end(), spaced.end(), False
+    words = [found for found in WORD.finditer(line, start) if found["word"]]
+    secret_name, is_first_value = name if _names_secret(name) else "", True
     for found in words:
         begin, word = _strip_syntax(found, is_first=is_first)
         if found[0].startswith("#") and not is_first:  # a comment belongs to no setting

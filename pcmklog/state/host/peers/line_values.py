@@ -88,7 +88,7 @@ def is_comment(line: str) -> bool:
     return line.lstrip().startswith(COMMENTS) and not DEFINITION.match(line)
 
 
-def list_hidden_spans(
+def list_hidden_spans(  # noqa: PLR0913 - each parameter is a fact about the place of the line
     line: str,
     secrecy: Secrecy,
     is_public: IsPublic,
@@ -96,14 +96,14 @@ def list_hidden_spans(
     paths: Iterable[str] = (),
     *,
     name: str = "",
-    has_accounts: bool = False,
+    has_doubtful_names: bool = False,
 ) -> list[Span]:
     """Return where a line has values that are not shown; neighbours are joined.
 
     `counterpart` is the same setting before an edit, or on a peer.  If an error names a keyword of that, the setting
     takes keywords, and the one in its place is shown too.  More is shown if the files at `paths` have a known format.
-    A `name` is given if the text is only the value of that setting, or a part of it.  The lines around it
-    may show that the file `has_accounts`.
+    A `name` is given if the text is only the value of that setting, or a part of it.  A text
+    `has_doubtful_names` if a name may be that of a user, or a directive of whose arguments the text has only some.
     """
     if secrecy != "secret" and not name and SECTION.fullmatch(line):
         return []
@@ -111,7 +111,7 @@ def list_hidden_spans(
     rest = line if secrecy == "secret" or name else blank_known_parts(line, paths)
     others = [counterpart[slice(*other.span)] for other in split_values(counterpart)] if rest == line else []
     is_known_format = names_its_secrets(paths)
-    may_list_users = has_accounts or bool(name) or any(map(ACCOUNT_FILE.search, paths))
+    is_doubtful = has_doubtful_names or any(map(ACCOUNT_FILE.search, paths))
     hidden: list[Value] = []
     for place, found in enumerate(split_values(rest, name, is_first=rest == line and not name)):
         value, other = line[slice(*found.span)], others[place] if place < len(others) else ""
@@ -124,7 +124,7 @@ def list_hidden_spans(
                 or is_plain_value(value, is_public)
                 or is_built_from_words(value)
                 or bool(is_choice)
-                or _is_harmless_parameter(rest, found, may_list_users=may_list_users)
+                or _is_harmless_parameter(rest, found, is_doubtful=is_doubtful)
                 or _is_announced(found, value, is_known_format=is_known_format)
             )
         if not is_shown:
@@ -140,7 +140,7 @@ def _join_neighbours(line: str, values: list[Value]) -> list[Span]:
     return spans
 
 
-def _is_harmless_parameter(line: str, found: Value, *, may_list_users: bool) -> bool:
+def _is_harmless_parameter(line: str, found: Value, *, is_doubtful: bool) -> bool:
     """Return whether a word is part of a value with its own name, and the rule for parameters finds no secret in it."""
     name, whole = found.name, found.whole
     if not whole or len(whole) > MAX_VALUE_CHARS or LIKE_HOST.fullmatch(name) or leaves_value_open(name):
@@ -149,9 +149,9 @@ def _is_harmless_parameter(line: str, found: Value, *, may_list_users: bool) -> 
         return False
     if not (is_descriptive(name) or announces_name(name)):
         # A single word may also be a user, or the directive of a line of which an edit has only a part.
-        if may_list_users or (not is_assignment(line, found) and _is_likely_password(whole)):
+        if is_doubtful or (not is_assignment(line, found) and _is_likely_password(whole)):
             return False
-    elif found.name_end == 0 and " " in whole:
+    elif is_doubtful and " " in whole:
         return False
     # Any address may be that of a webhook, for which the strictest rule applies.
     return not has_secret("webhook" if "://" in whole else name, whole)
@@ -183,7 +183,8 @@ def _is_description(found: Value, value: str) -> bool:
     if describes_value(found.name, value):
         return True
     is_ambiguous = rate_name(found.name) in (Rating.SUSPECT, Rating.DESCRIPTION) or found.name.lower().endswith("login")
-    is_plain = is_plain_value(value) or (value.isalpha() and is_built_from_words(value))
+    is_name = value.isalpha() and is_built_from_words(value) and not has_secret(found.name, value)
+    is_plain = is_plain_value(value) or is_name
     return is_ambiguous and is_plain and not (value.isdecimal() and len(value) > 3)
 
 

@@ -39,7 +39,7 @@ def find_hidden_in_line(store: Store, path: str, line: str) -> list[Span]:
     others = [other for other in _make_reader(store)(path).get(DIRECTIVE.findall(text)[0], ()) if other != text]
     counterpart = others[0] if len(others) == 1 else ""
     is_public, has_accounts = partial(is_public_value, store), _make_account_test(store)(path)
-    return list_hidden_spans(line, secrecy, is_public, counterpart, [path], has_accounts=has_accounts)
+    return list_hidden_spans(line, secrecy, is_public, counterpart, [path], has_doubtful_names=has_accounts)
 
 
 def find_hidden_in_quotes(store: Store, text: str) -> Iterator[Span]:
