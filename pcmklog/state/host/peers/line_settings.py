@@ -25,7 +25,8 @@ SECTION = compile_lazily(rf"\s*+(?:(?:- )?{NAME}\d{{0,2}}:|</{NAME}>)\s*+")
 """A key of YAML whose values follow on the next lines, or the closing tag of an XML element."""
 ATTRIBUTE = compile_lazily(rf'{NAME}="[^"\\]*"')
 """A setting with its whole value, so that the next word begins another setting."""
-KEY = r"[A-Za-z]++(?:\d{1,3}+[a-z]?+)?+(?:[_.-](?:[A-Za-z]++(?:\d{1,3}+[a-z]?+)?+|\d{1,3}+)|\[\d{1,3}\])++"
+KEY_WORD = r"(?>[A-Za-z]+(?:\d{1,3}[a-z]?)?)"
+KEY = rf"{KEY_WORD}(?>(?:[_.-](?:{KEY_WORD}|\d{{1,3}})|\[\d{{1,3}}\])+)"
 """A name with numbers, such as `auth_mechanisms.1`.  Only an operator behind it tells it from a password."""
 NUMBERED_KEY = compile_lazily(rf"(?:{KEY}|[A-Za-z]++\d{{1,2}})(?=\s++=\s|:\s)")
 SPACED_NAME = compile_lazily(r"\s*+([a-z]++(?: [a-z]++){1,4})(?=\s++=\s)")

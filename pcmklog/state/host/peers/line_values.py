@@ -62,7 +62,7 @@ LIKE_PHRASE = compile_lazily(r"(?![/$]|.*\s-)[\w\s.,@+*&/-]+")
 """Several words that are neither a command nor a call of a function."""
 LIKE_PAIR = compile_lazily(r""":(?![\d/:])|:\d++[^\W\d]|:\d{6}|["'(=|]|\w%\w|^[\w.-]+/[^/]*$(?<!\d)""")
 """A value with several parts, one of which may be a password, as in `user:password`."""
-LIKE_PASSWORD = compile_lazily(r"(?=.{8})[A-Za-z]+\d+[A-Za-z\d]*")
+LIKE_PASSWORD = compile_lazily(r"(?=.{8})[A-Za-z]++\d[A-Za-z\d]*+")
 LIKE_ACCOUNT = compile_lazily(r"[a-z]+\d{0,2}(?:_[a-z]+\d{0,2}){1,2}")
 LIKE_ADDRESS = compile_lazily(r"(?:[a-z][a-z\d._-]*@|[a-z][a-z\d-]*\.)(?:[a-z][a-z\d-]*\.)+[a-z]{2,3}(?::\d{1,5})?")
 
