@@ -76,7 +76,8 @@ def parse_task(text: str) -> Task | None:
     """Return the task whose arguments a text has, if any."""
     if "Invoked with " in text and (invoked := INVOKED.search(text)):
         return _parse_logged(text, invoked)
-    if not _build_finder().find_matches_as_indexes(text):
+    searchable = text.encode("ascii", "replace").decode()  # the automaton refuses the stand-ins for invalid bytes
+    if not _build_finder().find_matches_as_indexes(searchable):
         return None
     arguments: dict[str, Span] = {}
     for found in QUOTED_ARGUMENT.finditer(text):
