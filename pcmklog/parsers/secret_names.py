@@ -78,7 +78,7 @@ SUSPECT_WORD = compile_lazily(
 )
 NOT_SECRET = compile_lazily(
     r"(?:^|_)(?:(?:op|operation|transition|reservation|res|pr|public|pub|primary|foreign|unique|sort|partition|cache"
-    r"|lookup|host|gpg|sense|object|row|lock|idempotency)_?keys?|(?:rc|exit|return|status|error|http|country)_code"
+    r"|lookup|host|gpg|sense|object|row|lock|idempotency|dedup)_?keys?|(?:rc|exit|return|status|error|http|country)_code"
     r"|(?:cpu|vcpu|numa|gpio)_pin|(?:proxy|fastcgi|uwsgi|grpc)_pass|(?:no|ask|use|skip)_\w+)$"
 )
 """Keys that identify something, codes that report something, and switches."""

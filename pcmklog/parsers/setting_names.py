@@ -34,7 +34,7 @@ SWITCH = compile_lazily(r"(?i)[01]|always|never|on_create|required|optional|mand
 PASSWORD_WORD = compile_lazily(r"\w*(?:pass|pw)\w*|pin")
 LIST_WORD = compile_lazily(r"\w*(?:s|cipher|suite)")
 BOUNDS = frozenset(("max", "min", "maximum", "minimum", "num", "total"))
-NAME_PART = rf"(?>(?:[a-z]{{1,16}}\d{{1,4}}|{CHOICE_PART}|[a-z]|\d{{1,4}}[a-z]?)(?![A-Za-z\d]))"
+NAME_PART = rf"(?>(?:[a-z]{{1,16}}\d{{1,4}}|{CHOICE_PART}|[a-z]|\d{{1,4}}(?:[a-z]\d?)?)(?![A-Za-z\d]))"
 NAME = compile_lazily(rf"(?=.{{1,80}}$)(?!\d){NAME_PART}(?:[_./-]{NAME_PART})*(?:@[A-Z-]+(?:\.[A-Z-]+)+|[_.:/-])?")
 """Words and small numbers, as people choose them for names."""
 PATH = r"~?(?:/[a-z.][a-z_.-]*\d{0,3}){2}[\w./@-]*"

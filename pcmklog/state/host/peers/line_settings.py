@@ -21,8 +21,8 @@ NAME = (
     r"(?:\d?[_.-][A-Za-z]+)*"
 )
 DIRECTIVE = compile_lazily(rf"{NAME}:?")
-SECTION = compile_lazily(rf"\s*+(?:(?:- )?{NAME}\d{{0,2}}:|</{NAME}>)\s*+")
-"""A key of YAML whose values follow on the next lines, or the closing tag of an XML element."""
+SECTION = compile_lazily(rf"\s*+(?:(?:- )?{NAME}\d{{0,2}}:|</{NAME}>|\[{NAME}[/ :]{NAME}\])\s*+")
+"""A key of YAML whose values follow on the next lines, a closing tag of XML, or a heading such as `[domain/shop]`."""
 ATTRIBUTE = compile_lazily(rf'{NAME}="[^"\\]*"')
 """A setting with its whole value, so that the next word begins another setting."""
 KEY_WORD = r"(?>[A-Za-z]+(?:\d{1,3}[a-z]?)?)"
