@@ -64,10 +64,6 @@ def test_a_module_offers_its_names(module):
     assert [name for name in OFFERED[module].split() if not hasattr(module, name)] == []
 
 
-def test_a_timeline_has_its_states_under_their_earlier_name_too():
-    assert timeline.Timeline("", (), 0.0, 0.0, (), (), {"n1": []}).spells == {"n1": []}
-
-
 @pytest.mark.parametrize("function", ARGUMENTS, ids=lambda function: function.__qualname__)
 def test_a_function_takes_its_arguments(function):
     names = ARGUMENTS[function].split()

@@ -16,13 +16,14 @@ from pcmklog.packaged import USER_TOML
 MARKS = ("schema", "reading", "deriving")
 """The fingerprints that every saved database has; later ones also have `findings` and `code`."""
 # Whatever is not listed counts as part of reading, so a new module can only cause needless work, never a stale table.
-# The rules and their engine.
+# The rules with their engine, and the timeline.
 JUDGING = frozenset(
     [
         "database/internal_errors.py",
         "incidents",
         "rule.py",
         "rules",
+        "timeline",
     ]
 )
 # What runs after the tables are derived, or only stores them.
@@ -45,7 +46,6 @@ AFTERWARDS = JUDGING | frozenset(
         "privacy",
         "query",
         "report",
-        "timeline.py",
     ]
 )
 # What derives the tables from the raw events.

@@ -61,7 +61,9 @@ def test_a_truncated_archive_gives_what_came(run, tmp_path):
     whole = bundle(tmp_path / "whole.tar.gz", {"node1/corosync.log": BANNER, "node1/messages": noise}).read_bytes()
     path = tmp_path / "cut.tar.gz"
     path.write_bytes(whole[: len(whole) // 2])
-    found = report(run, path)
+    done = run("analyze", path, "--format", "json", "--output", "-")
+    found = json.loads(done.stdout)
+    assert (done.returncode, found["verdict"]["status"]) == (2, "incomplete")
     assert [node["name"] for node in found["nodes"]] == ["node1"]
     assert any(note["code"] == "LOG003" for note in found["unread"])
     assert "LOG003" in {finding["code"] for finding in found["findings"]}

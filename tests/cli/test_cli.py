@@ -176,7 +176,7 @@ def test_a_timeline_goes_through_the_pager_of_the_user(fork_server, run, tmp_pat
     pager = tmp_path / "pager"
     pager.write_text(f"#!/bin/sh\ncat > {tmp_path}/seen; echo paged with $1\n")
     pager.chmod(0o755)
-    words = ("timeline", SAMPLES / "rules/ORD101/bad", "--quiet", "--width", "100")
+    words = ("timeline", SAMPLES / "rules/ORD101/bad", "--raw", "--quiet", "--width", "100")
     assert on_a_terminal(fork_server, *words, PAGER=f"{pager} -S").strip() == "paged with -S"
     seen = (tmp_path / "seen").read_text("utf-8")
     assert "\x1b[" in seen

@@ -21,7 +21,7 @@ EXPECTED = {
     "ask": (0, r"The question: Why was node\d fenced\?"),
     "serve": (0, r"\A\Z"),  # without a client it ends silently; tests/cli/test_serve.py has one
     "sequences": (0, r"pcmk-3 +shutdown +07:00:00 +missing"),
-    "timeline": (0, r"┌ pcmk-3\n.* pcmk-2\ntime \(UTC\) .* pcmk-1\n"),
+    "timeline": (0, r"pcmk-3 +The node was fenced"),
     "lines": (0, r"07:00:00\S* pcmk-3 \S+/pacemaker\.log:689: "),
     "show": (0, r"> +689  .*07:00:00"),
     "whois": (0, r"Addresses +10\.20\.0\.23"),

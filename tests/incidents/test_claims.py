@@ -18,6 +18,7 @@ from pcmklog.report.postmortem.types import LABELS
 from pcmklog.state.config import changes
 from pcmklog.state.config.changes import Change, Difference
 from pcmklog.state.config.edit_wording import describe_edit
+from pcmklog.timeline import Wanted
 from tests.support.diagnosis import line, start
 from tests.support.documents import fold
 from tests.support.paths import ROOT
@@ -84,7 +85,7 @@ def test_other_titles_change_nothing_that_a_timeline_selects_by_name():
     others = [replace(one, title=AWKWARD, explanation=AWKWARD) for one in done.findings]
 
     def select(findings, about):
-        found = timeline.build_timeline(done.store, "", findings, timeline.Wanted(about=[about]))
+        found = timeline.build_timeline(done.store, "", findings, Wanted(about=[about]))
         return [one.id for one in found.findings]
 
     for name in (failed.resources[0], failed.node.upper()):
@@ -106,7 +107,7 @@ def test_other_words_for_edits_change_no_claim_and_nothing_that_is_selected_by_n
 
     def conclude():
         done = examine([tmp_path])
-        shown = (timeline.build_timeline(done.store, "", [], timeline.Wanted(about=[one])) for one in ("db", "db1"))
+        shown = (timeline.build_timeline(done.store, "", [], Wanted(about=[one])) for one in ("db", "db1"))
         edits = [[entry.edits for entry in one.entries if entry.edits] for one in shown]
         report = build_report(done, page=False)
         return edits, [one["code"] for one in report["findings"]], list_claims(report)
@@ -129,7 +130,7 @@ def test_a_timeline_has_the_whole_change_of_a_user_with_brackets_in_the_name(mon
     edits = (Difference(AWKWARD),)
     change = Change(at, "", "pcmk-1", "cibadmin", "ops (night)", "", by_hand=True, differences=edits, proof=proof)
     monkeypatch.setattr(timeline.entries, "read_changes", lambda _: [change])
-    found = timeline.build_timeline(done.store, "", [], timeline.Wanted())
+    found = timeline.build_timeline(done.store, "", [], Wanted())
     assert f"configuration changed by ops (night): {AWKWARD}\n" in timeline.render(found, "text", width=300)
 
 

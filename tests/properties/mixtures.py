@@ -35,6 +35,7 @@ from pcmklog.parsers.headers import formats
 from pcmklog.query import timeline
 from pcmklog.query.timeline import rawlines
 from pcmklog.report.privacy.identity.standins import StandIns
+from pcmklog.timeline import Wanted
 from tests.support.duckdb_pool import reuse_instances
 from tests.support.formats import logs
 from tests.support.paths import ROOT, RULE_SAMPLES
@@ -232,7 +233,7 @@ def _collect_failures(failures: list[Failure]) -> Iterator[None]:
 def _list_views(done: analyze.Examined, mixture: Mixture) -> list[Callable[[], object]]:
     """Build the report, and return a function for each view of the analysis."""
     built = analyze.build_report(done, redact=StandIns() if mixture.redacts else None)
-    everything = timeline.Wanted()
+    everything = Wanted()
 
     def render_timeline() -> str:
         events = timeline.build_timeline(done.store, done.bundle.name, done.findings, everything, done.incidents)

@@ -100,7 +100,7 @@ def test_commands_for_a_drbd_resource_that_is_down_are_one_fault(paste):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("later", "mood"), [("", "warned"), ("[root@oak ~]# pcs widget sync\nDone\n", "healthy")])
+@pytest.mark.parametrize(("later", "mood"), [("", "faulty"), ("[root@oak ~]# pcs widget sync\nDone\n", "healthy")])
 def test_a_failed_command_is_no_all_clear_unless_it_then_succeeded(paste, later, mood):
     postmortem = paste(f"{ONLINE}[root@oak ~]# pcs widget sync\nError: the widget is stuck\n{later}")["postmortem"]
     assert postmortem["mood"] == mood

@@ -51,7 +51,7 @@ def timeline(  # noqa: PLR0913 - one parameter an option
     story: Annotated[
         bool, typer.Option("--story", help="Show only the key events of one incident, such as i1.")
     ] = False,
-    raw: Annotated[bool, typer.Option("--raw", help="Show the log messages of the nodes side by side.")] = False,
+    raw: Annotated[bool, typer.Option("--raw", help="Show log messages instead. Message filters imply this.")] = False,
     chosen: FilterOptions,
     fmt: Annotated[
         OutputFormat,
@@ -62,10 +62,9 @@ def timeline(  # noqa: PLR0913 - one parameter an option
     color: ColorOption = ColourMode.AUTO,
     reading: ReadOptions,
 ) -> int:
-    """List what happened in the cluster: boots, membership, fencing, outages and commands.
+    """List the boots, fencings, outages and other events.
 
     For example, `pcmklog timeline BUNDLE vip around f1` shows the events that mention vip within a minute of finding 1.
-    The options --daemon, --min-severity, --where and --exclude select log messages, so they imply --raw.
 
     Exit status: 0 on success, 2 if the bundle or an option is invalid.
     """

@@ -11,7 +11,6 @@ from pcmklog.incidents.diagnosis import questions
 from pcmklog.incidents.diagnosis.catalogue import Remedy
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.moves import (
-    cluster_stops,
     commands,
     followers,
     pings,
@@ -60,7 +59,6 @@ MOVES: Mapping[type[Question], Sequence[Move]] = {
         votes.find_awaited_nodes,
         waits.find_failed_fencing,
         takeover.find_blockers,
-        cluster_stops.blame_cluster_settings,
         replication.find_unready_secondary,
         replication.find_stale_copy,
     ),

@@ -59,8 +59,8 @@ class Choice(NamedTuple):
 
 def choose_subject(done: Examined, name: str | None, wanted: Wanted | None) -> Choice:
     """Return the named incident or finding, the time range, or else the most urgent thing in the bundle."""
-    if named := get_wanted_incident(wanted):
-        name, wanted = choose_moment(name, named), None
+    if wanted_incident := get_wanted_incident(wanted):
+        name, wanted = choose_moment(name, wanted_incident), None
     if wanted and (wanted.since or wanted.until or wanted.around):
         if name:
             raise PcmklogError(f"Name either {name} or a time, not both.")

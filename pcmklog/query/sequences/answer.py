@@ -27,11 +27,11 @@ from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
 from pcmklog.state.sequences.good_runs import find_last_good
 from pcmklog.state.sequences.record import SLACK_S, SequenceRecord, list_sequences
 from pcmklog.store import Store
+from pcmklog.timeline import Wanted
 from pcmklog.words import format_iso
 
 if TYPE_CHECKING:
     from pcmklog.query.examined import Examined
-    from pcmklog.timeline import Wanted
 
 SCHEMA = "pcmklog.sequences/1"
 
@@ -74,9 +74,7 @@ def describe_sequence(done: Examined, report: Report, name: str) -> dict[str, An
 
 
 def _add_incident(wanted: Wanted | None, name: str) -> Wanted:
-    from pcmklog.query import timeline  # noqa: PLC0415 - only a time range needs it
-
-    wanted = wanted or timeline.Wanted()
+    wanted = wanted or Wanted()
     return replace(wanted, around=choose_moment(name, wanted.around))
 
 

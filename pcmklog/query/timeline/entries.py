@@ -116,11 +116,6 @@ class Timeline:
     timeless: int = 0  # events without a stamp
     zone: Zone = IN_UTC  # in which times are shown
 
-    @property
-    def spells(self) -> dict[str, list[ConditionChange]]:
-        """The earlier name of `states`."""
-        return self.states
-
     def is_coarse_at(self, ts: float) -> bool:
         """Return whether only the second of a time is known, as it is for the entries that have this time."""
         first = bisect_left(self.entries, ts, key=attrgetter("ts"))

@@ -11,8 +11,8 @@ from markupsafe import Markup
 from pcmklog.report import facts
 from pcmklog.report.chart.marks import is_fault_event, number_events
 from pcmklog.report.document.account import Account, KeyedEvent, apply_wording
+from pcmklog.report.document.events import write_event_table
 from pcmklog.report.document.model import TableRow, end_sentence, spell_plainly
-from pcmklog.report.document.sections import write_event_table
 from pcmklog.report.html.chart import get_node_colours
 from pcmklog.report.html.document import format_text
 from pcmklog.report.html.prose import format_line_link

@@ -147,7 +147,7 @@ def _list_released(state: FinalState, cib: Cib, edits: Sequence[Edit]) -> set[st
 
 def _list_idle_supports(cib: Cib, moving: Collection[str], running: Collection[str]) -> set[str]:
     """Return the addresses and file systems of the groups in which no program runs.  Their move interrupts nothing."""
-    idle = set()
+    idle: set[str] = set()
     for service in {name_service(cib, name) for name in moving}:
         members = cib.units(service)
         programs = [name for name in members if not find_software(cib.resources[name].agent_type).is_infrastructure]

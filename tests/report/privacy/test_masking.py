@@ -219,7 +219,9 @@ def test_comparison_shows_no_password(run, telling):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("options", [["analyze", "--format", "json", "--output", "-"], ["lines"], ["timeline", "--raw"]])
+@pytest.mark.parametrize(
+    "options", [["analyze", "--format", "json", "--output", "-"], ["lines"], ["timeline", "--raw"]]
+)
 def test_option_shows_passwords(run, telling, options):
     command, *rest = options
     done = run(command, telling, *rest, "--show-secrets")

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import NoPlace
-from pcmklog.incidents.diagnosis.questions import Case, Link, WhoSet, WhyNoTakeover
+from pcmklog.incidents.diagnosis.questions import Case, Link, WhoSet
 from pcmklog.state.resources.cluster_stops import DEFAULTS, VARIANT, ClusterStop, find_cluster_stops
 
 
-def blame_cluster_settings(case: Case, _question: WhyNoTakeover) -> Link | None:
+def blame_cluster_settings(case: Case) -> Link | None:
     """Return the settings that the findings of an incident report."""
     reported = {finding.resources for finding in case.findings if finding.variant == VARIANT}
     if not reported:

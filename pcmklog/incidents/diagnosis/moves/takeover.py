@@ -23,6 +23,7 @@ from pcmklog.incidents.diagnosis.moves.attributes import (
     map_later_losses,
     trace_lacking_attribute,
 )
+from pcmklog.incidents.diagnosis.moves.cluster_stops import blame_cluster_settings
 from pcmklog.incidents.diagnosis.moves.commands import PROPERTY_SET
 from pcmklog.incidents.diagnosis.moves.pings import find_silent_targets
 from pcmklog.incidents.diagnosis.moves.votes import (
@@ -122,6 +123,7 @@ def find_blockers(case: Case, _question: WhyNoTakeover) -> Link:
     ]
     links += () if reported else _explain_left_running(case)
     links += (*_explain_closed_nodes(case), *_explain_unmanaged_deaths(case), absent)
+    links += filter(None, [blame_cluster_settings(case)])
     return Link(
         tuple(claim for link in links for claim in link.claims),
         tuple(question for link in links for question in link.questions),
