@@ -44,6 +44,6 @@ def _list_step_disagreements(report, status):
         yield "has no step for the logs that could not be read"
     is_down = any(service["state"] == "down" for service in report["present"]["services"])
     has_steps = postmortem["actions"] or any(incident["actions"] for incident in postmortem["incidents"])
-    asks_for_logs = bool(postmortem["configuration"])  # without a cause, that request is the next step
+    asks_for_logs = bool(postmortem["needed"])  # without a cause, that request is the next step
     if status == "fault" and is_down and not (has_steps or asks_for_logs or facts.list_internal_errors(report)):
         yield "has no step although a service is down"
