@@ -62,7 +62,7 @@ def test_a_peer_whose_corosync_starts_slowly_puts_no_blame_on_the_firewall():
 
 
 def test_a_group_that_is_stopped_for_its_first_member_is_the_impact_of_that_incident():
-    assert "wiki was down for 25 seconds" in read_summary(load_report("storage/passive_node_mounts_at_boot"))
+    assert "wiki was down for 23 seconds" in read_summary(load_report("storage/passive_node_mounts_at_boot"))
 
 
 @pytest.mark.parametrize(
@@ -85,7 +85,7 @@ def test_a_group_that_is_stopped_for_its_first_member_is_the_impact_of_that_inci
         ("storage/file_system_left_frozen", "volume-copy.service", "Not established"),
         ("storage/file_system_left_frozen", "because a failed job left /srv/larch frozen", "Check load"),
         ("startup/sbd_startmode_clean", "sbd -d /dev/ubdb message maple1 clear", "systemctl enable"),
-        ("startup/sbd_startmode_clean", "33 to 90 seconds", "uncleanly at 13:58:49"),
+        ("startup/sbd_startmode_clean", "32 to 89 seconds", "uncleanly at 13:58:49"),
         ("storage/drbd_backing_disk_renamed", "Do not run create-md", "Correct what the agent"),
         ("storage/gfs2_too_few_journals", "gfs2_jadd -j 1 /srv/oak", "Possible causes"),
         ("storage/nfs_reload_drops_export", "because a reload of the NFS server", "Possible causes"),

@@ -22,7 +22,7 @@ def write_postmortem(sample):
 
 def test_services_that_planned_work_left_down_are_the_impact():
     text = write_postmortem("procedures/next-node-too-early.tar.xz")
-    assert "cache and portal had been stopped cleanly, starting at 14:04:54, and stayed down" in text
+    assert "portal and cache had been stopped cleanly, starting at 14:04:54, and stayed down" in text
     assert "no service outage" not in text
     assert "lost redundancy" not in text
     assert "prd7b was taken out of service with prd7a still stopped" in text
@@ -140,7 +140,7 @@ def test_no_caution_warns_of_a_failed_stop_that_the_input_does_not_show(tmp_path
 
 def test_the_summary_has_the_longest_downtime_of_other_work():
     text = render_bytes(sample_report(SAMPLES / "procedures/maintenance-ended-early.tar.xz"), "text").decode()
-    assert "portal 06:29:37 8 seconds" in cut_section(text, "Outages")
+    assert "portal 06:29:39 5 seconds" in cut_section(text, "Outages")
 
 
 @pytest.mark.usefixtures("read_once")

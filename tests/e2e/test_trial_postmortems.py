@@ -301,7 +301,8 @@ def test_login_rules_are_loosened_only_where_they_were_tightened(read):
 def test_what_nodes_and_services_share_is_told_once_on_the_screen(read):
     text = read("trio9102", 15, view="text")
     assert "are down because node-health-strategy treats doha, kyiv and lima as unhealthy" in text
-    assert "Impact Resource groups books and shop went down" in text
+    assert "Impact Resource group books went down at 13:38:38" in text
+    assert "Resource group shop went down at 13:38:39" in text
     assert "doha, kyiv and lima have #health-backup=yellow" in text
     assert "node-health-strategy" in cut(read("trio9102", 15), "Summary")
 

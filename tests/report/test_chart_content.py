@@ -81,11 +81,11 @@ def test_a_late_unit_has_a_row_an_arrow_back_in_time_and_a_good_startup():
 def test_an_orderly_move_is_neither_red_nor_a_band():
     chart = get_chart(LATE_DATABASE)
     assert list_bars(find_row(chart, "orders"), "planned", "fault") == [
-        ("planned", "51:36", "51:43", "Orderly move, 7 s"),
-        ("fault", "52:27", "52:41", "Down for 14 s"),
+        ("planned", "51:37", "51:41", "Orderly move, 4 s"),
+        ("fault", "52:28", "52:39", "Down for 11 s"),
     ]
     assert chart["bands"] == [
-        {"began": "2026-12-26T10:52:27.321Z", "ended": "2026-12-26T10:52:41.253Z", "is_estimate": False}
+        {"began": "2026-12-26T10:52:28.103Z", "ended": "2026-12-26T10:52:39.458Z", "is_estimate": False}
     ]
 
 

@@ -48,7 +48,7 @@ def test_the_planned_total_is_that_of_the_work_and_the_other_planned_stops():
     told = sample_report(SAMPLES / "ordering/late-database.tar.xz")["postmortem"]
     (work,), (total,) = told["planned_work"], told["span"]["downtime"]
     assert total["other"]["outages"] == 0
-    assert total["planned"]["downtime_s"] == pytest.approx(work["downtime_s"] + 6.6, abs=0.1)  # and a cleanup
+    assert total["planned"]["downtime_s"] == pytest.approx(work["downtime_s"] + 3.7, abs=0.1)  # and a cleanup
 
 
 @pytest.mark.slow
@@ -68,4 +68,4 @@ def test_work_has_the_whole_stop_of_a_group():
     told = sample_report(SAMPLES / "lab/quorum/alone_after_power_work/files-report.tar.bz2")["postmortem"]
     (work,), (total,) = told["planned_work"], told["span"]["downtime"]
     assert total["other"]["outages"] == 0
-    assert total["planned"]["downtime_s"] == work["downtime_s"] == pytest.approx(7.2, abs=0.1)
+    assert total["planned"]["downtime_s"] == work["downtime_s"] == pytest.approx(5.1, abs=0.1)

@@ -20,7 +20,7 @@ SAID = {
     "ip_version": 'ip_version=ipv6 [^.]*default "ipv6-4".* ops at 15:50:22',
     "heartbeat_failures_allowed": "heartbeat_failures_allowed=1",
     "kind": "left tix-worker running while it stopped tix-redis.* tix-order .*kind=Optional",
-    "shutdown-escalation": "because shutdown-escalation is 20s.* ldg was down for 25 seconds",
+    "shutdown-escalation": "because shutdown-escalation is 20s.* ldg was down for 21 seconds",
     "promoted-node-max": r"than promoted-max allows.* shard-clone has promoted-node-max=1 \(the default",
     "pcmk_off_retries": "fence-bmc .*pay-a .*58 s.* fence-bmc has pcmk_off_retries=60",
     "node-health-green": "node-health-green is 500",

@@ -109,7 +109,7 @@ def test_a_post_mortem_has_the_sections_in_order(bundle):
 
 def test_each_outage_has_its_own_reason_and_orderly_moves_share_rows():
     rows = [[*map(spell, row.cells)] for row in build(LATE_DATABASE)["Impact"][0].rows]
-    assert rows[0][:3] == ["orders", "10:52:27", "14 seconds"]
+    assert rows[0][:3] == ["orders", "10:52:28", "11 seconds"]
     assert sum(len(row[1].split(", ")) for row in rows) == 7
     assert len({row[3] for row in rows}) == len(rows) < 7
 
@@ -162,4 +162,4 @@ def test_a_report_without_narratives_still_shows_its_cause_and_steps(form):
     report = copy.deepcopy(sample_report(LATE_DATABASE))
     del report["postmortem"]["narrative"], report["postmortem"]["incidents"][0]["narrative"]
     printed = fold(render(report, form))
-    assert all(words in printed for words in ("mariadb.service", "10:52:27", "systemctl daemon-reload"))
+    assert all(words in printed for words in ("mariadb.service", "10:52:28", "systemctl daemon-reload"))

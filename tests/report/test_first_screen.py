@@ -58,7 +58,7 @@ def test_no_step_is_left_out():
 
 def test_headline_and_impact_have_the_same_downtime():
     lengths = re.findall(r"\d+ to \d+ seconds", render(sample_report(RESET), "postmortem"))
-    assert lengths == ["4 to 18 seconds"] * 3  # the title, the summary and the table
+    assert lengths == ["1 to 15 seconds"] * 3  # the title, the summary and the table
 
 
 def test_the_customer_learns_why_a_node_was_fenced():

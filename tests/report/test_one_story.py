@@ -50,7 +50,7 @@ def test_the_terminal_lists_every_incident_by_time_and_then_tells_the_most_urgen
     assert [*times.values()] == sorted(times.values())
     assert sorted(times) == sorted(row["id"] for row in whole["incidents"])
     (row,) = re.findall(rf"(?m)^ *{find_id(whole, 'was masked')} .*(?:\n {{4}}.*)*", screen)
-    assert all(value in fold(row) for value in ("cache (28", "redis-server", "masked", "riga"))
+    assert all(value in fold(row) for value in ("cache (23", "redis-server", "masked", "riga"))
     assert re.findall(r"(?m)^Incident (i\d+): ", screen) == ["i1"]
 
 

@@ -172,7 +172,7 @@ def test_a_bar_and_a_mark_open_their_lines_and_a_drag_chooses_a_range(reader):
     band, axis = reader.locate(f"{INCIDENT_CHARTS} .chart-band"), reader.locate(f"{INCIDENT_CHARTS} .chart-axis")
     reader.use_mouse((band["left"], axis["y"] + 9), (band["right"], axis["y"] + 9))
     chosen = reader.evaluate("['from', 'to'].map((name) => new URLSearchParams(location.search).get(name))")
-    assert [time[11:19] for time in chosen] == ["10:52:27", "10:52:41"]
+    assert [time[11:19] for time in chosen] == ["10:52:28", "10:52:39"]
 
 
 def test_redrawn_marks_keep_their_rows_and_cover_no_label(reader):

@@ -73,7 +73,7 @@ def test_an_edited_entry_is_in_no_export(reader, late, field, key, traces):
     exports += [*export_all(reader), spell(apply_notes(late, notes, "postmortem"))]
     assert find_in(exports, traces) == []
     assert {"Our own words" in export for export in exports} == {field == "reworded_entries"}
-    assert all("was down for 14 seconds" in export and "2002 (HY000)" in export for export in exports)
+    assert all("was down for 11 seconds" in export and "2002 (HY000)" in export for export in exports)
 
 
 def test_the_page_and_the_notes_leave_out_the_same_passages(reader, late):

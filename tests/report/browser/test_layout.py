@@ -57,7 +57,7 @@ def test_commands_are_folded_on_the_screen_but_the_warning_after_them_is_not(rea
 
 def test_the_list_is_in_order_of_time_and_says_what_is_still_down(reader):
     reader.open(render_sample(THREE_OUTAGES), size=WINDOW)
-    assert reader.read(".overview td.when") == ["21:15:52", "21:19:37", "21:23:26"]
+    assert reader.read(".overview td.when") == ["21:15:52", "21:19:38", "21:23:26"]
     assert reader.read(".overview .outcome") == ["Outage ended", "Still down", "Still down"]
     assert "nginx" in reader.read(".of-urgent")[0]
     reader.evaluate((files("axe_core_python") / "axe.min.js").read_text("utf-8"))

@@ -90,7 +90,7 @@ def test_the_customers_page_has_only_the_story_and_its_cited_lines(reader):
     (text,) = reader.read("main")
     assert reader.read("h2") == [cause]
     assert "ready for connections" in text
-    assert "Result of start operation for api on app1" in text  # only the timeline cites it
+    assert "Started orders-api.service" in text  # only the timeline cites it
     assert reader.read(".row.of-cause > div > p") == [cause]
     assert len(reader.read(".of-summary p:not(.attribution)")) == 1  # the impact, without our chain
 

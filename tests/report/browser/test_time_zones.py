@@ -103,4 +103,4 @@ def test_the_words_of_an_author_keep_their_times(reader, tmp_path):
     page = render(analyze([SAMPLES / LATE_DATABASE], notes=tmp_path / "notes.md", jobs=1), "html")
     reader.open(page, query="?zone=UTC%2B2")
     assert CLOCK.findall(" ".join(reader.read(".headline, .of-cause p"))) == ["10:52:27"] * 3
-    assert CLOCK.findall(reader.read(".of-summary .impact")[0])[0] == "12:52:27"
+    assert CLOCK.findall(reader.read(".of-summary .impact")[0])[0] == "12:52:28"

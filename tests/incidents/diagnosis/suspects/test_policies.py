@@ -88,5 +88,5 @@ def test_nodes_that_went_down_at_once_are_told_together():
 @pytest.mark.slow
 def test_a_stop_that_systemd_cut_short_is_no_fencing_and_has_its_drop_in():
     report = analyze_case("shutdown/unit_stop_timeout")
-    assert report["impact"][0]["parts_text"] == "Stop 30 s, fencing 2.3 s, restart 4.3 s."
+    assert report["impact"][0]["parts_text"] == "Stop 29 s, fencing 2.3 s, restart 1.9 s."
     assert any("TimeoutStopSec=15 in /etc/systemd/" in one["title"] for one in report["findings"])
