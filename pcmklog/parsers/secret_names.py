@@ -230,6 +230,11 @@ def leaves_value_open(name: str) -> bool:
     return setting_names.names_carrier(words) and not (is_id or is_switch(name))
 
 
+def is_single_word(name: str) -> bool:
+    """Return whether a name consists of one word, as `upstream` does and `UpstreamHost` does not."""
+    return len(_split_name(name)) == 1
+
+
 def is_switch(name: str) -> bool:
     """Return whether a setting permits or forbids something, as `PermitRootLogin` does."""
     return setting_names.names_switch(_split_name(name))

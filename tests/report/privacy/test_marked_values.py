@@ -15,10 +15,13 @@ HIDDEN_BY_DESIGN = {
     "shop": [],
     "variants": ["Quarterly2026"],  # a description, in which it looks like a password
     "hospital": [],
-    "shipping": ["credentialsttl 2 hours"],  # later words of a line in an unknown format
+    "shipping": [
+        "tracker2027",  # looks like a password, under a name of one word
+        "credentialsttl 2 hours",  # later words of a line in an unknown format
+    ],
     "compound": [],
     "university": [],
-    "settings": [],
+    "settings": ["burr", "millstone", "millstone"],  # the only argument of an unknown directive of one word
 }
 WITH_OPEN_SECRETS = ("shop", "variants", "compound", "settings")
 

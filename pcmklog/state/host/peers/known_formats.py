@@ -40,6 +40,11 @@ def is_free_form(name: str) -> bool:
     return re.fullmatch(_load_table()["named"]["free_form"], name.lower(), re.VERBOSE) is not None
 
 
+def is_plain_directive(name: str) -> bool:
+    """Return whether a directive of one word is known in such a format, and takes a name or a keyword."""
+    return re.fullmatch(_load_table()["named"]["plain"], name.lower(), re.VERBOSE) is not None
+
+
 def _blank(found: re.Match[str]) -> str:
     return " " * len(found[0])
 

@@ -17,6 +17,7 @@ from pcmklog.parsers.secret_names import (
     announces_name,
     describes_value,
     is_descriptive,
+    is_single_word,
     leaves_value_open,
     mentions_secret,
     rate_name,
@@ -25,7 +26,12 @@ from pcmklog.parsers.secret_names import (
 )
 from pcmklog.state.config.secret_values import has_secret, looks_generated
 from pcmklog.state.host.peers.compound_values import narrow_hidden_spans
-from pcmklog.state.host.peers.known_formats import blank_known_parts, is_free_form, names_its_secrets
+from pcmklog.state.host.peers.known_formats import (
+    blank_known_parts,
+    is_free_form,
+    is_plain_directive,
+    names_its_secrets,
+)
 from pcmklog.state.host.peers.line_settings import DEFINITION, SECTION, Value, is_assignment, split_values
 from pcmklog.state.host.peers.peer_files import COMMENTS
 from pcmklog.state.host.peers.plain_values import (
@@ -119,13 +125,14 @@ def list_hidden_spans(  # noqa: PLR0913 - each parameter is a fact about the pla
             is_shown = is_never_secret(value) or _is_description(found, value)
         else:
             is_choice = KEYWORD.fullmatch(value) and KEYWORD.fullmatch(other) and is_public(other)
+            is_name_trusted = not _may_be_password(rest, found, is_known_format=is_known_format)
             is_shown = (
                 secrecy == "open"
                 or is_plain_value(value, is_public)
                 or is_built_from_words(value)
                 or bool(is_choice)
-                or _is_harmless_parameter(rest, found, is_doubtful=is_doubtful)
-                or _is_announced(found, value, is_known_format=is_known_format)
+                or (is_name_trusted and _is_harmless_parameter(rest, found, is_doubtful=is_doubtful))
+                or (is_name_trusted and _is_announced(found, value, is_known_format=is_known_format))
             )
         if not is_shown:
             hidden.append(found)
@@ -138,6 +145,18 @@ def _join_neighbours(line: str, values: list[Value]) -> list[Span]:
     for begin, end in (value.span for value in values):
         spans.append((spans.pop()[0] if spans and line[spans[-1][1] : begin].isspace() else begin, end))
     return spans
+
+
+def _may_be_password(line: str, found: Value, *, is_known_format: bool) -> bool:
+    """Return whether a value may be a password because its name is a single word, which may only say whose it is."""
+    name, value = found.name, line[slice(*found.span)]
+    if not is_single_word(name):
+        return False
+    if not is_known_format and looks_generated(value):
+        return True
+    is_only_argument = bool(found.whole) and found.name_end > 0 and not is_assignment(line, found)
+    is_explained = announces_name(name) or takes_words(name) or (is_known_format and is_plain_directive(name))
+    return is_only_argument and not is_explained
 
 
 def _is_harmless_parameter(line: str, found: Value, *, is_doubtful: bool) -> bool:
