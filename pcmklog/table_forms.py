@@ -182,7 +182,7 @@ FORMS: dict[str, Form] = {
         "quantities choices components password_stores labels references topics carriers keywords agent_parameters"
         " ambiguous_references accounts facilities commands readers flag_beginnings flag_endings"
     ),
-    "parsers/software/setting_formats.toml": Names(Keys("path shown free_form")),
+    "parsers/software/setting_formats.toml": Names(Keys("path shown free_form plain")),
     "parsers/software/declared/*": Keys(
         "release promotable",
         timeouts=WORDS,
