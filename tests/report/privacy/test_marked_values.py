@@ -21,7 +21,8 @@ HIDDEN_BY_DESIGN = {
     ],
     "compound": [],
     "university": [],
-    "settings": ["burr", "millstone", "millstone"],  # the only argument of an unknown directive of one word
+    # Each is the only argument behind an unknown name of one word, without an operator.
+    "settings": ["burr", "medium_mesh", "millstone", "millstone"],
 }
 WITH_OPEN_SECRETS = ("shop", "variants", "compound", "settings")
 
