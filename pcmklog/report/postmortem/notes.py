@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 from copy import deepcopy
 from typing import Literal
 
@@ -41,39 +41,50 @@ REPLACED = ("title", "grade", "cause", "not_established", "suspects", "timeline"
 def lead_with_notes(report: Report, notes: CaseNotes) -> None:
     """Change the post-mortem of a report; a conclusion on no incident that is told in full stands before them."""
     postmortem: Postmortem = report["postmortem"]
-    told = {incident["id"]: incident for incident in postmortem["incidents"]}
     events = {row["id"]: row.get("event", row["sentence"]) for row in report["incidents"]}
+    repeats = _list_rejected_repeats(postmortem, notes)
+    _add_conclusions(report, notes, repeats, events)
+    if _has_established_cause(report, notes) and postmortem["mood"] == "healthy":
+        postmortem["result"], postmortem["mood"], postmortem["actions"] = NOT_FOUND_BY_RULES, "warned", []
+    if notes.get("by_model"):  # its word withdraws nothing else that the rules found or ask for
+        return
+    _withdraw_from_repeats(postmortem, repeats, events)
+    _recount_open_errors(report, notes)
+    incidents = postmortem["incidents"]
+    if incidents and all(one["title"]["basis"] == NOTES and one["grade"] == "cause" for one in incidents):
+        postmortem["known_problems"] = [row for row in postmortem["known_problems"] if row["confirmed"]]
+        postmortem["needed"], postmortem["requests"] = [], []
+
+
+def _add_conclusions(report: Report, notes: CaseNotes, repeats: Container[str], events: Mapping[str, str]) -> None:
+    """Put each conclusion into its incident, or into a statement of its own if the post-mortem lacks that incident."""
+    postmortem: Postmortem = report["postmortem"]
+    incidents = {incident["id"]: incident for incident in postmortem["incidents"]}
     source = NAMED_NOTES.format(notes["author"]) if notes["author"] else UNNAMED_NOTES
     postmortem["statements"] = []
-    repeats = _list_rejected_repeats(postmortem, notes)
     for conclusion in notes["conclusions"]:
         name = conclusion["incident"] or ""
         if notes.get("by_model"):
-            _add_model_conclusion(postmortem, told.get(name), conclusion, source, events.get(name, ""))
+            _add_model_conclusion(postmortem, incidents.get(name), conclusion, source, events.get(name, ""))
             continue
         if name in repeats and not (conclusion["cause"] or conclusion["rejected"]):
-            _conclude(told[name], conclusion | {"rejected": REJECTED_ELSEWHERE}, source, events[name])
-        elif name in told:
-            _conclude(told[name], conclusion, source, events[name])
+            _conclude(incidents[name], conclusion | {"rejected": REJECTED_ELSEWHERE}, source, events[name])
+        elif name in incidents:
+            _conclude(incidents[name], conclusion, source, events[name])
         else:
             statement = _write_statement(conclusion, source, events.get(name, ""))
             if is_foreign_reference(report, conclusion["heading"]):
                 statement["is_for_engineer"] = True
             postmortem["statements"].append(statement)
         _correct_overview(postmortem, conclusion, source)
-    own = notes["conclusions"]
+
+
+def _has_established_cause(report: Report, notes: CaseNotes) -> bool:
+    """Return whether the notes establish a cause.  An author's conclusions about other bundles do not count."""
+    conclusions = notes["conclusions"]
     if not notes.get("by_model"):
-        own = [one for one in own if not is_foreign_reference(report, one["heading"])]
-    has_cause = any(one["cause"] and one["is_established"] for one in own)
-    if has_cause and postmortem["mood"] == "healthy":
-        postmortem["result"], postmortem["mood"], postmortem["actions"] = NOT_FOUND_BY_RULES, "warned", []
-    if notes.get("by_model"):  # its word withdraws nothing else that the rules found or ask for
-        return
-    _withdraw_from_repeats(postmortem, repeats, events)
-    _recount_open_errors(report, notes)
-    if told and all(incident["title"]["basis"] == NOTES and incident["grade"] == "cause" for incident in told.values()):
-        postmortem["known_problems"] = [row for row in postmortem["known_problems"] if row["confirmed"]]
-        postmortem["needed"], postmortem["requests"] = [], []
+        conclusions = [one for one in conclusions if not is_foreign_reference(report, one["heading"])]
+    return any(one["cause"] and one["is_established"] for one in conclusions)
 
 
 def _add_model_conclusion(

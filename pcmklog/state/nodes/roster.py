@@ -67,12 +67,29 @@ def _map_short_names(store: Store) -> dict[str, str]:
 @once
 def map_last_states(store: Store) -> dict[str, str]:
     """Return the state of each cluster node that is not retired; the logs know better than a status."""
+    shown = _map_shown_states(store)
+    states = _add_logged_states(store, shown)
+    sides = find_sides(store)
+    states |= {node: "member" for node in sides.majority if states.get(node) in ("offline", "separated")}
+    states |= {node: "separated" for node in sides.minority if states.get(node) in ("offline", "member")}
+    last = {event.node: event.kind for event in store.events(HALTING, "system.booted", "kernel.booted")}
+    states |= {node: "down" for node, state in states.items() if state == "stopped" and last.get(node) == HALTING}
+    return {node: state for node, state in sorted(states.items()) if node not in find_retired_nodes(store)}
+
+
+def _map_shown_states(store: Store) -> dict[str, str]:
+    """Return the states of the nodes according to the last CIB and the collected status output."""
     placement = load_last_placement(store)
     shown = {name_node(store, name): state for name, state in map_cib_states(placement).items()} if placement else {}
     known = {*shown} or {row.name for row in store.table("node")}  # Corosync's tools may name a node by its address
     for fact in list_majority_facts(store):
         if fact.subject == "node" and not fact.action and (name := name_node(store, fact.name)) in known:
             shown[name] = "offline" if fact.state in ("offline", "unclean") and not fact.says_online else "member"
+    return shown
+
+
+def _add_logged_states(store: Store, shown: dict[str, str]) -> dict[str, str]:
+    """Return the `shown` states, corrected by the last run of each node's Corosync and by the node's departure."""
     states = {**shown}
     for row in store.table("node"):
         run = find_last_run(store, row.name, MESSAGING, inf)
@@ -83,13 +100,7 @@ def map_last_states(store: Store) -> dict[str, str]:
         elif not shown:
             states[row.name] = "member"
     left = find_node_states(store)
-    states |= {node: state.state for node, state in left.items() if node in states or not shown}
-    sides = find_sides(store)
-    states |= {node: "member" for node in sides.majority if states.get(node) in ("offline", "separated")}
-    states |= {node: "separated" for node in sides.minority if states.get(node) in ("offline", "member")}
-    last = {event.node: event.kind for event in store.events(HALTING, "system.booted", "kernel.booted")}
-    states |= {node: "down" for node, state in states.items() if state == "stopped" and last.get(node) == HALTING}
-    return {node: state for node, state in sorted(states.items()) if node not in find_retired_nodes(store)}
+    return states | {node: state.state for node, state in left.items() if node in states or not shown}
 
 
 def is_cluster_stopped(store: Store, node: str) -> bool:

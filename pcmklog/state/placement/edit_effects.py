@@ -7,7 +7,7 @@ Source: pacemaker 2.1.5 lib/pacemaker/pcmk_sched_ordering.c and pcmk_sched_clone
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from itertools import pairwise
 from typing import TYPE_CHECKING, NamedTuple
 
@@ -72,9 +72,19 @@ class _Prediction:
         """Return the effects.  Of a resource's two roles, that with the more severe effect counts."""
         slots = [slot for slot in list_slots(self._after) if slot.unit in self._units]
         starts = {slot.unit for slot in slots if self._may_start(slot)}
-        leaving = [slot for slot in slots if self._may_leave(slot, is_load_changed=bool(starts))]
+        kinds = self._map_effects(self._list_leaving(slots, has_starts=bool(starts)), starts)
+        fields = {kind: frozenset(name for name in kinds if kinds[name] == kind) for kind in {*kinds.values()}}
+        return Effects(frozenset(starts), frozenset(filter(self._was_held_by_failure, starts)), **fields)
+
+    def _list_leaving(self, slots: Sequence[Slot], *, has_starts: bool) -> list[Slot]:
+        """Return the slots that may lose a node.  Each of them changes the load, which can decide a tie for others."""
+        leaving = [slot for slot in slots if self._may_leave(slot, is_load_changed=has_starts)]
         if leaving or self._after.resources.keys() != self._before.resources.keys() or self._starts_fence_device():
-            leaving = [slot for slot in slots if self._may_leave(slot, is_load_changed=True)]
+            return [slot for slot in slots if self._may_leave(slot, is_load_changed=True)]
+        return leaving
+
+    def _map_effects(self, leaving: Sequence[Slot], starts: set[str]) -> dict[str, str]:
+        """Return the field of `Effects` for each running resource that may be interrupted."""
         kinds: dict[str, str] = {}
         for slot in leaving:
             kinds.setdefault(slot.unit, self._classify(slot))
@@ -85,8 +95,7 @@ class _Prediction:
             kinds.setdefault(name, "restarts")
         for name in self._find_restarts(self._find_undecided(), set(), set()):
             kinds.setdefault(name, "undecided")
-        fields = {kind: frozenset(name for name in kinds if kinds[name] == kind) for kind in {*kinds.values()}}
-        return Effects(frozenset(starts), frozenset(filter(self._was_held_by_failure, starts)), **fields)
+        return kinds
 
     # ------------------------------------------------------------------ the state before the scheduler reacts
 
