@@ -14,7 +14,7 @@ from enum import IntEnum
 
 import numpy as np
 
-from pcmklog.ingest.files.markers import COMMANDS, NEW_EDITS, OLD_EDIT, TOOL_WORDS
+from pcmklog.ingest.files.markers import COMMANDS, NEW_EDITS, OLD_EDITS, TOOL_WORDS
 from pcmklog.ingest.scanner.lines import SEVERE_LEVELS, LineReader
 from pcmklog.parsers import daemons, detect_layout, unwrap_blocks
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
@@ -23,7 +23,7 @@ from pcmklog.state.nodes.returns import STATE_KINDS
 
 HEAD = 1 << 16
 CONTEXT_LINES = 60  # before a fault, among which the failed program may have said why
-CHANGE = re.compile(b"|".join(map(re.escape, (*NEW_EDITS, OLD_EDIT, *COMMANDS, *TOOL_WORDS))))
+CHANGE = re.compile(b"|".join(map(re.escape, (*NEW_EDITS, *OLD_EDITS, *COMMANDS, *TOOL_WORDS))))
 # What a healthy cluster and its machine log every few minutes; rules read it beside other lines.
 ORDINARY = frozenset({
     "attrd.set", "controller.state", "system.load_high", "transition.calculated",

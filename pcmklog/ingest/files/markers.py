@@ -28,7 +28,7 @@ class Marker(IntFlag):
 
 ALL_MARKERS = Marker.SECRET | Marker.EDIT | Marker.COMMAND | Marker.CHANGE | Marker.LOGIN | Marker.AUDIT
 NEW_EDITS = tuple(how + b"/cib/configuration" for how in (b"+  ", b"++ ", b"+~ ", b"-- "))
-OLD_EDIT = b"cib:diff: +"
+OLD_EDITS = (b"cib:diff: +", b"cib:diff+ ")
 """How the CIB's daemon logs a change of the configuration: since Pacemaker 1.1.12, and before."""
 COMMANDS = (b"COMMAND=", b"type=USER_CMD", b"Invoked: ", b"crm(live")
 COMMAND_WORDS = (*COMMANDS, b"(sudo:session): session closed", b"(sudo-")
@@ -92,7 +92,7 @@ BEFORE_COMMANDS = (b"; COMMAND=", b") CMD (", b": HISTORY: ", b" _raw_params=")
 CAPITALS = (*BEFORE_COMMANDS, b"_KEY=")
 """Beside secrets only in this spelling: in lower case the last is in each operation that the CIB gets."""
 EXACT = (
-    dict.fromkeys((*NEW_EDITS, OLD_EDIT), Marker.EDIT)
+    dict.fromkeys((*NEW_EDITS, *OLD_EDITS), Marker.EDIT)
     | dict.fromkeys(COMMAND_WORDS, Marker.COMMAND)
     | dict.fromkeys(TOOL_WORDS, Marker.CHANGE)
     | dict.fromkeys(LOGIN_WORDS, Marker.LOGIN)

@@ -88,8 +88,9 @@ def test_passwords_are_not_told(tmp_path):
     assert found(tmp_path)[1].edits == ("resource db: passwd changed",)
 
 
-def test_releases_before_1_1_12_are_read_too(tmp_path):
-    (tmp_path / "corosync.log").write_text(OLD)
+@pytest.mark.parametrize("prefix", ["cib:diff: ", "cib:diff"])  # the second is that of 1.1.5
+def test_releases_before_1_1_12_are_read_too(tmp_path, prefix):
+    (tmp_path / "corosync.log").write_text(OLD.replace("cib:diff: ", prefix))
     (change,) = found(tmp_path)
     assert (change.edits, change.tool, change.node) == (
         ("property no-quorum-policy = ignore",),

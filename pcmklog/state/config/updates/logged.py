@@ -17,6 +17,8 @@ Before (log_xml_diff), the elements that changed with all above them:
     cib:diff: +   <configuration >
     cib:diff: +         <nvpair id="x" name="stonith-enabled" value="false" __crm_diff_marker__="added:top" />
     Operation complete: op cib_modify for section crm_config (origin=local/crmd/9, version=0.1.1): ok (rc=0)
+
+Pacemaker 1.1.5 writes `cib:diff+` and `cib:diff-` instead.
 """
 
 from __future__ import annotations
@@ -29,12 +31,12 @@ from itertools import islice
 
 import numpy as np
 
-from pcmklog.ingest.files.markers import NEW_EDITS, OLD_EDIT, Marker, find_offsets
+from pcmklog.ingest.files.markers import NEW_EDITS, OLD_EDITS, Marker, find_offsets
 from pcmklog.ingest.time.raw_lines import ChunkLines, read_marked_parts
 from pcmklog.state.config.updates.edit import Edit, Element, format_step
 from pcmklog.store import Store
 
-MARKS = ((NEW_EDITS, 3, b"Diff: +++ "), ((OLD_EDIT,), 0, b"<cib "))
+MARKS = ((NEW_EDITS, 3, b"Diff: +++ "), *(((mark,), 0, b"<cib ") for mark in OLD_EDITS))
 """What shows a change of the configuration in each form, the letters in which these differ, and what begins the new
 version before it."""
 MAX_CHANGE_BYTES = 1 << 16  # bytes within which the lines of a change stand
@@ -43,15 +45,15 @@ FINISHED = re.compile(  # a fixed beginning is found faster than one of two
 )
 MAX_FINISHED = 3  # updates whose end may be logged before that of this one
 MAX_DEPTH = 16  # of the elements inside an added one
-HINTS = (b" /cib", b"Diff: +", b"++ ", b"cib:diff:", b" cib_")  # one of them is in each interesting line
+HINTS = (b" /cib", b"Diff: +", b"++ ", b"cib:diff", b" cib_")  # one of them is in each interesting line
 INTERESTING = re.compile(
-    rb"Diff: \+\+\+ \d|[+-][+~ -]? +/cib|\+\+  +<|cib:diff: ?[+-]"
+    rb"Diff: \+\+\+ \d|[+-][+~ -]? +/cib|\+\+  +<|cib:diff:? ?[+-]"
     rb"|Completed cib_\w+ operation|Operation complete: op cib_"
 )
 VERSION = re.compile(r"Diff: \+\+\+ (\d+\.\d+\.\d+)")
 PATH = re.compile(r"(\+\+|--|\+~|\+ )\s*(/cib(?:/[\w-]+(?:\[@[\w-]+='[^']*'\])?)*):?\s*(.*)")
 CHILD = re.compile(r"\+\+\s+(<.*)")
-OLD = re.compile(r"cib:diff: ?([+-])[+-]?\s*(<.*)")
+OLD = re.compile(r"cib:diff:? ?([+-])[+-]?\s*(<.*)")
 SET = re.compile(r"@([\w:.-]+)=(.*?)(?=, @[\w:.-]+=|$)")
 UNSET = re.compile(r"@([\w:.-]+)")
 TAG = re.compile(r"<(/?)([\w-]+)((?:\s+[\w:.-]+=\"[^\"]*\")*)\s*(/?)>?")
