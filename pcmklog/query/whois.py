@@ -72,8 +72,8 @@ order by o.ts, o.event
 PROCESSES = """
 select l.*, p.pid as parent_pid, p.daemon as parent_daemon,
   (select list(c.daemon || '[' || c.pid || ']' order by c.began, c.id) from life c
-    where c.parent = l.id and c.role <> 'messaging') as children
-from life l left join life p on p.id = l.parent and l.role <> 'messaging'
+    where c.parent = l.id) as children
+from life l left join life p on p.id = l.parent
 where l.pid = ? order by l.node, l.began, l.id
 """
 FINDINGS = "Findings"

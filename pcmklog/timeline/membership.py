@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from math import inf, nextafter
+from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, make_row
@@ -12,8 +13,9 @@ from pcmklog.state.membership.member_lines import find_member_line, read_member_
 from pcmklog.state.nodes.absences import Absence, find_absence, read_absences, select_departures
 from pcmklog.state.nodes.departures import TRAIL_S
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
-from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
-from pcmklog.store import Store
+from pcmklog.state.nodes.run_index import group_runs
+from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRunRow, read_runs
+from pcmklog.store import Store, once
 from pcmklog.timeline.entry import Details, Entry
 from pcmklog.timeline.links import list_link_entries
 
@@ -67,13 +69,26 @@ def _list_rejoins(store: Store) -> Iterator[Entry]:
             yield Entry(line.ts, "node-rejoined", absence.node, (line.id,))
 
 
+@once
 def _index_shared_views(store: Store) -> TimeIndex:
     """Return the lists of several members, by each of these members."""
     views = (view for own in group_intervals(store, "members").values() for view in own if view.proof is not None)
-    shared = (view for view in views if ", " in view.value)
+    shared = ((view, tuple(view.value.split(", "))) for view in views if ", " in view.value)
     return TimeIndex(
-        make_row(id=view.proof, node=node, ts=view.since) for view in shared for node in view.value.split(", ")
+        make_row(id=view.proof, node=node, ts=view.since, members=members)
+        for view, members in shared
+        for node in members
     )
+
+
+class _Join(NamedTuple):
+    """The first event that shows a node in one membership with some `peers`, after its Corosync had `started`."""
+
+    node: str
+    started: float
+    ts: float
+    event: int
+    peers: tuple[str, ...]
 
 
 def _list_first_joins(store: Store, rejoins: Sequence[Entry]) -> list[Entry]:
@@ -81,24 +96,38 @@ def _list_first_joins(store: Store, rejoins: Sequence[Entry]) -> list[Entry]:
 
     Where two nodes meet, each logs that the other has joined.  The entry is for the node that started last.
     """
-    lines, returns, starts = read_member_lines(store).joins, _index_entries(rejoins), _index_starts(store)
+    runs = (run for run in read_runs(store) if run.role == MESSAGING)
+    joins = [join for run in runs if (join := _find_join(store, run))]
+    returns, starts = _index_entries(rejoins), _index_starts(store)
     entries = {}
-    for run in read_runs(store):
-        if run.role != MESSAGING or run.began is None:
+    for join in joins:
+        absence = find_absence(store, join.node, join.started + SLACK_S)
+        back = max(join.ts, absence.rejoined or -inf) if absence else join.ts
+        if returns.has(join.node, join.started - SLACK_S, back + SLACK_S):
             continue
-        line = find_member_line(lines, run.node, run.began - SLACK_S, run.ended or inf)
-        if line is None:
+        if all(starts.has(peer, join.started + SLACK_S, join.ts + SLACK_S) for peer in join.peers):
             continue
-        absence = find_absence(store, run.node, run.began + SLACK_S)
-        back = max(line.ts, absence.rejoined or -inf) if absence else line.ts
-        if returns.has(run.node, run.began - SLACK_S, back + SLACK_S):
-            continue
-        is_observer_newer = starts.has(line.observer, run.began + SLACK_S, line.ts + SLACK_S)
-        if is_observer_newer and lines.has(line.observer, line.ts - SLACK_S, line.ts + SLACK_S):
-            continue
-        kind = "node-rejoined" if absence and absence.left < run.began else "node-joined"
-        entries[run.node, line.ts] = Entry(line.ts, kind, run.node, (line.id,))
+        kind = "node-rejoined" if absence and absence.left < join.started else "node-joined"
+        entries[join.node, join.ts] = Entry(join.ts, kind, join.node, (join.event,))
     return [*entries.values()]
+
+
+def _find_join(store: Store, run: DaemonRunRow) -> _Join | None:
+    """Return when a run of Corosync first met another node.
+
+    Without Pacemaker's plugin, Corosync 1 lists the members but does not say which of them is new.  Pacemaker says
+    that only when it starts, which can be much later.
+    """
+    if run.began is None:
+        return None
+    line = find_member_line(read_member_lines(store).joins, run.node, run.began - SLACK_S, run.ended or inf)
+    view = _index_shared_views(store).first(run.node, run.began, run.ended or inf)
+    if view is not None and (line is None or (line.is_of_pacemaker and view.ts < line.ts)):
+        peers = tuple(peer for peer in view.members if peer != run.node)
+        # Without the log of a peer, a list of members does not show which of them came last.
+        if any((peer, MESSAGING) in group_runs(store) for peer in peers):
+            return _Join(run.node, run.began, view.ts, view.id, peers)
+    return None if line is None else _Join(run.node, run.began, line.ts, line.id, (line.observer,))
 
 
 def _index_starts(store: Store) -> TimeIndex:

@@ -9,20 +9,25 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, make_row
 from pcmklog.state.host.boots.boot_history import read_boot_history
 from pcmklog.state.nodes.ends.pauses import find_pauses
-from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRunRow, parse_int, read_runs
+from pcmklog.state.sequences.daemon_run import CONTROLLER, MESSAGING, DaemonRunRow, EndSign, read_runs
 from pcmklog.state.sequences.failed_starts import list_failed_starts
+from pcmklog.state.sequences.processes import SILENT_ATTEMPTS, list_leading_runs, map_last_child_ends
 from pcmklog.state.sequences.start_failure import COROSYNC, PACEMAKER, UNDATED, FailureKind
-from pcmklog.store import Row, Store
+from pcmklog.store import Row, Store, once
 from pcmklog.timeline.commands import follows_command
 from pcmklog.timeline.entry import Details, Entry, Proof
 from pcmklog.timeline.quotes import cite_reason
 
-CONTROLLER = "controller"
 SLACK_S = 1.0  # for timestamps of whole seconds
 BOOT_TO_START_S = 300.0
 SAME_FAILURE_S = 10.0
 MESSAGING_NAMES = {"heartbeat": "Heartbeat", "aisexec": "OpenAIS", "openais": "OpenAIS"}
-LAST_WORDS = ("child.fork_failed", "daemon.asserted")  # after which a daemon aborts, although no line says so
+PLUGIN = "Pacemaker's plugin"
+ENDS_BY_SIGN: dict[str | None, str] = {
+    EndSign.ABORT: "daemon-failed",
+    EndSign.FATAL_FAILURE: "daemon-failed",
+    EndSign.CLIENTS: "daemon-vanished",
+}
 PLUGIN_LINES = {"plugin.stopping": ("software-stopping", PACEMAKER), "plugin.refused": ("stop-refused", COROSYNC)}
 STALLS = frozenset({
     FailureKind.CIB_UNREACHABLE, FailureKind.EXECUTOR_UNREACHABLE, FailureKind.NO_DC_FOUND, FailureKind.NO_DC_ELECTED,
@@ -32,17 +37,16 @@ STALLS = frozenset({
 
 def list_software_entries(store: Store) -> Iterator[Entry]:
     """Yield the entries about Corosync, Pacemaker and their daemons on all nodes."""
-    leading_runs = [*_select_leading_runs(read_runs(store))]
+    leading_runs = list_leading_runs(store)
     failures = _list_failed_starts(store, leading_runs)
     failed = TimeIndex(make_row(id=0, node=entry.node, ts=entry.ts, entry=entry) for entry in failures)
     yield from failures
     yield from _list_starts(store, leading_runs, failed)
     yield from _list_stops(store, leading_runs, failed)
-    ends = [*_list_ends(store, {entry.proofs[0] for entry in failures})]
-    yield from ends
-    yield from _list_fatal_failures(store, ends)
-    yield from _list_reports_of_parents(store)
+    yield from _list_reports_of_parents(store)  # a failed fork precedes the end that the same line shows
+    yield from _list_ends(store, {entry.proofs[0] for entry in failures})
     yield from _list_reports_of_plugin(store)
+    yield from _list_plugin_failures(store)
     for pause in find_pauses(store):
         if pause.ended is not None and pause.events:
             longest = min(pause.events, key=lambda event: abs((event.ts or 0.0) - (pause.ended or 0.0)))
@@ -112,20 +116,26 @@ def _name_software(run: DaemonRunRow) -> str:
     return MESSAGING_NAMES.get(run.daemon, COROSYNC) if run.role == MESSAGING else PACEMAKER
 
 
-def _select_leading_runs(runs: Sequence[DaemonRunRow]) -> Iterator[DaemonRunRow]:
-    """Yield the runs that stand for a whole layer.  Without pacemakerd, the controller stands for Pacemaker."""
-    nodes_with_mcp = {run.node for run in runs if run.role == MCP}
-    forked_by_messaging = {run.id for run in runs if run.role == MESSAGING}
-    for run in runs:
-        lacks_mcp = run.parent in forked_by_messaging or run.node not in nodes_with_mcp
-        if run.role in (MESSAGING, MCP) or (run.role == CONTROLLER and lacks_mcp):
-            yield run
-
-
 def _list_starts(store: Store, runs: Sequence[DaemonRunRow], failed: TimeIndex) -> Iterator[Entry]:
     """Yield the starts.  The first one after a boot is routine, unless it failed or somebody asked for it."""
     boots = TimeIndex(make_row(id=boot.events[0], node=boot.node, ts=boot.ts) for boot in read_boot_history(store))
     started_at_boot: set[tuple[str, int]] = set()
+    silent = {attempt.began_event for attempt in store.rows(SILENT_ATTEMPTS)}
+    for run, began, event in _select_starts(store, runs):
+        if event in silent:
+            yield Entry(began, "start-attempted", run.node, (event,), Details(program=run.daemon))
+            continue
+        name, is_routine = _name_software(run), False
+        boot = boots.last(run.node, began + SLACK_S)
+        if boot and began - boot.ts <= BOOT_TO_START_S and (name, boot.id) not in started_at_boot:
+            started_at_boot.add((name, boot.id))
+            has_failed = failed.has(run.node, began, min(run.ended or inf, began + BOOT_TO_START_S) + SLACK_S)
+            is_routine = not has_failed and not follows_command(store, [run.node], began, "starts_cluster")
+        yield Entry(began, "software-started", run.node, (event,), Details(program=name), is_routine)
+
+
+def _select_starts(store: Store, runs: Sequence[DaemonRunRow]) -> Iterator[tuple[DaemonRunRow, float, int]]:
+    """Yield each run whose start is logged, with the time and the event.  A respawned controller is no new start."""
     parents: set[int | None] = set()
     retries = {event.id for event in store.events("pacemakerd.no_messaging")}
     for run in runs:
@@ -133,36 +143,55 @@ def _list_starts(store: Store, runs: Sequence[DaemonRunRow], failed: TimeIndex) 
         parents.add(run.parent if run.role == CONTROLLER else None)
         if run.began is None or run.began_event is None or run.how == "refused" or is_respawn:
             continue
-        if run.began_event == run.ended_event or run.began_event in retries:  # only an error shows this run
-            continue
-        name, is_routine = _name_software(run), False
-        boot = boots.last(run.node, run.began + SLACK_S)
-        if boot and run.began - boot.ts <= BOOT_TO_START_S and (name, boot.id) not in started_at_boot:
-            started_at_boot.add((name, boot.id))
-            has_failed = failed.has(run.node, run.began, min(run.ended or inf, run.began + BOOT_TO_START_S) + SLACK_S)
-            is_routine = not has_failed and not follows_command(store, [run.node], run.began, "starts_cluster")
-        yield Entry(run.began, "software-started", run.node, (run.began_event,), Details(program=name), is_routine)
+        is_only_error = run.began_event == run.ended_event or run.began_event in retries
+        if not is_only_error:
+            yield run, run.began, run.began_event
 
 
 def _list_stops(store: Store, runs: Sequence[DaemonRunRow], failed: TimeIndex) -> Iterator[Entry]:
     """Yield the requested stops.  That of Corosync is routine if Pacemaker had stopped before."""
-    managers = TimeIndex(add_columns(run, ts=run.began or -inf) for run in runs if run.role != MESSAGING)
-    of_clients = {event.id for event in store.events("pacemaker.messaging_lost")}
+    managers = [run for run in runs if run.role != MESSAGING]
+    for run in managers:
+        if run.stopping is not None and run.stopping_event is not None:
+            yield Entry(run.stopping, "software-stopping", run.node, (run.stopping_event,), Details(program=PACEMAKER))
+    stops = {run.id: stop for run in managers if (stop := _make_pacemaker_stop(store, run))}
+    yield from stops.values()
+    starts = TimeIndex(add_columns(run, ts=run.began or -inf) for run in managers)
     for run in runs:
-        details = Details(program=_name_software(run))
-        if run.role != MESSAGING and run.stopping is not None and run.stopping_event is not None:
-            yield Entry(run.stopping, "software-stopping", run.node, (run.stopping_event,), details)
-        if run.how != "stopped" or run.ended is None or run.ended_event is None:
+        stop = _make_stop(run) if run.role == MESSAGING else None
+        if stop is None or _has_given_up(run.node, stop.ts, failed):
             continue
-        if run.role == MESSAGING and _has_given_up(run.node, run.ended, failed):
-            continue
-        stop = Entry(run.ended, "software-stopped", run.node, (run.ended_event,), details)
-        if run.ended_event in of_clients and run.stopping_event is not None:  # that line alone shows no stop
-            stop = stop._replace(proofs=(run.ended_event, run.stopping_event))
-        manager = managers.last(run.node, run.ended) if run.role == MESSAGING else None
-        if manager and manager.how == "stopped" and manager.ended is not None and manager.ended < run.ended + SLACK_S:
-            stop = stop._replace(ts=max(run.ended, nextafter(manager.ended, inf)), is_routine=True)
+        manager = starts.last(run.node, stop.ts)
+        before = stops.get(manager.id) if manager else None
+        if before is not None and before.ts < stop.ts + SLACK_S:
+            stop = stop._replace(ts=max(stop.ts, nextafter(before.ts, inf)), is_routine=True)
         yield stop
+
+
+def _make_stop(run: DaemonRunRow) -> Entry | None:
+    if run.how != "stopped" or run.ended is None or run.ended_event is None:
+        return None
+    proofs: tuple[Proof, ...] = (run.ended_event,)
+    if run.end_sign == EndSign.CLIENTS and run.stopping_event is not None:  # that line alone shows no stop
+        proofs += (run.stopping_event,)
+    return Entry(run.ended, "software-stopped", run.node, proofs, Details(program=_name_software(run)))
+
+
+def _make_pacemaker_stop(store: Store, run: DaemonRunRow) -> Entry | None:
+    """Return the end of a shutdown.  The plugin stops the controller first, and reports when all daemons have ended."""
+    stop = _make_stop(run)
+    if stop is None or run.role != CONTROLLER or run.parent is None:
+        return stop
+    last_end = map_last_child_ends(store)[run.parent]
+    if last_end == inf:
+        return None
+    reports = _index_plugin_stops(store).between([run.node], last_end, last_end + SAME_FAILURE_S)
+    return stop._replace(ts=reports[-1].ts, proofs=(reports[-1].id,)) if reports else stop
+
+
+@once
+def _index_plugin_stops(store: Store) -> TimeIndex:
+    return TimeIndex(store.events("plugin.stopped"))
 
 
 def _has_given_up(node: str, ended: float, failed: TimeIndex) -> bool:
@@ -174,31 +203,28 @@ def _has_given_up(node: str, ended: float, failed: TimeIndex) -> bool:
 def _list_ends(store: Store, cited: set[Proof]) -> Iterator[Entry]:
     """Yield the ends of daemons that were not asked to stop, unless the entry of a failed start shows them."""
     runs = [run for run in read_runs(store) if run.how in ("killed", "exited") and run.ended_event not in cited]
-    events = store.known({run.ended_event for run in runs if run.ended_event is not None})
+    complaints = store.known({run.ended_event for run in runs if run.ended_event and run.end_sign == EndSign.COMPLAINT})
     for run in runs:
-        if run.ended is None or run.ended_event not in events:
+        if run.ended is None or run.ended_event is None:
             continue
-        event, details = events[run.ended_event], Details(program=run.daemon, pid=run.pid)
-        if run.how == "exited":
-            yield Entry(run.ended, "daemon-exited", run.node, (event.id,), details._replace(status=run.status))
-        elif event.kind == "pacemaker.messaging_lost":  # no line says how the daemon ended
-            proofs = (event.id,) if run.last_event is None else (event.id, run.last_event)
-            yield Entry(run.ended, "daemon-vanished", run.node, proofs, details)
-        elif event.kind in LAST_WORDS:
-            yield Entry(run.ended, "daemon-failed", run.node, (event.id,), details)
-        else:
-            yield Entry(run.ended, "daemon-killed", run.node, (event.id,), details._replace(signal=run.signal))
+        kind = ENDS_BY_SIGN.get(run.end_sign, f"daemon-{run.how}")
+        proofs: tuple[Proof, ...] = (run.ended_event,)
+        details = Details(program=run.daemon, pid=run.pid)
+        if run.end_sign == EndSign.COMPLAINT:
+            details = details._replace(reason=complaints[run.ended_event].text.rstrip("!. "))
+        elif run.end_sign == EndSign.CLIENTS and run.last_event is not None:
+            proofs += (run.last_event,)
+        elif run.end_sign not in ENDS_BY_SIGN:
+            details = details._replace(status=run.status, signal=run.signal)
+        yield Entry(run.ended, kind, run.node, proofs, details)
 
 
-def _list_fatal_failures(store: Store, ends: Sequence[Entry]) -> Iterator[Entry]:
-    """Yield the failures for which pacemakerd shuts down, unless another line has the end of that process."""
-    known = TimeIndex(make_row(id=0, node=f"{end.node} {end.details.pid}", ts=end.ts) for end in ends)
-    for event in store.events("child.fatal"):
-        details = Details(program=event.fields.get("child", ""), pid=parse_int(event.fields.get("pid")))
-        if event.ts is not None and not known.has(
-            f"{event.node} {details.pid}", event.ts - SLACK_S, event.ts + SLACK_S
-        ):
-            yield Entry(event.ts, "daemon-failed", event.node, (event.id,), details)
+def _list_plugin_failures(store: Store) -> Iterator[Entry]:
+    """Yield the starts of Corosync in which it could not load Pacemaker's plugin.  Corosync itself keeps running."""
+    for event in store.events("corosync.engine_failed"):
+        if event.ts is not None and event.fields.get("name") == "pacemaker":
+            details = Details(program=PLUGIN, reason=event.text.rstrip(". "))
+            yield Entry(event.ts, "start-failed", event.node, (event.id,), details)
 
 
 def _list_reports_of_plugin(store: Store) -> Iterator[Entry]:
@@ -219,7 +245,9 @@ def _list_reports_of_parents(store: Store) -> Iterator[Entry]:
     kinds = {
         "child.fork_failed": "fork-failed",
         "child.respawned": "daemon-respawned",
+        "child.respawn_limit": "respawn-limit-reached",
         "child.waiting": "shutdown-stalled",
+        "child.forced": "shutdown-stalled",
         "heartbeat.child_respawned": "daemon-respawned",
     }
     for event in store.events(*kinds):

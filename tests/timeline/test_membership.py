@@ -2,6 +2,8 @@
 
 import pytest
 
+from pcmklog.timeline.build import read_timeline
+from tests.support.logs import loaded
 from tests.support.shop import LOST, boot, controller, corosync, join, startup
 from tests.support.timelines import leave, list_routine, list_rows, read_entries, stop_cluster, sudo
 
@@ -30,6 +32,30 @@ def link(at, node, state):
 
 def fencer(at, text, node="n2"):
     return at, node, f"pacemaker-fenced[61]:  notice: {text}"
+
+
+def write_corosync_1_logs(*nodes):
+    """Return the logs of a Corosync 1 without the plugin, in which n2 starts a minute after n1."""
+    banner = "corosync[32]:   [MAIN  ] Corosync Cluster Engine ('1.4.7'): started and ready to provide service."
+    members = "corosync[32]:   [QUORUM] Members"
+    both = [("01:01", f"{members}[2]: 1 2")]
+    status = "crmd: [92]: info: ais_status_callback: status: n2 is now member (was unknown)"
+    lines = {
+        "n1": [("00:00", banner), ("00:01", f"{members}[1]: 1"), *both, ("05:00", status)],
+        "n2": [("01:00", banner), ("01:00", f"{members}[1]: 2"), *both],
+    }
+    return {
+        f"{node}/messages": "".join(f"2026-11-02T10:{at}+00:00 {node} {text}\n" for at, text in lines[node])
+        for node in nodes
+    }
+
+
+@pytest.mark.parametrize(
+    ("nodes", "joins"), [(("n1", "n2"), [(61, "n2", "The node joined the cluster.")]), (("n1",), [])]
+)
+def test_under_cman_the_later_node_joins_when_corosync_first_lists_it(tmp_path, nodes, joins):
+    store = loaded(tmp_path, write_corosync_1_logs(*nodes) | write_config())
+    assert list_rows(read_timeline(store), *MEMBERSHIP) == joins
 
 
 def test_a_link_that_both_ends_report_has_one_entry_for_each_change(tmp_path):

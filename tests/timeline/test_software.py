@@ -1,5 +1,7 @@
 """The entries about Corosync, Pacemaker and their daemons.  No process has two ends."""
 
+import pytest
+
 from tests.support.shop import LOST, boot, controller, corosync, startup
 from tests.support.timelines import list_routine, list_rows, pacemakerd, read_entries, stop_cluster, systemd
 
@@ -84,15 +86,72 @@ def test_a_killed_daemon_is_respawned(tmp_path):
 
 
 def test_an_end_that_only_the_clients_show_is_not_called_a_kill(tmp_path):
-    lost = 100, "n1", "pacemaker-attrd[63]:  error: Connection to the CPG API failed: Library error (2)"
-    text = "Other daemons lost their connection to the cluster, and corosync (PID 40) logged nothing more."
-    assert list_rows(read_entries(tmp_path, lost), *ENDS) == [(100, "n1", text)]
+    complaint = "Connection to the CPG API failed: Library error (2)"
+    lost = 100, "n1", f"pacemaker-attrd[63]:  error: {complaint}"
+    assert list_rows(read_entries(tmp_path, lost), *ENDS) == [
+        (100, "n1", "Other daemons lost their connection to the cluster, and corosync (PID 40) logged nothing more."),
+        (100, "n1", f'pacemaker-attrd (PID 63) exited after the message "{complaint}".'),
+    ]
 
 
-def test_a_failed_fork(tmp_path):
+def test_a_failed_fork_ends_the_parent(tmp_path):
     line = 100, "n1", "pacemakerd[50]:  error: start_child: Triggered fatal assert at main.c:1417 : child->pid != -1"
-    rows = list_rows(read_entries(tmp_path, line), "fork-failed", *ENDS)
-    assert rows == [(100, "n1", "pacemakerd could not fork a daemon.")]
+    assert list_rows(read_entries(tmp_path, line), "fork-failed", *ENDS) == [
+        (100, "n1", "pacemakerd could not fork a daemon."),
+        (100, "n1", "pacemakerd (PID 50) had a fatal failure."),
+    ]
+
+
+def test_a_daemon_that_is_no_longer_respawned(tmp_path):
+    entries = read_entries(tmp_path, pacemakerd(100, "n1", "Child respawn count exceeded by pacemaker-attrd"))
+    assert list_rows(entries, "respawn-limit-reached") == [(100, "n1", "pacemaker-attrd exceeded its respawn limit.")]
+
+
+def test_a_daemon_that_must_be_forced_to_stop_stalls_the_shutdown(tmp_path):
+    forced = pacemakerd(280, "n1", "Child attrd not terminating in a timely manner, forcing")
+    assert list_rows(read_entries(tmp_path, stop_cluster(100)[0], forced), "shutdown-stalled") == [
+        (280, "n1", "The shutdown of Pacemaker was still waiting for attrd.")
+    ]
+
+
+@pytest.mark.parametrize(("engine", "count"), [("pacemaker", 1), ("openais_ckpt", 0)])
+def test_a_plugin_that_cannot_be_loaded(tmp_path, engine, count):
+    entries = read_entries(tmp_path, corosync(100, "n1", f"[SERV  ] Service failed to load '{engine}'."))
+    text = """Pacemaker's plugin failed to start: "Service failed to load 'pacemaker'"."""
+    assert list_rows(entries, "start-failed") == [(100, "n1", text)] * count
+
+
+def test_a_pacemakerd_that_only_logs_its_invocation_did_not_start(tmp_path):
+    invoked = 200, "n1", "pacemakerd: [70]: info: Invoked: pacemakerd"
+    entries = read_entries(tmp_path, *stop_cluster(100), invoked)
+    assert list_rows(entries, "software-started", "start-attempted") == [
+        (200, "n1", "pacemakerd was invoked, but the logs do not show that it started.")
+    ]
+
+
+PLUGIN_SHUTDOWN = [
+    *stop_cluster(100),
+    startup(200, "n1")[0],
+    plugin(201, "info: spawn_child: Forked child 71 for process cib"),
+    plugin(201, "info: spawn_child: Forked child 72 for process crmd"),
+    plugin(300, "notice: pcmk_shutdown: Shutting down Pacemaker"),
+    corosync(300, "n1", "[SERV  ] Unloading all Corosync service engines."),
+    plugin(301, "notice: pcmk_shutdown: crmd confirmed stopped"),
+]
+
+
+def test_under_the_plugin_pacemaker_has_stopped_when_its_last_daemon_has(tmp_path):
+    rest = [
+        plugin(320, "notice: pcmk_shutdown: cib confirmed stopped"),
+        plugin(321, "notice: pcmk_shutdown: Shutdown complete"),
+    ]
+    entries = read_entries(tmp_path, *PLUGIN_SHUTDOWN, *rest)
+    assert list_rows(entries, "software-stopped", since=150) == [(321, "n1", "Pacemaker stopped.")]
+
+
+def test_under_the_plugin_pacemaker_has_not_stopped_while_a_daemon_hangs(tmp_path):
+    waiting = plugin(331, "notice: pcmk_shutdown: Still waiting for cib (pid=71, seq=2) to terminate...")
+    assert list_rows(read_entries(tmp_path, *PLUGIN_SHUTDOWN, waiting), "software-stopped", since=150) == []
 
 
 def test_a_startup_that_cannot_reach_the_cib_stalls(tmp_path):

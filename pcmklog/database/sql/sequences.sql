@@ -33,7 +33,9 @@ create table life (
   last double,            -- its last line
   began_event bigint, ready_event bigint, stopping_event bigint, ended_event bigint, refused_event bigint, adopted_event bigint,
   last_event bigint,
-  stack varchar           -- of a life of the messaging layer
+  stack varchar,          -- of a life of the messaging layer
+  replaced integer,       -- of a life of the messaging layer: the previous life, if no line shows its end
+  end_sign varchar        -- abort fatal-failure clients exit-message complaint; null if the end was reported
 );
 
 -- a boot in the middle of a node's log; `last` and `last_event` are the last sign of life of a cluster daemon before it

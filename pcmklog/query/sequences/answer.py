@@ -10,7 +10,6 @@ from functools import partial
 from math import inf
 from typing import TYPE_CHECKING, Any
 
-from pcmklog.database.rows import coalesce
 from pcmklog.incidents.failures.fatal_errors import is_troubled
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.model import PcmklogError
@@ -23,9 +22,10 @@ from pcmklog.report.sequences.comparison import ComparisonTable, StepCell, compa
 from pcmklog.report.sequences.listing import list_sequence_entries
 from pcmklog.report.sequences.timing import find_longest_wait, list_timed_sequences
 from pcmklog.state.divergence.readings import list_near_troubles
-from pcmklog.state.sequences.daemon_run import MESSAGING, read_runs
+from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.state.sequences.good_runs import find_last_good
-from pcmklog.state.sequences.record import SLACK_S, SequenceRecord, list_sequences
+from pcmklog.state.sequences.processes import select_run_ids
+from pcmklog.state.sequences.record import SequenceRecord, list_sequences
 from pcmklog.store import Store
 from pcmklog.timeline import Wanted
 from pcmklog.words import format_iso
@@ -134,7 +134,7 @@ def _describe_sequence(done: Examined, report: Report, row: SequenceRecord, entr
         ],
         "divergence": _describe_divergence(done, own, table),
         "longest_wait": wait._asdict() if wait else None,
-        "processes": list_processes(done.store, _select_runs(done.store, row)),
+        "processes": list_processes(done.store, select_run_ids(done.store, row)),
         "findings": [
             {key: finding[key] for key in ("id", "code", "title")}
             for finding in report["findings"]
@@ -175,17 +175,4 @@ def _describe_cell(cell: StepCell, sequence: Row) -> dict[str, Any]:
         "state": "wrong" if cell.mood == "bad" else "done" if step else "unknown",
         "remark": "" if cell.mood == "ok" else cell.words,
         "evidence": step.get("evidence"),
-    }
-
-
-def _select_runs(store: Store, sequence: SequenceRecord) -> set[int]:
-    """Return the ids of the runs that a sequence started or stopped, and of their children at that time."""
-    parents = {run for run in (sequence.messaging, sequence.mcp) if run is not None}
-    return parents | {
-        run.id
-        for run in read_runs(store)
-        if run.parent in parents
-        and run.role != MESSAGING
-        and coalesce(run.began, -inf) <= sequence.ended + SLACK_S
-        and coalesce(run.ended, inf) >= sequence.began
     }

@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Collection, Iterator
-from math import inf
-from operator import attrgetter
+from collections.abc import Collection
 
-from pcmklog.database.rows import add_columns, coalesce
+from pcmklog.database.rows import coalesce
 from pcmklog.model import Section
-from pcmklog.store import Row, Store
+from pcmklog.state.sequences.processes import NumberedRun, number_runs
+from pcmklog.store import Store
 from pcmklog.words import format_iso
 
 MOST = 600  # lives; of more, those that did not end well
@@ -17,24 +15,26 @@ MOST = 600  # lives; of more, those that did not end well
 
 def list_processes(store: Store, ids: Collection[int] | None = None) -> list[Section]:
     """Return the report key `processes`: the runs of daemons, or those with these `ids`, with parent and number."""
-    rows = [row for row in _lives(store) if ids is None or row.id in ids]
+    rows = [row for row in number_runs(store) if ids is None or row.run.id in ids]
     if len(rows) > MOST:
-        rows = sorted(rows, key=lambda row: row.how in ("running", "stopped"))[:MOST]
-        rows.sort(key=lambda row: (row.node, row.began is not None, row.began or 0.0, row.id))
-    places = store.places(row.proof for row in rows)
-    return [_process(row, *places.get(row.proof, (None, None))) for row in rows]
+        kept = {row.run.id for row in sorted(rows, key=lambda row: row.run.how in ("running", "stopped"))[:MOST]}
+        rows = [row for row in rows if row.run.id in kept]
+    proofs = [coalesce(row.run.ended_event, row.run.began_event, row.run.last_event) for row in rows]
+    places = store.places(proofs)
+    return [_process(row, *places.get(proof, (None, None))) for row, proof in zip(rows, proofs, strict=True)]
 
 
-def _process(row: Row, file: str | None, line: int | None) -> Section:
+def _process(numbered: NumberedRun, file: str | None, line: int | None) -> Section:
+    row = numbered.run
     return {
         "id": row.id,
-        "parent": None if row.role == "messaging" else row.parent,  # there, it is the lost run that it replaced
+        "parent": row.parent,
         "node": row.node,
         "daemon": row.daemon,
         "role": row.role,
         "pid": row.pid,
-        "run": row.run,
-        "runs": row.runs,
+        "run": numbered.number,
+        "runs": numbered.total,
         "adopted": bool(row.adopted),
         "began": format_iso(row.began),
         "ready": format_iso(row.ready),
@@ -47,14 +47,3 @@ def _process(row: Row, file: str | None, line: int | None) -> Section:
         "file": file,
         "line": line,
     }
-
-
-def _lives(store: Store) -> Iterator[Row]:
-    """By node and begin, each with the number of its incarnation."""
-    lives = sorted(store.table("life"), key=lambda life: (life.node, coalesce(life.began, life.ended, -inf), life.id))
-    daemon = attrgetter("node", "role", "daemon")
-    runs, run = Counter(map(daemon, lives)), Counter[object]()
-    for life in lives:
-        run[daemon(life)] += 1
-        proof = coalesce(life.ended_event, life.began_event, life.last_event)
-        yield add_columns(life, run=run[daemon(life)], runs=runs[daemon(life)], proof=proof)

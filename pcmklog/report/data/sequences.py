@@ -112,6 +112,7 @@ def _build_step_row(step: Step, line: Section | None) -> Section:
     return {
         "step": step.step,
         "daemon": step.daemon,
+        "process": step.process,
         "pid": step.pid,
         "at": format_iso(step.ts),
         "digits": step.digits,

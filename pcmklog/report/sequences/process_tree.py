@@ -20,10 +20,9 @@ ENDS = {
     "running": "running at the end of the log",
     "stopped": "stopped cleanly",
     "exited": "exited",
-    "killed": "killed",
     "refused": "refused to start",
     "failed": "failed to start",
-    "lost": "gone, its end is not logged",
+    "lost": "ended without a log message",
     "unknown": "end not known",
 }
 
@@ -104,14 +103,26 @@ def _branches(parent: object, below: Mapping[object, Sequence[Row]], depth: int 
 
 def describe_exit(row: Row) -> str:
     """Describe how a process ended: `killed by signal 9 at 07:00:00.240`."""
-    how = ENDS.get(str(row.get("how")), "end not known")
-    if row.get("how") == "stopped" and row.get("parent") is None and not row.get("stopping"):
-        how = "stopped"  # its own lines on that may be missing
-    if row.get("signal"):
-        how += f" by signal {row['signal']}"
-    elif row.get("status") is not None and row.get("how") == "exited":
-        how += f" with status {row['status']}"
-    return f"{how} at {wording.format_timestamp(row['ended'], row.get('began'))}" if row.get("ended") else how
+    how = _name_end(row)
+    if not row.get("ended"):
+        return how
+    when = wording.format_timestamp(row["ended"], row.get("began"))
+    return f"{how} after {when}" if row.get("how") == "lost" else f"{how} at {when}"
+
+
+def _name_end(row: Row) -> str:
+    how, signal, status = str(row.get("how")), row.get("signal"), row.get("status")
+    if how == "killed":
+        return f"killed by signal {signal}" if signal else "terminated unexpectedly"
+    if how == "exited" and status is not None:
+        return f"exited with status {status}"
+    if how == "stopped" and signal:
+        return f"stopped by signal {signal}"
+    if how == "stopped" and status:
+        return f"stopped with status {status}"
+    if how == "stopped" and row.get("parent") is None and not row.get("stopping"):
+        return "stopped"  # its own lines on that may be missing
+    return ENDS.get(how, "end not known")
 
 
 def _well_exit(row: Row) -> bool:

@@ -320,8 +320,8 @@ def _restarts(store: Store) -> Iterator[tuple[float, str, int]]:
     # Where Pacemaker was stopped in order after Corosync's last word, the lines of Corosync's own stop are missing.
     stopped = TimeIndex(add_columns(run, ts=run.ended) for run in runs if run.role == "mcp" and run.how == "stopped")
     for run in runs:
-        if run.parent in lost and run.role == "messaging" and run.began is not None and run.how != "refused":
-            gap = run.node, coalesce(lost[run.parent].last, inf), run.began
+        if run.replaced in lost and run.began is not None and run.how != "refused":
+            gap = run.node, coalesce(lost[run.replaced].last, inf), run.began
             if run.began_event is not None and not booted.has(*gap) and not stopped.has(*gap):
                 yield run.began, run.node, run.began_event
 

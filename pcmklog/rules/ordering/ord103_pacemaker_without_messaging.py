@@ -32,6 +32,7 @@ from pcmklog.state.disruptions import split_episodes
 from pcmklog.state.nodes.run_index import index_messaging_runs
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import read_runs
+from pcmklog.state.sequences.processes import SILENT_ATTEMPTS
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, duration
@@ -55,22 +56,6 @@ select id, node, ts, pid from event where daemon = 'pacemakerd' and kind = 'pace
 )
 _started = index_by_time(STARTED)
 SOON = 10.0  # seconds after its last vain try in which it says that it started
-SILENT = Query(
-    requires="life:unknown",
-    sql="""
-select a.node, a.began, a.began_event from life a
-where a.role = 'mcp' and a.how = 'unknown' and a.began is not null
-  and not exists (
-    select 1 from event e
-    where e.node = a.node and e.ts between a.began and least(a.began + 15, coalesce((
-        select min(n.began) from life n where n.node = a.node and n.role = 'mcp' and n.id <> a.id and n.began > a.began
-      ), 'infinity'::double) - 0.001) and e.id > a.began_event
-      and (e.kind = 'plugin.client_connected'
-        or e.role in ('cib', 'fencer', 'executor', 'attrd', 'scheduler', 'controller'))
-  )
-order by a.began
-""",
-)
 ATTEMPT = """
 select id, node, ts from event
 where daemon = 'pacemakerd' and kind in ('pacemakerd.invoked', 'daemon.core_directory', 'daemon.log_file')
@@ -107,7 +92,7 @@ def pacemaker_without_messaging(store: Store) -> Iterator[Finding]:
         found = _waited(store, group)
         if found is not None:
             yield found
-    for row in store.rows(SILENT):
+    for row in store.rows(SILENT_ATTEMPTS):
         down = _find_status_down(store, row.node, row.began)
         if (down or find_coverage(store).covers(row.began, ANSWER)) and _up(
             store, row.node, row.began, row.began

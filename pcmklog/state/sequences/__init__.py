@@ -3,7 +3,8 @@
 Other code reads a startup or shutdown from `record.py`, and asks `good_runs.py` whether it went well and which one to
 compare it with.  The record is made in these stages:
 
-1. `run_tracker.py` follows the runs of the daemons.
+1. `run_tracker.py` follows the runs of the daemons.  `endings.py` and `last_words.py` add the ends that nobody
+   reported.  Each view reads a process from `daemon_run.py`, and selects processes with `processes.py`.
 2. `reconstruct.py` matches the events with the steps in `models/`, and decides the outcome.
 3. `step_order.py` puts the steps in order, and `order_checks.py` finds the broken orders.
 4. `failed_starts.py` finds the reasons why starts failed, also of `attempts.py` in which no daemon logged anything.
@@ -24,6 +25,7 @@ from pcmklog.state.sequences.companions import complete_companions
 from pcmklog.state.sequences.config_checks import mark_config_checks
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.endings import correct_endings, end_failed_start, is_in_gap
+from pcmklog.state.sequences.last_words import end_by_last_words
 from pcmklog.state.sequences.lookalikes import mark_lookalikes
 from pcmklog.state.sequences.model import get_child_order, is_version_in, load_stack_model, version_key
 from pcmklog.state.sequences.node_profile import NodeProfile, build_profile
@@ -53,6 +55,7 @@ def derive_sequences(store: Store) -> None:
         runs = complete_companions(tracker.track(events), events, node, numbers)
         gaps = find_coverage(store).list_gaps(node)
         correct_endings(runs, events, gaps)
+        end_by_last_words(store, node, runs, events)
         end_unlogged_stops(store, runs)
         end_failed_start(store, node, runs)
         known = build_profile(store, node, runs, events, [event for event in own if event.ts is None])

@@ -18,6 +18,12 @@ from pcmklog.state.sequences.daemon_run import DaemonRun
 TIMESTAMP_S = 1.0
 
 
+def put_children_in_order(runs: Sequence[DaemonRun]) -> list[DaemonRun]:
+    """Return the runs with Pacemaker's daemons in the order of their forks, which is that of their IDs."""
+    children = iter(sorted((run for run in runs if run.role in daemons.PACEMAKER_CHILDREN), key=lambda run: run.id))
+    return [next(children) if run.role in daemons.PACEMAKER_CHILDREN else run for run in runs]
+
+
 class UnloggedChildren:
     """Infers the starts and ends of a node's Pacemaker daemons from pacemakerd's run, where they are not logged."""
 

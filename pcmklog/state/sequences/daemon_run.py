@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass, field
+from enum import StrEnum
 from typing import NamedTuple
 
 from pcmklog.model import Event
@@ -13,8 +14,19 @@ OF_CHILDREN = ("child.fatal", "child.exited", "child.signalled", "heartbeat.chil
 NO_START = ("refused", "unknown")  # the ends of runs that never began to work
 MCP = "mcp"
 MESSAGING = "messaging"
+CONTROLLER = "controller"
 SPAN = re.compile(r"([\d.]+)(min|ms|s)\b")
 UNITS = {"min": 60.0, "s": 1.0, "ms": 0.001}
+
+
+class EndSign(StrEnum):
+    """What shows the end of a process, if neither its parent nor systemd reported a status or a signal."""
+
+    ABORT = "abort"  # it logged a fatal assertion
+    FATAL_FAILURE = "fatal-failure"  # pacemakerd shut down because of it
+    CLIENTS = "clients"  # other daemons lost their connection, and it logged nothing more
+    EXIT_MESSAGE = "exit-message"  # it logged its own exit status
+    COMPLAINT = "complaint"  # its last message is a failure after which it exits
 
 
 @dataclass
@@ -39,15 +51,17 @@ class DaemonRun:
     events: dict[str, int] = field(default_factory=dict)
     last: float | None = None
     last_event: int | None = None
+    replaced: int | None = None
+    end_sign: EndSign | None = None
 
     @property
     def is_open(self) -> bool:
         """Whether no end of it has been seen yet."""
         return self.how == "running"
 
-    def end(self, event: Event | None, how: str, ts: float | None = None) -> None:
+    def end(self, event: Event | None, how: str, ts: float | None = None, *, sign: EndSign | None = None) -> None:
         """End the run with an event, or else at a time or with its last line."""
-        self.how = how
+        self.how, self.end_sign = how, sign
         self.ended = ts if ts is not None else (event.ts if event else self.last)
         if event is not None:
             self.events["ended"] = event.id
@@ -80,6 +94,8 @@ class DaemonRunRow(NamedTuple):
     adopted_event: int | None
     last_event: int | None
     stack: str | None
+    replaced: int | None
+    end_sign: str | None
 
 
 @once

@@ -15,7 +15,7 @@ from typing import NamedTuple
 
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
-from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, NO_START, DaemonRun
+from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, NO_START, DaemonRun, EndSign
 from pcmklog.state.sequences.gaps import Gap
 from pcmklog.state.sequences.units import FAILURE_KINDS, STARTUP_S, is_severe, name_service
 from pcmklog.store import Store
@@ -38,9 +38,7 @@ def correct_endings(runs: Sequence[DaemonRun], events: Sequence[Event], gaps: Se
             run.how, run.ended = "running", None
             run.events.pop("ended", None)
     for run in runs:
-        if run.role == MCP and run.how == "lost" and (last := by_id.get(run.last_event or -1)) and _is_abort(last):
-            run.signal = SIGABRT  # only systemd would have logged it
-            run.end(last, "killed")
+        _end_if_aborted(run, by_id.get(run.last_event or -1))
     log = [event for event in events if event.ts is not None and daemons.get_role(event.daemon) == MESSAGING]
     starts = sorted(run.began for run in runs if run.role == MESSAGING and run.began is not None)
     for run in runs:
@@ -67,6 +65,13 @@ def end_failed_start(store: Store, node: str, runs: Sequence[DaemonRun]) -> None
 def is_in_gap(last: float | None, booted: float | None, gaps: Sequence[Gap]) -> bool:
     """Return whether lines are missing between a node's last line and its boot, so that it may have been shut down."""
     return any((last or 0.0) <= gap.began + TIMESTAMP_S and gap.began < (booted or 0.0) for gap in gaps)
+
+
+def _end_if_aborted(run: DaemonRun, last: Event | None) -> None:
+    """End a Corosync or pacemakerd whose last line is a fatal assertion."""
+    if run.role in (MCP, MESSAGING) and run.how in ("lost", "running") and last is not None and _is_abort(last):
+        run.signal = SIGABRT  # only systemd would have logged it
+        run.end(last, "killed", sign=EndSign.ABORT)
 
 
 def _is_abort(event: Event) -> bool:
@@ -110,15 +115,13 @@ def _end_messaging(run: DaemonRun, runs: Sequence[DaemonRun], log: _MessagingLog
             continue
         if run.stopping is not None and event.ts >= run.stopping - TIMESTAMP_S:
             if run.how == "running" and not log.continues_after(event.ts):  # its last word is not in this log
-                run.how, run.ended = "stopped", event.ts
-                run.events["ended"] = event.id
+                run.end(event, "stopped", sign=EndSign.CLIENTS)
             continue
         if log.continues_after(event.ts):
             _end_mcp(runs, event)
             continue
         if run.how in ("running", "lost"):
-            run.how, run.ended = "killed", event.ts
-            run.events["ended"] = event.id
+            run.end(event, "killed", sign=EndSign.CLIENTS)
             return
 
 
@@ -136,5 +139,4 @@ def _end_mcp(runs: Sequence[DaemonRun], event: Event) -> None:
         ):
             continue
         if (run.began is None or run.began < event.ts) and (run.last is None or run.last <= event.ts + TIMESTAMP_S):
-            run.how, run.ended = "killed", event.ts
-            run.events["ended"] = event.id
+            run.end(event, "killed", sign=EndSign.CLIENTS)

@@ -15,7 +15,7 @@ from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.state.sequences.authors import RunAuthors
 from pcmklog.state.sequences.coverage import Coverage, find_coverage
-from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun, parse_int
+from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun, EndSign, parse_int
 from pcmklog.state.sequences.draft import Deviation, ObservedStep, SequenceDraft
 from pcmklog.state.sequences.model import FORKED, StackModel, StepModel, is_version_in
 from pcmklog.state.sequences.order_checks import drop_later_repetitions, get_expected_children, list_broken_orders
@@ -282,6 +282,8 @@ def _judge_shutdown(sequence: SequenceDraft, *, refused: bool) -> str:
     endings = {run.how for run in sequence.runs}
     if "killed" in endings:
         return "killed"
+    if any(run.end_sign is EndSign.COMPLAINT for run in sequence.runs):  # pacemakerd lost Corosync and gave up
+        return "failed"
     if refused and "running" in endings:
         return "refused"
     if endings <= {"stopped", "exited"}:

@@ -22,7 +22,8 @@ BAD_OUTCOMES = frozenset({"incomplete", "failed", "refused", "killed", "crashed"
 STEPS = Query(
     requires="step",
     sql="""
-select p.sequence, p.step, p.daemon, p.pid, p.ts, greatest(e.digits, 0) as digits, e.logged, p.event
+select p.sequence, p.step, p.daemon, p.pid, p.ts, greatest(e.digits, 0) as digits, e.logged, p.event,
+  case when p.pid is distinct from e.pid then coalesce(e.fields->>'child', p.daemon) else p.daemon end as process
 from step p join event e on e.id = p.event order by sequence, n
 """,
 )
@@ -33,6 +34,8 @@ class Step(NamedTuple):
 
     Its timestamp has so many `digits` after the seconds.  `ts` is the earliest time on the cluster clock that agrees
     with the timestamp and with the order of the steps.  `logged` is the time that the node wrote.
+
+    `daemon` logged the step.  `pid` belongs to `process`, which is a child of that daemon in a step such as a fork.
     """
 
     step: str
@@ -42,6 +45,7 @@ class Step(NamedTuple):
     digits: int
     logged: float
     event: int
+    process: str
 
 
 class SequenceRecord(NamedTuple):

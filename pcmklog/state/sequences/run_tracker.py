@@ -23,8 +23,8 @@ from pcmklog.database.near import has_time_between
 from pcmklog.ingest.time.backlog import BACKLOG_S
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
-from pcmklog.state.sequences.children import UnloggedChildren
-from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun, parse_boot_duration, parse_int
+from pcmklog.state.sequences.children import UnloggedChildren, put_children_in_order
+from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRun, EndSign, parse_boot_duration, parse_int
 
 START_ATTEMPT_S = 30.0  # seconds in which an attempt to start pacemakerd shows what became of it
 DOUBLE_START_S = 8.0  # seconds in which a second Corosync finds the first
@@ -129,7 +129,7 @@ class RunTracker:
                 handler(self, event)
             self._record_activity(event)
         self._drop_attempt(None)
-        return self.runs
+        return put_children_in_order(self.runs)
 
     # ------------------------------------------------------------------ all daemons
 
@@ -250,7 +250,7 @@ class RunTracker:
         self._end_silently(MESSAGING)
         new = self._begin_run(event, event.daemon, MESSAGING, event.pid)
         new.version = event.fields.get("version")
-        new.parent = run.id if run is not None and run.how == "lost" else None
+        new.replaced = run.id if run is not None and run.how == "lost" else None
 
     def _messaging_starting(self, event: Event) -> None:
         """Begin a run whose banner is missing, as when Corosync starts before syslog does."""
@@ -304,7 +304,7 @@ class RunTracker:
         if not recent:
             return
         run.end(event, "refused")
-        before = next((old for old in reversed(self.runs) if old.id == run.parent), None)
+        before = next((old for old in reversed(self.runs) if old.id == run.replaced), None)
         if before is not None:
             before.how, before.ended = "running", None
             before.events.pop("ended", None)
@@ -467,7 +467,8 @@ class RunTracker:
             old.end(None, "lost")
         elif old is not None and old.is_open:
             if old.pid == pid and pid is not None:
-                old.began, old.events["began"] = event.ts, event.id
+                # The child logged before its parent did, but it takes its place among the runs from its fork.
+                old.id, old.began, old.events["began"] = next(self.numbers), event.ts, event.id
                 self._set_parent(old, event)
                 return
             old.end(None, "lost")
@@ -518,6 +519,10 @@ class RunTracker:
             parent = self.current.get(MCP) if event.daemon == "pacemakerd" else self.current.get(MESSAGING)
             ordered = parent is not None and parent.stopping is not None
             run.end(event, "stopped" if ordered or event.kind == "child.stop_confirmed" else "exited")
+
+    def _child_failed(self, event: Event) -> None:
+        if (run := self._find_ending_child(event)) is not None:
+            run.end(event, "exited", sign=EndSign.FATAL_FAILURE)
 
     def _child_signalled(self, event: Event) -> None:
         if (run := self._find_ending_child(event)) is not None:
@@ -577,6 +582,7 @@ class RunTracker:
         "child.stopping": _child_stopping,
         "child.exited": _child_exited,
         "child.stop_confirmed": _child_exited,
+        "child.fatal": _child_failed,
         "child.signalled": _child_signalled,
         "child.terminated": _child_signalled,
         "unit.main_exited": _unit_exited,

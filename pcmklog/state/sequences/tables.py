@@ -53,7 +53,8 @@ class TableWriter:
                 for name in ("began", "ready", "stopping", "ended", "refused", "adopted")
             }
             plain = {name: getattr(run, name) for name in RUN_COLUMNS}
-            self.add_row("life", **plain, **named, last_event=run.last_event, stack=stack_of.get(run.id))
+            ending = {"replaced": run.replaced, "end_sign": run.end_sign and run.end_sign.value}
+            self.add_row("life", **plain, **named, last_event=run.last_event, stack=stack_of.get(run.id), **ending)
 
     def add_boots(self, node: str, boots: Iterable[tuple[Event, float | None, int | None]]) -> None:
         """Add the boots in the middle of a node's log, each with the last line before it."""

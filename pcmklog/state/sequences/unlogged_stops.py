@@ -34,8 +34,8 @@ def end_unlogged_stops(store: Store, runs: Sequence[DaemonRun]) -> None:
             run.how, run.ended, run.events["ended"] = "stopped", max(run.ended or mcp.ts, mcp.ts, sign.ts), sign.id
     mended = {run.id for run in lost if run.how == "stopped"}
     for run in runs:
-        if run.role == MESSAGING and run.parent in mended:
-            run.parent = None
+        if run.replaced in mended:
+            run.replaced = None
 
 
 def _index_pacemaker_stops(runs: Sequence[DaemonRun]) -> TimeIndex:
