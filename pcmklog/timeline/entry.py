@@ -70,6 +70,7 @@ class Kind(NamedTuple):
     subject: Literal["host", "software", "membership", "fencing", "service", "administration"]
     sentence: str
     milestone: Literal["", "down", "up", "fenced"] = ""
+    is_fault: bool = False
 
 
 @cache

@@ -1,0 +1,105 @@
+"""List the events that the diagnosis of an incident cites, and match them with the entries of the timeline."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Literal, NamedTuple
+
+from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.concluded import NOT_RULED_OUT, EffectStands, ParameterChanged
+from pcmklog.incidents.claims.observed import Found
+from pcmklog.incidents.grades import ACTS
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.since_success.value import RankedChange
+from pcmklog.incidents.story.links import cite_finding
+from pcmklog.rules.engine.causes import is_setting, list_ancestors
+from pcmklog.rules.engine.limit import MAX_EVIDENCE
+from pcmklog.timeline.entry import Entry, Proof, load_kinds
+
+Role = Literal["trigger", "exposure", "cause", "worse", "repair", "change", "fault"]
+"""The part of an event in an incident.  A "change" is linked to the failure, but is not proven to be its cause."""
+
+SAME_ACT_S = 2.0
+
+
+class CitedEvent(NamedTuple):
+    """Something that happened at a time, and that the incident's chain of causes rests on."""
+
+    at: float
+    node: str | None
+    role: Role
+    subject: AnyClaim | RankedChange
+    proofs: tuple[Proof, ...]
+
+    @property
+    def is_act(self) -> bool:
+        """Whether somebody did it, so that a command or a change of the same moment is the same event."""
+        return isinstance(self.subject, (*ACTS, EffectStands, ParameterChanged, RankedChange))
+
+    @property
+    def is_of_cause(self) -> bool:
+        """Whether it needs a row even if it is routine, or lies outside the period of the incident."""
+        return self.role != "fault"
+
+
+def list_cited_events(report: IncidentReport) -> list[CitedEvent]:
+    """Return the events of the trigger, the cause and the repair, the leading change, and the main failures."""
+    events = []
+    for role, claim in _list_claims(report):
+        proofs = claim.evidence
+        if isinstance(claim, Found):
+            proofs = (*proofs, *claim.finding.evidence[:MAX_EVIDENCE])
+        is_state = isinstance(claim, Found) and is_setting(claim.finding)
+        if claim.at is not None and not is_state:
+            events.append(CitedEvent(claim.at, claim.node, role, claim, tuple(dict.fromkeys(proofs))))
+    change = find_linked_change(report)
+    if change and change.at is not None:
+        events.append(CitedEvent(change.at, change.node, "change", change, (change.proof,)))
+    return events
+
+
+def _list_claims(report: IncidentReport) -> Iterator[tuple[Role, AnyClaim]]:
+    failures, causes = report.select_graded("failure"), report.select_graded("cause")
+    for claim in report.cause:
+        if claim in failures:
+            yield "fault", claim
+        elif _is_linked(claim) and (claim.role == "cause" or claim in causes):
+            yield "cause", claim
+    yield from (("trigger", claim) for claim in report.first_triggers if _is_linked(claim))
+    yield from (("exposure", claim) for claim in report.exposures if _is_linked(claim))
+    yield from (("worse", claim) for claim in report.worse if _is_linked(claim))
+    yield from (("repair", claim) for claim in report.repairs)
+    headline = report.headline.finding
+    ancestors = list_ancestors(headline, {finding.id: finding for finding in report.findings})
+    main_findings = (report.root, *ancestors, headline, report.prolonging, *report.main_facts)
+    for finding in {finding.id: finding for finding in main_findings if finding}.values():
+        yield "fault", cite_finding(finding)
+
+
+def _is_linked(claim: AnyClaim) -> bool:
+    """Return whether a claim is more than a possibility or a coincidence."""
+    return claim.family != NOT_RULED_OUT and claim.basis != "same time"
+
+
+def find_linked_change(report: IncidentReport) -> RankedChange | None:
+    """Return the most relevant change since the last success, if it has a strong link to the failure.
+
+    Next to an established cause, any shared object is enough.
+    """
+    changes = report.since_success.changes if report.since_success else ()
+    if changes and (changes[0].strength == "strong" or (changes[0].is_linked and report.grade == "cause")):
+        return changes[0]
+    return None
+
+
+def is_same_event(event: CitedEvent, entry: Entry) -> bool:
+    """Return whether an entry shows a cited event."""
+    if not set(event.proofs).isdisjoint(entry.proofs):
+        return True
+    if abs(entry.ts - event.at) > SAME_ACT_S:
+        return False
+    is_on_node = event.node in (None, entry.node, entry.details.peer, *entry.details.nodes)
+    kind = load_kinds()[entry.kind]
+    if event.is_act:
+        return kind.subject == "administration" and (is_on_node or entry.kind not in ("command", "task"))
+    return isinstance(event.subject, Found) and kind.is_fault and is_on_node

@@ -1,0 +1,128 @@
+"""Find the period of the timeline that an incident covers, and select the entries that its views show.
+
+The period runs from the change or trigger that the incident cites to its last recovery.  A view shows every entry of
+that period except routine ones, so it also has the events of another incident that overlaps this one.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left, bisect_right
+from collections.abc import Iterator, Sequence
+from math import floor, inf
+from typing import NamedTuple
+
+from pcmklog.incidents.cited_events import CitedEvent, is_same_event, list_cited_events
+from pcmklog.incidents.impact import get_time_of_effect
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.planned_work import list_absences_at_begin
+from pcmklog.rules.engine.causes import is_setting
+from pcmklog.store import Store
+from pcmklog.timeline.build import read_timeline
+from pcmklog.timeline.entry import Entry, load_kinds
+
+MAX_LEAD_S = 900.0  # a change that was made longer before the incident gets only its own row
+MAX_TAIL_S = 900.0  # after the last fault of an incident that does not end
+COMMAND_S = 10.0  # from a command to the first event that it brings about
+SAME_EVENT_S = 60.0  # by which a claim and an entry that cite the same line can be dated apart
+SAME_MOMENT_S = 2.0
+PREPARATIONS = frozenset({"host-shutdown", "software-stopping", "software-stopped", "software-started", "booted"})
+"""The kinds of entries that lead up to an event on their node, as commands do."""
+
+
+class Period(NamedTuple):
+    """The time range of an incident.  Its first fault or outage `began` within that range."""
+
+    since: float
+    until: float
+    began: float
+
+
+def find_period(store: Store, report: IncidentReport) -> Period | None:
+    """Return the period of an incident; None if the logs give it no time."""
+    times = [*_list_own_times(store, report)]
+    if not times:
+        return None
+    timeline = read_timeline(store)
+    began, ended = min(times), max(times)
+    cited_times = [event.at for event in list_cited_events(report)]
+    since = _find_beginning(timeline, began, cited_times)
+    until = max([ended, *(at for at in cited_times if at <= ended + MAX_TAIL_S)]) + SAME_MOMENT_S
+    if report.incident.recovered is None:
+        later_faults = filter(is_fault, _select_between(timeline, until + 1, until + MAX_TAIL_S))
+        until = next((entry.ts - COMMAND_S for entry in later_faults), until + MAX_TAIL_S)
+    return Period(since, max(until, ended + SAME_MOMENT_S), began)
+
+
+def select_entries(store: Store, report: IncidentReport) -> list[Entry]:
+    """Return the entries of an incident in their order: those of its period, and earlier or later ones that it cites.
+
+    A routine entry is selected only if the cause cites it.
+    """
+    timeline, period = read_timeline(store), find_period(store, report)
+    places = set()
+    if period:
+        in_period = find_places(timeline, period.since, period.until)
+        places.update(place for place in in_period if not timeline[place].is_routine)
+    for event in list_cited_events(report):
+        matching = find_entries_of(timeline, event)
+        if event.is_of_cause and places.isdisjoint(matching):
+            usual = [place for place in matching if not timeline[place].is_routine]
+            places.update((usual or matching)[:1])
+    return [timeline[place] for place in sorted(places)]
+
+
+def find_entries_of(timeline: Sequence[Entry], event: CitedEvent) -> list[int]:
+    """Return the places of the entries that show a cited event, the nearest in time first."""
+    near = find_places(timeline, event.at - SAME_EVENT_S, event.at + SAME_EVENT_S)
+    matching = [place for place in near if is_same_event(event, timeline[place])]
+    return sorted(matching, key=lambda place: round(abs(timeline[place].ts - event.at)))
+
+
+def is_fault(entry: Entry) -> bool:
+    """Return whether an entry shows that something failed."""
+    return load_kinds()[entry.kind].is_fault and not entry.is_routine
+
+
+def find_places(timeline: Sequence[Entry], since: float, until: float) -> range:
+    """Return the places of the entries in the whole seconds of a time range, because only those are sorted."""
+    first = bisect_left(timeline, floor(since), key=_get_second)
+    return range(first, bisect_right(timeline, until, key=_get_second))
+
+
+def _get_second(entry: Entry) -> int:
+    return floor(entry.ts)
+
+
+def _select_between(timeline: Sequence[Entry], since: float, until: float) -> list[Entry]:
+    return [timeline[place] for place in find_places(timeline, since, until)]
+
+
+def _list_own_times(store: Store, report: IncidentReport) -> Iterator[float]:
+    """Yield the times of the incident's faults, outages, absences of nodes and recovery."""
+    incident = report.incident
+    times = [incident.began, incident.recovered]
+    for finding in report.findings:
+        if not is_setting(finding) and incident.covers(finding.at):
+            times += [finding.at, get_time_of_effect(finding)]
+    for outage in (*incident.outages, *(claim.outage for claim in report.outages)):
+        times += [outage.began, outage.ended]
+    for absence in (*incident.absences, *(claim.absence for claim in report.returns)):
+        times += [absence.left, absence.fenced, absence.booted, absence.rejoined]
+    times += [absence.left for absence in list_absences_at_begin(store, incident) if absence.is_planned]
+    if incident.recovered is None:
+        times.append(incident.ended)
+    return (at for at in times if at is not None and at < inf)
+
+
+def _find_beginning(timeline: Sequence[Entry], began: float, cited_times: Sequence[float]) -> float:
+    """Return the time of the earliest cited event that is not separated from the incident by another fault."""
+    earlier = _select_between(timeline, began - MAX_LEAD_S, began - SAME_MOMENT_S - 1)
+    last_fault = max((entry.ts for entry in earlier if is_fault(entry)), default=began - MAX_LEAD_S)
+    since = min([began, *(at for at in cited_times if last_fault <= at + SAME_MOMENT_S)])
+    for entry in reversed(_select_between(timeline, since - COMMAND_S, since)):
+        is_preparation = entry.kind in PREPARATIONS or load_kinds()[entry.kind].subject == "administration"
+        if entry.ts < since - SAME_MOMENT_S and not (is_preparation or entry.is_routine):
+            break
+        if not entry.is_routine:
+            since = min(since, entry.ts)
+    return since
