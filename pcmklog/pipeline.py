@@ -311,7 +311,7 @@ def _save(done: Examined, target: Path, source: Path | None, options: Options) -
 def assemble_report(
     done: Examined, clean: Redactor | None, *, page: bool = False, application_lines: bool = True, stories: bool = True
 ) -> Report:
-    """Build the report dictionary, passing its texts through `clean`; `stories` are the timelines of its incidents."""
+    """Build the report dictionary, passing its texts through `clean`; `stories` are its leads and charts."""
     report, add_page_data = assemble_in_steps(done, clean, application_lines=application_lines, stories=stories)
     return add_page_data() if page else report
 
@@ -338,7 +338,7 @@ def assemble_in_steps(
             assemble.build_report_data,
             done.store, done.bundle, done.checks, done.findings, done.parts, reports,
             window=done.window, accepted=[finding for finding, _ in done.accepted],
-            build_story=partial(done.build_story, application_lines=application_lines) if stories else None,
+            find_leads=partial(done.find_best_leads, application_lines=application_lines) if stories else None,
             noted=[one.heading for one in done.notes if any(field.text for field in one.fields)], every_file=every_file,
             application_lines=application_lines,
         )  # fmt: skip
@@ -351,7 +351,7 @@ def assemble_in_steps(
         for finding, entry in done.accepted
     ]
     if done.notes:
-        result = _add_notes(done, result, secrets=clean is None)
+        result = _add_notes(done._replace(reports=reports), result, secrets=clean is None)
     if not application_lines:
         result["context"] = mask_application_lines(done.store, result)
         result["postmortem"] = mask_quoted_lines(done.store, result)

@@ -7,7 +7,7 @@ from typing import Literal, NamedTuple
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import NOT_RULED_OUT, EffectStands, ParameterChanged
-from pcmklog.incidents.claims.observed import Found
+from pcmklog.incidents.claims.observed import Found, PacemakerStarted, ShutdownRequested
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.since_success.value import RankedChange
@@ -20,6 +20,7 @@ Role = Literal["trigger", "exposure", "cause", "worse", "repair", "change", "fau
 """The part of an event in an incident.  A "change" is linked to the failure, but is not proven to be its cause."""
 
 SAME_ACT_S = 2.0
+PACEMAKER_KINDS: dict[type, str] = {PacemakerStarted: "software-started", ShutdownRequested: "software-stopping"}
 
 
 class CitedEvent(NamedTuple):
@@ -94,12 +95,19 @@ def find_linked_change(report: IncidentReport) -> RankedChange | None:
 
 def is_same_event(event: CitedEvent, entry: Entry) -> bool:
     """Return whether an entry shows a cited event."""
-    if not set(event.proofs).isdisjoint(entry.proofs):
+    subject, kind = event.subject, load_kinds()[entry.kind]
+    if any(proof in entry.proofs for proof in event.proofs[:1]):
         return True
-    if abs(entry.ts - event.at) > SAME_ACT_S:
-        return False
+    shares_line = not set(event.proofs).isdisjoint(entry.proofs)
+    is_same_moment = abs(entry.ts - event.at) <= SAME_ACT_S
     is_on_node = event.node in (None, entry.node, entry.details.peer, *entry.details.nodes)
-    kind = load_kinds()[entry.kind]
-    if event.is_act:
+    if isinstance(subject, Found):
+        # The finding that a service ran twice cites the loss of a node, but is another event.
+        is_same_subject = bool(subject.finding.resources) == (kind.subject == "service")
+        is_same_fault = kind.is_fault and is_same_moment and is_on_node
+        return (is_same_subject or kind.subject == "fencing") and (shares_line or is_same_fault)
+    if shares_line or not is_same_moment:
+        return shares_line
+    if event.is_act:  # every node logs a change of the CIB
         return kind.subject == "administration" and (is_on_node or entry.kind not in ("command", "task"))
-    return isinstance(event.subject, Found) and kind.is_fault and is_on_node
+    return is_on_node and (entry.kind, entry.details.program) == (PACEMAKER_KINDS.get(type(subject)), "Pacemaker")

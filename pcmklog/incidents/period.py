@@ -16,6 +16,7 @@ from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.planned_work import list_absences_at_begin
 from pcmklog.rules.engine.causes import is_setting
+from pcmklog.state.nodes.absences import Absence
 from pcmklog.store import Store
 from pcmklog.timeline.build import read_timeline
 from pcmklog.timeline.entry import Entry, load_kinds
@@ -24,6 +25,8 @@ MAX_LEAD_S = 900.0  # a change that was made longer before the incident gets onl
 MAX_TAIL_S = 900.0  # after the last fault of an incident that does not end
 COMMAND_S = 10.0  # from a command to the first event that it brings about
 SAME_EVENT_S = 60.0  # by which a claim and an entry that cite the same line can be dated apart
+JOINING_S = 30.0  # between the start of the cluster software and the return of its node
+SHUTDOWN_S = 180.0  # from the beginning of a shutdown until the node leaves
 SAME_MOMENT_S = 2.0
 PREPARATIONS = frozenset({"host-shutdown", "software-stopping", "software-stopped", "software-started", "booted"})
 """The kinds of entries that lead up to an event on their node, as commands do."""
@@ -56,19 +59,40 @@ def find_period(store: Store, report: IncidentReport) -> Period | None:
 def select_entries(store: Store, report: IncidentReport) -> list[Entry]:
     """Return the entries of an incident in their order: those of its period, and earlier or later ones that it cites.
 
-    A routine entry is selected only if the cause cites it.
+    A routine entry is selected only if the cause cites it, or if it is a start after which its node failed.
     """
     timeline, period = read_timeline(store), find_period(store, report)
     places = set()
     if period:
         in_period = find_places(timeline, period.since, period.until)
         places.update(place for place in in_period if not timeline[place].is_routine)
+        places.update(_find_fruitless_starts(timeline, in_period))
     for event in list_cited_events(report):
         matching = find_entries_of(timeline, event)
         if event.is_of_cause and places.isdisjoint(matching):
             usual = [place for place in matching if not timeline[place].is_routine]
             places.update((usual or matching)[:1])
     return [timeline[place] for place in sorted(places)]
+
+
+def _find_fruitless_starts(timeline: Sequence[Entry], places: range) -> Iterator[int]:
+    """Yield the places of the starts of the cluster software that led to its failure, or not to the node's return."""
+    went_well: dict[str | None, bool] = {}
+    for place in reversed(places):
+        entry = timeline[place]
+        if entry.kind in ("node-joined", "node-rejoined"):
+            went_well.setdefault(entry.node, True)
+        elif is_fault(entry) and load_kinds()[entry.kind].subject == "software":
+            went_well[entry.node] = False
+        elif entry.kind == "booted":
+            went_well.pop(entry.node, None)
+        elif entry.kind == "software-started" and not went_well.get(entry.node, _joins_soon(timeline, entry)):
+            yield place
+
+
+def _joins_soon(timeline: Sequence[Entry], start: Entry) -> bool:
+    near = _select_between(timeline, start.ts - JOINING_S, start.ts + JOINING_S)
+    return any(entry.kind in ("node-joined", "node-rejoined") and entry.node == start.node for entry in near)
 
 
 def find_entries_of(timeline: Sequence[Entry], event: CitedEvent) -> list[int]:
@@ -108,10 +132,19 @@ def _list_own_times(store: Store, report: IncidentReport) -> Iterator[float]:
         times += [outage.began, outage.ended]
     for absence in (*incident.absences, *(claim.absence for claim in report.returns)):
         times += [absence.left, absence.fenced, absence.booted, absence.rejoined]
-    times += [absence.left for absence in list_absences_at_begin(store, incident) if absence.is_planned]
+    for absence in (*incident.absences, *list_absences_at_begin(store, incident)):
+        if absence.is_planned:
+            times += [absence.left, _date_shutdown(read_timeline(store), absence)]
     if incident.recovered is None:
         times.append(incident.ended)
     return (at for at in times if at is not None and at < inf)
+
+
+def _date_shutdown(timeline: Sequence[Entry], absence: Absence) -> float | None:
+    earlier = reversed(_select_between(timeline, absence.left - SHUTDOWN_S, absence.left))
+    return next(
+        (entry.ts for entry in earlier if (entry.kind, entry.node) == ("software-stopping", absence.node)), None
+    )
 
 
 def _find_beginning(timeline: Sequence[Entry], began: float, cited_times: Sequence[float]) -> float:

@@ -10,6 +10,7 @@ from pcmklog.incidents.sentences import capitalize_clause
 from pcmklog.report.document.model import Block, Document, Items, Text, end_sentence
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
+from pcmklog.report.postmortem.types import ShortPath
 from pcmklog.report.text.document import render_document
 from pcmklog.report.wording import flatten_text
 
@@ -26,8 +27,8 @@ def render_blocks(blocks: Sequence[Block], width: int, *, colour: bool = False) 
 class AnswerWriter(Writer):
     """A writer that highlights the given names of nodes and resources."""
 
-    def __init__(self, names: Iterable[str | None]) -> None:
-        outline = {"postmortem": {}, "nodes": [{"name": name} for name in names]}
+    def __init__(self, names: Iterable[str | None], short_paths: Iterable[ShortPath] = ()) -> None:
+        outline = {"postmortem": {"short_paths": short_paths}, "nodes": [{"name": name} for name in names]}
         super().__init__(cast("Report", outline), "customer")
 
     def write_sentence(self, clause: str) -> Text:

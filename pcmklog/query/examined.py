@@ -17,8 +17,10 @@ from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.findings.saved import load_saved_findings
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.story.choose import Story, build_story
+from pcmklog.incidents.leads.best import BestLeads, select_best_leads
+from pcmklog.incidents.leads.collect import find_leads
 from pcmklog.incidents.window import Window, find_with_causes, narrow_to_window
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Bundle, Finding
 from pcmklog.query.chronicle.table import write_timeline_table
 from pcmklog.report.data.lines.applications import is_of_application
@@ -66,16 +68,17 @@ class Examined(NamedTuple):
             write_diagnoses(self.store, reports)
             return self._replace(reports=reports)
 
-    def build_story(self, report: IncidentReport, *, application_lines: bool = True) -> Story:
-        """Return the timeline of an incident; without `application_lines`, only those that its report cites."""
+    def find_best_leads(self, report: IncidentReport, *, application_lines: bool = True) -> BestLeads:
+        """Return the best leads of an incident; without `application_lines`, only those that quote no application."""
         whole = self.whole or self
         store, findings = whole.find_cluster(report.incident.root)
         own = {finding.id for finding in findings}
         incidents = [one for one in whole.incidents if one.root in own]
         is_private = None if application_lines else partial(is_of_application, self.store)
-        with contain_errors(store, "the timeline"):
-            return build_story(store, report, incidents, is_private, findings)
-        return Story()
+        with contain_errors(store, "the leads"):
+            if not is_excerpt(store) and (leads := find_leads(store, report.incident, findings, incidents)):
+                return select_best_leads(store, leads, is_private)
+        return BestLeads()
 
     def find_cluster(self, finding: str) -> tuple[Store, Sequence[Finding]]:
         """Return the tables and the findings of the cluster that has the finding with this id."""

@@ -135,13 +135,12 @@ def _render_story(
     done = examine(bundles, **options)
     clean = make_redactor(done, secrets=options["secrets"], redact=options["redact"])
     with shown_in(done.store.zone):
-        if fmt is OutputFormat.JSON:
-            entries = story.tell_incident(done, name)
-            return json_view.render(clean(entries) if clean else entries)
         incident = story.choose_incident(done, name)
         report, _ = assemble_in_steps(done.keep_incident(incident), None, every_file=False)
         story.add_story_paths(report, done.store.sources)
         shown = cast("Report", clean.report(dict(report))) if clean else report
+        if fmt is OutputFormat.JSON:
+            return json_view.render(story.tell_incident(shown, incident.id))
         document = story.build_story_document(shown, incident.id)
         if fmt is OutputFormat.MD:
             return render_markdown(document, level=2)

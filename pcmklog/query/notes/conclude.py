@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from pcmklog.model import PcmklogError
 from pcmklog.query.examined import Examined
 from pcmklog.query.notes.citations import CitationChecker, Quotation
-from pcmklog.query.notes.entry_keys import find_keys, is_entry, resolve_entry, split_keys
+from pcmklog.query.notes.entry_keys import EntryIndex, KeyOfRow, find_keys, is_entry, resolve_entry, split_keys
+from pcmklog.query.notes.entry_lines import map_other_keys
 from pcmklog.query.notes.labels import CASE_LABELS, HEADER, MODEL_AUTHOR, TIMELINE_EDITS, WITHHELD, split_label
 from pcmklog.query.notes.parse import UNKNOWN, Field, Section
 from pcmklog.query.notes.times import read_event
@@ -153,22 +154,24 @@ class _Writer:
     def _add_timeline_edits(self, conclusion: Conclusion, section: Section) -> None:
         fields = [field for label in TIMELINE_EDITS for field in section.select(label)]
         nodes = self._index_entries(conclusion) if fields else {}
+        other_keys = self._map_other_keys(conclusion["incident"]) if fields else {}
+        entries = EntryIndex(nodes, other_keys)
         for field in fields:
             try:
                 if not conclusion["incident"]:
                     self.warn(field.line, f"This works only {BELOW_HEADING}. The line is ignored.")
                 elif field.label == "hidden_entries":
-                    self._hide_entries(conclusion, field, nodes)
+                    self._hide_entries(conclusion, field, entries)
                 else:
-                    self._reword_entry(conclusion, field, nodes)
+                    self._reword_entry(conclusion, field, entries)
             except PcmklogError as error:
                 self.warn(field.line, f"{error} The line is ignored.")
 
-    def _hide_entries(self, conclusion: Conclusion, field: Field, nodes: Mapping[str, str | None]) -> None:
+    def _hide_entries(self, conclusion: Conclusion, field: Field, entries: EntryIndex) -> None:
         keys, reason = split_keys(field.text)
         for written in keys:
             try:
-                key, _ = resolve_entry(written, nodes)
+                key, _ = resolve_entry(written, entries)
             except PcmklogError as error:
                 self.warn(field.line, f"{error} That key is ignored.")
             else:
@@ -177,11 +180,11 @@ class _Writer:
             advice = "To hide that entry too, write its whole key before the reason."
             self.warn(field.line, f"{written} is part of the reason, and hides nothing. {advice}")
 
-    def _reword_entry(self, conclusion: Conclusion, field: Field, nodes: Mapping[str, str | None]) -> None:
+    def _reword_entry(self, conclusion: Conclusion, field: Field, entries: EntryIndex) -> None:
         keys, _ = split_keys(field.text)
-        if any(is_entry(written, nodes) for written in keys[1:]):
+        if any(is_entry(written, entries) for written in keys[1:]):
             raise PcmklogError("A line can reword only one entry, but this one begins with several keys.")
-        key, text = resolve_entry(field.text, nodes)
+        key, text = resolve_entry(field.text, entries)
         if not text:
             raise PcmklogError(f"The new text is missing after {key}.")
         conclusion.setdefault("reworded_entries", []).append({"entry": key, "text": text})
@@ -195,6 +198,13 @@ class _Writer:
                     for key, event in zip(list_event_keys(events), events, strict=True):
                         nodes[key] = event["line"]["node"] if event["line"] else None
         return nodes
+
+    def _map_other_keys(self, incident: str | None) -> dict[str, KeyOfRow]:
+        for report in self._done.reports or ():
+            if report.incident.id == incident:
+                store, _ = (self._done.whole or self._done).find_cluster(report.incident.root)
+                return map_other_keys(store, report)
+        return {}
 
     def write_for_model(self, name: str | None, section: Section) -> Conclusion:
         """Return a conclusion with the safeguards for data; without a verified quotation it overrules nothing."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from typing import NamedTuple
 
 from pcmklog.model import PcmklogError
 from pcmklog.query.show.citations import MARKDOWN_ESCAPE
@@ -16,6 +17,20 @@ BARE_KEY = r"[^\s`,;:]*[^\W\d][^\s`,;:]*(?::\d\d)?:\d{1,12}Z?(?:#\d{1,3})?(?![\w
 FURTHER_KEY = re.compile(rf"(?:(?:and|[,;&+])\s+)?`?(?P<key>{BARE_KEY})`?[:,;.]?(?:\s+|$)")
 BARE_NUMBER = re.compile(r"(?:and )?(\d+)(?=$|[,;.]| and \d)")
 MAX_CANDIDATES = 3
+
+
+class KeyOfRow(NamedTuple):
+    """The key of the row that a citation means, and the node of the cited line."""
+
+    key: str
+    node: str | None
+
+
+class EntryIndex(NamedTuple):
+    """The keys of a timeline's rows with the `nodes` of their lines, and other citations that mean the same rows."""
+
+    nodes: Mapping[str, str | None]
+    other_keys: Mapping[str, KeyOfRow]
 
 
 def split_keys(value: str) -> tuple[list[str], str]:
@@ -45,20 +60,20 @@ def _match_key(value: str) -> re.Match[str]:
     return found
 
 
-def resolve_entry(value: str, nodes: Mapping[str, str | None]) -> tuple[str, str]:
-    """Return the key with which a value begins, and the text after it.
+def resolve_entry(value: str, entries: EntryIndex) -> tuple[str, str]:
+    """Return the key of the row with whose citation a value begins, and the text after it.
 
-    `nodes` has the keys, each with the node of its line, so that a citation can be as short as in the post-mortem.
-    Raise PcmklogError with a sentence unless exactly one key matches.
+    A citation can be as short as in the post-mortem.  Raise PcmklogError unless exactly one row matches.
 
-    >>> resolve_entry("n1/messages:7 The link failed.", {"log/messages:7": "n1"})
+    >>> resolve_entry("n1/messages:7 The link failed.", EntryIndex({"log/messages:7": "n1"}, {}))
     ('log/messages:7', 'The link failed.')
     """
     found = _match_key(value)
     written = found["key"].removesuffix("#1")
-    readings = (written, MARKDOWN_ESCAPE.sub("", written), written.replace("\\", "/"))
-    candidates = (match_paths([*nodes], split_path(reading), lambda key: (key, nodes[key])) for reading in readings)
-    matches: list[str] = next(filter(None, candidates), [])
+    matches = _match_citations(written, entries.nodes)
+    if not matches:
+        other_nodes = {citation: row.node for citation, row in entries.other_keys.items() if row.key in entries.nodes}
+        matches = [*dict.fromkeys(entries.other_keys[other].key for other in _match_citations(written, other_nodes))]
     if not matches:
         raise PcmklogError(f"The timeline of this incident has no entry {written}.")
     if matches[1:]:
@@ -66,10 +81,16 @@ def resolve_entry(value: str, nodes: Mapping[str, str | None]) -> tuple[str, str
     return matches[0], found["text"] or ""
 
 
-def is_entry(written: str, nodes: Mapping[str, str | None]) -> bool:
+def _match_citations(written: str, nodes: Mapping[str, str | None]) -> list[str]:
+    readings = (written, MARKDOWN_ESCAPE.sub("", written), written.replace("\\", "/"))
+    candidates = (match_paths([*nodes], split_path(reading), lambda key: (key, nodes[key])) for reading in readings)
+    return next(filter(None, candidates), [])
+
+
+def is_entry(written: str, entries: EntryIndex) -> bool:
     """Return whether a key means exactly one entry."""
     try:
-        resolve_entry(written, nodes)
+        resolve_entry(written, entries)
     except PcmklogError:
         return False
     return True

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from math import inf
 from typing import TYPE_CHECKING
 
+from pcmklog.ingest.identity.cluster_stores import list_clusters
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.query.incident_names import choose_moment, date_incident, find_incident, means_incident, names_incident
 from pcmklog.query.timeline.moments import resolve_moment
@@ -15,6 +16,7 @@ from pcmklog.query.why.incident import describe_incident, describe_last_incident
 from pcmklog.query.why.past import explain_past
 from pcmklog.query.why.present import explain_present, list_names, make_answer, refuse_name, resolve_name
 from pcmklog.query.why.shown import NEEDS_CIB, NO_GROUPS, explain_shown, list_shown_names
+from pcmklog.query.why.timeline import add_timeline
 from pcmklog.state.cluster_state import find_state
 from pcmklog.state.host.collected.unread import describe_incompleteness
 from pcmklog.state.placement.explain import Placement
@@ -72,6 +74,8 @@ def ask_bundle(
         _explain_without_status(answer, store, units, ts)
     node = subject if subject in nodes or (placement and subject in placement.nodes) else None
     explain_past(answer, store, units if subject else None, node, inf if ts is None else ts)
+    if not list_clusters(store):
+        add_timeline(answer, store, {subject, *units} if subject else (), ts)
     answer["findings"] = _list_findings(store, findings, {subject, *units}, node, ts) if subject else []
     if incident:
         answer["incident"] = describe_incident(store, findings, incidents, incident)

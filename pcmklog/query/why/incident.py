@@ -56,7 +56,7 @@ def describe_incident(
     head = {"id": written["id"], "finding": report.headline.finding.id, "title": written["title"]["text"]}
     chain: Json = {**head, **{key: value for key, value in written.items() if key in (*PARTS, *STEPS)}}
     with contain_errors(store, "the wording of an incident"), shown_in(store.zone), report.bind_day():
-        chain["narrative"] = write_narrative(IncidentContext(store, report, has_links=False))
+        chain["narrative"] = write_narrative(IncidentContext(store, report, has_timeline=False))
     return chain
 
 

@@ -64,7 +64,7 @@ def explain_past(answer: Json, store: Store, units: Collection[str] | None, node
     ]
     if len(times) > MAX_EVENTS:
         answer["notes"].append(
-            f"The timeline has the last {MAX_EVENTS} of {len(times)} events. To see earlier ones, add --at TIME."
+            f"These are the last {MAX_EVENTS} of {len(times)} decisions. To see earlier ones, add --at TIME."
         )
 
 

@@ -30,7 +30,10 @@ NODE_STATES = {"standby": "in standby", "maintenance": "in maintenance", "pendin
 
 def make_answer(subject: str | None, zone: str) -> Json:
     """Return an answer that says nothing yet."""
-    lists = ("explanations", "events", "findings", "notes", "nodes", "resources", "precautions", "closing_steps")
+    lists = (
+        "explanations", "events", "timeline", "short_paths", "findings", "notes", "nodes", "resources", "precautions",
+        "closing_steps",
+    )  # fmt: skip
     empty: Json = {"subject": subject, "input": None, "incident": None, "zone": zone, "unread": ""}
     return empty | {name: [] for name in lists}
 

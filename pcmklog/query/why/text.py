@@ -5,9 +5,11 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 
+from pcmklog.ingest.time.display import parse_display_zone
 from pcmklog.query.answer_writer import AnswerWriter, render_blocks
 from pcmklog.query.why.chains import Json
 from pcmklog.report.document.actions import HEADING
+from pcmklog.report.document.events import write_event_table
 from pcmklog.report.document.model import (
     Block,
     Fields,
@@ -24,7 +26,7 @@ from pcmklog.report.document.model import (
 )
 from pcmklog.report.postmortem.plan_parts import PREVENT, RESTORE
 from pcmklog.report.wording import BEFORE_CHANGES, escape_json_controls, flatten_text
-from pcmklog.words import full_stop, listing
+from pcmklog.words import NODE_TIME, full_stop, listing, shown_in
 
 MAX_STEPS = 40  # of a chain on a terminal
 MIN_WIDTH = 60
@@ -56,7 +58,10 @@ def render_text(answer: Json, width: int, *, colour: bool = False) -> str:
         blocks += make_section("What to change", writer.number_steps(writer.lifts, len(precautions) + 1))
     if answer["incident"]:
         blocks += writer.write_incident(answer["incident"], precautions)
-    blocks += make_section("Timeline", make_list(map(writer.write_event, answer["events"])))
+    blocks += make_section("Pacemaker's decisions", make_list(map(writer.write_event, answer["events"])))
+    if answer["timeline"]:
+        with shown_in(NODE_TIME if answer["zone"] == NODE_TIME.name else parse_display_zone(answer["zone"])):
+            blocks += make_section("Timeline", [write_event_table(writer, answer["timeline"], "")])
     blocks += make_section("Findings", list_texts(map(writer.write_finding, answer["findings"])))
     notes = (writer.read_markup(flatten_text(note)) for note in answer["notes"])
     blocks += make_paragraphs(join_texts(*notes, _describe_input(answer)), tone="quiet")
@@ -102,7 +107,7 @@ class _Writer(AnswerWriter):
     """Writes the parts of an answer.  With precautions, the steps that remove a reason follow them."""
 
     def __init__(self, answer: Json) -> None:
-        super().__init__(_list_names(answer))
+        super().__init__(_list_names(answer), answer["short_paths"])
         self._defers_lifts = bool(answer["precautions"])
         self.lifts: dict[str, None] = {}  # each is shown once, and so is what is logged of a transition
         self._logged: list[str] = []

@@ -55,7 +55,8 @@ from pcmklog.report.data.snapshots import list_hana_secondaries, list_snapshots
 from pcmklog.report.data.types import Report
 from pcmklog.report.data.unnamed_node import reword_unnamed_node
 from pcmklog.report.data.verdict import complete_verdict, serialize_verdict
-from pcmklog.report.postmortem.build import BuildStory, add_planned_work, build_postmortem
+from pcmklog.report.narrative.other_events import list_other_events
+from pcmklog.report.postmortem.build import FindLeads, add_planned_work, build_postmortem
 from pcmklog.report.postmortem.lines import list_known_problems, write_line_entries
 from pcmklog.report.postmortem.scope import list_log_limits
 from pcmklog.report.postmortem.span import build_span
@@ -93,7 +94,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     *,
     window: Window | None = None,
     accepted: Sequence[Finding] = (),
-    build_story: BuildStory | None = None,
+    find_leads: FindLeads | None = None,
     noted: Sequence[str] = (),
     every_file: bool = True,
     application_lines: bool = True,
@@ -198,7 +199,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             verdict if parts else complete_verdict(verdict, result, outcome, work), outcome
         )
         postmortem = build_postmortem(
-            readable, outcome, incidents, planned, build_story, build_waterfall, lines=lines, noted=noted
+            readable, outcome, incidents, planned, find_leads, build_waterfall, lines=lines, noted=noted
         )
         add_diagnosed_faults(result["sequences"], findings, postmortem)
         add_planned_work(readable, postmortem, work, verdict.next_step)
@@ -218,7 +219,8 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             {part.name: part.store for part in parts} or {None: store},
             incidents,
             stops,
-            has_charts=build_story is not None,
+            window,
+            has_charts=find_leads is not None,
         )
         return reword_unnamed_node(result | {"postmortem": narrated})
 
@@ -228,10 +230,13 @@ def _narrate(
     stores: Mapping[str | None, Store],
     incidents: Sequence[IncidentReport],
     stops: Sequence[Stops],
+    window: Window | None,
     *,
     has_charts: bool,
 ) -> Postmortem:
-    """Return the post-mortem with the narratives and the charts of its incidents."""
+    """Return the post-mortem with the narratives and the charts of its incidents, and the other events."""
+    with contain_errors(next(iter(stores.values())), "the timeline"):
+        postmortem["other_events"] = list_other_events(stores, incidents, window)
     if incidents:
         from pcmklog.report.narrative.build import add_narratives  # noqa: PLC0415 - only an incident needs it
 

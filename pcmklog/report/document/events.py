@@ -16,16 +16,14 @@ QUIET_S = 3600.0  # a longer time without an event gets a row of its own
 EVENT_COLUMN = 2
 
 
-def write_event_table(
-    writer: Writer, events: Sequence[EventLine], date: str, *, marks_quiet_periods: bool = False
-) -> Table:
+def write_event_table(writer: Writer, events: Sequence[EventLine], date: str, *, marks_gaps: bool = True) -> Table:
     """Return events as a table.  If any is not of `date`, a time has its day wherever the day changes."""
     times = [_split_time(event["at"]) for event in events]
     previous_day = date if all(day == date for day, _ in times) else ""
     rows, latest = [], ""
     for event, (day, time) in zip(events, times, strict=True):
-        if marks_quiet_periods and latest and (quiet := _measure_seconds(latest, event["at"])) > QUIET_S:
-            rows.append(TableRow([[], [], plain(f"(The next event is {spell_duration(quiet)} later.)"), []]))
+        if marks_gaps and latest and (gap := _describe_gap(latest, event)):
+            rows.append(TableRow([[], [], plain(gap), []]))
         when = ["about" if event["is_estimate"] else "", day if day != previous_day else "", time]
         node = [Piece(event["node"], "name")] if event["node"] else []
         cells = [plain(" ".join(filter(None, when))), node, _write_event(writer, event, day), _cite(writer, event)]
@@ -33,6 +31,15 @@ def write_event_table(
         previous_day, latest = day, max(latest, event["at"], str(event.get("last") or ""))
     heads = (f"Time ({wording.get_zone_name()})", "Node", "Event", "Source")
     return Table(heads, rows, main_column=EVENT_COLUMN, is_obvious=True)
+
+
+def _describe_gap(previous: str, event: EventLine) -> str:
+    """Return what the table omits between a time and the next event; nothing if the event follows soon."""
+    seconds = _measure_seconds(previous, event["at"])
+    if left_out := event.get("left_out_before"):
+        events = wording.format_count(left_out, "event")
+        return f"(The table omits {spell_duration(seconds)} with {events}.)"
+    return f"(The next row is {spell_duration(seconds)} later.)" if seconds > QUIET_S else ""
 
 
 def _split_time(at: str) -> list[str]:

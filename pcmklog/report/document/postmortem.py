@@ -79,6 +79,7 @@ def _write_single(account: Account, small: Sequence[Account]) -> Iterator[Block]
     yield from _write_environment(writer)
     yield from finder.withdraw_passages(account, [*write_details(account, list_interruptions(writer))])
     yield from make_section("Other incidents", sections.list_small_incidents(small))
+    yield from sections.write_other_events(writer)
     yield from make_section("Final state", make_paragraphs(describe_final_state(writer, [account])))
     accounts = [account, *small]
     labels = {own.incident["id"]: _name_small(own) for own in small} | {account.incident["id"]: "the main incident"}
@@ -133,6 +134,7 @@ def _write_several(writer: Writer, accounts: Sequence[Account], max_detailed: in
     if len(detailed) < len(accounts):
         yield from make_paragraphs(plain("The HTML report has the details of the other incidents."))
     yield from make_section("Other interruptions", sections.write_outage_table(writer, list_interruptions(writer)))
+    yield from sections.write_other_events(writer)
     yield from make_section("Final state", make_paragraphs(final_state))
     yield from write_actions(writer, accounts, {key: f"incident {label}" for key, label in labels.items()})
 

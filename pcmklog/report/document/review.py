@@ -8,11 +8,14 @@ from pcmklog.report import facts
 from pcmklog.report.document import background
 from pcmklog.report.document.actions import write_review_actions
 from pcmklog.report.document.excerpt import describe_events, write_excerpt
-from pcmklog.report.document.model import Block, make_paragraphs, plain
+from pcmklog.report.document.model import Block, make_paragraphs, make_section, plain
+from pcmklog.report.document.sections import write_other_events
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.postmortem.build import suggest_reading
 from pcmklog.report.postmortem.scope import list_usual_limits
 
+MAX_ROWS_IN_SUMMARY = 40
+LONG_TIMELINE = "The logs have too many events for this summary. To list them, run `pcmklog timeline`."
 IF_FAILED_ANYWAY = "If a service failed anyway, run `pcmklog evidence`."
 
 
@@ -37,6 +40,7 @@ def write_review(writer: Writer, *, is_complete: bool) -> Iterator[Block]:
     yield from background.write_line_meanings(writer)
     yield from background.write_work(writer, postmortem.get("planned_work", []), has_steps=is_complete)
     yield from background.write_stops(writer)
+    yield from () if is_excerpt else _write_timeline(writer, is_complete=is_complete)
     yield from background.write_expected(writer)
     yield from background.write_responses(writer)
     if is_complete:
@@ -56,6 +60,13 @@ def write_review(writer: Writer, *, is_complete: bool) -> Iterator[Block]:
         yield from background.write_node_remarks(writer)
     yield from () if is_complete else background.mention_risks(writer)
     yield from make_paragraphs(writer.read_markup(IF_FAILED_ANYWAY) if is_brief else plain(""), tone="quiet")
+
+
+def _write_timeline(writer: Writer, *, is_complete: bool) -> list[Block]:
+    """Return the timeline, or say where to find it if it would fill the terminal."""
+    if is_complete or len(writer.postmortem.get("other_events", ())) <= MAX_ROWS_IN_SUMMARY:
+        return write_other_events(writer)
+    return make_section("Timeline", make_paragraphs(writer.read_markup(LONG_TIMELINE)))
 
 
 def _is_planned_work(writer: Writer) -> bool:

@@ -122,7 +122,7 @@ def _list_rare_lines(account: Account) -> Iterator[Text]:
     if writer.reader != "engineer" or account.is_established or account.is_overruled:
         return
     shown = _list_quotations(account)
-    rows = (row for row in account.incident.get("timeline", ()) if row["kind"] == "line" and row["at"])
+    rows = (row for row in account.incident["leads"].get("new", ()) if row["kind"] == "line" and row["at"])
     for row in [row for row in rows if row["source"] not in shown][:MAX_NEARBY]:
         time = wording.format_short_time(writer.report, row["at"] or "")
         node = [*plain(" on "), Piece(row["node"], "name")] if row["node"] else []
@@ -203,6 +203,15 @@ def write_timeline(account: Account, heading: str = "Timeline") -> list[Block]:
     if not events:
         return []
     return make_section(heading, [write_event_table(account.writer, events, account.incident["date"])])
+
+
+def write_other_events(writer: Writer) -> list[Block]:
+    """Return the timeline of a bundle without an incident, or else the episodes of fencing outside the incidents."""
+    events = writer.postmortem.get("other_events")
+    if not events:
+        return []
+    heading = "Other fencing operations" if writer.postmortem["incidents"] else "Timeline"
+    return make_section(heading, [write_event_table(writer, events, wording.find_single_date(writer.report) or "")])
 
 
 def write_notes_on(account: Account) -> list[Block]:

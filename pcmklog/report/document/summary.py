@@ -94,6 +94,7 @@ def _write_single(account: Account, small: Sequence[Account], *, details: bool) 
     yield from write_excerpt(writer)
     yield from _write_related(account, details=details)
     yield from make_section("Other incidents", sections.list_small_incidents(small))
+    yield from () if details else sections.write_other_events(writer)
     labels = {own.incident["id"]: f"incident {own.incident['id']}" for own in (account, *small)}
     has_other_steps = any(own.incident["actions"] or own.incident["prevention"] for own in small)
     yield from write_actions(writer, [account, *small], labels if has_other_steps else None)
@@ -148,6 +149,7 @@ def _write_several(writer: Writer, accounts: Sequence[Account], *, details: bool
         heading = [*plain(f"Incident {account.incident['id']}: "), *account.title]
         yield from make_section(heading, [*blocks, *sections.write_notes_on(account)])
     yield from make_section("Other interruptions", sections.write_outage_table(writer, list_interruptions(writer)))
+    yield from () if details else sections.write_other_events(writer)
     yield from write_excerpt(writer)
     yield from write_actions(writer, accounts, {key: f"incident {key}" for key in labels})
 

@@ -6,6 +6,8 @@ can restore them.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from markupsafe import Markup
 
 from pcmklog.report import facts
@@ -18,7 +20,8 @@ from pcmklog.report.html.document import format_text
 from pcmklog.report.html.prose import format_line_link
 from pcmklog.report.narrative.types import EventLine
 from pcmklog.report.postmortem.restatements import trace_entry
-from pcmklog.report.wording import escape_controls
+from pcmklog.report.postmortem.timeline import count_left_out
+from pcmklog.report.wording import escape_controls, format_count
 
 TABLE = Markup(
     '<div class="event-list"><table class="events"><thead><tr><th scope="col" class="event-mark">Mark</th>{}</tr>'
@@ -29,13 +32,17 @@ ROW = Markup(
     '<td class="event-node">{node}</td><td class="event-text">{text}</td><td class="event-source">{source}</td></tr>\n'
 )
 NO_EVENTS = Markup('<p class="no-events">The input does not show when the events of this incident happened.</p>\n')
+LEFT_OUT = Markup(
+    '<p class="meta">The table omits {} between its rows. '
+    "The command <code>pcmklog timeline</code> lists all events.</p>\n"
+)
 FLAGS = ("is_cause", "is_fault", "is_milestone", "is_noted", "is_hidden")
 
 
 def render_timeline(account: Account) -> Markup:
     """Return the events of an incident in order of time."""
     events, date = account.list_events(), account.incident["date"]
-    table = write_event_table(account.writer, events, date)
+    table = write_event_table(account.writer, events, date, marks_gaps=False)
     shown = zip(table.rows, number_events(events), strict=True)
     rows = []
     for keyed in account.list_keyed_events():
@@ -45,7 +52,14 @@ def render_timeline(account: Account) -> Markup:
             row, number = next(shown)
         rows.append(_format_row(account, keyed, row, number))
     heads = (Markup('<th scope="col">{}</th>').format(head) for head in table.heads)
-    return TABLE.format(Markup("").join(heads), Markup("").join(rows)) + (Markup("") if rows else NO_EVENTS)
+    return TABLE.format(Markup("").join(heads), Markup("").join(rows)) + _format_remark(events, has_rows=bool(rows))
+
+
+def _format_remark(events: Sequence[EventLine], *, has_rows: bool) -> Markup:
+    """Return what the table lacks.  A row for that would get in the way of an author's entries."""
+    if left_out := count_left_out(events):
+        return LEFT_OUT.format(format_count(left_out, "event"))
+    return Markup("") if has_rows else NO_EVENTS
 
 
 def _format_row(account: Account, keyed: KeyedEvent, row: TableRow, number: int | None) -> Markup:

@@ -12,7 +12,6 @@ from pcmklog.report import actions, facts, order, status_output, wording
 from pcmklog.report.document.postmortem import build_postmortem
 from pcmklog.report.excerpts import truncate_line
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.markdown import key_events
 from pcmklog.report.markdown.document import list_blocks
 from pcmklog.report.markdown.markup import (
     escape_and_shorten,
@@ -22,10 +21,11 @@ from pcmklog.report.markdown.markup import (
     format_prose,
     format_table,
 )
+from pcmklog.report.markdown.node_clocks import describe_node_clocks
 from pcmklog.report.order import LinkedFinding
 from pcmklog.report.postmortem.types import PasteLine
 from pcmklog.report.sequences.timing import TimedSequence, list_timed_sequences
-from pcmklog.words import IN_UTC, display_zone, in_utc, join_first, times
+from pcmklog.words import join_first, times
 
 LONGEST = 30_000
 """Characters: a field of Jira takes 32,767, a comment on GitHub 65,536."""
@@ -47,7 +47,7 @@ REST = "The HTML and the JSON report have all of it; `pcmklog rules show CODE` e
 
 def render(report: Report) -> str:
     """Render the report as Markdown (CommonMark with tables) of at most `LONGEST` characters."""
-    blocks = [*_head(report), *_timeline(report)]
+    blocks = [*_head(report), describe_node_clocks(report)]
     tail = [*_status(report), *_doings(report), *_sequences(report), *_left_out(report), f"*{REST}*"]
     blocks += _fitting(list(_findings(report)), LONGEST - _length(blocks) - _length(tail))
     return "\n\n".join(block for block in (*blocks, *tail) if block) + "\n"
@@ -135,33 +135,6 @@ def _node(report: Report, node: Row) -> Iterator[str]:
     )
     cells = (node.get("name"), version, lives.starts, lives.stops, lives.last, facts.format_clock_offset(node))
     return (escape_and_shorten(cell or wording.UNKNOWN, 80) for cell in cells)
-
-
-def _timeline(report: Report) -> Iterator[str]:
-    told, left = key_events.select_key_events(report)
-    if not told:
-        return
-    own, before = key_events.format_local_times(report, told), ""
-    yield f"## Timeline of {wording.format_timestamp(told[0].at)[:10]}" if _one_day(told) else "## Timeline"
-    if not own and in_utc() and key_events.do_clocks_agree_in_utc(report):
-        zone = " and show UTC" if display_zone() == IN_UTC else ""
-        yield f"All clocks agree{zone}: search the logs for these timestamps."
-    rows = []
-    for at, moment in enumerate(told):
-        stamp = wording.format_timestamp(moment.at, before or (moment.at if _one_day(told) else None))
-        before = moment.at
-        proof = _cell(_at(moment.proof)) if moment.proof else ""
-        rows.append(
-            (stamp, *own[at : at + 1], escape_and_shorten(moment.node, 40), escape_and_shorten(moment.what), proof)
-        )
-    yield format_table(
-        (f"Time ({wording.get_zone_name()})", *(["Node's clock"] if own else []), "Where", "What", "Proof"), rows
-    )
-    yield from _more(left, "event")
-
-
-def _one_day(told: list[key_events.KeyEvent]) -> bool:
-    return len({wording.format_timestamp(moment.at)[:10] for moment in told}) == 1
 
 
 # ---------------------------------------------------------------------- findings

@@ -20,11 +20,11 @@ from pcmklog.report.narrative.cause import (
 from pcmklog.report.narrative.chain import began_with_failback, write_chain
 from pcmklog.report.narrative.changes import (
     describe_leading_change,
-    list_change_events,
     list_change_lines,
     write_changes,
 )
 from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.events import list_incident_rows
 from pcmklog.report.narrative.evidence import list_evidence, quote_deciding_error
 from pcmklog.report.narrative.final_state import is_restored, write_final_state
 from pcmklog.report.narrative.impact import (
@@ -37,9 +37,9 @@ from pcmklog.report.narrative.impact import (
 from pcmklog.report.narrative.lengths import measure_outage
 from pcmklog.report.narrative.outages import list_interruptions, list_outage_lines
 from pcmklog.report.narrative.prose import join_sentences, say
-from pcmklog.report.narrative.timeline import list_event_lines, list_sequence_begin
 from pcmklog.report.narrative.title import write_title
 from pcmklog.report.narrative.types import ClusterNarrative, Fencing, Narrative
+from pcmklog.report.postmortem.timeline import add_timeline
 from pcmklog.report.postmortem.types import Postmortem, Waterfall
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.store import Store
@@ -55,9 +55,10 @@ def add_narratives(
     by_id = {report.incident.id: report for report in reports}
     for place, incident in enumerate((*postmortem["incidents"], *postmortem["other_incidents"])):
         report = by_id[incident["id"]]
-        case = IncidentContext(stores[report.cluster], report, has_links=place < MAX_DETAILED)
+        case = IncidentContext(stores[report.cluster], report, has_timeline=place < MAX_DETAILED)
         with contain_errors(case.store, "the wording of an incident"), report.bind_day():
             incident["narrative"] = write_narrative(case, incident["waterfall"])
+            add_timeline(incident)
     with contain_errors(stores[reports[0].cluster], "the wording of the final state"), reports[0].bind_day():
         postmortem["narrative"] = _write_cluster_narrative(stores, reports, stops)
 
@@ -65,7 +66,6 @@ def add_narratives(
 def write_narrative(case: IncidentContext, waterfall: Waterfall | None = None) -> Narrative:
     """Return the account of one incident.  The caller binds its day."""
     title, event = write_title(case)
-    further = [*list_change_events(case), *list_sequence_begin(waterfall)]
     return {
         "title": title,
         "event": event,
@@ -88,7 +88,7 @@ def write_narrative(case: IncidentContext, waterfall: Waterfall | None = None) -
         "possible_causes": list_possible_causes(case, list_change_lines(case)),
         "factors": list_factors(case),
         "began_with_failback": began_with_failback(case),
-        "timeline": list_event_lines(case, further) if case.has_links else [],
+        "timeline": [row.line for row in list_incident_rows(case)] if case.has_timeline else [],
         "final_state": write_final_state(case.store, [case.report]),
         "brief": write_brief(case),
     }

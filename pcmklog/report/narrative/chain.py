@@ -13,10 +13,11 @@ from pcmklog.incidents.conclusions import describe_reactions
 from pcmklog.incidents.first_failure import is_restated
 from pcmklog.incidents.grades import ACTS, is_symptom
 from pcmklog.incidents.impact import get_time_of_effect
-from pcmklog.incidents.story.entry import NodeLeft, load_story_table
+from pcmklog.incidents.period import select_entries
+from pcmklog.incidents.story.entry import load_story_table
 from pcmklog.model import SAYS_WHY, Finding
 from pcmklog.report.narrative import findings
-from pcmklog.report.narrative.claims import name_claim, word_act, word_because, word_claim, word_mechanism
+from pcmklog.report.narrative.claims import name_claim, word_because, word_claim, word_command, word_mechanism
 from pcmklog.report.narrative.context import FENCING_RULES, IncidentContext
 from pcmklog.report.narrative.impact import name_nodes_out
 from pcmklog.report.narrative.outages import SECOND_COPY, follows_return, has_fault_between
@@ -33,7 +34,7 @@ from pcmklog.report.narrative.prose import (
 )
 from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.engine.causes import is_mismatch, load_graph
-from pcmklog.state.host.actions.activity import Activity
+from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.resources.tables import IN_PLACE, MOVES, Outage, date_by_request
 from pcmklog.words import clock, times
 
@@ -42,6 +43,7 @@ ERROR_S = 5.0  # by which an error or a record may follow the failure that it ex
 EXPOSED = "This action did not cause the fault, but only exposed it."
 UNKNOWN = "The logs do not show what caused the first failure."
 SAME_MOMENT_S, SAME_ACT_S = 1.0, 5.0
+RESTART_COMMANDS = ("stops_cluster", "reboots", "starts_cluster")
 MOVE_S = 120.0  # from a trigger to the stop that it asks for
 
 
@@ -145,12 +147,13 @@ def _led_to(case: IncidentContext, cause: Finding, effect: Finding) -> bool:
 def _link_restart(case: IncidentContext) -> Iterator[_Link]:
     """Yield the commands with which somebody stopped and started the node before its first failure."""
     failure = case.first_failure
-    for entry in case.links:
-        act = entry.subject.order if isinstance(entry.subject, NodeLeft) else entry.subject
-        is_before = entry.kind in ("left", "start") and coalesce(entry.at, inf) <= coalesce(failure.at, -inf)
-        if is_before and entry.node and entry.node == failure.node and isinstance(act, Activity):
-            values = {"time": clock(act.ts), "node": entry.node}
-            yield _Link(act.ts, say("At <time> on `<node>`, <act>", values, act=word_act(act)))
+    for entry in select_entries(case.store, case.report) if case.has_timeline else ():
+        is_before = entry.node == failure.node and entry.ts <= coalesce(failure.at, -inf)
+        if is_before and entry.kind == "command" and is_command_of_kind(entry.details.command, *RESTART_COMMANDS):
+            act = word_command(entry.details.user, entry.details.command)
+            yield _Link(
+                entry.ts, say("At <time> on `<node>`, <act>", time=clock(entry.ts), node=entry.node or "", act=act)
+            )
 
 
 def _get_time(link: _Link) -> float:

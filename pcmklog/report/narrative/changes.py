@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from pcmklog.incidents.since_success import sentences
-from pcmklog.incidents.since_success.value import CommandRan, FileModified, JobRan, NodeRebooted, RankedChange
+from pcmklog.incidents.since_success.value import CommandRan, JobRan, NodeRebooted, RankedChange
 from pcmklog.report.narrative.claims import word_command
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.prose import (
@@ -14,14 +14,12 @@ from pcmklog.report.narrative.prose import (
     command,
     compose,
     join_sentences,
-    locate,
     make_sentence,
     quote,
     split_names,
     unmarked,
 )
-from pcmklog.report.narrative.types import ChangeList, EventLine, Prose
-from pcmklog.words import NOBODY, format_iso
+from pcmklog.report.narrative.types import ChangeList, Prose
 
 QUOTED = '"<message>"'
 COMMANDS = ("command", "job")  # the placeholders for whole command lines
@@ -68,28 +66,7 @@ def describe_leading_change(case: IncidentContext, *, has_link: bool) -> Prose:
     return join_sentences([["An earlier change may be related."], _word_sentence(sentences.describe_act(change)), link])
 
 
-def list_change_events(case: IncidentContext) -> list[EventLine]:
-    """Return the row of that change for the timeline.  Beside an established cause, a weaker link is enough."""
-    since = case.report.since_success
-    linked = [change for change in since.changes[:1] if change.is_linked] if since and case.cause else []
-    change = find_leading_change(case) or next(iter(linked), None)
-    if change is None or (at := format_iso(change.at)) is None:
-        return []
-    is_about_file = isinstance(change.act, FileModified) and not change.tool
-    line = None if is_about_file else case.report.read_line(change.proof)
-    row: EventLine = {
-        "at": at,
-        "node": None if change.node == NOBODY else change.node,
-        "text": _word_row(change),
-        "line": locate(line) if line else None,
-        "is_milestone": False,
-        "is_cause": False,
-        "is_estimate": False,
-    }
-    return [row]
-
-
-def _word_row(change: RankedChange) -> Prose:
+def word_change(change: RankedChange) -> Prose:
     """Return a change without its time and node."""
     if isinstance(change.act, NodeRebooted) or (isinstance(change.act, CommandRan) and not change.act.is_equivalent):
         return make_sentence(word_command(change.tool or change.user, change.act.command))

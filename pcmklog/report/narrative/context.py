@@ -13,8 +13,8 @@ from pcmklog.incidents.grades import is_symptom, reports_reason
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import carries
-from pcmklog.incidents.story.entry import StoryEntry, load_story_table
-from pcmklog.incidents.story.links import cite_finding, list_links
+from pcmklog.incidents.story.entry import load_story_table
+from pcmklog.incidents.story.links import cite_finding
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, Evidence, Finding
 from pcmklog.rules.engine.causes import is_mismatch, list_ancestors, load_graph
@@ -37,7 +37,7 @@ class IncidentContext:
 
     store: Store
     report: IncidentReport
-    has_links: bool = True  # they need several queries, so very many incidents do without
+    has_timeline: bool = True  # it needs several queries, so very many incidents do without
 
     @cached_property
     def is_excerpt(self) -> bool:
@@ -98,13 +98,6 @@ class IncidentContext:
         following = (finding for finding in self.report.findings if headline.id in finding.caused_by)
         later = (finding for finding in following if since <= coalesce(finding.at, -inf) and not is_mismatch(finding))
         return [one for one in later if one.severity in GRAVE and one.code not in (*routine, *codes)]
-
-    @cached_property
-    def links(self) -> list[StoryEntry]:
-        """The events of the incident that have a time."""
-        return (
-            [entry for entry in list_links(self.store, self.report) if entry.at is not None] if self.has_links else []
-        )
 
     def locate_event(self, finding: Finding) -> tuple[float | None, Evidence | None]:
         """Return when a finding showed in the logs, and the line of that moment.

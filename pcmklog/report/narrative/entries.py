@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
+from typing import TypeVar
 
 from pcmklog.model import Evidence
 from pcmklog.report.narrative.lengths import spell_duration
@@ -16,6 +17,9 @@ from pcmklog.words import NOBODY, PLACEHOLDER, format_iso
 
 OPTIONAL_PART = re.compile(r"\[([^]|]*)(?:\|([^]]*))?\]")
 MAX_CHANGES = 4  # of the CIB in one sentence; further ones are counted
+MAX_ROWS = 400  # of one timeline in a report, after its repeats are folded; `pcmklog timeline` has no limit
+
+_Row = TypeVar("_Row")
 
 
 def word_entry(entry: Entry) -> Prose:
@@ -53,6 +57,21 @@ def _select_known(details: Details) -> dict[str, object]:
     return {name: [*value] if isinstance(value, tuple) else value for name, value in known.items()}
 
 
+def limit_rows(rows: Sequence[_Row]) -> Sequence[_Row]:
+    """Return the rows that a report holds.  Of very many, these are the first and the last ones."""
+    return rows if len(rows) <= MAX_ROWS else [*rows[: MAX_ROWS // 2], *rows[-MAX_ROWS // 2 :]]
+
+
+def write_report_rows(store: Store, entries: Sequence[FoldedEntry]) -> list[EntryLine]:
+    """Return the rows that `limit_rows` keeps, without the typed details, which no document needs."""
+    rows = write_entry_lines(store, limit_rows(entries))
+    for row in rows:
+        del row["details"]
+    if len(rows) < len(entries):
+        rows[MAX_ROWS // 2]["left_out_before"] = len(entries) - len(rows)
+    return rows
+
+
 def write_entry_lines(store: Store, entries: Sequence[FoldedEntry]) -> list[EntryLine]:
     """Return the rows for some entries."""
     proofs = [*{proof for folded in entries for proof in folded.entry.proofs}]
@@ -74,6 +93,7 @@ def _write_line(folded: FoldedEntry, lines: Mapping[Proof, Evidence | None]) -> 
         "details": _select_known(entry.details),
         "is_milestone": bool(kind.milestone),
         "is_cause": False,
+        "is_fault": kind.is_fault and not entry.is_routine,
         "is_routine": entry.is_routine,
         "is_coarse": entry.is_coarse,
         "is_estimate": entry.bounds is not None,
@@ -90,6 +110,8 @@ def spell_prose(prose: Prose) -> str:
     for part in prose:
         if isinstance(part, str):
             spelled.append(part)
+        elif part["kind"] == "quote" and not part["text"]:
+            spelled.append(f'"{part["line"]["text"]}"')
         else:
             spelled.append(f'"{part["text"]}"' if part["kind"] in ("quote", "command") else part["text"])
     return "".join(spelled)

@@ -47,7 +47,10 @@ class EventLine(TypedDict):
     is_cause: bool
     is_estimate: bool
     is_inferred: NotRequired[bool]  # the event is concluded from its line, which does not state it
-    is_fault: NotRequired[bool]  # an error or a critical finding
+    is_fault: NotRequired[bool]  # something failed
+    role: NotRequired[str]  # its part in the incident, if the diagnosis cites it
+    findings: NotRequired[list[str]]  # the IDs of those that are about this event
+    left_out_before: NotRequired[int]  # how many events between the previous row and this one are not listed
     is_noted: NotRequired[bool]  # an author has added it
     is_hidden: NotRequired[bool]  # an author has taken it out of the timeline
     noted_text: NotRequired[str]  # an author's words, which replace `text`; backticks mark code
@@ -68,7 +71,7 @@ class EntryLine(EventLine):
     latest: str | None
     count: int
     last: str | None
-    details: dict[str, Any]
+    details: NotRequired[dict[str, Any]]
     further_lines: list[Place]
 
 
@@ -116,7 +119,7 @@ class Narrative(TypedDict):
     possible_causes: list[Prose]
     factors: list[Prose]
     began_with_failback: bool  # so the settings behind other failbacks contributed to it too
-    timeline: list[EventLine]
+    timeline: list[EntryLine | EventLine]
     final_state: Prose
     brief: NotRequired[Brief]
 

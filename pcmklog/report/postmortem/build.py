@@ -10,13 +10,14 @@ from pcmklog.incidents.claims.observed import NoPlace
 from pcmklog.incidents.explain import MAX_DIAGNOSED, select_detailed
 from pcmklog.incidents.headline import write_headline
 from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.leads.best import BestLeads
 from pcmklog.incidents.outage_sentences import describe_harm
 from pcmklog.incidents.sentences import describe_claim
-from pcmklog.incidents.story.choose import Story
 from pcmklog.model import GRAVE
 from pcmklog.report import facts, order, wording
 from pcmklog.report.data.result import Result, list_leading_traps
 from pcmklog.report.facts import Report, Row
+from pcmklog.report.leads import write_lead_rows
 from pcmklog.report.postmortem.anchors import resolve_heading
 from pcmklog.report.postmortem.effects import MAX_STATES, select_known_states
 from pcmklog.report.postmortem.incident import write_incident
@@ -27,7 +28,6 @@ from pcmklog.report.postmortem.scope import (
     list_checked,
     list_limitations,
 )
-from pcmklog.report.postmortem.timeline import add_leads, add_timeline
 from pcmklog.report.postmortem.types import (
     Entry,
     Incident,
@@ -47,7 +47,7 @@ MAX_INCIDENTS = 10
 MAX_FURTHER, MAX_NOTES = 40, 12
 MAX_TRAPS = 4
 
-BuildStory = Callable[[IncidentReport], Story]
+FindLeads = Callable[[IncidentReport], BestLeads]
 CUT_OFF = "LOG003"
 GET_COMPLETE_COPY = "Get a complete copy of the files that could not be read, and analyse the bundle again."
 BuildWaterfall = Callable[[IncidentReport], Waterfall | None]
@@ -58,7 +58,7 @@ def build_postmortem(  # noqa: PLR0913 - all but three have a default
     result: Result,
     reports: Sequence[IncidentReport],
     planned: Sequence[Entry] = (),
-    build_story: BuildStory | None = None,
+    find_leads: FindLeads | None = None,
     build_waterfall: BuildWaterfall | None = None,
     *,
     lines: Sequence[LineEntry] = (),
@@ -66,7 +66,7 @@ def build_postmortem(  # noqa: PLR0913 - all but three have a default
 ) -> Postmortem:
     """Build the post-mortem from the report dictionary, the `reports` of its incidents, and what was planned.
 
-    Without `build_story` the incidents get no timeline, and without `build_waterfall` no waterfall.
+    Without `find_leads` the incidents get no leads, and without `build_waterfall` no waterfall.
     `lines` are the answers for single lines.  The incidents under whose headings something is `noted` are told in full,
     and then each has all its states and steps, since it may be read alone.
     """
@@ -76,7 +76,7 @@ def build_postmortem(  # noqa: PLR0913 - all but three have a default
     }
     in_full = [one for one in reports if one.incident.id in ids]
     incidents, others = [*_write_incidents(report, in_full, repeats=bool(noted))], [*_write_others(reports, in_full)]
-    _add_details(report, (*incidents, *others), (*in_full, *select_detailed(reports)), build_story, build_waterfall)
+    _add_details(report, (*incidents, *others), (*in_full, *select_detailed(reports)), find_leads, build_waterfall)
     entries = [entry for incident in incidents for entry in list_entries(incident)]
     claims = (claim for one in in_full for claim in (*one.cause, *one.nearby, *one.worse))
     named = {name for claim in claims if isinstance(claim, NoPlace) for name in claim.reason.ids}
@@ -169,21 +169,22 @@ def _add_details(
     report: Report,
     incidents: Sequence[Incident],
     detailed: Sequence[IncidentReport],
-    build_story: BuildStory | None,
+    find_leads: FindLeads | None,
     build_waterfall: BuildWaterfall | None,
 ) -> None:
-    """Add the timeline, the leads, the picture and the waterfall to those incidents that are `detailed`."""
+    """Add the leads, the picture and the waterfall to those incidents that are `detailed`."""
     if not detailed:
         return
     painter, by_id = PictureBuilder(report), {one.incident.id: one for one in detailed}
     rows = {row["id"]: row for row in report["incidents"]}
     for incident in (one for one in incidents if one["id"] in by_id):
         whole = by_id[incident["id"]]
-        if build_story:
-            story = build_story(whole)
+        if find_leads:
+            best = find_leads(whole)
             with whole.bind_day():
-                add_leads(incident, story)
-            add_timeline(incident, story)
+                incident["leads"] = {
+                    name: write_lead_rows(leads, best.lines) for name, leads in best.lists.items() if leads
+                }
         incident["picture"] = painter.draw(rows[incident["id"]], incident)
         incident["waterfall"] = build_waterfall(whole) if build_waterfall else None
 

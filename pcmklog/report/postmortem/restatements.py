@@ -12,9 +12,10 @@ from typing import NamedTuple
 
 from pcmklog.report import facts, wording
 from pcmklog.report.chart.types import Bar, Row
-from pcmklog.report.narrative.types import EventLine, Prose
+from pcmklog.report.narrative.types import EventLine, Prose, Span
 from pcmklog.report.postmortem.timeline_edits import list_own_events
 from pcmklog.report.postmortem.types import Incident
+from pcmklog.report.quotations import format_message
 
 MAX_WORDS = 8  # of a phrase, because another passage may shorten a long command or quotation
 SAME_MOMENT_MS = 1000
@@ -50,7 +51,7 @@ class EntryTraces(NamedTuple):
 def trace_entry(event: EventLine) -> EntryTraces:
     """Return the traces of an entry in our own words."""
     spans = [part for part in event["text"] if not isinstance(part, str)]
-    literals = [span["text"] for span in spans if span["kind"] in ("command", "quote") or _is_long_name(span["text"])]
+    literals = [_spell([span]) for span in spans if span["kind"] in ("command", "quote") or _is_long_name(span["text"])]
     phrases = (" ".join(_split_words(text)[:MAX_WORDS]) for text in (_spell(event["text"]), *literals))
     return EntryTraces(
         place=facts.format_location(event["line"]) if event["line"] else "",
@@ -96,7 +97,12 @@ def _is_long_name(text: str) -> bool:
 
 
 def _spell(prose: Prose) -> str:
-    return "".join(part if isinstance(part, str) else part["text"] for part in prose)
+    return "".join(part if isinstance(part, str) else _spell_span(part) for part in prose)
+
+
+def _spell_span(span: Span) -> str:
+    is_whole_line = span["kind"] == "quote" and "line" in span
+    return format_message(span["line"]["text"]) if is_whole_line else span["text"]
 
 
 def _split_words(text: str) -> list[str]:

@@ -30,11 +30,9 @@ export async function openLine(place, moment = NaN) {
 
 /** @param {MouseEvent} event */
 async function openClicked(event) {
-  const clicked = findTarget(event, '[data-place], [data-around], a[href^="#entry-"], .quoted');
+  const clicked = findTarget(event, '[data-place], [data-around], .quoted');
   if (!clicked || (!clicked.matches("a, button") && String(getSelection()))) return;
-  const entry = clicked.getAttribute("href")?.match(/^#(entry-.*)/u);
-  const holder = entry ? byId(entry[1]) : clicked;
-  const { place = "", around = "" } = /** @type {HTMLElement} */ (holder.querySelector("[data-place], [data-around]") ?? holder).dataset;
+  const { place = "", around = "" } = /** @type {HTMLElement} */ (clicked.querySelector("[data-place], [data-around]") ?? clicked).dataset;
   if (!place && !around) return;
   event.preventDefault();
   opener?.classList.remove("opened");

@@ -1,0 +1,186 @@
+"""Word the timeline of an incident: the entries of its period, and rows for the other lines that its cause cites."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from datetime import datetime
+from itertools import pairwise
+from typing import NamedTuple
+
+from pcmklog.incidents.cited_events import SAME_ACT_S, CitedEvent
+from pcmklog.incidents.claims import concluded, observed
+from pcmklog.incidents.grades import ACTS
+from pcmklog.incidents.period import find_period, find_places
+from pcmklog.incidents.shown_events import ShownEntry, list_shown_events
+from pcmklog.incidents.since_success.value import FileModified, RankedChange
+from pcmklog.incidents.story.entry import load_story_table
+from pcmklog.model import Evidence, Finding
+from pcmklog.report.narrative import findings
+from pcmklog.report.narrative.changes import word_change
+from pcmklog.report.narrative.claims import name_claim, word_entry
+from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.entries import limit_rows, write_report_rows
+from pcmklog.report.narrative.prose import locate, make_sentence, quote_line, say
+from pcmklog.report.narrative.types import EventLine, Prose
+from pcmklog.timeline.build import read_timeline
+from pcmklog.timeline.entry import Entry, Proof, load_kinds
+from pcmklog.words import NOBODY, format_iso
+
+ROLES = ("cause", "repair", "trigger", "exposure", "worse", "change", "fault")
+"""A row that shows several cited events gets the first of their roles."""
+DATED_BY_LINE = (*ACTS, observed.Observed, observed.PacemakerStarted, observed.ShutdownRequested)
+
+
+class IncidentRow(NamedTuple):
+    """A row of an incident's timeline, with the entries that it stands for and the lines that the diagnosis cites."""
+
+    line: EventLine
+    entries: Sequence[Entry]
+    cited: Sequence[Proof]
+
+
+def list_incident_rows(case: IncidentContext) -> list[IncidentRow]:
+    """Return the rows in order of time."""
+    shown = list_shown_events(case.store, case.report)
+    lines = write_report_rows(case.store, [entry.folded for entry in shown.entries])
+    rows = [_mark_entry(line, entry) for line, entry in zip(lines, limit_rows(shown.entries), strict=True)]
+    for row in _list_evidence_rows(case, shown.unmatched, rows):
+        # The entries keep their order, which timestamps of whole seconds do not give.
+        later = (place for place, other in enumerate(rows) if _precedes(row.line, other.line))
+        rows.insert(next(later, len(rows)), row)
+    _count_skipped_events(case, [row.line for row in rows])
+    return rows
+
+
+def _count_skipped_events(case: IncidentContext, lines: Sequence[EventLine]) -> None:
+    """Note how many events lie between the period and a cited change that was made much earlier or later."""
+    period, timeline = find_period(case.store, case.report), read_timeline(case.store)
+    for earlier, later in pairwise(lines):
+        since = datetime.fromisoformat(str(earlier.get("last") or earlier["at"])).timestamp()
+        until = datetime.fromisoformat(later["at"]).timestamp()
+        if period and (since < period.since - 1 or until > period.until + 1):
+            between = find_places(timeline, since + SAME_ACT_S + 1, until - SAME_ACT_S - 1)
+            if count := sum(not timeline[place].is_routine for place in between):
+                later["left_out_before"] = count
+
+
+def _precedes(evidence: EventLine, other: EventLine) -> bool:
+    """Return whether a row of evidence stands before another row.  At the same time, a cause comes first."""
+    if evidence["at"] == other["at"]:
+        return evidence.get("role") != "fault" and other.get("role") not in ("cause", "trigger")
+    return evidence["at"] < other["at"]
+
+
+def _mark_entry(line: EventLine, shown: ShownEntry) -> IncidentRow:
+    """Add to the row of an entry which part it has in the incident."""
+    entry = shown.folded.entry
+    roles = {event.role for event in shown.events if not isinstance(event.subject, observed.Found)}
+    if role := next((role for role in ROLES if role in roles), ""):
+        line["role"] = role
+    is_act = load_kinds()[entry.kind].subject == "administration"
+    line["is_cause"] = is_act and role in ("cause", "repair")
+    line["findings"] = [finding.id for finding in shown.findings]
+    cited = [proof for event in shown.events for proof in event.proofs]
+    return IncidentRow(line, (entry, *shown.folded.repeats), cited)
+
+
+def _list_evidence_rows(
+    case: IncidentContext, events: Sequence[CitedEvent], entry_rows: Sequence[IncidentRow]
+) -> Iterator[IncidentRow]:
+    """Yield a row for each cited event that no other row shows.  A command stands for its effects."""
+    cited = {proof for row in entry_rows for proof in row.cited}
+    acts: list[CitedEvent] = []
+    for event in sorted(events, key=lambda event: not isinstance(event.subject, observed.CommandRun)):
+        is_known_act = event.is_act and any(_is_same_act(event, act) for act in acts)
+        if is_known_act or not cited.isdisjoint(event.proofs[:1]):
+            continue
+        if line := _write_evidence(case, event):
+            cited.update(event.proofs[:1])
+            if event.is_act:
+                acts.append(event)
+            yield IncidentRow(line, (), event.proofs)
+
+
+def _is_same_act(event: CitedEvent, other: CitedEvent) -> bool:
+    return abs(event.at - other.at) <= SAME_ACT_S and event.node in (None, other.node)
+
+
+def _write_evidence(case: IncidentContext, event: CitedEvent) -> EventLine | None:
+    """Return the row of a cited event; None for a state or a conclusion, which no line dates."""
+    subject, at = event.subject, event.at
+    line = case.report.read_line(event.proofs[0]) if event.proofs else None
+    if isinstance(subject, RankedChange):
+        text = word_change(subject)
+        if isinstance(subject.act, FileModified) and not subject.tool:  # only the time of the file shows it
+            line = None
+    elif isinstance(subject, observed.Found):
+        at, line, text = _word_finding(case, subject.finding, event)
+    else:
+        text = _word_claim(case, event, line)
+    if not text or (stamp := format_iso(at)) is None:
+        return None
+    node = event.node or (line.node if line else None)
+    finding = subject.finding if isinstance(subject, observed.Found) else None
+    return {
+        "at": stamp,
+        "node": None if node == NOBODY else node,
+        "text": text,
+        "line": locate(line) if line else None,
+        "is_milestone": False,
+        "is_cause": event.role in ("cause", "repair") and finding is None,
+        "is_estimate": False,
+        "is_fault": finding is not None,
+        "is_inferred": line is not None and _is_inferred(case, event),
+        "role": event.role,
+        "findings": [finding.id] if finding else [],
+    }
+
+
+def _word_finding(case: IncidentContext, finding: Finding, event: CitedEvent) -> tuple[float, Evidence | None, Prose]:
+    """Return the time, line and text of a finding.  If its line only supports the finding, the line is quoted."""
+    at, line = case.locate_event(finding)
+    if at is None or line is None:
+        return event.at, None, []
+    is_about_absence = finding.code in load_story_table()["inferred"] and not finding.is_of_line
+    if not is_about_absence and abs(at - event.at) <= SAME_ACT_S:
+        return at, line, findings.word_row(finding, finding.node)
+    proof = next(proof for proof in finding.evidence if case.report.read_line(proof) == line)
+    if (logged := _find_logged_time(case, proof)) is None:
+        return at, None, []
+    return logged, line, _quote(line)
+
+
+def _word_claim(case: IncidentContext, event: CitedEvent, line: Evidence | None) -> Prose:
+    claim = event.subject
+    if isinstance(claim, observed.ProgramLogged):
+        return make_sentence(name_claim(claim, line)) if claim is case.cause else []
+    if isinstance(claim, DATED_BY_LINE):
+        return make_sentence(name_claim(claim))
+    if isinstance(claim, concluded.EffectStands):
+        return make_sentence(word_entry(claim, "text"))
+    if isinstance(claim, concluded.Conclusion) and (text := word_entry(claim, "event")):
+        return make_sentence(text)
+    logged = _find_logged_time(case, event.proofs[0]) if event.proofs else None
+    if line and claim is case.cause and logged is not None and abs(logged - event.at) <= SAME_ACT_S:
+        return _quote(line)
+    return []
+
+
+def _quote(line: Evidence) -> Prose:
+    return say("The log contains <message>", message=quote_line(line))
+
+
+def _find_logged_time(case: IncidentContext, proof: Proof) -> float | None:
+    event = case.store.known({proof}).get(proof) if isinstance(proof, int) else None
+    return event.ts if event else None
+
+
+def _is_inferred(case: IncidentContext, event: CitedEvent) -> bool:
+    """Return whether an event is only concluded from its line, which is of another time or belongs to a file."""
+    proof = event.proofs[0]
+    if isinstance(event.subject, observed.Found | RankedChange):
+        return False
+    if not isinstance(proof, int):
+        return isinstance(event.subject, concluded.EffectStands) and proof.line <= 1
+    logged = _find_logged_time(case, proof)
+    return logged is not None and abs(logged - event.at) > SAME_ACT_S
