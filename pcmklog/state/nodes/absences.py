@@ -19,7 +19,7 @@ from pcmklog.state.nodes.departures import Departure, list_departures
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
 from pcmklog.state.nodes.misnamed import find_misnamed_run
 from pcmklog.state.nodes.returns import Returns, read_returns
-from pcmklog.state.sequences.daemon_run import NO_START, read_runs
+from pcmklog.state.sequences.daemon_run import NO_START, DaemonRunRow, EndSign, read_runs
 from pcmklog.store import Row, Store, once
 from pcmklog.words import clock
 
@@ -188,11 +188,17 @@ def _list_leaves(store: Store) -> Iterator[_Leave]:
                 yield _Leave(next(numbers), row.target, ts, fencing=row.id, asked=asked)
     yield from (_Leave(next(numbers), boot.node, boot.last) for boot in store.table("boot") if boot.last is not None)
     for run in read_runs(store):
-        was_member = run.role == "messaging" and (run.how != "failed" or run.ready is not None or run.began is None)
-        if was_member and run.how not in ("running", *NO_START) and (end := coalesce(run.ended, run.last)) is not None:
+        has_left = _was_member(run) and run.how not in ("running", *NO_START)
+        if has_left and (end := coalesce(run.ended, run.last)) is not None:
             yield _Leave(next(numbers), run.node, end, is_planned=run.how == "stopped")
     for one in list_departures(store):
         yield _Leave(next(numbers), one.node, one.ts, one.is_planned, departure=one)
+
+
+def _was_member(run: DaemonRunRow) -> bool:
+    """Return whether a run is that of a Corosync which did not fail or abort before it was ready."""
+    has_given_up = run.how == "failed" or run.end_sign == EndSign.ABORT
+    return run.role == "messaging" and (not has_given_up or run.ready is not None or run.began is None)
 
 
 def _list_joins(store: Store) -> Iterator[Row]:

@@ -2,6 +2,7 @@
 
 import pytest
 
+from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.state.sequences.record import list_sequences
 from tests.support.logs import loaded
@@ -69,6 +70,13 @@ def test_a_daemon_with_a_fatal_failure_was_not_stopped_by_the_shutdown_that_foll
     store = load_lines(tmp_path, fatal, COLLAPSE[1], ("05:02", "pacemakerd[50]:  notice: Shutdown complete"))
     assert read_end(store, 51) == ("exited", None, "fatal-failure")
     assert read_end(store, 52) == ("stopped", None, None)
+
+
+def test_a_corosync_that_aborts_before_it_is_ready_has_ended_but_was_never_a_member(tmp_path):
+    abort = "corosync[40]:   [pcmk  ] CRIT: spawn_child: Assertion failure line 146: child->pid != -1"
+    store = loaded(tmp_path, {"n1/messages": "".join(f"Nov  2 10:00:00 n1 {text}\n" for text in (START[0][1], abort))})
+    assert read_end(store, 40) == ("killed", None, "abort")
+    assert not read_absences(store)
 
 
 def test_a_corosync_is_not_the_child_of_the_one_that_it_replaced(tmp_path):
