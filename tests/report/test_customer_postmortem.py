@@ -4,40 +4,15 @@ import re
 
 import pytest
 
-from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.observed import HostRecorded, PacemakerStarted, ProgramLogged
-from pcmklog.incidents.story.entry import StoryEntry
 from pcmklog.report import render
 from pcmklog.report.customer_steps import adapt_report, adapt_steps
 from pcmklog.report.markdown.markup import format_prose
-from pcmklog.report.postmortem.timeline import is_new_event
 from pcmklog.report.postmortem.types import make_entry
 from pcmklog.rules.advice.runbook import load_guides, load_runbooks
 from tests.support.advice import SOURCES
 from tests.support.documents import fold
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
-
-
-def make_row(claim_type, at, kind="cause", **fields):
-    return StoryEntry(at, "n1", kind, claim_type(**fields, **cite("logged", 1, at, "n1")), None, 0)
-
-
-@pytest.mark.parametrize(("at", "is_new"), [(50.0, True), (99.5, False), (200.0, False), (None, False)])
-def test_a_statement_is_an_event_if_it_has_a_time_of_its_own_within_the_story(at, is_new):
-    shown = [make_row(HostRecorded, 100.0, "fault", text="db failed")]
-    assert is_new_event(make_row(PacemakerStarted, at, nodes=("n1",)), shown) == is_new
-
-
-@pytest.mark.parametrize(("failure", "is_new"), [("db failed", True), ("db failed: disk full", False)])
-def test_a_message_is_quoted_once(failure, is_new):
-    shown = [make_row(HostRecorded, 100.0, "fault", text=failure)]
-    assert is_new_event(make_row(ProgramLogged, 99.9, program="db", quote="disk full"), shown) == is_new
-
-
-def test_a_trigger_is_told_although_its_effect_follows_at_once():
-    shown = [make_row(ProgramLogged, 100.0, program="db", quote="disk full")]
-    assert is_new_event(make_row(PacemakerStarted, 99.9, "trigger", nodes=("n1",)), shown)
 
 
 def test_consecutive_commands_are_one_block():

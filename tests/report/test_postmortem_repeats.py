@@ -2,8 +2,6 @@
 
 import pytest
 
-from pcmklog.incidents.story.links import group_consequences
-from pcmklog.model import Finding
 from pcmklog.report.facts import format_releases
 from pcmklog.report.postmortem.build import suggest_reading
 from tests.rules.checks.cibs import cib, primitive
@@ -128,13 +126,6 @@ def test_an_incident_does_not_clean_up_the_failure_of_a_later_one(tmp_path):
     later = (*stop(395, "n2", "vip"), *stop(397, "n2", "db"), result(400, "n1", "start", "db", 1))
     report = analyze_shop(tmp_path, *lost, *later, *start_shop(405, "n2"), more={"n2/cib.xml": dated})
     assert ["--cleanup -r db" in str(one["actions"]) for one in report["postmortem"]["incidents"]] == [False, True]
-
-
-def test_consequences_share_a_row_only_if_they_are_of_one_fault_and_near():
-    given = [("a", "X", 0, "lost"), ("b", "Y", 12, "a"), ("c", "Z", 16, "start"), ("d", "Z", 20, "again")]
-    given.append(("e", "Z", 60, "later"))
-    findings = [Finding("n1", "", id=name, code=code, at=at, caused_by=(cause,)) for name, code, at, cause in given]
-    assert [[one.id for one in group] for group in group_consequences(findings)] == [["a", "b"], ["c", "d"], ["e"]]
 
 
 @pytest.mark.parametrize(

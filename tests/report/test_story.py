@@ -3,22 +3,19 @@
 import json
 import re
 from dataclasses import replace
-from typing import get_args
 
 import pytest
 from markdown_it import MarkdownIt
 
 from pcmklog import pipeline
-from pcmklog.analyze import analyze, build_report
+from pcmklog.analyze import build_report
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import Found, NothingStandsOut
 from pcmklog.incidents.diagnosis.result import Diagnosis
-from pcmklog.incidents.story.entry import LINKED_KINDS, ContextKind
 from pcmklog.incidents.story.wording import summarize_cause
 from pcmklog.pipeline import examine
 from pcmklog.report import render
 from pcmklog.report.postmortem.overview import MAX_ROWS, build_overview
-from pcmklog.report.postmortem.tables import KINDS, format_timeline
 from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.state.disruptions import Recovery
 from pcmklog.state.fact import UNKNOWN, Fact
@@ -70,13 +67,12 @@ def find_incident(report):
     return next(one for one in report["postmortem"]["incidents"] if "10:20:05" in str(one["timeline"]))
 
 
-def test_what_is_only_of_that_time_is_set_apart_and_the_usual_is_left_out(report):
-    timeline = find_incident(report)["timeline"]
-    assert [(one["number"], one["kind"], one["linked"]) for one in timeline] == [
-        (1, "command", False), (2, "command", False), (3, "cause", True), (4, "fault", True),
-    ]  # fmt: skip
+def test_what_is_only_of_that_time_is_a_lead_and_not_in_the_timeline(report):
+    incident = find_incident(report)
+    timeline = incident["timeline"]
+    assert [(one["number"], one["kind"], one["linked"]) for one in timeline] == [(1, "cause", True), (2, "fault", True)]
     assert all(one["node"] == "n2" and re.fullmatch(r"n2/messages:\d+", one["source"]) for one in timeline)
-    assert "do not show that they led to the incident" in render(report, "html")
+    assert any("dbtool" in lead["text"] for lead in incident["leads"]["changed"])
     (command,) = (text for text in render(report, "md").splitlines() if "dbtool" in text)
     assert "no link to this failure" in command
 
@@ -98,34 +94,24 @@ def test_without_application_lines_only_the_evidence_is_left(done):
 
 
 @pytest.mark.slow
-def test_redaction_replaces_names_in_the_timeline(done):
-    timeline = str(find_incident(build_report(done, page=False, redact=StandIns()))["timeline"])
-    assert "dbtool" in timeline
-    assert "10.9.8.7" not in timeline
+def test_redaction_replaces_names_in_the_leads(done):
+    leads = str(find_incident(build_report(done, page=False, redact=StandIns()))["leads"])
+    assert "dbtool" in leads
+    assert "10.9.8.7" not in leads
 
 
-def test_no_timeline_is_built_where_none_is_shown(done):
+def test_no_leads_are_sought_where_none_are_shown(done):
     incidents = build_report(done, page=False, stories=False)["postmortem"]["incidents"]
-    assert not any(one["timeline"] for one in incidents)
-
-
-@pytest.mark.slow
-def test_an_excerpt_gets_no_timeline_that_only_repeats_it(tmp_path):
-    (tmp_path / "paste.log").write_text("".join(start(FAULT, "error")))
-    assert analyze([tmp_path], page=False)["postmortem"]["incidents"][0]["timeline"] == []
+    assert not any(one["leads"] for one in incidents)
 
 
 def test_the_timeline_goes_from_the_outage_to_the_recovery_and_replaces_the_related_events():
     report = sample_report(FENCED)
     (incident,) = report["postmortem"]["incidents"]
     kinds = [one["kind"] for one in incident["timeline"]]
-    assert kinds.index("good") < kinds.index("down") < kinds.index("up")
-    assert kinds.count("consequence") == 1
+    assert kinds.index("down") < kinds.index("up") < kinds.index("booted")
+    assert [one["at"] for one in incident["timeline"]] == [row["at"] for row in incident["narrative"]["timeline"]]
     assert all(one["source"] for one in incident["timeline"])
-    named = [name for one in incident["timeline"] for name in one["findings"]]
-    assert sorted(named) == sorted(
-        {one["finding"] for one in (incident["title"], *incident["cause"], *incident["related"])} - {None}
-    )
     assert not any("Related events" in render(report, fmt) for fmt in ("html", "postmortem"))
 
 
@@ -134,22 +120,8 @@ def test_picture_text_and_timeline_have_the_same_numbers_and_findings_their_ids(
     (incident,) = report["postmortem"]["incidents"]
     by_number, page = {one["number"]: one for one in incident["timeline"]}, render(report, "html")
     assert all(by_number[mark["number"]]["at"] == mark["at"] for mark in incident["picture"]["marks"])
-    for statement in (incident["title"], *incident["related"]):
-        assert statement["finding"] in by_number[statement["mark"]]["findings"]
-        (anchor,) = re.findall(rf'<a href="#([^"]+)">{statement["finding"]}</a>', page)
-        assert f'id="{anchor}" data-finding="{statement["finding"]}"' in page
+    assert incident["title"]["finding"] in by_number[incident["title"]["mark"]]["findings"]
     assert all(f'id="{target}"' in page for target in re.findall(r'class="mark" href="#([^"]+)"', page))
-
-
-def test_each_kind_of_entry_has_a_label_that_shows_whether_it_is_linked():
-    assert {kind for kind, label in KINDS.items() if label.startswith("(")} == {*get_args(ContextKind)}
-    assert {kind for kind, label in KINDS.items() if not label.startswith("(")} == {*LINKED_KINDS, "cited", "noted"}
-
-
-def test_a_time_has_its_date_where_the_day_changes():
-    times = [None, "2026-11-01T23:59:00Z", "2026-11-01T23:59:30Z", "2026-11-02T00:00:05Z"]
-    cells = format_timeline([{"at": at, "text": "", "kind": "fault"} for at in times], "2026-11-02")
-    assert [one.time for one in cells][1:] == ["2026-11-01 23:59:00", "23:59:30", "2026-11-02 00:00:05"]
 
 
 def test_the_table_of_incidents_is_in_order_of_time_with_repeats_in_one_row(report):

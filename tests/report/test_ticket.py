@@ -7,12 +7,14 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pcmklog.report.markdown import key_events, ticket
+from pcmklog.report.markdown import ticket
 from pcmklog.report.text import summary
 from tests.support.documents import fold
+from tests.support.paths import ROOT
 from tests.support.report_large import vast
 from tests.support.report_samples import Report, evil, finding, healthy, minimal, rich
 from tests.support.report_shape import finish
+from tests.support.reports import sample_report
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -88,7 +90,6 @@ def test_ticket_fits_into_a_field_of_any_tracker(make: Callable[[], Report]) -> 
     said = ticket.render(make())
     assert len(said) <= 32_767
     assert all(len(inside.splitlines()) <= 6 for inside in re.findall(r"(?ms)^```+text\n(.*?)\n```+$", said))
-    assert said.count("\n| 2026-") + said.count("\n| 0") <= key_events.LINES
 
 
 def test_ticket_tells_the_root_causes_first_and_what_repeats_once() -> None:
@@ -100,8 +101,7 @@ def test_ticket_tells_the_root_causes_first_and_what_repeats_once() -> None:
     report["findings"] += again
     said = ticket.render(report)
     heads = re.findall(r"^###? (.*)$", said.partition("# Details")[2], re.MULTILINE)
-    assert heads[:4] == [
-        "Timeline of 2026-11-22",
+    assert heads[:3] == [
         "First faults",
         "f1 ORD101: Corosync was stopped while Pacemaker still ran",
         "f6 FRK201: fork failed three times on pcmk-3 at 06:40:20.",
@@ -131,38 +131,11 @@ def test_ticket_has_both_clocks_where_they_differ() -> None:
     report = rich()
     report["nodes"][1]["clock"] = report["nodes"][1]["clock"] | {"offset_s": 47.3, "timezone": "UTC+02:00"}
     said = ticket.render(report)
-    assert "| Time (UTC) | Node's clock | Where | What | Proof |" in said
-    row = "| 06:46:37.632 | 08:47:24.932 | pcmk-2 | ORD101 Corosync was stopped while Pacemaker still ran | "
-    assert row + "`pcmk-2/corosync.log:101` |" in said
+    assert re.search(r"For example, 06:46:3\d UTC is logged as .*08:47:2\d on `pcmk-2`", said)
     for node in report["nodes"]:
         node["clock"] = node["clock"] | {"offset_s": 0.0, "timezone": "UTC"}
-    for walk in report["sequences"]:
-        for step in walk["steps"]:
-            step["logged_at"] = step["at"]
     assert "All clocks agree" in ticket.render(report)
-    assert "Node's clock" not in ticket.render(report)
-
-
-def test_moments_tell_of_all_sorts_even_where_one_is_frequent() -> None:
-    report = rich()
-    report["findings"] += [
-        finding(number, "SYS956", "warning", "pcmk-1", f"06:30:{number}.000", "The load was high")
-        for number in range(10, 60)
-    ]
-    told, left = key_events.select_key_events(report)
-    assert len(told) == key_events.LINES
-    assert left > 30
-    assert [moment.at for moment in told] == sorted(moment.at for moment in told)
-    said = " | ".join(moment.what for moment in told)
-    for what in (
-        "ORD101",
-        "FEN601",
-        "startup begins: corosync starts",
-        "shutdown killed",
-        "membership 16: pcmk-1, pcmk-3",
-    ):
-        assert what in said
-    assert said.count("SYS956") < 8
+    assert "is logged as" not in ticket.render(report)
 
 
 @pytest.mark.parametrize(
@@ -188,9 +161,10 @@ def test_ticket_gives_the_steps_as_a_list_and_always_a_next_one() -> None:
     assert "## Recommended actions\n\nIf a service failed anyway" in ticket.render(healthy())
 
 
+@pytest.mark.slow
 def test_ticket_says_who_changed_the_configuration_and_leaves_out_what_daemons_did() -> None:
-    said = ticket.render(rich())
-    assert "configuration changed by root on pcmk-3 with cibadmin: node pcmk-2: standby = on" in said
+    said = ticket.render(sample_report(ROOT / "sample_logs/lab/healthy/patch_day/docs-report.tar.bz2"))
+    assert re.search(r"\| User `ops` ran `[^`]*standby", said)
     assert "dc-version" not in said
 
 

@@ -122,7 +122,7 @@ def _list_rare_lines(account: Account) -> Iterator[Text]:
     if writer.reader != "engineer" or account.is_established or account.is_overruled:
         return
     shown = _list_quotations(account)
-    rows = (row for row in account.incident["leads"].get("new", ()) if row["kind"] == "line" and row["at"])
+    rows = (row for row in account.incident.get("leads", {}).get("new", ()) if row["kind"] == "line" and row["at"])
     for row in [row for row in rows if row["source"] not in shown][:MAX_NEARBY]:
         time = wording.format_short_time(writer.report, row["at"] or "")
         node = [*plain(" on "), Piece(row["node"], "name")] if row["node"] else []
