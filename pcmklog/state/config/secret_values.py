@@ -330,23 +330,41 @@ def _find_after_user(name: str, value: str, offset: int) -> Iterator[Span]:
 
 
 def _find_in_urls(name: str, text: str) -> Iterator[Span]:
-    if receiver := BEFORE_RECEIVER.match(text):
-        yield receiver.span(receiver.lastindex or 0)
-    if "@" in text:
-        yield from (login.span("in_url" if login["in_url"] else "bare") for login in BEFORE_HOST.finditer(text))
-        yield from (login.span("bare") for login in URL_LOGIN.finditer(text))
+    yield from _find_before_hosts(text)
     is_receiver = RECEIVER_NAME.search(name) is not None
     if is_receiver and name != "recipient" and "://" not in text:  # a part of an address, as in `webhook_path`
         yield from (part.span() for part in URL_PART.finditer(text) if looks_generated(part[0]))
     for url in URL.finditer(text):
-        is_web = text.endswith(("http", "https"), 0, url.start())
-        if url["user"] and (looks_generated(url["user"]) or (is_web and len(url["user"]) >= SHORTEST)):
+        if _has_token_as_user(url):
             yield url.span("user")
         yield from _find_in_path(text, *url.span("rest"), is_receiver=is_receiver)
-        if is_receiver and not text.endswith(HOST_SCHEMES, 0, url.start()):
-            yield from (part.span() for part in URL_PART.finditer(text, *url.span("host")))
-        elif is_receiver:
-            yield from (part.span() for part in HOST_LABEL.finditer(text, *url.span("host")) if _is_token(part[0]))
+        if is_receiver:
+            yield from _find_in_receiver_host(url)
+
+
+def _find_before_hosts(text: str) -> Iterator[Span]:
+    """Yield the passwords and communities that precede an `@` and a host."""
+    if "@" not in text:
+        return
+    if receiver := BEFORE_RECEIVER.match(text):
+        yield receiver.span(receiver.lastindex or 0)
+    yield from (login.span("in_url" if login["in_url"] else "bare") for login in BEFORE_HOST.finditer(text))
+    yield from (login.span("bare") for login in URL_LOGIN.finditer(text))
+
+
+def _has_token_as_user(url: re.Match[str]) -> bool:
+    user = url["user"] or ""
+    is_web = url.string.endswith(("http", "https"), 0, url.start())
+    return looks_generated(user) or (is_web and len(user) >= SHORTEST)
+
+
+def _find_in_receiver_host(url: re.Match[str]) -> Iterator[Span]:
+    """Yield the tokens in the host of a receiver's URL."""
+    text, host = url.string, url.span("host")
+    if text.endswith(HOST_SCHEMES, 0, url.start()):
+        yield from (part.span() for part in HOST_LABEL.finditer(text, *host) if _is_token(part[0]))
+    else:
+        yield from (part.span() for part in URL_PART.finditer(text, *host))
 
 
 def _find_in_path(text: str, begin: int, end: int, *, is_receiver: bool) -> Iterator[Span]:

@@ -278,23 +278,35 @@ def _match_words(text: str, low: str, hits: list[tuple[int, int, int]], found: s
         found.add(ANY_NAME)
     if not found.isdisjoint(IN_WORDS) and compile_pattern(WORDS).search(low):
         found.add(ANY_WORD)
-    spans = [*_find_beside_names(text)] if "value=" in found and not found.isdisjoint((ANY_NAME, ANY_WORD)) else []
-    if "value=" in found:
-        spans += (SecretSpan(*span) for span in parameters.find_named_secrets(text))
+    spans = _find_in_attributes(text, found)
     text = _cover(text, spans)
     for number in sorted({number for word in found for number in needing[word]}):
         program, way = PLACES[number]
         if way.options and not any(option in low for option in way.options):
             continue
-        if program:
-            new = [span for one in compile_pattern(program).finditer(text) for span in way.find(one[0], one.start())]
-        else:
-            new = [*way.find(text)] if way.stands(text, names) else []
-        if new:
-            new = [span for span in new if not _is_other_argument(text, span)]
-            text = _cover(text, new)
-            spans += new
+        new = _match_place(text, program, way, names)
+        text = _cover(text, new)
+        spans += new
     return spans
+
+
+def _find_in_attributes(text: str, found: set[str]) -> list[SecretSpan]:
+    """Return the secrets in the `value` attributes of a text that has the `found` words."""
+    if "value=" not in found:
+        return []
+    spans = [] if found.isdisjoint((ANY_NAME, ANY_WORD)) else [*_find_beside_names(text)]
+    return spans + [SecretSpan(*span) for span in parameters.find_named_secrets(text)]
+
+
+def _match_place(text: str, program: str | None, way: patterns.SecretPattern, names: list[int]) -> list[SecretSpan]:
+    """Return the secrets at one place, which is sought in the commands of the `program` if it has one."""
+    if program:
+        spans = [span for one in compile_pattern(program).finditer(text) for span in way.find(one[0], one.start())]
+    elif way.stands(text, names):
+        spans = [*way.find(text)]
+    else:
+        return []
+    return [span for span in spans if not _is_other_argument(text, span)]
 
 
 def _is_other_argument(text: str, span: SecretSpan) -> bool:

@@ -101,35 +101,60 @@ def _locate_whole_value(line: str, values: list[Value], *, is_alone: bool) -> Sp
 
 
 def _read_words(line: str, name: str, *, is_first: bool) -> Iterator[Value]:
-    prefix = (DEFINITION.match(line) or LIST_ITEM.match(line)) if is_first else None
-    start, name_end = prefix.end() if prefix else 0, 0
-    spaced = SPACED_NAME.match(line) if is_first else None
-    if spaced and not any(map(_names_secret, spaced[1].split())):
-        name, start, name_end, is_first = spaced[1], spaced.end(), spaced.end(), False
+    start, spaced_name = _read_beginning(line) if is_first else (0, "")
+    name_end = 0
+    if spaced_name:
+        name, name_end, is_first = spaced_name, start, False
     words = [found for found in WORD.finditer(line, start) if found["word"]]
-    secret_name, is_first_value = name if _names_secret(name) else "", True
+    secret_name, is_first_value = _keep_secret_name(name), True
     for found in words:
         begin, word = _strip_syntax(found, is_first=is_first)
         if found[0].startswith("#") and not is_first:  # a comment belongs to no setting
             name, name_end = "", found.start()
         if not word:
             continue
-        label = _read_label(found, word, is_first=is_first) if found is not words[-1] and not secret_name else ""
-        if not secret_name and (assigned := _read_assignment(found, begin, word, is_first=is_first)):
-            label, length = assigned
-            name_end = line.index(label, begin) + len(label)
-            begin, word = begin + length, word[length:]
-        elif label:
-            name_end, word = line.index(label, begin) + len(label), ""
+        label, length = "", 0
+        if not secret_name:
+            label, length = _read_name(found, begin, word, is_first=is_first, is_last=found is words[-1])
         if label:
-            name, is_first_value = label, True
-            secret_name = label if _names_secret(label) else ""
-        if word:
-            yield Value((begin, begin + len(word)), name, secret_name, is_first_value, name_end)
-            is_first_value = is_first_value and (word in OPERATORS or found[0].endswith(('",', "',")))
-        if label and ATTRIBUTE.fullmatch(found[0]) and line.lstrip().startswith("<"):
+            name, secret_name, is_first_value = label, _keep_secret_name(label), True
+            name_end = line.index(label, begin) + len(label)
+        if value := word[length:]:
+            yield Value((begin + length, begin + len(word)), name, secret_name, is_first_value, name_end)
+            is_first_value = is_first_value and _precedes_first_value(found, value)
+        if label and _is_xml_attribute(found):
             name, secret_name, name_end = "", "", found.end()
         is_first = False
+
+
+def _read_beginning(line: str) -> tuple[int, str]:
+    """Return where the words of a line begin, and the name of its setting if that name has several words."""
+    spaced = SPACED_NAME.match(line)
+    if spaced and not any(map(_names_secret, spaced[1].split())):
+        return spaced.end(), spaced[1]
+    prefix = DEFINITION.match(line) or LIST_ITEM.match(line)
+    return prefix.end() if prefix else 0, ""
+
+
+def _read_name(found: re.Match[str], begin: int, word: str, *, is_first: bool, is_last: bool) -> tuple[str, int]:
+    """Return the name with which a word begins, if any, and how many of its characters are not part of a value."""
+    if assigned := _read_assignment(found, begin, word, is_first=is_first):
+        return assigned
+    label = "" if is_last else _read_label(found, word, is_first=is_first)
+    return label, len(word) if label else 0
+
+
+def _keep_secret_name(name: str) -> str:
+    return name if _names_secret(name) else ""
+
+
+def _precedes_first_value(found: re.Match[str], value: str) -> bool:
+    """Return whether the next word still counts as the first value: this one is an operator or an item of a list."""
+    return value in OPERATORS or found[0].endswith(('",', "',"))
+
+
+def _is_xml_attribute(found: re.Match[str]) -> bool:
+    return ATTRIBUTE.fullmatch(found[0]) is not None and found.string.lstrip().startswith("<")
 
 
 def _strip_syntax(found: re.Match[str], *, is_first: bool) -> tuple[int, str]:

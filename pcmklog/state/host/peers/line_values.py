@@ -8,7 +8,8 @@ hidden unless they are plainly harmless or public: an error names them.  The nam
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Literal
+from itertools import chain, repeat
+from typing import Literal, NamedTuple
 
 from pcmklog.bundle.files import SECRET_PATH
 from pcmklog.lazy_regex import compile_lazily
@@ -73,6 +74,16 @@ LIKE_ACCOUNT = compile_lazily(r"[a-z]+\d{0,2}(?:_[a-z]+\d{0,2}){1,2}")
 LIKE_ADDRESS = compile_lazily(r"(?:[a-z][a-z\d._-]*@|[a-z][a-z\d-]*\.)(?:[a-z][a-z\d-]*\.)+[a-z]{2,3}(?::\d{1,5})?")
 
 
+class LineContext(NamedTuple):
+    """What is known about all values of a line.  The `line` has blanks in place of the parts that its format shows."""
+
+    line: str
+    secrecy: Secrecy
+    is_public: IsPublic
+    is_known_format: bool
+    is_doubtful: bool
+
+
 def classify_files(paths: Iterable[str]) -> Secrecy:
     """Return how likely a text is secret that belongs in these files."""
     paths = [*paths]
@@ -116,28 +127,31 @@ def list_hidden_spans(  # noqa: PLR0913 - each parameter is a fact about the pla
     paths = [*paths]
     rest = line if secrecy == "secret" or name else blank_known_parts(line, paths)
     others = [counterpart[slice(*other.span)] for other in split_values(counterpart)] if rest == line else []
-    is_known_format = names_its_secrets(paths)
     is_doubtful = has_doubtful_names or any(map(ACCOUNT_FILE.search, paths))
-    hidden: list[Value] = []
-    for place, found in enumerate(split_values(rest, name, is_first=rest == line and not name)):
-        value, other = line[slice(*found.span)], others[place] if place < len(others) else ""
-        if found.secret_name or secrecy == "secret":
-            is_shown = is_never_secret(value) or _is_description(found, value)
-        else:
-            is_choice = KEYWORD.fullmatch(value) and KEYWORD.fullmatch(other) and is_public(other)
-            is_name_trusted = not _may_be_password(rest, found, is_known_format=is_known_format)
-            is_shown = (
-                secrecy == "open"
-                or is_plain_value(value, is_public)
-                or is_built_from_words(value)
-                or bool(is_choice)
-                or (is_name_trusted and _is_harmless_parameter(rest, found, is_doubtful=is_doubtful))
-                or (is_name_trusted and _is_announced(found, value, is_known_format=is_known_format))
-            )
-        if not is_shown:
-            hidden.append(found)
+    context = LineContext(rest, secrecy, is_public, names_its_secrets(paths), is_doubtful)
+    values = split_values(rest, name, is_first=rest == line and not name)
+    hidden = [
+        found
+        for found, other in zip(values, chain(others, repeat("")), strict=False)
+        if not _is_shown(context, found, line[slice(*found.span)], other)
+    ]
     spans = _join_neighbours(line, hidden if secrecy == "secret" else _drop_names_of_login(line, hidden))
     return spans if rate_name(name) is Rating.SECRET else narrow_hidden_spans(line, spans, paths)
+
+
+def _is_shown(context: LineContext, found: Value, value: str, other: str) -> bool:
+    """Return whether a value is shown.  `other` is the word that has its place in the counterpart of the line."""
+    if found.secret_name or context.secrecy == "secret":
+        return is_never_secret(value) or _is_description(found, value)
+    if context.secrecy == "open" or is_plain_value(value, context.is_public) or is_built_from_words(value):
+        return True
+    if KEYWORD.fullmatch(value) and KEYWORD.fullmatch(other) and context.is_public(other):
+        return True
+    if _may_be_password(context.line, found, is_known_format=context.is_known_format):
+        return False
+    if _is_harmless_parameter(context.line, found, is_doubtful=context.is_doubtful):
+        return True
+    return _is_announced(found, value, is_known_format=context.is_known_format)
 
 
 def _join_neighbours(line: str, values: list[Value]) -> list[Span]:
