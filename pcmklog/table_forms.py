@@ -180,7 +180,7 @@ FORMS: dict[str, Form] = {
     "parsers/result_codes/families.toml": Names(Keys("title any_sign by_text", codes=WORDS)),
     "parsers/setting_names.toml": Keys(
         "quantities choices components password_stores labels references topics carriers keywords agent_parameters"
-        " ambiguous_references accounts facilities commands readers flag_beginnings flag_endings"
+        " ambiguous_references declarations accounts facilities commands readers flag_beginnings flag_endings"
     ),
     "parsers/software/setting_formats.toml": Names(Keys("path shown free_form plain")),
     "parsers/software/declared/*": Keys(
@@ -217,7 +217,7 @@ FORMS: dict[str, Form] = {
         command=Keys("programs host user"),
     ),
     "report/privacy/identity/ordinary.toml": Keys("words users"),
-    "report/privacy/secrets/arguments.toml": Keys("takes_names", wrappers=WORDS),
+    "report/privacy/secrets/arguments.toml": Keys("takes_names takes_objects", wrappers=WORDS),
     "report/privacy/secrets/own_words.toml": Keys("clauses states"),
     "report/upstream.toml": Keys(page=Keys("title book chapter url rules stack")),
     "rules/advice/cautions.toml": Keys(

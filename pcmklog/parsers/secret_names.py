@@ -78,7 +78,9 @@ SUSPECT_WORD = compile_lazily(
 )
 NOT_SECRET = compile_lazily(
     r"(?:^|_)(?:(?:op|operation|transition|reservation|res|pr|public|pub|primary|foreign|unique|sort|partition|cache"
-    r"|lookup|host|gpg|sense|object|row|lock|idempotency|dedup)_?keys?|(?:rc|exit|return|status|error|http|country)_code"
+    r"|lookup|host|gpg|sense|object|row|lock|idempotency|dedup|shard|sharding|index|ordering|search|label|tag|metric|topology)_?keys?"
+    r"|(?:rc|exit|return|status|error|http|country|zip|postal|area|site|region|currency|language|company|branch)_code"
+    r"|pass_through"
     r"|(?:cpu|vcpu|numa|gpio)_pin|(?:proxy|fastcgi|uwsgi|grpc)_pass|(?:no|ask|use|skip)_\w+)$"
 )
 """Keys that identify something, codes that report something, and switches."""
@@ -91,11 +93,11 @@ PROPERTY_WORD = compile_lazily(
 PLACE_WORD = compile_lazily(
     r"\w*(?:file|path|dir|directory|name|list|node|device|address|host|server|user|resource|instance)s?"
     r"|location|script|binary|bin|config|conf|cfg|home|root|socket|log|dev|disk|lun|volume|vg|lv|pool|share|export"
-    r"|id|ids|uuid|guid|sid|wwn|wwid|iqn|sn|serial|mac|crn|arn|label|tag|map|plug|nic|interface|iface|network|vlan"
-    r"|image|container|service|unit|db|database|schema|queue|cluster|site|project|tenant|account|subscription|table"
+    r"|id|ids|uuid|guid|sid|wwn|wwid|iqn|sn|serial|mac|crn|arn|label|tag|map|plug|nic|interface|iface|network|subnet|vlan"
+    r"|image|container|service|unit|db|database|(?:table|name|key)space|schema|queue|cluster|site|project|tenant|account|subscription|table"
     r"|targets?|portals?|peers?|master|primary|upstream|proxy|gateway|vm|login|email|mail|sender|subject|rsc"
     r"|attribute|roles?|state|status|score|release|baseline|loc|info|digest|fingerprint|infrastructure"
-    r"|url|uri|priorities|ciphers|functions|formats|tags|clientspec"
+    r"|ref|url|uri|priorities|ciphers|functions|formats|tags|clientspec"
 )
 """The last word of a name whose value is a name or a place, as in `password_file`."""
 VAGUE_WORD = compile_lazily(r"root|master|primary|login|account|info|env|var|prompt|config|conf|cfg|list|script|ids?")
@@ -178,9 +180,11 @@ def _is_property(words: list[str], value: str) -> bool:
     """Return whether a value is harmless under a name in which another word follows the word for the secret."""
     if setting_names.names_carrier(words):
         return re.fullmatch(r"\d\d?", value) is not None
-    if setting_names.UNLIKE_PIN.fullmatch(value):
+    if setting_names.UNLIKE_PIN.fullmatch(value) or setting_names.MEASUREMENT.fullmatch(value):
         return True
     is_plain = setting_names.PLAIN_WORD.fullmatch(value) or ("pin" not in words and re.fullmatch(r"\d{1,5}", value))
+    if setting_names.names_quantity(words) or setting_names.names_label(words) or setting_names.names_choice(words):
+        is_plain = is_plain or setting_names.JOINED_WORDS.fullmatch(value)
     return setting_names.is_keyword(value) or (bool(is_plain) and _has_only_topics(words))
 
 
@@ -226,13 +230,18 @@ def leaves_value_open(name: str) -> bool:
     words = _split_name(name)
     if len("".join(words)) < 2 or any(map(may_name_secret, words)):
         return True
-    is_id = len(words) > 1 and words[-1] == "id"
-    return setting_names.names_carrier(words) and not (is_id or is_switch(name))
+    is_qualified = len(words) > 1 and words[-1] in ("id", "env")
+    return setting_names.names_carrier(words) and not (is_qualified or is_switch(name))
 
 
 def is_single_word(name: str) -> bool:
     """Return whether a name consists of one word, as `upstream` does and `UpstreamHost` does not."""
     return len(_split_name(name)) == 1
+
+
+def declares_name(name: str) -> bool:
+    """Return whether a directive begins a section and takes its name, as `connection` does."""
+    return setting_names.is_declaration(name.lower())
 
 
 def is_switch(name: str) -> bool:

@@ -13,6 +13,16 @@ from pcmklog import packaged
 from pcmklog.lazy_regex import compile_lazily
 
 UNIT = r"(?i: ?(?:[kmgt]i?b?|[mu]?s|sec(?:ond)?s?|min(?:ute)?s?|h(?:our)?s?|d(?:ay)?s?|w(?:eek)?s?|[yb%]))"
+PHYSICAL_UNIT = (
+    r"[kMG]?Hz|dB(?:FS|[Amiu])?|LUFS|[kMG]?(?:bps|bit|baud)|[kMG]?(?:B|bit|l|m3?|req|r)?/(?:s|sec|min|m|h)|[km]?(?:V|Wh?|VA|Ah)"
+    r"|m?bar|[hk]?Pa|psi|rpm|fps|ppm|dpi|px|[kcmn]m|kg|ml|ns|(?:\u00b0|deg)[CF]?|iops|EUR|USD|GBP|CHF"
+)
+PERIOD = r"(?:(?:every|each|after)[_ -])?\d{1,4}[_-]?(?:(?:sec(?:ond)?|min(?:ute)?|hour|day|week|month|year)s?|ms)"
+MEASUREMENT = compile_lazily(
+    rf"[+-]?\d{{1,5}}(?:[.-]\d{{1,5}})? ?(?:{PHYSICAL_UNIT})|{PERIOD}|(?:every|each|after)[_ -]\d{{1,4}}[smhdw]"
+    r"|20\d\d-[01]\d-[0-3]\d"
+)
+"""A date, or a number with a unit that no password ends in, such as `85Hz` or `every-10min`."""
 QUANTITY = compile_lazily(
     rf"[+-]?\d{{1,12}}(?:\.\d{{1,3}})?{UNIT}?|\d{{1,4}}(?:[-,:]\d{{1,4}}){{1,16}}|(?:\d{{1,3}}[dhms]){{2,4}}"
     r"|PT?(?:\d{1,4}[DHMS]){1,3}|(?i:unlimited|infinity|infinite|never|forever|auto|default|disabled)"
@@ -22,25 +32,34 @@ UNLIKE_PIN = compile_lazily(rf"-?\d{{1,3}}|\d{{1,5}}(?:00|{UNIT})|\d{{1,3}}(?:[-
 """A quantity that is too short or too round for a PIN, or that has a unit or is a range."""
 LIKE_PIN = compile_lazily(r"\d{6,}(?<!00)")
 ALGORITHM = compile_lazily(
-    r"(?i)(?:hmac-?|scram-)?(?:s?sha|md|aes|rsa|[ehr]s)-?\d[\d-]{0,6}|[bs]crypt|yescrypt|argon2(?:id?|d)?|pbkdf2(?:[_-]sha\d+)?"
+    r"(?i)(?:hmac-?|scram-)?(?:s?sha|md|aes|rsa|[ehr]s)-?\d[\d-]{0,6}(?:_?crypt)?|(?:xxhash|murmur|crc|siphash)\d{0,3}|[bs]crypt|yescrypt|argon2(?:id?|d)?|pbkdf2(?:[_-]sha\d+)?"
 )
 PLAIN_WORD = compile_lazily(r"(?:[A-Z]?[a-z]{2,16}|[A-Z]{2,16})(?:[_-](?:[a-z]{2,16}|[A-Z]{2,16}))?")
+JOINED_WORDS = compile_lazily(
+    r"[a-z]{2,16}(?:(?:[_.,-](?:[a-z]{2,16}|v?\d{1,4})){1,3}|:\d{2,5})|urn(?::[a-z-]{2,20}){2,8}"
+)
+DOTTED_WORDS = compile_lazily(r"[a-z_]{2,20}(?:\.(?:[a-z_-]{1,20}\d{0,3}|[*#])){1,5}")
 FILE = compile_lazily(r"~?/(?:etc|var|usr|opt|home|root|srv|run|tmp|mnt|\.ssh)/[\w./@-]*")
 FILE_WORD = compile_lazily(r"\w*(?:file|path|dir|directory)|location")
-CHOICE_PART = r"(?:[A-Za-z]{1,5}\d{1,3}(?:id)?|(?:ed|x|curve)25519|(?>(?:[A-Z]?[a-z]{2,16}){1,3})|[A-Z]{1,16})"
-CHOICE = compile_lazily(rf"(?=.{{1,60}}$){CHOICE_PART}(?:[_.,+-](?:{CHOICE_PART}|\d{{1,3}}))*")
+CHOICE_PART = (
+    r"(?:[A-Za-z]{1,5}\d{1,3}(?:id)?|(?:ed|x|curve)25519|(?>(?:[A-Z]?[a-z]{2,16}){1,3})[A-Z]{0,4}|[A-Z]{1,16})"
+)
+CHOICE = compile_lazily(rf"(?=.{{1,60}}$)[+^-]?{CHOICE_PART}(?:[_.,+-](?:{CHOICE_PART}|\d{{1,3}}[a-z]?))*")
 """Plain words, and the names of algorithms such as `scram-sha-256`."""
 SWITCH = compile_lazily(r"(?i)[01]|always|never|on_create|required|optional|mandatory|auto|(?:en|dis)abled?")
 PASSWORD_WORD = compile_lazily(r"\w*(?:pass|pw)\w*|pin")
 LIST_WORD = compile_lazily(r"\w*(?:s|cipher|suite)")
 BOUNDS = frozenset(("max", "min", "maximum", "minimum", "num", "total"))
 NAME_PART = rf"(?>(?:[a-z]{{1,16}}\d{{1,4}}|{CHOICE_PART}|[a-z]|\d{{1,4}}(?:[a-z]\d?)?)(?![A-Za-z\d]))"
-NAME = compile_lazily(rf"(?=.{{1,80}}$)(?!\d){NAME_PART}(?:[_./-]{NAME_PART})*(?:@[A-Z-]+(?:\.[A-Z-]+)+|[_.:/-])?")
+NAME = compile_lazily(
+    rf"(?=.{{1,80}}$)(?!\d){NAME_PART}(?:[_./-]{NAME_PART}|:[a-z]+(?=:))*(?:@[A-Z-]+(?:\.[A-Z-]+)+|[_.:/-])?"
+)
 """Words and small numbers, as people choose them for names."""
 PATH = r"~?(?:/[a-z.][a-z_.-]*\d{0,3}){2}[\w./@-]*"
 HOST = (
     r"(?:[a-z][a-z\d-]*\.){2,8}[a-z]{2,12}|[a-z][a-z\d-]*\.(?:com|net|org|local|lan|internal)|\d{1,3}(?:\.\d{1,3}){3}"
 )
+MAILBOX = r"[a-z][a-z._-]{1,40}@(?:[a-z][a-z\d-]{1,40}\.){1,4}[a-z]{2,3}"
 FORMS_BY_HEAD = tuple(
     (compile_lazily(head), compile_lazily(form))
     for head, form in (
@@ -66,7 +85,12 @@ FORMS_BY_HEAD = tuple(
         ("module|plugin|provider|handler|driver|engine|backend", r"[a-z]+(?:[_.][a-z]+\d{0,3}){1,7}"),
         ("path", r"(?:kv|secrets?)\d?(?:/[a-z_-]+\d{0,4})+|[a-z_-]+(?:/[a-z_-]+\d{0,4}){2,}"),
         (r"\w*dir|directory", r"/[a-z]+/?"),
-        ("credentials", FILE.pattern),
+        (r"credentials|\w*secrets|key", FILE.pattern),
+        ("mail|email|sender|recipient", MAILBOX),
+        ("pass", r"\d{1,5}(?:[.-]\d{1,5})? ?[kM]?Hz"),  # of a filter
+        ("maps?", rf"(?:hash|lmdb|btree|regexp|pcre|ldap):{FILE.pattern}"),
+        ("store|keystore|truststore", r"(?:classpath:|file:)?[\w./-]+\.(?:jks|p12|pfx)"),
+        ("scopes?|audience", r"(?:api://)?[a-z_.-]{2,30}(?:[:,][a-z_.-]{2,30}){0,8}"),
     )
 )
 """For the last word of a name, the form that its value has if the value is what that word says."""
@@ -149,6 +173,11 @@ def is_keyword(value: str) -> bool:
     return _is_listed("keywords", value.lower())
 
 
+def is_declaration(word: str) -> bool:
+    """Return whether a directive of one word begins a section and takes its name."""
+    return _is_listed("declarations", word)
+
+
 def is_topic(word: str) -> bool:
     """Return whether a word may name a secret, but before another word only says what a setting is about."""
     return _is_listed("topics", word)
@@ -168,6 +197,8 @@ def matches_kind(words: Sequence[str], value: str) -> bool:
     is_about_password = any(map(PASSWORD_WORD.fullmatch, words))
     if words[0] in VERBS and SWITCH.fullmatch(value):
         return True
+    if words[-2:] == ["routing", "key"]:  # the topic of a message broker, unlike the key of a paging service
+        return DOTTED_WORDS.fullmatch(value) is not None
     if QUANTITY.fullmatch(value):
         if is_about_password and LIKE_PIN.fullmatch(value):
             return False
@@ -181,7 +212,7 @@ def _matches_word(words: Sequence[str], value: str, *, is_about_password: bool) 
     if names_command(words):
         return 0 < measure_plain_command(value) == len(value)
     if is_about_password and _is_listed("components", words[-1]):
-        return _is_listed("password_stores", value.lower()) or is_keyword(value) or bool(ALGORITHM.fullmatch(value))
+        return _is_password_store(value) or is_keyword(value) or bool(ALGORITHM.fullmatch(value))
     if _is_listed("references", words[-1]):
         may_be_password = is_about_password and _is_listed("ambiguous_references", words[-1])
         return not may_be_password and bool(CHOICE.fullmatch(value) or NAME.fullmatch(value))
@@ -189,6 +220,14 @@ def _matches_word(words: Sequence[str], value: str, *, is_about_password: bool) 
         is_unlike_word = not (is_about_password or value.isalpha() or words[-1] == "id")
         return len(words) > 1 and (is_unlike_word or _names_other_subject(words)) and NAME.fullmatch(value) is not None
     return names_choice(words) and CHOICE.fullmatch(value) is not None
+
+
+def _is_password_store(value: str) -> bool:
+    """Return whether a value names a place for passwords, perhaps with a qualifier as in `vault-agent`."""
+    parts = re.split("[_-]", value.lower())
+    return (
+        len(parts) <= 2 and all(map(str.isalpha, parts)) and any(_is_listed("password_stores", part) for part in parts)
+    )
 
 
 def _names_other_subject(words: Sequence[str]) -> bool:

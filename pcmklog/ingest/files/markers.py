@@ -77,7 +77,7 @@ BESIDE_SECRETS = (
     "valkey-cli", "primaryauth", "args beginning with", ">>> '", "setuser", "user declaration", "pass[", "pw[", "pwd[",
     "token[", "_key[", "pasw", "pssw",
     "dhhc-1:", "nvmetlskey-", "securitykey", "--security-", "sedutil-cli", "create s3 ", "alias set ", "load-key",
-    "-pin ", "-pin=", "_pin=", "creds", "regcode", "-cookie", "keyctl ", "iscsistart", "mosquitto_",
+    "-pin ", "-pin=", "_pin=", "creds", "regcode", "-cookie", "keyctl ", "iscsistart", "mosquitto_", "-y hmac-",
     "%40", ":\\/\\/", "proxy=", 'key":', "_key: ", "_key = ", ".key=", ".key = ", "stdin=", "pgpass", "private key-",
 )  # fmt: skip
 ABOVE_SECRETS = (

@@ -17,6 +17,9 @@ VALUE_BELOW = re.compile(r"\s*(?:\\|(?<=\s)[|>][+-]?|\"\"\"|''')$")
 """The end of a line whose value follows: in a shell, in YAML and in TOML."""
 LIST_NAME = re.compile(r"\s*([A-Za-z][\w.-]*):\s*")
 LIST_ITEM = re.compile(r"""\s*- +["']?[\w.-]+["']?\s*""")
+LOGIN_SECTION = re.compile(r"(?i)\s*[\w.-]*credentials?:")
+LOGIN_DETAIL = re.compile(r"""(?i)\s*(?:user_?(?:name)?|host(?:name)?|port|domain|realm|type): ["']?[\w.@-]+["']?""")
+"""A setting in such a section of YAML that says who logs in where."""
 LINES_BELOW = 5  # in which a value is sought; some may be empty
 MAX_COMMAND_CHARS = 1000  # of the lines above that end in a backslash
 
@@ -66,18 +69,19 @@ def name_list_items(lines: Sequence[str]) -> Iterator[str]:
 def mark_secret_blocks(lines: Sequence[str]) -> Iterator[bool]:
     """Yield for each line whether it is part of a setting's value, below the name of a secret."""
     indent: int | None = None  # of that name
-    closing, is_continued = "", False
+    closing, is_continued, is_login = "", False, False
     for line in map(str.rstrip, lines):
         if not line:
             yield False
         elif closing or is_continued or (indent is not None and measure_indent(line) > indent):
             closing = "" if closing in line else closing
             is_continued = line.endswith("\\")
-            yield True
+            yield not (is_login and LOGIN_DETAIL.fullmatch(line))
         else:
             end = line[-OPEN_END_REACH:]
             is_open = OPEN_END.search(VALUE_BELOW.sub("", end)) and not line.lstrip().startswith((*COMMENTS, "</"))
             indent = measure_indent(line) if is_open else None
             closing = line[-3:] if is_open and line.endswith(('"""', "'''")) else ""
             is_continued = bool(is_open) and line.endswith("\\")
+            is_login = LOGIN_SECTION.fullmatch(line) is not None
             yield False

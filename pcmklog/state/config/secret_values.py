@@ -65,6 +65,10 @@ WITHOUT_PASSWORD_LETTERS = compile_lazily(
     r"(?i)(?:run|ssh|java|catalina|tomcat_start|edir_jvm|squid|named|rndc|send_arp|qnetd|migrate)_opt(?:s|ions)"
 )
 """Documented parameters of agents that are passed to a program in which none of these letters takes a password."""
+TSIG_KEY_NAME = compile_lazily(r"hmac-[a-z\d-]{3,12}:[\w.-]{1,80}:(?=.)")
+"""What precedes the secret in the option `-y` of nsupdate and dig."""
+STORED_SECRET = compile_lazily(r"--secret[ =][a-z]+(?:[_.-][a-z]+\d?)+(?![^\s,])")
+"""An option of a container engine, which takes the name of a secret that the engine has stored."""
 KEY_LETTERS = frozenset("kKy")
 TAKES_WORD_AS_KEY = compile_lazily(r"openssl|ipmi|pk12util|\benc\b")
 NAME_LETTERS = frozenset("hHuUlnrdiI")
@@ -157,13 +161,15 @@ def find_secrets(name: str, value: str) -> tuple[Span, ...]:
         return ()
     if NUMBERED_NAME.fullmatch(value) and is_descriptive(name):
         return ()
+    if name == "run_opts":
+        value = STORED_SECRET.sub(lambda option: " " * len(option[0]), value)
     spans = [*_find_named_values(value), *_find_short_options(name, value), *_find_in_urls(name, value)]
     spans += (word.span() for word in NAME_OR_KEY.finditer(value) if _is_random(word[0]))
     spans += _find_after_user(name, value, 0)
     is_command = value.startswith(("/", "-")) and " " in value
     if is_command or (rate_name(name) is Rating.UNKNOWN and not describes_value(name, value)):
         spans += _find_by_appearance(value)
-    return _merge(span for span in spans if not NO_SECRET.fullmatch(value, *span))
+    return _merge(_drop_key_name(value, span) for span in spans if not NO_SECRET.fullmatch(value, *span))
 
 
 def find_variable_secrets(name: str, value: str) -> tuple[Span, ...]:
@@ -394,6 +400,11 @@ def _find_by_appearance(text: str) -> Iterator[Span]:
         is_endpoint = "://" in word[0] or re.fullmatch(r"[\w.-]+:(?:\d{2,5}|(?:\d{2,5}:)?/.*)", word[0])
         if not (is_name or is_announced or is_endpoint) and looks_generated(word[0]):
             yield word.span()
+
+
+def _drop_key_name(text: str, span: Span) -> Span:
+    key_name = TSIG_KEY_NAME.match(text, *span)
+    return (key_name.end(), span[1]) if key_name else span
 
 
 def _merge(spans: Iterator[Span]) -> tuple[Span, ...]:

@@ -23,7 +23,24 @@ HIDDEN_BY_DESIGN = {
     "university": [],
     # Each is the only argument behind an unknown name of one word, without an operator.
     "settings": ["burr", "medium_mesh", "millstone", "millstone"],
-}
+    "lookalikes": [],
+    # The following tables are difficult on purpose.  No rule tells these values from a password in their place.
+    "utility": ["skip", "KEYRING:persistent", "Enterprise2027"],
+    "airport": [
+        "gate14-atb", "desko-penta", "65010:200", "ticket-apronA", "Terminal2West", "FidsWeb01", "Checkin2027", "fids",
+        "fids-db-auth", "fids-db", "Before2027Upgrade", "Baggage2027", "remember=5", "KEYRING:persistent:%{uid}",
+        "authpriv.*", "@@loghost2:6514", "hello", "replicator", "pgbackrest", "archive-push", "T2", "airside",
+    ],
+    "brewery": [
+        "0x81010002", "Shopfloor2027", "coarse", "Users_2026", "SELECT usename FROM pg_shadow", "PILS-0412",
+        "Maerzen2027", "Ec2InstanceMetadata", "LabelZebra2", "system.run[*]", "%d{ISO8601} %p %m%n", "FLUSHALL",
+        "bottling-2", "leitstand", "cat /etc/msmtp.pw", "Label printer line 2", "Cellar rack",
+    ],
+    "library": [
+        "Central_2027", "Catalog2027", "Volunteer02", "4F2A9C1B", "biblioserver", "kiosk1", "CPL", "cracklib-small",
+        "Closed on Monday", "sealkey", "Password|MFA", "bindSearchAuthenticator", "Library", "sip1:6001",
+    ],
+}  # fmt: skip
 WITH_OPEN_SECRETS = ("shop", "variants", "compound", "settings")
 
 

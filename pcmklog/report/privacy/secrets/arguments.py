@@ -10,6 +10,7 @@ from itertools import pairwise
 from pcmklog import packaged
 from pcmklog.bundle.files import SHELL_HISTORY
 from pcmklog.lazy_regex import compile_lazily
+from pcmklog.parsers.secret_names import announces_name, mentions_secret
 from pcmklog.report.privacy.secrets.named_arguments import is_mixed_value, is_password_name
 from pcmklog.state.host.commands.splitting import split_script
 from pcmklog.state.host.peers.plain_values import is_plain_value
@@ -34,6 +35,11 @@ NO_PASSWORD = compile_lazily(
 """An option, a path, a list, a pattern, a variable, a file or domain, a user at a host, a version or a number."""
 WITHOUT_MIX = compile_lazily(r"[A-Z][a-z]+[_.-]\d{4}\W?|(?=.*[g-z])(?=(?:\d*+[a-z]++\d){4})[a-z\d]{20,}")
 """A word with a year, and a generated token in lower case."""
+OBJECT_NAME = compile_lazily(r"(?:[A-Za-z]{2,30}+\d{0,4}+[_-]?){1,3}\d{0,8}")
+"""Words and numbers, as in the name of a database or a volume."""
+LONG_OPTION = compile_lazily(r"--?[a-z][a-z-]{2,40}")
+NAME_OPTIONS = ("-u", "-U", "-h", "-H")
+PASSWORD_OPTIONS = ("-p", "-P", "-w", "-W")
 SQL_ACCOUNT = compile_lazily(r"""(?i)\b(user|exists|for|to|from) \\?['"`][\w.-]+\\?['"`]@\\?['"`][\w.%-]+\\?['"`]""")
 SAMBA_USER = compile_lazily(r"""(?<= -U )(["']?)[\w.-]+%""")
 COMMENT = compile_lazily(r"(?<!\S)#+")
@@ -123,7 +129,7 @@ def _list_arguments(script: str, depth: int) -> Iterator[str]:
 
 def _select_arguments(words: list[str], *, writes: bool) -> Iterator[str]:
     """Yield the words of one command that may be passwords; what `echo` writes into a file is judged as an edit."""
-    takes_names, wrappers = _load_programs()
+    takes_names, wrappers = _list_programs("takes_names"), _load_wrappers()
     rest, wrapper = iter(words), ""
     for word in rest:
         program = word.rpartition("/")[2]
@@ -139,10 +145,25 @@ def _select_arguments(words: list[str], *, writes: bool) -> Iterator[str]:
         elif program in takes_names or (writes and program in ("echo", "printf")):
             return
         else:
-            yield from (word, *rest)
+            yield from _drop_announced_names([word, *rest], takes_objects=program in _list_programs("takes_objects"))
+
+
+def _drop_announced_names(words: list[str], *, takes_objects: bool) -> Iterator[str]:
+    """Yield the words of a command without the names that an option announces, or that the program is known to take."""
+    for before, word in pairwise(["", *words]):
+        option, value = word.split("=", 1) if word.startswith("--") and "=" in word else (before, word)
+        is_announced = option in NAME_OPTIONS or (LONG_OPTION.fullmatch(option) and announces_name(option))
+        may_be_password = option in PASSWORD_OPTIONS or mentions_secret(option)
+        if not OBJECT_NAME.fullmatch(value) or may_be_password or not (is_announced or takes_objects):
+            yield word
 
 
 @cache
-def _load_programs() -> tuple[frozenset[str], dict[str, list[str]]]:
+def _list_programs(key: str) -> frozenset[str]:
+    return frozenset(packaged.table("pcmklog.report.privacy.secrets", "arguments.toml")[key].split())
+
+
+@cache
+def _load_wrappers() -> dict[str, list[str]]:
     table = packaged.table("pcmklog.report.privacy.secrets", "arguments.toml")
-    return frozenset(table["takes_names"].split()), {name: text.split() for name, text in table["wrappers"].items()}
+    return {name: text.split() for name, text in table["wrappers"].items()}

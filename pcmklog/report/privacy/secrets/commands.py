@@ -54,6 +54,12 @@ PROGRAMS = (
     (_program(r"snmp\w+|fence_\w+|trapsess"), _letters("snmp fence_ trapsess", "cAX")),
     (_program(r"fence_aws|fence_\w*cloud\w*"), _letters("fence_aws cloud", "sk")),
     (_program(r"ldap\w+|kadmin\S*|ipa-\S+"), _letters("ldap kadmin ipa-", "w")),
+    (
+        _program(r"k?nsupdate|k?dig"),
+        make_secret_pattern("nsupdate dig", r"""\s-(?-i:y)\s*["']?(?:hmac-[\w-]+:)?[\w.-]+:""")._replace(
+            hints=(" -y",)
+        ),
+    ),
     (_program(r"pk12util"), _letters("pk12util", "WK")),
     (_program(r"check_snmp\w*|proxy\s+-v"), _letters("check_snmp proxy", "cCAX")),
     (_program(r"ssh-keygen"), _letters("ssh-keygen", "NP")),

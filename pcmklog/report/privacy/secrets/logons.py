@@ -19,9 +19,14 @@ LOGON = compile_lazily(
     rf"(?<![\w./@\\-])(?!{PRINCIPAL})[A-Za-z][\w$#]{{0,63}}/"
     rf"""(?P<password>\\?"[^"\n]{{1,99}}"|[^\s/:,'"\[]{{1,99}})@(?!{NO_DATABASE})[\w(/$]"""
 )
+BEFORE_NAME = compile_lazily(r"(?<![\w.-])(?:zfs [a-z]++|kinit|kvno)(?: -\w++| /[\w./-]++| [\w/.-]++@[\w.-]++){0,8} \Z")
+"""These programs take a snapshot or a principal, which has the form of a logon."""
+REACH = 200  # characters before a logon in which such a program is sought
 
 
 def find_passwords(text: str) -> Iterator[Span]:
     """Yield the passwords of the logons in a text."""
-    logons = LOGON.finditer(text) if SIGN.search(text) else ()
-    return (logon.span("password") for logon in logons if logon["password"].strip("*"))
+    for logon in LOGON.finditer(text) if SIGN.search(text) else ():
+        is_name = BEFORE_NAME.search(text, max(logon.start() - REACH, 0), logon.start())
+        if logon["password"].strip("*") and not is_name:
+            yield logon.span("password")

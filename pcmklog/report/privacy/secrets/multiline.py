@@ -29,7 +29,8 @@ BELOW = compile_lazily(
     r"""|password[^\n]{0,200}\n[^\n]{0,300}?\bsent:[ \t]+)["']?([^\s"'<>]+)"""
 )
 OPEN_END = compile_lazily(
-    rf"""(?i)(?:{NAMES}[\w.-]{{0,60}}["'>]?(?: for \S+)?[ \t]*(?:[:=]|=>)?|identified (?:with \S+ )?(?:by|as))$"""
+    rf"""(?i)(?:{NAMES}[\w.-]{{0,60}}(?<!ref)(?<!policy)["'>]?(?: for \S+)?[ \t]*(?:[:=]|=>)?"""
+    r"|identified (?:with \S+ )?(?:by|as))$"
 )
 ANNOUNCEMENT = compile_lazily(r"(?i)\bpassword(?: [^\s:]+){1,8}:$")
 LIST_HEADINGS = (" passwords", " passwords:")

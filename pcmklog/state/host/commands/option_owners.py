@@ -29,15 +29,26 @@ DATABASE = compile_lazily(r"(?:mysql|\w+_schema|[a-z_]*db|and|to|on|then)(?![^\s
 next word stays only if it is plainly a database or a part of a sentence."""
 
 
+BEFORE_STORED_SECRET = compile_lazily(
+    r"""(?:\b(?:podman|docker) (?:run|create|build|service \w+) |\brun_opts(?:" value)?=["']?)"""
+    r"(?:(?:-[ehlmpuvw]|--(?:name|network|env|volume|user|publish|label|secret)) +[^\s-]\S* +"
+    r"|-\S+ +){0,14}--secret[ =]\Z"
+)
+"""A container engine takes the name of a secret that it has stored.  Behind the image, the options are those of
+another program."""
+
+
 def is_other_argument(text: str, begin: int) -> bool:
-    """Return whether the word at an offset follows a short option that takes no password in its program.
+    """Return whether the word at an offset follows an option that takes no password in its program.
 
     >>> [is_other_argument(f"{command} -p tulip", len(command) + 4) for command in ("systemctl show mysql", "mysql")]
     [True, False]
     """
+    before = max(begin - REACH, 0), begin
+    if text.endswith(("--secret ", "--secret="), 0, begin):
+        return BEFORE_STORED_SECRET.search(text, *before) is not None
     if "-" not in text[max(begin - 6, 0) : begin]:
         return False
-    before = max(begin - REACH, 0), begin
     if BEFORE_ARGUMENT.search(text, *before):
         return True
     return bool(DATABASE.match(text, begin) and BEFORE_DATABASE.search(text, *before))

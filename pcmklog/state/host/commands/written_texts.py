@@ -76,7 +76,7 @@ HERE_TEXT = compile_lazily(
     r"""(?s)<<(?:<\s*(?P<word>\\?'[^']*|\\?"[^"]*|[^>|]+)"""
     r"""|-? ?\\?["']?(?P<end>\w+).{0,200}?(?:\n|#012|\\n)(?P<lines>.*?)(?:(?:\n|#012|\\n)(?P=end)|$))"""
 )
-SETTING = compile_lazily(r"(?:(?! (?:exe|terminal|state|path)=|&&|[.;] ).)*")
+SETTING = compile_lazily(r"(?:(?! (?:exe|terminal|state|path|_uses_shell)=|&&|[.;] ).)*")
 FILES = compile_lazily(r"""[^\s;|&'"]*(?: (?:>+ ?)?/[^\s;|&'"]+)*""")
 SCRIPT_AND_FILE = compile_lazily(r"(?P<script>.*?) (?P<file>/[\w./-]+)(?!\S)")
 LINE = compile_lazily(r"#012|\\+n|(?P<line>(?:(?!#012|\\{1,4}n).)+)")

@@ -15,22 +15,29 @@ WORD = compile_lazily(
     r"(?:[#\\]0(?:40|1[12])|\\+[nt]|\\+s[*+]?|\\ )|(?P<word>(?:(?![#\\]0(?:40|1[12])|\\{1,4}[nst ])\S)+)"
 )
 """Blanks may be escaped, as syslog, printf and sed have them."""
+SHORT_WORD = r"(?:I[dnps]|D[bn]|U[pi]|To|O[fns]|By|A[st]|No|M[bs]|Ca|Fs|I[DP]s|CPUs|UR[IL]s)(?![a-z])"
+"""Words in a name such as `clientId`.  Any other capital with a single small letter suggests a password."""
 NAME = (
-    r"(?>[a-z]{2,}[246][a-z]{2,}|(?>(?:[A-Z]{0,7}+[a-z]{2,}+(?:11)?){1,8})[A-Z]{0,7}+"
+    rf"(?>[a-z]{{2,}}[246][a-z]{{2,}}|(?>(?:[A-Z]{{0,7}}+[a-z]{{2,}}+(?:11)?(?:{SHORT_WORD})?){{1,8}})[A-Z]{{0,7}}+"
     r"|[A-Za-z][a-z]+(?:[A-Z][a-z]+)*|[A-Z]+|[a-z])"
     r"(?:\d?[_.-][A-Za-z]+)*"
 )
 DIRECTIVE = compile_lazily(rf"{NAME}:?")
-SECTION = compile_lazily(rf"\s*+(?:(?:- )?{NAME}\d{{0,2}}:|</{NAME}>|\[{NAME}[/ :]{NAME}\])\s*+")
-"""A key of YAML whose values follow on the next lines, a closing tag of XML, or a heading such as `[domain/shop]`."""
+TITLE_WORD = rf"(?:{NAME}\d{{0,2}}|v?\d{{1,3}})"
+TITLE = rf"""{NAME}\d{{0,2}}(?:[/ :._-]"?{TITLE_WORD}"?){{0,4}}"""
+SECTION = compile_lazily(
+    rf"\s*+(?:(?:- )?{NAME}\d{{0,2}}:|</?{NAME}(?::{NAME})? ?/?>|\[\[?{TITLE}\]\]?"
+    r"""|<\?xml(?: (?:version|encoding|standalone)=["'][\w.-]{1,12}["']){1,3} ?\?>)\s*+"""
+)
+"""A key of YAML whose values follow on the next lines, a tag of XML, or a heading such as `[domain/shop]`."""
 ATTRIBUTE = compile_lazily(rf'{NAME}="[^"\\]*"')
 """A setting with its whole value, so that the next word begins another setting."""
 KEY_WORD = r"(?>[A-Za-z]+(?:\d{1,3}[a-z]?)?)"
 KEY = rf"{KEY_WORD}(?>(?:[_.-](?:{KEY_WORD}|\d{{1,3}})|\[\d{{1,3}}\])+)"
 """A name with numbers, such as `auth_mechanisms.1`.  Only an operator behind it tells it from a password."""
 NUMBERED_KEY = compile_lazily(rf"(?:{KEY}|[A-Za-z]++\d{{1,2}})(?=\s++=\s|:\s)")
-SPACED_NAME = compile_lazily(r"\s*+([a-z]++(?: [a-z]++){1,4})(?=\s++=\s)")
-"""A name of several words, as Samba has them."""
+SPACED_NAME = compile_lazily(r"\s*+([A-Za-z]++(?: [A-Za-z][a-z]*+){1,4})(?=\s++=\s)")
+"""A name of several words, as Samba and Bacula have them."""
 ASSIGNED = compile_lazily(rf"""-{{0,2}}({NAME}|(?![A-Z][a-z])(?:{KEY}|[A-Z]++\d)(?=..[^=]))(?:=(?!=)|":)["']?""")
 ELEMENT = compile_lazily(rf"<({NAME})>(?=[^<>]{{1,{MAX_VALUE_CHARS}}}</\1>)")
 CALL = compile_lazily(r"""[a-z_]{2,40}\((?=["'])""")
@@ -40,7 +47,11 @@ LIST_ITEM = compile_lazily(rf"\s*+- (?={NAME}:\s)")
 """The dash before the first key of an item in YAML."""
 OPENING, CLOSING = "\\\"'^#$(<{", "\\\"'$;,)>}"
 LIST_BEGINS = compile_lazily(r"""^\[(?=["'])""")
-LIST_ENDS = compile_lazily(rf"""(?<=["'])(?:\]|/>)$|(?<=[^>])</{NAME}>$""")
+BARE_LIST = compile_lazily(r"(?<=[:=] )\[([\w.-]++(?:, [\w.-]++){1,40})\](?=\s*+$)")
+"""A list without quotes, as YAML has it."""
+END_OF_TAG = compile_lazily(r'^(\s*+<[\w:-]++(?: [\w:-]++="[^"<>]*+"){1,20})>(?=[^\s<])')
+"""The bracket between the last attribute of an XML element and its text."""
+LIST_ENDS = compile_lazily(rf"""(?<=["'])(?:\],?|/>)$|(?<=[^>])</{NAME}>$""")
 OPERATORS = ("=", ":", "=>", ":=", "to", "TO")
 SPACED_OPERATOR = compile_lazily(r"""["']?(?::|\s++(?:=>?|:=?))\s""")
 QUOTED = compile_lazily(rf"""(["'])[^"']{{1,{MAX_VALUE_CHARS}}}\1""")
@@ -68,6 +79,7 @@ def split_values(line: str, name: str = "", *, is_first: bool = True) -> list[Va
     >>> [[value.whole for value in split_values(line)] for line in ("engine turbo;", "engine v8 turbo")]
     [['turbo'], ['', '']]
     """
+    line = END_OF_TAG.sub(r"\1 ", BARE_LIST.sub(r" \1 ", line))
     words = _read_words(line, name, is_first=is_first)
     settings = [[*values] for _, values in groupby(words, lambda value: value.name_end)]
     is_alone = sum(bool(values[0].name) for values in settings) == 1

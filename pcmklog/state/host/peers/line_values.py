@@ -16,15 +16,18 @@ from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.secret_names import (
     Rating,
     announces_name,
+    declares_name,
     describes_value,
     is_descriptive,
     is_single_word,
     leaves_value_open,
+    may_name_secret,
     mentions_secret,
     rate_name,
     takes_choices,
     takes_words,
 )
+from pcmklog.parsers.setting_names import is_keyword
 from pcmklog.state.config.secret_values import has_secret, looks_generated
 from pcmklog.state.host.peers.compound_values import narrow_hidden_spans
 from pcmklog.state.host.peers.known_formats import (
@@ -33,7 +36,7 @@ from pcmklog.state.host.peers.known_formats import (
     is_plain_directive,
     names_its_secrets,
 )
-from pcmklog.state.host.peers.line_settings import DEFINITION, SECTION, Value, is_assignment, split_values
+from pcmklog.state.host.peers.line_settings import ASSIGNED, DEFINITION, SECTION, Value, is_assignment, split_values
 from pcmklog.state.host.peers.peer_files import COMMENTS
 from pcmklog.state.host.peers.plain_values import (
     MAX_VALUE_CHARS,
@@ -65,12 +68,16 @@ LIKE_CHOICES = compile_lazily(r"[\w.,:+!@=/-]+")
 LIKE_HOST = compile_lazily(r"[\w.-]+\.(?:com|net|org|edu|gov|local|lan|internal)")
 """A line that begins with a host may go on with the secret for that host."""
 LIKE_TEXT = compile_lazily(r"[A-Za-z]+(?:[_-][A-Za-z]+)*")
+LIKE_SECTION = compile_lazily(r"[A-Za-z]+\d{0,2}(?:[_-][A-Za-z]+\d{0,2}){0,3}")
 LIKE_PHRASE = compile_lazily(r"(?![/$]|.*\s-)[\w\s.,@+*&/-]+")
 """Several words that are neither a command nor a call of a function."""
 LIKE_PAIR = compile_lazily(r""":(?![\d/:])|:\d++[^\W\d]|:\d{6}|["'(=|]|\w%\w|^[\w.-]+/[^/]*$(?<!\d)""")
 """A value with several parts, one of which may be a password, as in `user:password`."""
 LIKE_PASSWORD = compile_lazily(r"(?=.{8})[A-Za-z]++\d[A-Za-z\d]*+")
 LIKE_ACCOUNT = compile_lazily(r"[a-z]+\d{0,2}(?:_[a-z]+\d{0,2}){1,2}")
+IN_COUNTRY_DOMAIN = compile_lazily(
+    r"(?:[a-z][a-z._-]+@|[a-z][a-z\d-]+\.)(?:[a-z][a-z\d-]+\.){1,4}[a-z]{2}(?::\d{1,5})?"
+)
 LIKE_ADDRESS = compile_lazily(r"(?:[a-z][a-z\d._-]*@|[a-z][a-z\d-]*\.)(?:[a-z][a-z\d-]*\.)+[a-z]{2,3}(?::\d{1,5})?")
 
 
@@ -143,15 +150,34 @@ def _is_shown(context: LineContext, found: Value, value: str, other: str) -> boo
     """Return whether a value is shown.  `other` is the word that has its place in the counterpart of the line."""
     if found.secret_name or context.secrecy == "secret":
         return is_never_secret(value) or _is_description(found, value)
-    if context.secrecy == "open" or is_plain_value(value, context.is_public) or is_built_from_words(value):
+    if context.secrecy == "open" or _looks_harmless(value, context.is_public):
         return True
     if KEYWORD.fullmatch(value) and KEYWORD.fullmatch(other) and context.is_public(other):
         return True
     if _may_be_password(context.line, found, is_known_format=context.is_known_format):
         return False
-    if _is_harmless_parameter(context.line, found, is_doubtful=context.is_doubtful):
+    if declares_name(found.name) and found.whole and LIKE_SECTION.fullmatch(value):
         return True
-    return _is_announced(found, value, is_known_format=context.is_known_format)
+    is_harmless = _is_harmless_parameter(context.line, found, is_doubtful=context.is_doubtful)
+    return is_harmless or _is_announced(found, value, is_known_format=context.is_known_format)
+
+
+def _looks_harmless(value: str, is_public: IsPublic) -> bool:
+    """Return whether a value is shown under any name that does not suggest a secret."""
+    if is_plain_value(value, is_public) or is_built_from_words(value):
+        return True
+    return IN_COUNTRY_DOMAIN.fullmatch(value) is not None or _is_plain_assignment(value)
+
+
+def _is_plain_assignment(value: str) -> bool:
+    """Return whether a value is itself a harmless setting, as the first one in `OPTIONS="--port=80 -v"` is."""
+    assigned = ASSIGNED.match(value)
+    if assigned is None or may_name_secret(assigned[1]):
+        return False
+    name, inner = assigned[1], value[assigned.end() :]
+    if announces_name(name) and LIKE_SECTION.fullmatch(inner):
+        return not _is_likely_password(inner)
+    return bool(inner) and not leaves_value_open(name) and is_plain_value(inner)
 
 
 def _join_neighbours(line: str, values: list[Value]) -> list[Span]:
@@ -169,8 +195,8 @@ def _may_be_password(line: str, found: Value, *, is_known_format: bool) -> bool:
     if not is_known_format and looks_generated(value):
         return True
     is_only_argument = bool(found.whole) and found.name_end > 0 and not is_assignment(line, found)
-    is_explained = announces_name(name) or takes_words(name) or (is_known_format and is_plain_directive(name))
-    return is_only_argument and not is_explained
+    is_explained = announces_name(name) or takes_words(name) or declares_name(name)
+    return is_only_argument and not (is_explained or (is_known_format and is_plain_directive(name)))
 
 
 def _is_harmless_parameter(line: str, found: Value, *, is_doubtful: bool) -> bool:
@@ -211,7 +237,8 @@ def _is_likely_password(word: str) -> bool:
 
 def _is_description(found: Value, value: str) -> bool:
     """Return whether a value is harmless although its name or its file suggests a secret."""
-    if not (found.is_first or takes_choices(found.name)) or found.secret_name not in ("", found.name):
+    takes_several = takes_choices(found.name) or (is_keyword(value) and rate_name(found.name) is Rating.DESCRIPTION)
+    if not (found.is_first or takes_several) or found.secret_name not in ("", found.name):
         return False
     if describes_value(found.name, value):
         return True

@@ -8,7 +8,7 @@ from functools import cache
 
 from pcmklog import packaged
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.parsers.setting_names import is_keyword
+from pcmklog.parsers.setting_names import MEASUREMENT, is_keyword
 
 Span = tuple[int, int]
 IsPublic = Callable[[str], bool]
@@ -19,10 +19,15 @@ PATTERN = compile_lazily(
 """Parts of a regular expression, or of its replacement."""
 HOST = (
     r"(?:\d{1,3}(?:\.\d{1,3}){3}|-?\[?(?=[\da-f]*:[\da-f]*:)[\da-f]{0,4}(?::[\da-f]{0,4}){2,7}\]?|localhost|\*"
-    r"|(?:[a-z\d_@-]+\.)+(?:com|net|org|edu|gov|io|eu|corp|intra|example|local|lan|internal|conf|cfg|cnf|log|pid|sock|so|service|target|mount))"
+    r"|(?:[a-z\d_@-]+\.)+(?:com|net|org|edu|gov|io|eu|corp|intra|example|local|lan|internal|conf|cfg|cnf|log|pid|sock|so|service|target|mount"
+    r"|key|pem|crt|jks|p12|keytab))"
 )
 PATH = r"(?:\.{0,2}/[a-z][a-z_.-]*\d{0,3}(?:/[\w.@%*:-]*)*)"
-PLACE = compile_lazily(rf"(?:unix:|-)?{PATH}|(?:{HOST}|[a-z]+://[a-z\d._-]+)(?:[:/]\d{{1,5}})?(?::?/[a-z/._-]*)?")
+PATH_TYPE = r"(?:unix|file|FILE|hash|lmdb|btree|regexp|pcre|cidr)"
+"""Precedes the path of a socket, a key table or a lookup table."""
+PLACE = compile_lazily(
+    rf"(?:{PATH_TYPE}:|-)?{PATH}|(?:{HOST}|[a-z]+://[a-z\d._-]+)(?:[:/]\d{{1,5}})?(?::?/[a-z/._-]*)?"
+)
 NUMBER = compile_lazily(
     r"(?i:[:+-]?(?:\d{1,7}|\d{1,4}0{4,12})(?:[.:/-]\d{1,5}){0,3}(?:[kmgt]i?b?|[mu]?s|sec|min|[hdb%])?)"
 )
@@ -33,7 +38,11 @@ INTERFACE = compile_lazily(
 LIBRARY = compile_lazily(
     r"[a-z][a-z_+-]{1,40}(?:[.-]?\d{1,3}){0,3}\.(?:so(?:\.\d{1,4}){0,3}|ko|jar)|(?:pg|mod|pam)_[a-z_]{2,30}|[a-z_]{2,30}_module"
 )
-BONDING_MODE = compile_lazily(r"(?:mode=)?(?:active-backup|balance-(?:rr|xor|tlb|alb)|broadcast|802\.3ad)")
+BONDING_MODE = compile_lazily(
+    r"(?:mode=)?(?:active-backup|balance-(?:rr|xor|tlb|alb)|broadcast|802\.3ad)|layer[23]\+[34]"
+)
+CLOUD_ID = compile_lazily(r"(?:i|ami|vol|vpc|subnet|sg|rtb|eni|eipalloc)-[\da-f]{8,17}")
+JVM_OPTION = compile_lazily(r"-X(?:m[snx]|ss)\d{1,6}[kKmMgG]?|-XX:[+-][A-Z][A-Za-z\d]{2,50}")
 SYNTAX = compile_lazily(r"\W{0,3}|\*+|%[sd]|\*/\d+|-[A-Za-z]|--[a-z-]+|\[[A-Za-z][a-z_-]*\]")
 WITH_PORT = compile_lazily(r"([\w.-]+):\d{1,5}")
 GENERATED = compile_lazily(r"(?<![A-Za-z\d])(?=[A-Za-z\d]{10})\d*[A-Za-z]+\d+[A-Za-z]+\d")
@@ -58,9 +67,9 @@ def is_plain_value(value: str, is_public: IsPublic = lambda _: False) -> bool:
 def _is_plain_part(part: str, is_public: IsPublic) -> bool:
     if is_never_secret(part) or NUMBER.fullmatch(part) or (part.isdecimal() and int(part) % 1024 == 0):
         return True
-    if is_keyword(part) or part.lower() in _load_words("words"):
+    if is_keyword(part.removeprefix("@")) or part.lower() in _load_words("words"):
         return True
-    if any(form.fullmatch(part) for form in (INTERFACE, BONDING_MODE, LIBRARY)):
+    if any(form.fullmatch(part) for form in (INTERFACE, BONDING_MODE, LIBRARY, MEASUREMENT, JVM_OPTION, CLOUD_ID)):
         return True
     if {*re.split("[-_]", part.lower().strip("_:"))} <= _load_words("words") | _load_words("switches"):
         return True
