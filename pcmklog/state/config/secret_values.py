@@ -86,6 +86,7 @@ BEFORE_HOST = compile_lazily(
     r"""://[^\s/:@]{0,100}:(?!\d{1,5}/)(?P<in_url>[^\s"']{1,300})@"""
     r"""|(?:(?<![^\s"'=])|(?<=thin:)|(?<=oci:))[\w.-]{1,64}[:/](?!/)(?P<bare>[^\s"'/]{3,300})@(?!sha256:)(?=[\w/])"""
 )
+LOGIN_AT_HOST = compile_lazily(r"[a-z][a-z_.-]{0,30}\d{0,2}:[^\s@]+@(?:[a-z][a-z\d-]*\.){2,6}[a-z]{2,12}(?::\d{1,5})?")
 URL_USER = (
     r"(?:(?:sql|postgres|db|rediss?|amqps?)://[\w.-]{0,64}:(?=\d{1,5}/\S{1,200}@)"
     r"|://[\w.-]{0,64}:(?!\d{1,5}\b|[$%{<\[*/\s]))"
@@ -397,9 +398,15 @@ def _find_by_appearance(text: str) -> Iterator[Span]:
     for word in WORD.finditer(text):
         is_name = text.startswith("=", word.end()) or word[0].startswith("-")
         is_announced = word.start() in exempt or (word.start() - 1 in exempt and text[word.start() - 1] in "\"'")
-        is_endpoint = "://" in word[0] or re.fullmatch(r"[\w.-]+:(?:\d{2,5}|(?:\d{2,5}:)?/.*)", word[0])
-        if not (is_name or is_announced or is_endpoint) and looks_generated(word[0]):
+        if not (is_name or is_announced or _is_endpoint(word)) and looks_generated(word[0]):
             yield word.span()
+
+
+def _is_endpoint(word: re.Match[str]) -> bool:
+    """Return whether a word is an address, whose password the rules for URLs and logins find."""
+    if "://" in word[0] or re.fullmatch(r"[\w.-]+:(?:\d{2,5}|(?:\d{2,5}:)?/.*)", word[0]):
+        return True
+    return bool(LOGIN_AT_HOST.fullmatch(word[0]) and BEFORE_HOST.match(word.string, word.start()))
 
 
 def _drop_key_name(text: str, span: Span) -> Span:

@@ -20,7 +20,7 @@ mutual_chap vault_unseal authinfo auth_info password_server pw_user
 VALUES = """
 trap_options -l authPriv -u monitor -a SHA -A <tulips> -x AES -X <daisies>
 trap_options -v 2c -c <tulips>
-nsupdate_opts -y <hmac-sha256:ddns:u8Kq2mZ0xVb7Tn4Lr1Wc9g==>
+nsupdate_opts -y hmac-sha256:ddns:<u8Kq2mZ0xVb7Tn4Lr1Wc9g==>
 options --basic-auth <ops:tulips> --auth-type ldap --key /etc/ssl/a.key
 options --user ops:<tulips> --user 1000:1000
 options -U ops%<tulips>

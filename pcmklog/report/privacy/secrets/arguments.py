@@ -38,7 +38,7 @@ WITHOUT_MIX = compile_lazily(r"[A-Z][a-z]+[_.-]\d{4}\W?|(?=.*[g-z])(?=(?:\d*+[a-
 OBJECT_NAME = compile_lazily(r"(?:[A-Za-z]{2,30}+\d{0,4}+[_-]?){1,3}\d{0,8}")
 """Words and numbers, as in the name of a database or a volume."""
 LONG_OPTION = compile_lazily(r"--?[a-z][a-z-]{2,40}")
-NAME_OPTIONS = ("-u", "-U", "-h", "-H")
+NAME_OPTIONS = ("-u", "-U", "-h", "-H", "--recipient")
 PASSWORD_OPTIONS = ("-p", "-P", "-w", "-W")
 SQL_ACCOUNT = compile_lazily(r"""(?i)\b(user|exists|for|to|from) \\?['"`][\w.-]+\\?['"`]@\\?['"`][\w.%-]+\\?['"`]""")
 SAMBA_USER = compile_lazily(r"""(?<= -U )(["']?)[\w.-]+%""")
