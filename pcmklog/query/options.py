@@ -33,7 +33,7 @@ class Options(KeyOptions, total=False):
     secrets: bool  # leave passwords readable
     redact: StandIns | None  # replace names and addresses
     page: bool  # False leaves out what only the HTML report needs
-    stories: bool  # False leaves out the timelines of the post-mortem
+    stories: bool  # False leaves out the leads and charts of the post-mortem
     application_lines: bool  # False leaves the lines of applications out of a report, but for the evidence
     database: Path | None  # save the analysis in this file
     cache: CacheSession | None  # only the command line gives one

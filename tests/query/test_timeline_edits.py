@@ -4,18 +4,20 @@ import pytest
 
 from pcmklog import analyze, pipeline
 from pcmklog.model import PcmklogError
-from pcmklog.query.notes.entry_keys import resolve_entry
+from pcmklog.query.notes.entry_keys import EntryIndex, resolve_entry
 from pcmklog.query.notes.parse import parse_notes
 from pcmklog.report import render
 from pcmklog.report.document.account import list_accounts
 from pcmklog.report.document.model import spell_plainly
 from pcmklog.report.document.writer import Writer
+from pcmklog.report.facts import format_location
 from pcmklog.report.postmortem.timeline_edits import list_event_keys
 from tests.support.page import LATE_DATABASE
 from tests.support.paths import SAMPLES
+from tests.support.reports import examine_once
 
 KEYS = ["a/log/syslog:7", "a/log/syslog:7#2", "b/log/syslog:7", "b/my log:9", "2026-01-02T03:04:05Z"]
-NODES = dict(zip(KEYS, ("a", "a", "b", "b", None), strict=True))
+NODES = EntryIndex(dict(zip(KEYS, ("a", "a", "b", "b", None), strict=True)), {})
 
 
 @pytest.fixture(scope="module")
@@ -89,8 +91,8 @@ def test_a_key_that_matches_nothing_gets_a_warning(done, ours):
 
 
 def test_every_cited_line_is_in_the_timeline_and_can_be_hidden(done, ours):
-    detailed = conclude(done, "Remark: none")["postmortem"]["incidents"][0]["timeline"]
-    places = {row["source"] for row in detailed if row["source"]} - dict(ours).keys()
+    findings = conclude(done, "Remark: none")["findings"]
+    places = {format_location(line) for finding in findings for line in finding["evidence"]} - dict(ours).keys()
     hidden, *shown = sorted(places)
     report = conclude(done, "".join(f"Evidence: {place}\n" for place in places) + f"Hide entry: {hidden}")
     assert dict(list_rows(report)).keys() - dict(ours).keys() == set(shown) != set()
@@ -120,3 +122,22 @@ def test_an_authors_cause_removes_our_arrows_and_comparison(done, field):
 def test_a_step_does_not_keep_its_own_list_marker():
     (section,) = parse_notes("Prevent: - one\nFix: 2. two\nNow: -5 is wrong\nCause: - stays")
     assert [field.text for field in section.fields] == ["one", "two", "-5 is wrong", "- stays"]
+
+
+@pytest.mark.slow
+def test_another_line_of_the_same_event_is_a_key_too():
+    """Notes that were written with version 0.9.0 have these keys."""
+    meant = {
+        "shop3/journal.log:168": ("shop3", "host-silent"),
+        "shop1/journal.log:234": ("shop3", "node-lost"),
+        "shop1/journal.log:265": ("shop2", "service-down"),
+        "shop1/ha-log.txt:900": ("shop3", "fenced"),
+        "shop1/ha-log.txt:1075": ("shop2", "node-rejoined"),
+        "shop2/ha-log.txt:1193": ("shop2", "service-up"),
+    }
+    done = pipeline.explain(examine_once(SAMPLES / "lab/fencing/host_map_wrong_outlet/shop-report.tar.bz2"))
+    report = conclude(done, "".join(f"Reword entry: {key} It was {key}\n" for key in meant))
+    assert report["case_notes"]["warnings"] == []
+    rows = report["postmortem"]["incidents"][0]["narrative"]["timeline"]
+    reworded = {row["noted_text"]: (row["node"], row["kind"]) for row in rows if "noted_text" in row}
+    assert reworded == {f"It was {key}": event for key, event in meant.items()}

@@ -131,7 +131,7 @@ def test_ticket_has_both_clocks_where_they_differ() -> None:
     report = rich()
     report["nodes"][1]["clock"] = report["nodes"][1]["clock"] | {"offset_s": 47.3, "timezone": "UTC+02:00"}
     said = ticket.render(report)
-    assert re.search(r"For example, 06:46:3\d UTC is logged as .*08:47:2\d on `pcmk-2`", said)
+    assert re.search(r"For example, 06:40:20 UTC is logged as .*08:41:08 on `pcmk-2`", said)
     for node in report["nodes"]:
         node["clock"] = node["clock"] | {"offset_s": 0.0, "timezone": "UTC"}
     assert "All clocks agree" in ticket.render(report)

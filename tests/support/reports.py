@@ -68,7 +68,7 @@ def _examine_with_cache(path):
 
 
 def analyze_briefly(paths, **options):
-    """Return a report without the page's keys and the incidents' timelines and leads, for tests that read none."""
+    """Return a report without the page's keys and the incidents' charts and leads, for tests that read none."""
     return analyze(paths, page=WANTS_ALL, stories=WANTS_ALL, **options)
 
 
