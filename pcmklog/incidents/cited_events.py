@@ -7,7 +7,7 @@ from typing import Literal, NamedTuple
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import NOT_RULED_OUT, EffectStands, ParameterChanged
-from pcmklog.incidents.claims.observed import Found, PacemakerStarted, ShutdownRequested
+from pcmklog.incidents.claims.observed import CommandRun, Found, PacemakerStarted, ShutdownRequested
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.since_success.value import RankedChange
@@ -106,8 +106,14 @@ def is_same_event(event: CitedEvent, entry: Entry) -> bool:
         is_same_subject = bool(subject.finding.resources) == (kind.subject == "service")
         is_same_fault = kind.is_fault and is_same_moment and is_on_node
         return (is_same_subject or kind.subject == "fencing") and (shares_line or is_same_fault)
-    if shares_line or not is_same_moment:
-        return shares_line
+    return shares_line or (is_same_moment and _is_same_act(event, entry, is_on_node=is_on_node))
+
+
+def _is_same_act(event: CitedEvent, entry: Entry, *, is_on_node: bool) -> bool:
+    """Return whether an entry of the same moment shows what somebody or Pacemaker did, although from another line."""
+    subject, command = event.subject, entry.details.command
+    if isinstance(subject, CommandRun):  # somebody may type two commands within a second
+        return is_on_node and bool(command) and subject.quote.endswith(command)
     if event.is_act:  # every node logs a change of the CIB
-        return kind.subject == "administration" and (is_on_node or entry.kind not in ("command", "task"))
+        return load_kinds()[entry.kind].subject == "administration" and (is_on_node or not command)
     return is_on_node and (entry.kind, entry.details.program) == (PACEMAKER_KINDS.get(type(subject)), "Pacemaker")

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from pcmklog.incidents.cited_events import CitedEvent, is_same_event, list_cited_events
+from pcmklog.incidents.cited_events import SAME_ACT_S, CitedEvent, is_same_event, list_cited_events
+from pcmklog.incidents.claims.observed import Found
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.period import SAME_EVENT_S, find_places, select_entries
+from pcmklog.incidents.period import SAME_EVENT_S, find_places, is_fault, select_entries
 from pcmklog.incidents.story.links import cite_finding
 from pcmklog.model import Finding
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
@@ -54,13 +55,15 @@ def list_shown_events(store: Store, report: IncidentReport) -> ShownEvents:
 
 
 def _find_entry(entries: Sequence[Entry], event: CitedEvent) -> Entry | None:
-    """Return the entry that shows an event best: that of its first line, or else the nearest in time."""
+    """Return the entry that shows an event best: the failure itself, that of its first line, or the nearest."""
     near = (entries[place] for place in find_places(entries, event.at - SAME_EVENT_S, event.at + SAME_EVENT_S))
     matching = [entry for entry in near if is_same_event(event, entry)]
 
-    def measure_distance(entry: Entry) -> tuple[bool, float]:
+    def measure_distance(entry: Entry) -> tuple[bool, bool, float]:
+        # The first line of a finding can be a later one that proves it, such as the boot after a crash.
+        is_the_failure = isinstance(event.subject, Found) and is_fault(entry) and abs(entry.ts - event.at) <= SAME_ACT_S
         has_first_line = any(proof in entry.proofs for proof in event.proofs[:1])
-        return not has_first_line, abs(entry.ts - event.at)
+        return not is_the_failure, not has_first_line, abs(entry.ts - event.at)
 
     return min(matching, key=measure_distance, default=None)
 

@@ -44,9 +44,9 @@ def test_a_step_that_runs_pcmklog_is_left_out():
 @pytest.mark.parametrize(
     ("sample", "event"),
     [
-        ("lab/network/unsaved_firewall_rule/sessions-logs.tar.xz", "nft add rule"),
-        ("lab/network/token_lowered/edge-report.tar.bz2", "| 18:01:15 |"),
-        ("procedures/renamed-while-running.tar.xz", "renamed to shop-vip"),
+        ("lab/network/unsaved_firewall_rule/sessions-logs.tar.xz", "| cache-c | User ops ran sh -c"),
+        ("lab/network/token_lowered/edge-report.tar.bz2", "| 18:01:15 | lb-3 |"),
+        ("procedures/renamed-while-running.tar.xz", "resource shop-vip added"),
     ],
 )
 def test_the_timeline_has_the_event_of_the_cause_once(sample, event):
