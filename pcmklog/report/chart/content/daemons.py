@@ -11,7 +11,9 @@ from typing import NamedTuple
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.incidents.sequences.faults import MAX_STARTUP_S
 from pcmklog.parsers.daemons import get_family
+from pcmklog.report.chart.content.entries import SAME_EVENT_S, list_citing_entries, list_entries
 from pcmklog.report.chart.content.history import SpanIndex, find_logged, index_sequences, list_logged
+from pcmklog.report.chart.content.pauses import list_corosync_pauses, list_machine_pauses
 from pcmklog.report.chart.content.tracks import (
     Frame,
     Period,
@@ -26,22 +28,25 @@ from pcmklog.report.chart.content.tracks import (
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRunRow, read_runs
 from pcmklog.state.sequences.record import SLACK_S, SequenceRecord
 from pcmklog.store import Store, once
+from pcmklog.timeline.entry import Entry
 
 MEMBERSHIP_ROLES = {MESSAGING: "Corosync", "heartbeat": "Heartbeat"}
 MAIN_ROLES = (MCP, "controller", "remote")  # Pacemaker runs while one of these does
 FAULTS = ("killed", "exited", "failed", "refused")
-MAX_ROWS = 4  # of daemons that ended in an unusual way
+ENDS = ("daemon-killed", "daemon-exited", "daemon-failed", "daemon-vanished", "start-failed")
+MAX_ROWS = 6  # of daemons that ended in an unusual way; Pacemaker has as many children
 MAX_DEPTH = 4
 MIN_LOOP, SHORT_RUN_S = 5, 30.0  # so many runs that failed within this time share a bar
 JOINED, STOPPED = "joined", "Pacemaker stopped"  # steps
 
 
 class _Life(NamedTuple):
-    """A run of a daemon, with the time for which the logs show it."""
+    """A run of a daemon, with the time for which the logs show it, and the entry of an unexpected `end`."""
 
     run: DaemonRunRow
     since: float
     until: float
+    end: Entry | None
 
 
 def build_daemon_tracks(store: Store, node: str, frame: Frame) -> list[Track]:
@@ -51,6 +56,7 @@ def build_daemon_tracks(store: Store, node: str, frame: Frame) -> list[Track]:
     for role, title in MEMBERSHIP_ROLES.items():
         own = [life for life in lives if life.run.role == role]
         if periods := _stack_lives(store, node, own, frame):
+            periods = stack_periods(frame, periods, list_corosync_pauses(store, node, frame))
             tracks.append(Track("corosync", [title], periods, tuple({life.run.daemon: None for life in own})))
     others = [life for life in lives if life.run.role not in MEMBERSHIP_ROLES]
     tree = _build_tree(store, node, others, frame)
@@ -61,7 +67,18 @@ def build_daemon_tracks(store: Store, node: str, frame: Frame) -> list[Track]:
         tracks.append(Track("pacemaker", ["Pacemaker"], periods, ("pacemakerd",), count, details=of_pacemaker))
     elif tracks:
         tracks[0].details = tree
-    return [*tracks, *_select_unusual(tree, frame, has_parent=bool(of_pacemaker))]
+    unusual = _select_unusual(tree, frame, has_parent=bool(of_pacemaker))
+    if tracks:
+        tracks[-1].periods = stack_periods(frame, tracks[-1].periods, _list_named_ends(unusual[MAX_ROWS:]))
+    return [*tracks, *unusual[:MAX_ROWS]]
+
+
+def _list_named_ends(tracks: Iterable[Track]) -> Iterator[Period]:
+    """Yield the failures of the daemons that have no row of their own."""
+    for track in tracks:
+        for period in (period for period in track.periods if period.shows_fault):
+            named = label("<name>: <what>", name=track.title, what=period.labels[0])
+            yield period._replace(labels=[*named, *period.labels])
 
 
 @once
@@ -81,9 +98,20 @@ def _index_lives(store: Store) -> SpanIndex[_Life]:
                 if run.how != "running"
                 else _find_open_end(store, run, own[place + 1 : place + 2])
             )
-            lives.append(_Life(run, first if run.how == "refused" else since, max(until, since)))
+            end = _find_end(store, run)
+            if end and not end.is_coarse:  # within a whole second, the run keeps its place among the other steps
+                until = end.ts
+            lives.append(_Life(run, first if run.how == "refused" else since, max(until, since), end))
             previous_end = previous_end if run.how == "refused" else until
     return SpanIndex(lives, lambda life: (life.run.node, life.since, life.until))
+
+
+def _find_end(store: Store, run: DaemonRunRow) -> Entry | None:
+    """Return the entry of a daemon's unexpected end.  One line can show the ends of several daemons."""
+    if run.how not in FAULTS:
+        return None
+    entries = list_citing_entries(store, ENDS, coalesce(run.ended_event, run.refused_event))
+    return next((one for one in entries if one.kind == "start-failed" or one.details.program == run.daemon), None)
 
 
 def cite_any_daemon(store: Store, node: str, frame: Frame) -> int | None:
@@ -112,7 +140,7 @@ def _stack_lives(store: Store, node: str, lives: Sequence[_Life], frame: Frame) 
     series = [[*own] for _, own in groupby(lives, _is_short_failure)]
     loops = [own for own in series if len(own) >= MIN_LOOP and _is_short_failure(own[0])]
     single = [life for own in series if own not in loops for life in own]
-    phases = (period for life in single for period in _list_phases(life))
+    phases = (period for life in single for period in _list_phases(store, life))
     return stack_periods(
         frame,
         _list_running(store, node, single),
@@ -137,20 +165,30 @@ def _draw_loop(lives: Sequence[_Life], others: Sequence[_Life]) -> Period:
 
 
 def _list_running(store: Store, node: str, lives: Iterable[_Life]) -> Iterator[Period]:
-    for run, since, until in lives:
+    for run, since, until, _ in lives:
         if run.how != "refused":
             proof = coalesce(run.began_event, run.last_event, run.ended_event)
             period = Period("running", since, until, label("Running"), proof, node)
             yield from intersect_periods([period], list_logged(store, node))
+            yield from intersect_periods(list_machine_pauses(store, node, Frame(since, until)), [Frame(since, until)])
 
 
-def _list_phases(life: _Life) -> Iterator[Period]:
+def _list_phases(store: Store, life: _Life) -> Iterator[Period]:
     """Yield the start and the stop of a daemon."""
     run = life.run
     if run.began is not None and run.how != "refused":
         ready = min(max(coalesce(run.ready, run.began), run.began), life.until)
-        yield Period("operation", run.began, ready, label("Start"), run.began_event, run.node)
-    if run.how == "stopped":
+        start = Period("operation", run.began, ready, label("Start"), run.began_event, run.node)
+        if respawn := _find_respawn(store, run.node, run.daemon, run.began):
+            began = run.began if respawn.is_coarse else respawn.ts
+            start = start._replace(
+                began=began, ended=max(began, ready), labels=label("Respawn"), proof=respawn.proofs[0]
+            )
+        yield start
+    if refusal := _find_refusal(store, life):
+        labels = label("Refused to stop while Pacemaker was running", "Stop refused")
+        yield Period("waiting", refusal.ts, life.until, labels, refusal.proofs[0], run.node, is_fault=True)
+    elif run.how == "stopped":
         began = min(coalesce(run.stopping, life.until), life.until)
         proof = coalesce(run.stopping_event, run.ended_event, run.last_event)
         yield Period("operation", began, life.until, label("Stop"), proof, run.node)
@@ -160,18 +198,40 @@ def _list_phases(life: _Life) -> Iterator[Period]:
         )
 
 
+def _find_respawn(store: Store, node: str, daemon: str, began: float) -> Entry | None:
+    """Return the entry with which its parent announced the start of a daemon."""
+    entries = list_entries(store, ["daemon-respawned"], node, Frame(began - SAME_EVENT_S, began + SAME_EVENT_S))
+    own = (entry for entry in entries if entry.details.program == daemon and int(entry.ts) <= began)
+    return min(own, key=lambda entry: abs(entry.ts - began), default=None)
+
+
+def _find_refusal(store: Store, life: _Life) -> Entry | None:
+    """Return the entry with which Pacemaker's plugin held up the stop of Corosync."""
+    if life.run.role != MESSAGING:
+        return None
+    return next(iter(list_entries(store, ["stop-refused"], life.run.node, Frame(life.since, life.until))), None)
+
+
 def _list_ends(lives: Iterable[_Life]) -> Iterator[Period]:
-    for run, _, until in lives:
-        if run.how in FAULTS:
+    """Yield the unexpected ends.  The timeline has no entry for the failed start of a child daemon."""
+    for run, _, until, end in lives:
+        if end:
+            yield Period("event", until, until, label(*_word_end(run, end)), end.proofs[0], run.node, is_fault=True)
+        elif run.how in ("failed", "refused"):
             proof = coalesce(run.refused_event, run.ended_event, run.last_event)
-            yield Period("event", until, until, label(*_word_end(run)), proof, run.node, is_fault=True)
+            yield Period("event", until, until, label(*_word_failed_start(run)), proof, run.node, is_fault=True)
 
 
-def _word_end(run: DaemonRunRow) -> tuple[str, ...]:
-    if run.how == "killed":
-        return (f"Killed by signal {run.signal}", "Killed") if run.signal else ("Terminated unexpectedly", "Terminated")
-    if run.how == "exited":
-        return (f"Exited with status {run.status}", "Exited") if run.status else ("Exited",)
+def _word_end(run: DaemonRunRow, end: Entry) -> tuple[str, ...]:
+    signal, status = end.details.signal, end.details.status
+    if end.kind == "start-failed":
+        return _word_failed_start(run)
+    if end.kind == "daemon-exited":
+        return (f"Exited with status {status}", "Exited") if status else ("Exited",)
+    return (f"Killed by signal {signal}", "Killed") if signal else ("Terminated unexpectedly", "Terminated")
+
+
+def _word_failed_start(run: DaemonRunRow) -> tuple[str, ...]:
     return ("Start refused", "Refused") if run.how == "refused" else ("Start failed", "Failed")
 
 
@@ -200,7 +260,7 @@ def _select_unusual(tree: Sequence[Track], frame: Frame, *, has_parent: bool) ->
     failed = (track for track in tree if any(period.shows_fault for period in track.periods))
     shown = (replace(track, depth=0) for track in failed if not (has_parent and track.names == ("pacemakerd",)))
     groups = sorted(group_alike(shown), key=lambda group: min(one.began for one in group[0].periods if one.shows_fault))
-    merged = [merge_tracks(group, frame) for group in groups[:MAX_ROWS]]
+    merged = [merge_tracks(group, frame) for group in groups]
     for track in (track for track in merged if track.names[1:]):
         track.title = name_all([name.removeprefix("pacemaker-") for name in track.names])
     return merged

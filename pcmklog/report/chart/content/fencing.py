@@ -1,62 +1,114 @@
-"""The row of the fencing operations that a node carried out."""
+"""The rows of the fencing operations that a node carried out, each from its request to its result."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from math import inf
+from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce
 from pcmklog.report.chart.content.history import SpanIndex
 from pcmklog.report.chart.content.tracks import Frame, Period, Track, label, stack_periods
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.store import Store, once
+from pcmklog.timeline.build import read_timeline
+from pcmklog.timeline.entry import Entry
 
 ACTIONS = {"reboot": "Reboot", "off": "Power off", "on": "Unfence"}
+REQUESTS = ("fencing-decided", "fencing-requested")
+SUCCESSES = ("fenced", "fencing-confirmed")
+RESULTS = (*SUCCESSES, "fencing-failed")
+MAX_ROWS = 3  # for operations that ran at the same time
 
 
-def select_fencings(store: Store, frame: Frame) -> list[FencingRow]:
-    """Return the fencing operations in a time range."""
-    return _index_fencings(store).select(None, frame)
+class Attempt(NamedTuple):
+    """An attempt to fence a node.  `last` is the entry of its result, or that of its request if it has no result.
+
+    The `operation` has what no entry says, such as the action and the device of an attempt that failed.
+    """
+
+    target: str
+    began: float
+    last: Entry
+    operation: FencingRow | None
+
+    @property
+    def device(self) -> str:
+        """The fence device, if the logs identify it."""
+        logged = self.operation.device if self.operation else None
+        return self.last.details.device or logged or ""
+
+
+def select_attempts(store: Store, frame: Frame) -> list[Attempt]:
+    """Return the attempts to fence in a time range."""
+    return _index_attempts(store).select(None, frame)
 
 
 @once
-def _index_fencings(store: Store) -> SpanIndex[FencingRow]:
-    dated = (row for row in read_fencings(store) if coalesce(row.wanted, row.tried, row.ended) is not None)
-    return SpanIndex(dated, lambda row: (None, _find_begin(row), coalesce(row.ended, _find_begin(row))))
+def _index_attempts(store: Store) -> SpanIndex[Attempt]:
+    return SpanIndex(_pair_entries(store), lambda attempt: (None, attempt.began, attempt.last.ts))
 
 
-def _find_begin(row: FencingRow) -> float:
-    began: float = coalesce(row.wanted, row.tried, row.ended)
-    return began if row.ended is None else min(began, row.ended)
+def _pair_entries(store: Store) -> Iterator[Attempt]:
+    """Yield an attempt for each result, and for each request that has none."""
+    operations = {(row.target, event): row for row in read_fencings(store) for event in (row.wanted_event, *row.events)}
+    requests: dict[int, Entry] = {}
+    for entry in (entry for entry in read_timeline(store) if entry.kind in REQUESTS):
+        operation = operations.get((entry.details.peer, entry.proofs[0]))
+        if operation and operation.ended is not None:
+            requests[operation.id] = entry
+        else:
+            yield Attempt(entry.details.peer, entry.ts, entry, operation)
+    for entry in (entry for entry in read_timeline(store) if entry.kind in RESULTS):
+        target = entry.node or ""
+        operation = operations.get((target, entry.proofs[0]))
+        began = entry.ts
+        if operation and operation.id in requests:
+            began = requests[operation.id].ts
+        elif operation:  # the request is not logged, but the progress of the operation may be
+            began = coalesce(operation.wanted, operation.tried, began)
+        yield Attempt(target, min(began, entry.ts), entry, operation)
 
 
-def find_actor(store: Store, row: FencingRow) -> str:
-    """Return the node in whose lane a fencing operation is drawn."""
+def find_actor(store: Store, attempt: Attempt) -> str:
+    """Return the node in whose lane an attempt is drawn."""
+    last, operation = attempt.last, attempt.operation
+    names: list[str | None] = [last.details.peer if last.kind in RESULTS else None]
+    if operation:
+        names += [operation.executor, operation.origin]
     nodes = {node.name for node in store.table("node")}
-    if actor := next((name for name in (row.executor, row.origin) if name in nodes), None):
+    if actor := next((name for name in names if name in nodes), None):
         return actor
-    event = store.known([row.wanted_event]).get(row.wanted_event)
-    return event.node if event and event.node else row.target
+    event = store.known([operation.wanted_event]).get(operation.wanted_event) if operation else None
+    return event.node if event and event.node else attempt.target
 
 
-def build_fencing_track(node: str, rows: Sequence[FencingRow], frame: Frame) -> Track:
-    """Return the row of some fencing operations."""
-    devices = {row.device for row in rows}
-    device = (devices.pop() or "") if len(devices) == 1 else ""
-    periods = stack_periods(frame, (_draw_fencing(node, row) for row in sorted(rows, key=lambda row: row.is_done)))
-    return Track("fencing", ["Fencing"], periods, tuple(row.target for row in rows), device)
+def build_fencing_tracks(node: str, attempts: Sequence[Attempt], frame: Frame) -> Iterator[Track]:
+    """Yield the row of some attempts, and further rows if they overlap, so that none hides the result of another."""
+    rows: list[list[Attempt]] = [[] for _ in range(MAX_ROWS)]
+    for attempt in sorted(attempts, key=lambda attempt: attempt.last.ts):
+        ends = [row[-1].last.ts if row else -inf for row in rows]
+        free = next((place for place, end in enumerate(ends) if end <= attempt.began), ends.index(min(ends)))
+        rows[free].append(attempt._replace(began=max(attempt.began, ends[free])))
+    for row in filter(None, rows):
+        devices = {attempt.device for attempt in row}
+        periods = stack_periods(frame, (_draw_attempt(node, attempt) for attempt in row))
+        targets = tuple(attempt.target for attempt in row)
+        yield Track("fencing", ["Fencing"], periods, targets, devices.pop() if len(devices) == 1 else "")
 
 
-def _draw_fencing(node: str, row: FencingRow) -> Period:
-    began, action = _find_begin(row), ACTIONS.get(row.action or "", "Fence")
-    period = Period("operation", began, coalesce(row.ended, began), (), next(iter(row.events), row.wanted_event), node)
-    if row.outcome == "succeeded":
-        return period._replace(labels=label(f"{action} `<target>`", action, target=row.target))
-    if row.outcome == "confirmed":
-        return period._replace(labels=label("`<target>` was confirmed to be off", "Confirmed", target=row.target))
-    if row.outcome == "failed":
-        return period._replace(kind="fault", labels=label("Fencing `<target>` failed", "Failed", target=row.target))
-    what = "was needed, but not tried" if row.outcome == "not tried" else "was requested, without a result"
-    labels = label(
-        f"Fencing `<target>` {what}", "Not tried" if row.outcome == "not tried" else "No result", target=row.target
-    )
-    return period._replace(kind="event", ended=began, labels=labels, is_fault=True)
+def _draw_attempt(node: str, attempt: Attempt) -> Period:
+    target, began, last, operation = attempt
+    period = Period("operation", began, last.ts, (), last.proofs[0], node)
+    if last.kind == "fenced":
+        action = ACTIONS.get(operation.action or "", "Fence") if operation else "Fence"
+        return period._replace(labels=label(f"{action} `<target>`", action, target=target))
+    if last.kind == "fencing-confirmed":
+        return period._replace(labels=label("`<target>` was confirmed to be off", "Confirmed", target=target))
+    if last.kind == "fencing-failed":
+        return period._replace(kind="fault", labels=label("Fencing `<target>` failed", "Failed", target=target))
+    if operation and operation.outcome == "not tried":
+        labels = label("Fencing `<target>` was needed, but not tried", "Not tried", target=target)
+    else:
+        labels = label("Fencing `<target>` was requested, without a result", "No result", target=target)
+    return period._replace(kind="event", labels=labels, is_fault=True)

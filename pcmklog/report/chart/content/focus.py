@@ -11,10 +11,13 @@ from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.incidents.impact import get_time_of_effect
+from pcmklog.incidents.period import select_entries
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.report.chart.content.downtimes import is_outage_entry
+from pcmklog.report.chart.content.fencing import RESULTS
 from pcmklog.report.chart.content.history import find_extent, index_sequences
 from pcmklog.report.chart.content.resources import Subject, index_outages, list_running
-from pcmklog.report.chart.content.services import find_begin
+from pcmklog.report.chart.content.services import map_claims
 from pcmklog.report.chart.content.tracks import Frame
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.types import EventLine
@@ -23,6 +26,7 @@ from pcmklog.rules.engine.causes import is_mismatch
 from pcmklog.state.resources.tables import NO_SERVICES, index_services, list_runs
 from pcmklog.state.sequences.record import list_sequences
 from pcmklog.store import Store, once
+from pcmklog.timeline.entry import Entry
 
 NEAR_S = 120.0  # an event so near to the incident is always drawn
 MAX_CHANGES_BETWEEN = 6  # of the cluster's state; with more, a distant event would squash the incident
@@ -38,13 +42,18 @@ MAX_SEARCHED = 200  # services among which those are sought
 
 
 class Focus(NamedTuple):
-    """What a chart is about.  The `nodes` are those involved, the most important first, and begin with the `failed`."""
+    """What a chart is about.  The `nodes` are those involved, the most important first, and begin with the `failed`.
+
+    The `services` were down according to the `entries` of the incident.  The `bystanders` are drawn for comparison.
+    """
 
     frame: Frame
     failed: list[str]
     nodes: list[str]
     services: list[Subject]
+    bystanders: list[Subject]
     resources: list[Subject]
+    entries: list[Entry]
 
 
 def parse_time(iso: str) -> float:
@@ -55,7 +64,8 @@ def parse_time(iso: str) -> float:
 def choose_focus(case: IncidentContext, events: Sequence[EventLine], waterfall: Waterfall | None) -> Focus | None:
     """Return what the chart shows; None if the incident has no time."""
     failed = _list_failed_nodes(case, waterfall)
-    if (frame := _choose_frame(case, events, waterfall, failed)) is None:
+    entries = select_entries(case.store, case.report)
+    if (frame := _choose_frame(case, entries, events, waterfall, failed)) is None:
         return None
     outages = [claim.outage for claim in case.report.outages]
     named = (
@@ -64,8 +74,10 @@ def choose_focus(case: IncidentContext, events: Sequence[EventLine], waterfall: 
         *(event["node"] for event in events),
         *case.report.incident.nodes,
     )
-    services = _list_services(case, frame, failed)
-    return Focus(frame, failed[:MAX_FAILED_NODES], _drop_repeats(named), services, _list_resources(case, services))
+    services = _list_services(case, entries)
+    bystanders = [] if outages else [one for one in _list_bystanders(case, frame, failed) if one not in services]
+    resources = _list_resources(case, services)
+    return Focus(frame, failed[:MAX_FAILED_NODES], _drop_repeats(named), services, bystanders, resources, entries)
 
 
 def _drop_repeats(names: Iterable[str | None]) -> list[str]:
@@ -83,10 +95,14 @@ def _list_failed_nodes(case: IncidentContext, waterfall: Waterfall | None) -> li
 
 
 def _choose_frame(
-    case: IncidentContext, events: Sequence[EventLine], waterfall: Waterfall | None, failed: Sequence[str]
+    case: IncidentContext,
+    entries: Sequence[Entry],
+    events: Sequence[EventLine],
+    waterfall: Waterfall | None,
+    failed: Sequence[str],
 ) -> Frame | None:
     further = [*(parse_time(event["at"]) for event in events), *_list_sequence_times(case, waterfall)]
-    times = [*_list_core_times(case)] or further or _list_fallback_times(case.store, failed)
+    times = [*_list_core_times(case, entries)] or further or _list_fallback_times(case.store, failed)
     if not times:
         return None
     frame = Frame(min(times), max(times))
@@ -109,13 +125,16 @@ def _add_margins(store: Store, frame: Frame, times: Iterable[float]) -> Frame:
     return Frame(since, min(frame.until + margin * END_MARGINS, max(extent.until, frame.until) + BEYOND_LOGS_S))
 
 
-def _list_core_times(case: IncidentContext) -> Iterator[float]:
+def _list_core_times(case: IncidentContext, entries: Sequence[Entry]) -> Iterator[float]:
     """Yield the times that the chart has to include."""
     report = case.report
     headline = report.headline.finding
     yield from filter(None, (headline.at, get_time_of_effect(headline)))
-    for outage in (claim.outage for claim in report.outages):
-        yield from (find_begin(outage), coalesce(outage.ended, outage.latest))
+    for downtime in map_claims(case):
+        yield from (downtime.began, coalesce(downtime.outage.ended, downtime.outage.latest))
+    for entry in entries:
+        if is_outage_entry(entry) or entry.kind in RESULTS:
+            yield from filter(None, (entry.ts, *(entry.bounds or ())))
 
 
 def _list_sequence_times(case: IncidentContext, waterfall: Waterfall | None) -> Iterator[float]:
@@ -186,12 +205,19 @@ def _list_failed_resources(case: IncidentContext) -> list[str]:
     return _drop_repeats(strip_instance(name) for finding in findings for name in finding.resources)
 
 
-def _list_services(case: IncidentContext, frame: Frame, failed: Sequence[str]) -> list[Subject]:
-    """Return the services that were down.  Without any, others show whether the incident affected them."""
+def _list_services(case: IncidentContext, entries: Sequence[Entry]) -> list[Subject]:
+    """Return the services that were down: first those of the incident, then the others of its period."""
     known = map_services(case.store)
-    claims = (*case.main_outages, *case.report.outages)
-    names = [name for claim in claims for name in claim.outage.resources] or _list_failed_resources(case)
-    if services := [*dict.fromkeys(known[name] for name in names if name in known)]:
+    by_name = {service.name: service for service in known.values()} | known
+    names = [name for claim in (*case.main_outages, *case.report.outages) for name in claim.outage.resources]
+    names += [entry.details.resource for entry in entries if is_outage_entry(entry)]
+    return [*dict.fromkeys(by_name[name] for name in names if name in by_name)]
+
+
+def _list_bystanders(case: IncidentContext, frame: Frame, failed: Sequence[str]) -> list[Subject]:
+    """Return the services that show whether an incident without an outage affected them."""
+    known = map_services(case.store)
+    if services := [*dict.fromkeys(known[name] for name in _list_failed_resources(case) if name in known)]:
         return services
     return _choose_bystanders(case.store, [*dict.fromkeys(known.values())][:MAX_SEARCHED], frame, failed)
 
@@ -211,5 +237,7 @@ def _list_resources(case: IncidentContext, services: Sequence[Subject]) -> list[
     """Return the resources that failed, and the other services that were down."""
     operations = {strip_instance(name) for one in case.report.findings if one.operation for name in one.resources}
     failed = [name for name in _list_failed_resources(case) if name in operations or not case.report.outages]
-    others = [one for one in services if case.report.outages and set(failed).isdisjoint(one.resources)]
+    down = {name for claim in case.report.outages for name in claim.outage.resources}
+    affected = (service for service in services if not down.isdisjoint(service.resources))
+    others = [service for service in affected if set(failed).isdisjoint(service.resources)]
     return [*(Subject(name, (name,)) for name in failed), *others][:MAX_RESOURCES]

@@ -40,6 +40,12 @@ class SpanIndex(Generic[Item]):
         )
         return [item for _, ended, item in spans[first:end] if ended >= frame.since]
 
+    def find_next(self, key: Hashable, at: float) -> Item | None:
+        """Return the first item of a key that begins after a time."""
+        spans = self._spans.get(key, [])
+        place = bisect_right(spans, at, key=lambda span: span[0])
+        return spans[place][2] if place < len(spans) else None
+
 
 @once
 def index_sequences(store: Store) -> SpanIndex[SequenceRecord]:

@@ -6,15 +6,15 @@ from collections.abc import Iterator
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.database.near import TimeIndex
-from pcmklog.database.rows import make_row
 from pcmklog.database.stamps import load_event_times
 from pcmklog.report.chart.content.daemons import cite_any_daemon
-from pcmklog.report.chart.content.history import find_extent, index_sequences, list_logged
+from pcmklog.report.chart.content.entries import find_citing_entry, find_next_entry, list_entries
+from pcmklog.report.chart.content.history import find_extent, list_logged
+from pcmklog.report.chart.content.pauses import list_machine_pauses
 from pcmklog.report.chart.content.tracks import Frame, Period, Proof, Track, label, stack_periods
 from pcmklog.state.host.boots.boot_spans import SLACK_S, list_boot_spans
 from pcmklog.state.host.boots.shutdowns import MAX_SHUTDOWN_S, HostShutdown, list_host_shutdowns
-from pcmklog.store import Store, once
+from pcmklog.store import Store
 
 LONGEST_BOOT_S = 900.0
 SAME_BOOT_S = 30.0  # by which two signs of one boot may differ
@@ -35,6 +35,7 @@ def build_host_track(store: Store, node: str, frame: Frame, resets: list[Period]
     shutdowns = [one for one in list_host_shutdowns(store, node) if frame.overlaps(one.began, one.until)]
     running = (Period("running", *span, label("Running"), None, node) for span in list_logged(store, node))
     silences = [*(_find_silence(store, node, boot.began) for boot in boots)]
+    resets = [_end_with_boot(reset, boots) for reset in resets]
     periods = stack_periods(
         frame,
         [_make_silence(node, *find_extent(store))],
@@ -45,6 +46,7 @@ def build_host_track(store: Store, node: str, frame: Frame, resets: list[Period]
             if one and not any(reset.began <= one.ended <= reset.ended + SAME_BOOT_S for reset in resets)
         ),
         resets,
+        list_machine_pauses(store, node, frame),
         (period for shutdown in shutdowns for period in _draw_shutdown(store, shutdown, boots)),
         (_draw_boot(node, boot) for boot in boots),
     )
@@ -68,34 +70,24 @@ def _add_proof(store: Store, node: str, period: Period) -> Period:
     return period._replace(proof=row.id if row else None)
 
 
-@once
-def _index_boots(store: Store) -> TimeIndex:
-    return TimeIndex(make_row(id=row.event, node=row.node, ts=row.ts) for row in store.table("boot"))
+def _end_with_boot(reset: Period, boots: list[_Boot]) -> Period:
+    """Return the time after an unclean end up to the entry of the boot, which a finding may date by another line."""
+    following = (boot.began for boot in boots if reset.began <= boot.began <= reset.ended + SAME_BOOT_S)
+    return reset._replace(ended=next(following, reset.ended))
 
 
 def _list_boots(store: Store, node: str, frame: Frame) -> list[_Boot]:
-    """Return the boots in a frame and the next one, each once although the kernel and systemd may both log it."""
-    rows = _index_boots(store).between([node], frame.since - LONGEST_BOOT_S, frame.until)
-    rows += filter(None, [_index_boots(store).after(node, frame.until)])
-    signs = [_Boot(row.ts, None, row.id) for row in rows]
-    signs += (
-        _Boot(span.began + SLACK_S, span.ended, span.event) if span.is_exact else _Boot(span.began, None, span.event)
-        for span in list_boot_spans(store, node, frame.since - LONGEST_BOOT_S, frame.until + LONGEST_BOOT_S)
-    )
+    """Return the boots in a frame and the next one.  Each begins with its entry, and ends when systemd says so."""
+    entries = list_entries(store, ["booted"], node, Frame(frame.since - LONGEST_BOOT_S, frame.until))
+    entries += filter(None, [find_next_entry(store, "booted", node, frame.until)])
     boots: list[_Boot] = []
-    for sign in sorted(signs, key=lambda one: one.began):
-        if boots and _is_same_boot(store, node, boots[-1], sign):
-            boots[-1] = boots[-1]._replace(ended=boots[-1].ended or sign.ended)
-        else:
-            boots.append(sign)
-    return [boot for boot in boots if not _spans_shutdown(store, node, boot)]
-
-
-def _is_same_boot(store: Store, node: str, boot: _Boot, sign: _Boot) -> bool:
-    if boot.ended is not None:
-        return sign.began <= boot.ended
-    has_run_since = bool(index_sequences(store).select(node, Frame(boot.began + SLACK_S, sign.began - SLACK_S)))
-    return sign.began - boot.began <= SAME_BOOT_S and not has_run_since
+    for place, entry in enumerate(entries):
+        limit = min([entry.ts + LONGEST_BOOT_S, *(later.ts for later in entries[place + 1 : place + 2])])
+        spans = list_boot_spans(store, node, entry.ts, limit)
+        ended = next((span.ended for span in spans if span.is_exact and span.began <= entry.ts + SAME_BOOT_S), None)
+        boot = _Boot(entry.ts, ended, entry.proofs[0])
+        boots.append(boot._replace(ended=None) if _spans_shutdown(store, node, boot) else boot)
+    return boots
 
 
 def _spans_shutdown(store: Store, node: str, boot: _Boot) -> bool:
@@ -115,9 +107,13 @@ def _find_silence(store: Store, node: str, booted: float) -> Period | None:
 
 def _draw_shutdown(store: Store, shutdown: HostShutdown, boots: list[_Boot]) -> Iterator[Period]:
     """Yield a shutdown up to its last message, and the time until the next sign of a boot."""
-    booted = min([shutdown.until, *(boot.began for boot in boots if boot.began > shutdown.began)])
-    last = max(load_event_times(store)[shutdown.node].last(before=booted - SLACK_S) or -inf, shutdown.began)
-    yield Period("operation", shutdown.began, last, label("Shutdown", "Stop"), shutdown.proof, shutdown.node)
+    following = (boot.began for boot in boots if shutdown.began < boot.began <= shutdown.until + SLACK_S)
+    booted = next(following, shutdown.until)
+    last = load_event_times(store)[shutdown.node].last(before=booted - SLACK_S) or -inf
+    entry = find_citing_entry(store, ["host-shutdown"], shutdown.proof)
+    began = entry.ts if entry else shutdown.began
+    last = max(last, began)
+    yield Period("operation", began, last, label("Shutdown", "Stop"), shutdown.proof, shutdown.node)
     if booted < shutdown.began + MAX_SHUTDOWN_S:
         yield _make_silence(shutdown.node, last, booted)._replace(labels=label("Reboot, no log messages", "Reboot"))
 

@@ -5,55 +5,55 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from math import inf
-from operator import attrgetter, itemgetter
+from operator import attrgetter
 from typing import NamedTuple
 
-from pcmklog.database.near import TimeIndex
-from pcmklog.database.rows import coalesce, make_row
+from pcmklog.report.chart.content.absences import (
+    CONSENSUS_S,
+    DEPARTURES,
+    RETURNS,
+    Leave,
+    draw_leave,
+    index_token_losses,
+    list_after_sudden_ends,
+    list_unresponsive,
+    select_leaves,
+)
+from pcmklog.report.chart.content.entries import find_near_entry
 from pcmklog.report.chart.content.history import SpanIndex, find_extent, list_logged
-from pcmklog.report.chart.content.lengths import abbreviate
 from pcmklog.report.chart.content.resources import list_running
 from pcmklog.report.chart.content.tracks import Frame, Period, Track, intersect_periods, label, name_all, stack_periods
 from pcmklog.report.narrative.types import Prose
-from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.membership.missing_members import find_node_aliases
 from pcmklog.state.membership.tenures import date_additions, date_removals
-from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.nodes.conditions import MESSAGING_ASPECTS, NodeView, track_node_views
-from pcmklog.state.nodes.departures import list_departures
 from pcmklog.state.nodes.misnamed import list_misnamed_runs
 from pcmklog.state.resources.tables import index_services
 from pcmklog.store import Row, Store, once
+from pcmklog.timeline.entry import Entry, Proof
 from pcmklog.words import NOBODY
 
 ASPECTS = (*MESSAGING_ASPECTS, "members", "quorum", "dc")
-CONSENSUS_S = 120.0  # from a token timeout to the new membership, at most
-SAME_LOSS_S = 10.0
 FLICKER_S = 0.25  # quorum and members change in separate lines, so a state between them is no real one
-CRASHES = ("killed", "exited")
 
 
 class _View(NamedTuple):
-    """What a node saw for some time, and whether it had lost its quorum before."""
+    """What a node saw for some time, whether it had lost its quorum before, and the line of the change."""
 
     node: str
     since: float
     until: float
     view: NodeView
-    has_lost_quorum: bool
+    has_lost_quorum: bool = False
+    proof: Proof | None = None
 
 
-def build_membership_track(
-    store: Store, node: str, frame: Frame, at: float | None = None, resets: Sequence[Period] = ()
-) -> Track:
-    """Return the row that carries the name of a node.  It says so if the node was the DC `at` a time.
-
-    `resets` are the times from an unclean end of the node to its boot, in which its peers may still have listed it.
-    """
+def build_membership_track(store: Store, node: str, frame: Frame, at: float | None = None) -> Track:
+    """Return the row that carries the name of a node.  It says so if the node was the DC `at` a time."""
     views = _index_views(store).select(node, frame)
     own = [period for view in views if (period := _draw_view(store, view))]
-    absences = _index_absences(store).select(node, frame)
-    gone = (Period(None, one.left if one.is_planned else one.noticed, coalesce(one.rejoined, inf)) for one in absences)
+    leaves = select_leaves(store, node, frame)
+    gone = (Period(None, leave.began, leave.ended) for leave in leaves)
     has_own_view = len(own) == len(views) and bool(own) and own[0].began <= frame.since and frame.until <= own[-1].ended
     member = stack_periods(
         frame,
@@ -65,12 +65,12 @@ def build_membership_track(
     members = [one for one in member if one.kind == "state"]
     periods = stack_periods(
         frame,
-        (period for absence in absences for period in _draw_absence(store, absence)),
+        (period for leave in leaves for period in draw_leave(store, leave, _cite_last_view(store, leave))),
         member,
         _list_modes(store, node, members, frame),
-        _list_after_resets(resets, members),
+        list_after_sudden_ends(store, node, members),
         _list_token_waits(store, node, views),
-        (period for absence in absences for period in _list_unresponsive(store, absence, resets)),
+        (period for leave in leaves for period in list_unresponsive(store, leave)),
     )
     is_dc = at is not None and any(view.since < at <= view.until and view.view.dc == node for view in views)
     remark = "DC" if is_dc else "no logs" * (not list_logged(store, node) and find_extent(store).until < inf)
@@ -103,20 +103,58 @@ def _index_views(store: Store) -> SpanIndex[_View]:
     )
     views = []
     for node, intervals in track_node_views(states).items():
-        had_quorum = False
+        own: list[_View] = []
         for since, until, view in intervals:
-            had_quorum = view.condition == "quorate" or (had_quorum and view.condition == "inquorate")
-            views.append(_View(node, since, until, view, had_quorum))
+            _add_view(store, own, _View(node, since, until, view))
+        views += own
     return SpanIndex(views, attrgetter("node", "since", "until"))
 
 
-@once
-def _index_absences(store: Store) -> SpanIndex[Absence]:
-    return SpanIndex(read_absences(store), lambda one: (one.node, one.left, coalesce(one.rejoined, inf)))
+def _add_view(store: Store, views: list[_View], new: _View) -> None:
+    """Append a view of a node.  If the timeline has an entry for the change, the view begins with that entry."""
+    if not views:
+        views.append(new)
+        return
+    last = views[-1]
+    was_inquorate = last.view.condition == "inquorate"
+    if was_inquorate and new.view.condition == "up" and not new.view.members:  # Corosync has reported no change
+        views[-1] = last._replace(until=new.until)
+        return
+    entry = _find_change(store, last.view, new)
+    since = max(entry.ts if entry else new.since, last.since)
+    is_loss = entry is not None and entry.kind == "quorum-lost"
+    has_lost_quorum = is_loss or (was_inquorate and last.has_lost_quorum)
+    views[-1] = last._replace(until=since)
+    proof = entry.proofs[0] if entry else None
+    views.append(_View(new.node, since, max(new.until, since), new.view, has_lost_quorum, proof))
 
 
-def _cite_view(store: Store, view: _View) -> int | None:
+def _find_change(store: Store, before: NodeView, after: _View) -> Entry | None:
+    """Return the entry of the change of quorum, or else that of the node that left or joined."""
+    condition, members, _ = after.view
+    if condition != before.condition and condition in ("quorate", "inquorate"):
+        kind = "quorum-gained" if condition == "quorate" else "quorum-lost"
+        if entry := find_near_entry(store, [kind], after.node, after.since):
+            return entry
+    if not (members and before.members):
+        return None
+    for name in sorted({*members} ^ {*before.members}):
+        if entry := find_near_entry(store, RETURNS if name in members else DEPARTURES, name, after.since):
+            return entry
+    return None
+
+
+def _cite_last_view(store: Store, leave: Leave) -> int | None:
+    """Return the line with which the membership of a node ended according to its own log."""
+    absence = leave.absence
+    states = _index_states(store).select((absence.node, "members"), Frame(absence.left, absence.left))
+    return states[-1].proof if states else None
+
+
+def _cite_view(store: Store, view: _View) -> Proof | None:
     """Return the line of the last change of the quorum or the members that led to a view."""
+    if view.proof is not None:
+        return view.proof
     moment = Frame(view.since, view.since)
     rows = (row for aspect in ("quorum", "members") for row in _index_states(store).select((view.node, aspect), moment))
     last = max((row for row in rows if row.proof is not None), key=attrgetter("since"), default=None)
@@ -169,13 +207,6 @@ def _list_connected(store: Store, node: str, frame: Frame) -> Iterator[Period]:
             yield period._replace(kind="state", labels=labels, node=node)
 
 
-def _list_after_resets(resets: Sequence[Period], members: Sequence[Period]) -> Iterator[Period]:
-    """Yield the rest of each membership in which a node went down."""
-    for reset in resets:
-        for member in (one for one in members if one.began <= reset.began < one.ended):
-            yield member._replace(kind="waiting", began=reset.began, labels=label("Not responding"), is_fault=True)
-
-
 def _list_modes(store: Store, node: str, members: Sequence[Period], frame: Frame) -> Iterator[Period]:
     frames = [Frame(one.began, one.ended) for one in members]
     for aspect, texts in (
@@ -187,73 +218,10 @@ def _list_modes(store: Store, node: str, members: Sequence[Period], frame: Frame
         yield from (one for one in intersect_periods(periods, frames) if one.began < one.ended)
 
 
-@once
-def _index_token_losses(store: Store) -> TimeIndex:
-    return TimeIndex(store.events("totem.token_lost"))
-
-
 def _list_token_waits(store: Store, node: str, views: Sequence[_View]) -> Iterator[Period]:
     """Yield the time from a token timeout to the smaller membership that followed."""
     for before, after in pairwise(views):
         has_shrunk = 0 < len(after.view.members) < len(before.view.members)
-        lost = _index_token_losses(store).last(node, after.since) if has_shrunk else None
+        lost = index_token_losses(store).last(node, after.since) if has_shrunk else None
         if lost and max(before.since, after.since - CONSENSUS_S) <= lost.ts:
             yield Period("waiting", lost.ts, after.since, label("Waiting for consensus", "Waiting"), lost.id, node)
-
-
-@once
-def _index_departures(store: Store) -> TimeIndex:
-    rows = (make_row(id=one.event, node=one.node, ts=one.ts) for one in list_departures(store))
-    return TimeIndex(rows)
-
-
-def _cite_absence(store: Store, absence: Absence) -> int | None:
-    if row := _index_departures(store).first(absence.node, absence.left - SAME_LOSS_S, absence.noticed + SAME_LOSS_S):
-        return int(row.id)
-    states = _index_states(store).select((absence.node, "members"), Frame(absence.left, absence.left))
-    return states[-1].proof if states else None
-
-
-@once
-def _map_fencings(store: Store) -> dict[int, FencingRow]:
-    return {row.id: row for row in read_fencings(store)}
-
-
-def _draw_absence(store: Store, absence: Absence) -> Iterator[Period]:
-    ended = coalesce(absence.rejoined, find_extent(store).until)
-    began = absence.left if absence.is_planned else absence.noticed
-    period = Period("waiting", began, ended, (), _cite_absence(store, absence), absence.node, is_fault=True)
-    if absence.is_planned:
-        yield period._replace(kind="planned", labels=label("Offline after a shutdown", "Offline"), is_fault=False)
-    else:
-        yield period._replace(labels=label("Out of the cluster", "Out"))
-    if absence.fenced is not None and absence.fencing is not None:
-        fencing = _map_fencings(store)[absence.fencing]
-        by_peer = ["Fenced by `<peer>`"] * bool(fencing.executor and fencing.executor != absence.node)
-        labels = label(*by_peer, "Fenced", peer=fencing.executor or "")
-        if fencing.outcome == "confirmed":
-            labels = label("Confirmed as fenced")
-        yield period._replace(began=absence.fenced, labels=labels, proof=fencing.events[0])
-    if absence.booted is not None and absence.rejoined is not None and not absence.is_planned:
-        yield period._replace(began=max(absence.booted, began), labels=label("Not rejoined yet"), is_fault=False)
-
-
-def _list_unresponsive(store: Store, absence: Absence, resets: Sequence[Period]) -> Iterator[Period]:
-    """Yield the time for which the peers still listed a node that had stopped answering."""
-    if absence.lost is None or absence.noticed < absence.lost:
-        return
-    since = Frame(max(absence.left, absence.lost - CONSENSUS_S), absence.lost)
-    ends = [
-        row for row in _index_states(store).select((absence.node, "daemon.messaging"), since) if row.value in CRASHES
-    ]
-    timeouts = _index_token_losses(store).between(absence.observers, *since)
-    signs = [
-        *((row.since, row.proof) for row in ends),
-        *((row.ts, row.id) for row in timeouts[-len(absence.observers) :]),
-    ]
-    signs += (
-        (reset.began, _cite_absence(store, absence)) for reset in resets if since.overlaps(reset.began, reset.began)
-    )
-    if signs and (first := min(signs, key=itemgetter(0)))[0] < absence.lost:
-        texts = f"Not responding, removed after {abbreviate(absence.lost - first[0])}", "Not responding"
-        yield Period("waiting", first[0], absence.lost, label(*texts), first[1], absence.node, is_fault=True)

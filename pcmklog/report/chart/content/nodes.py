@@ -9,7 +9,7 @@ from math import inf
 from pcmklog.database.rows import coalesce
 from pcmklog.report.chart.content.daemons import build_daemon_tracks
 from pcmklog.report.chart.content.faults import list_resets
-from pcmklog.report.chart.content.fencing import build_fencing_track, find_actor, select_fencings
+from pcmklog.report.chart.content.fencing import Attempt, build_fencing_tracks, find_actor, select_attempts
 from pcmklog.report.chart.content.focus import Focus
 from pcmklog.report.chart.content.host import build_host_track
 from pcmklog.report.chart.content.membership import build_membership_track
@@ -28,7 +28,6 @@ from pcmklog.report.chart.content.tracks import (
 from pcmklog.report.chart.content.units import build_unit_track
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.rules.engine.causes import is_mismatch, load_graph
-from pcmklog.state.fencing.requests import FencingRow
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, read_runs
 from pcmklog.words import natural
 
@@ -43,8 +42,8 @@ PLUGIN_VERSIONS = {"plugin-v0": "ver: 0", "plugin-v1": "ver: 1"}
 def build_node_lanes(case: IncidentContext, focus: Focus) -> list[LaneDraft]:
     """Return the lanes of the involved nodes by name, and then those of the others."""
     store, frame = case.store, focus.frame
-    fencings: dict[str, list[FencingRow]] = {}
-    for row in select_fencings(store, frame):
+    fencings: dict[str, list[Attempt]] = {}
+    for row in select_attempts(store, frame):
         fencings.setdefault(find_actor(store, row), []).append(row)
     expanded = [*dict.fromkeys((*focus.failed, *[*fencings][:1], *focus.nodes, *fencings))][:MAX_EXPANDED]
     for actor in [actor for actor in fencings if actor not in expanded]:  # their operations are not left out
@@ -96,20 +95,18 @@ def _find_time_of_fault(case: IncidentContext) -> float | None:
     return case.first_failure.at or case.report.headline.finding.at
 
 
-def _expand(case: IncidentContext, focus: Focus, node: str, fencings: Sequence[FencingRow]) -> LaneDraft:
+def _expand(case: IncidentContext, focus: Focus, node: str, fencings: Sequence[Attempt]) -> LaneDraft:
     store, frame = case.store, focus.frame
-    resets = [*list_resets(case, node)]
-    tracks = [build_membership_track(store, node, frame, _find_time_of_fault(case), resets)]
+    tracks = [build_membership_track(store, node, frame, _find_time_of_fault(case))]
     if node in focus.failed:
-        tracks += _list_stack_tracks(case, node, frame, resets)
+        tracks += _list_stack_tracks(case, node, frame)
     tracks += build_resource_tracks(store, node, focus.resources, frame)
-    if fencings:
-        tracks.append(build_fencing_track(node, fencings, frame))
+    tracks += build_fencing_tracks(node, fencings, frame)
     return LaneDraft("node", node, tracks)
 
 
-def _list_stack_tracks(case: IncidentContext, node: str, frame: Frame, resets: list[Period]) -> Iterator[Track]:
-    host = build_host_track(case.store, node, frame, resets)
+def _list_stack_tracks(case: IncidentContext, node: str, frame: Frame) -> Iterator[Track]:
+    host = build_host_track(case.store, node, frame, [*list_resets(case, node)])
     if case.is_excerpt:  # somebody chose its lines, so their absence means nothing
         host.periods = [period for period in host.periods if period.kind not in ("running", "silent")]
     if host.periods:

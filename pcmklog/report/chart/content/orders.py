@@ -8,6 +8,7 @@ from dataclasses import replace
 from pcmklog.parsers.daemons import get_family
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report.chart.content.daemons import build_daemon_tracks
+from pcmklog.report.chart.content.entries import find_near_entry
 from pcmklog.report.chart.content.focus import parse_time
 from pcmklog.report.chart.content.lengths import abbreviate
 from pcmklog.report.chart.content.membership import build_membership_track
@@ -57,6 +58,8 @@ def draw_broken_order(store: Store, waterfall: Waterfall, lane: LaneDraft, frame
             length = abbreviate(late.at - early.at)
             is_startup = waterfall["failing"]["kind"] == "startup"
             what = "ready <length> too late" if is_startup else "<name> stopped <length> too early"
+            if early.track.kind == "corosync" and find_near_entry(store, ["stop-refused"], lane.node or "", early.at):
+                what = "<name> was asked to stop <length> too early, and refused"
             return ArrowDraft(
                 late, early, label(f"Broken order: {what}", "Broken order", length=length, name=early.track.title)
             )

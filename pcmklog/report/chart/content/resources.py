@@ -7,6 +7,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce
+from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report.chart.content.daemons import cite_any_daemon
 from pcmklog.report.chart.content.history import SpanIndex, find_extent, find_logged, index_sequences
 from pcmklog.report.chart.content.tracks import (
@@ -21,15 +22,20 @@ from pcmklog.report.chart.content.tracks import (
     stack_periods,
 )
 from pcmklog.report.chart.types import BarKind
+from pcmklog.report.narrative.lengths import has_exact_begin
 from pcmklog.state.nodes.absences import read_absences
+from pcmklog.state.resources.failures import SAME_FAILURE_S
 from pcmklog.state.resources.operation_spans import list_operation_spans
 from pcmklog.state.resources.operations import CHANGING_TASKS
-from pcmklog.state.resources.tables import Outage, Run, list_outages, list_runs
+from pcmklog.state.resources.tables import NO_WRITES, Outage, Run, list_outages, list_runs
 from pcmklog.state.spans import OperationSpan
 from pcmklog.store import Store, once
+from pcmklog.timeline.build import read_timeline
+from pcmklog.timeline.entry import Entry
 
 MAX_ROWS = 3  # for each node
-TASK_NAMES = {"migrate_to": "Migration", "migrate_from": "Migration", "run": "Unit"}
+FAILURES = ("operation-failed", "monitor-failed")
+TASK_NAMES = {"migrate_to": "Migration", "migrate_from": "Migration", "migrate": "Migration", "run": "Unit"}
 
 
 class Subject(NamedTuple):
@@ -122,11 +128,17 @@ def index_outages(store: Store) -> SpanIndex[Outage]:
 
 
 def _list_unknown(store: Store, node: str, resource: str, frame: Frame) -> Iterator[Period]:
-    """Yield the time in which a resource went down with its node."""
+    """Yield the time in which a resource went down, if no line shows the moment, and that in which it was paused."""
     for outage in index_outages(store).select(resource, frame):
-        if outage.source == node and outage.cause == "node lost" and outage.earliest is not None:
+        if outage.source != node or outage.earliest is None or outage.cause == NO_WRITES:
+            continue
+        proof = coalesce(outage.began_proof, outage.ended_proof)
+        if outage.cause == "paused":
+            ended = coalesce(outage.ended, outage.latest)
+            yield Period("silent", outage.earliest, ended, label("Paused with its node", "Paused"), proof, node)
+        elif outage.cause == "node lost" or (outage.role == "started" and not has_exact_begin(outage)):
             labels = label("The logs do not show when it stopped", "Unknown")
-            yield Period("silent", outage.earliest, outage.latest, labels, outage.began_event, node)
+            yield Period("silent", outage.earliest, outage.latest, labels, proof, node)
 
 
 @once
@@ -152,11 +164,46 @@ def _find_last_chance(store: Store, span: OperationSpan) -> float:
 
 
 def _list_operations(store: Store, node: str, resource: str, frame: Frame, *, is_member: bool) -> Iterator[Period]:
+    """Yield the operations of a resource.  Those that failed are the failures that the timeline lists."""
+    failures = _index_failures(store)
+    unmatched = dict.fromkeys(failures.select((resource, node), frame))
+    periods = []
     for span, until in _index_operations(store).select((resource, node), frame):
-        if span.outcome != "cancelled" and span.proof is not None:  # only a CIB may have recorded it
-            period = draw_operation(span, until)
-            named = label("`<name>`: <what>", name=resource, what=period.labels[0]) if is_member else []
-            yield period._replace(labels=[*named, *period.labels])
+        around = Frame(span.first - SAME_FAILURE_S, span.last + SAME_FAILURE_S)
+        if entry := _find_failure(span, failures.select((resource, node), around)):
+            unmatched.pop(entry, None)
+            periods.append(_draw_failure(entry, span))
+        elif span.outcome != "cancelled" and span.proof is not None and span.task in CHANGING_TASKS:
+            periods.append(draw_operation(span._replace(outcome=None), until))
+    periods += (_draw_failure(entry, None) for entry in unmatched)
+    for period in periods:
+        named = label("`<name>`: <what>", name=resource, what=period.labels[0]) if is_member else []
+        yield period._replace(labels=[*named, *period.labels])
+
+
+@once
+def _index_failures(store: Store) -> SpanIndex[Entry]:
+    """Return the failures by resource and node, without the scheduler's reminders of failures at unknown times."""
+    entries = (entry for entry in read_timeline(store) if entry.kind in FAILURES and not entry.bounds)
+    return SpanIndex(entries, lambda entry: ((strip_instance(entry.details.resource), entry.node), entry.ts, entry.ts))
+
+
+def _find_failure(span: OperationSpan, near: Sequence[Entry]) -> Entry | None:
+    """Return the entry of an operation that failed."""
+    if span.outcome != "failed":
+        return None
+    matching = (entry for entry in near if span.task.startswith(entry.details.operation))
+    return min(matching, key=lambda entry: (span.proof not in entry.proofs, abs(entry.ts - span.last)), default=None)
+
+
+def _draw_failure(entry: Entry, span: OperationSpan | None) -> Period:
+    """Return a failed operation, from its request if that is logged."""
+    task = "monitor" if entry.kind == "monitor-failed" else entry.details.operation or "operation"
+    began = None
+    if span:
+        task, began = span.task, None if span.began is None else min(span.began, entry.ts)
+    failed = OperationSpan("resource", "", task, entry.node or "", began, entry.ts, "failed", entry.proofs[0])
+    return draw_operation(failed, entry.ts)
 
 
 def draw_operation(span: OperationSpan, until: float) -> Period:

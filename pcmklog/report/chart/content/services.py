@@ -2,14 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from bisect import bisect_left
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise
+from math import inf
+from operator import attrgetter
 
+from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims.observed import ServiceDown
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.report.chart.content.downtimes import Downtime, find_downtime, select_downtimes
 from pcmklog.report.chart.content.history import find_extent
 from pcmklog.report.chart.content.lengths import abbreviate, abbreviate_outage, compress
-from pcmklog.report.chart.content.resources import Subject, index_outages, list_running
+from pcmklog.report.chart.content.resources import Subject, list_running
 from pcmklog.report.chart.content.tracks import (
     Frame,
     LaneDraft,
@@ -26,8 +31,7 @@ from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.lengths import count_seconds, has_exact_begin, measure_outage
 from pcmklog.report.narrative.outages import SECOND_COPY
 from pcmklog.report.narrative.types import Prose
-from pcmklog.state.resources.service_outages import merge_outages
-from pcmklog.state.resources.tables import FAULTS, MOVES, NO_WRITES, Outage, index_services
+from pcmklog.state.resources.tables import FAULTS, MOVES, NO_WRITES, Outage, date_by_request, index_services
 from pcmklog.store import Store
 
 MAX_LANES = 3  # further services share one
@@ -35,58 +39,67 @@ MAX_DETAILS = 20
 MAX_PLACES = 2  # nodes that a label names
 
 
-def build_service_lanes(case: IncidentContext, subjects: Sequence[Subject], frame: Frame) -> list[LaneDraft]:
+def map_claims(case: IncidentContext) -> dict[Downtime, ServiceDown]:
+    """Return the outages that belong to an incident, each with what the incident says about it."""
+    claims: dict[Downtime, ServiceDown] = {}
+    for claim in case.report.outages:
+        if downtime := find_downtime(case.store, claim.outage):
+            claims.setdefault(downtime, claim)
+    return claims
+
+
+def build_service_lanes(
+    case: IncidentContext, services: Sequence[Subject], bystanders: Sequence[Subject], frame: Frame
+) -> list[LaneDraft]:
     """Return a lane for each service.  Services with the same course share one, and so do those beyond the first."""
-    tracks = [_build_track(case, subject, frame) for subject in subjects[: MAX_LANES + MAX_DETAILS]]
-    merged = [merge_tracks(group, frame) for group in group_alike(track for track in tracks if track.periods)]
-    if not case.report.outages:
-        del merged[MAX_LANES - 1 :]
-    elif len(merged) > MAX_LANES + 1 or len(subjects) > len(tracks):
+    claims = map_claims(case)
+    subjects = [*services, *bystanders][: MAX_LANES + MAX_DETAILS]
+    tracks = (_build_track(case, subject, claims, frame) for subject in subjects)
+    groups = group_alike(track for track in tracks if track.periods)
+    bystander_names = {subject.name for subject in bystanders}
+    while len(groups) >= MAX_LANES and groups[-1][0].names[0] in bystander_names:
+        groups.pop()
+    merged = [merge_tracks(group, frame) for group in groups]
+    if len(merged) > MAX_LANES + 1 or len(services) > len(subjects):
         shown = {name for track in merged[:MAX_LANES] for name in track.names}
-        merged[MAX_LANES:] = [
-            _summarize(case, [one for one in subjects if one.name not in shown], merged[MAX_LANES:], frame)
-        ]
+        rest = [service for service in services if service.name not in shown]
+        merged[MAX_LANES:] = [_summarize(case, rest, merged[MAX_LANES:], frame)]
     for track in merged:
         track.remark = track.remark or ("Services" if track.names[1:] else "Service") * bool(track.names)
     return [LaneDraft("service", None, [track]) for track in merged]
 
 
 def _summarize(case: IncidentContext, services: Sequence[Subject], details: list[Track], frame: Frame) -> Track:
-    outages = (claim.outage for claim in _select_claims(case, (name for one in services for name in one.resources)))
-    labels = label("At least one was down", "Down")
-    periods = [band._replace(labels=labels) for band in list_bands(case, outages, frame)]
+    """Return the row that shows when any of some services was down.  Only an outage of the incident is red."""
+    downtimes = select_downtimes(case.store, (name for service in services for name in service.resources), frame)
+    claims, labels = map_claims(case), label("At least one was down", "Down")
+    others = list_bands(case, (downtime for downtime in downtimes if downtime not in claims), frame)
+    own = list_bands(case, (downtime for downtime in downtimes if downtime in claims), frame)
+    periods = stack_periods(frame, (band._replace(kind="planned") for band in others), own)
+    periods = [period._replace(labels=labels) for period in periods]
     return Track("service", [f"{len(services)} other service{'s' * (len(services) > 1)}"], periods, details=details)
 
 
-def _select_claims(case: IncidentContext, resources: Iterable[str]) -> list[ServiceDown]:
-    names = set(resources)
-    return [claim for claim in case.report.outages if not names.isdisjoint(claim.outage.resources)]
-
-
-def list_bands(case: IncidentContext, outages: Iterable[Outage], frame: Frame) -> list[Period]:
+def list_bands(case: IncidentContext, downtimes: Iterable[Downtime], frame: Frame) -> list[Period]:
     """Return the periods in which any of some outages lasted."""
     bands: list[Period] = []
-    for outage in sorted(outages, key=find_begin):
-        began, ended = max(find_begin(outage), frame.since), min(_find_end(case, outage), frame.until)
+    for downtime in sorted(downtimes, key=lambda downtime: downtime.began):
+        outage = downtime.outage
+        began, ended = max(downtime.began, frame.since), min(_find_end(case, outage), frame.until)
         if began > ended:
             continue
         if bands and began <= bands[-1].ended:
             bands[-1] = bands[-1]._replace(ended=max(ended, bands[-1].ended))
         else:
             bands.append(
-                Period("fault", began, ended, (), _cite(case, outage), is_estimate=not has_exact_begin(outage))
+                Period("fault", began, ended, (), _cite(case, downtime), is_estimate=not has_exact_begin(outage))
             )
     return bands
 
 
-def _cite(case: IncidentContext, outage: Outage) -> Proof:
+def _cite(case: IncidentContext, downtime: Downtime) -> Proof:
     """Return the line of an outage.  One that is only inferred has that of the finding."""
-    return next(filter(None, (outage.began_event, outage.ended_event, *case.report.headline.evidence)), None)
-
-
-def find_begin(outage: Outage) -> float:
-    """Return when an outage began, or else the earliest time at which it can have begun."""
-    return outage.began if outage.earliest is None or has_exact_begin(outage) else outage.earliest
+    return next(filter(None, (downtime.proof, *case.report.headline.evidence)), None)
 
 
 def _find_end(case: IncidentContext, outage: Outage) -> float:
@@ -98,22 +111,47 @@ def _find_end(case: IncidentContext, outage: Outage) -> float:
     return max(filter(None, (outage.latest, outage.stopped, outage.requested, outage.fenced)))
 
 
-def _build_track(case: IncidentContext, subject: Subject, frame: Frame) -> Track:
-    claims = _select_claims(case, subject.resources)
-    own = {(one.resource, one.role, one.began_event) for one in case.report.resource_outages}
-    rows = (one for name in subject.resources for one in index_outages(case.store).select(name, frame))
-    others = merge_outages(one for one in rows if (one.resource, one.role, one.began_event) not in own)
+def _build_track(
+    case: IncidentContext, subject: Subject, claims: Mapping[Downtime, ServiceDown], frame: Frame
+) -> Track:
+    downtimes = select_downtimes(case.store, subject.resources, frame)
+    own = {downtime: claims[downtime] for downtime in downtimes if downtime in claims}
     doubled = {strip_instance(name) for one in case.select_findings([SECOND_COPY]) for name in one.resources}
     places = _list_places(case.store, subject, frame)
     if not doubled.isdisjoint(subject.resources):
         places = map(_mark_second_copy, places)
     periods = stack_periods(
         frame,
-        places,
-        (_draw_other(case, outage) for outage in others),
-        (period for claim in claims for period in _draw_outage(case, claim)),
+        _extend_places(stack_periods(frame, places), downtimes),
+        (_draw_other(case, downtime) for downtime in downtimes if downtime not in own),
+        (period for downtime, claim in own.items() for period in _draw_outage(case, downtime, claim)),
     )
-    return Track("service", name_all([subject.name]), [*_mark_recoveries(periods, claims)], (subject.name,))
+    name = _name_row(subject, downtimes)
+    return Track("service", name_all([name]), [*_mark_recoveries(periods, own)], (subject.name,))
+
+
+def _name_row(subject: Subject, downtimes: Sequence[Downtime]) -> str:
+    """Return the name of a service, or that of the only member that was down, as the entries do."""
+    names = {downtime.outage.resource for downtime in downtimes}
+    return names.pop() if len(names) == 1 else subject.name
+
+
+def _extend_places(places: Sequence[Period], downtimes: Sequence[Downtime]) -> Iterator[Period]:
+    """Yield where a service ran, up to the entries of its outages.
+
+    A service runs on for a moment after Pacemaker has requested its stop, and is back before the start is confirmed.
+    """
+    for downtime in downtimes:
+        outage = downtime.outage
+        spans = [*map(date_by_request, outage.members)]
+        requested, confirmed = min(span.began for span in spans), max(coalesce(span.ended, inf) for span in spans)
+        first_later = bisect_left(places, downtime.began, key=attrgetter("began"))
+        if first_later and requested <= (before := places[first_later - 1]).ended:
+            yield before._replace(ended=downtime.began)
+        following = bisect_left(places, coalesce(outage.ended, inf), key=attrgetter("began"))
+        if downtime.up and following < len(places) and (after := places[following]).began <= confirmed:
+            yield after._replace(began=downtime.up.ts, proof=downtime.up.proofs[0])
+    yield from places
 
 
 def _list_places(store: Store, subject: Subject, frame: Frame) -> Iterator[Period]:
@@ -150,9 +188,10 @@ def _mark_second_copy(period: Period) -> Period:
     return period._replace(kind="waiting", labels=labels, is_fault=True)
 
 
-def _mark_recoveries(periods: Sequence[Period], claims: Sequence[ServiceDown]) -> Iterator[Period]:
+def _mark_recoveries(periods: Sequence[Period], claims: Mapping[Downtime, ServiceDown]) -> Iterator[Period]:
     """Yield the periods, with a word on those that follow an outage."""
-    ends = {claim.outage.ended for claim in claims if claim.is_of_fault and claim.outage.is_end_seen}
+    outages = (downtime.outage for downtime, claim in claims.items() if claim.is_of_fault)
+    ends = {outage.ended for outage in outages if outage.is_end_seen}
     for period in periods:
         is_recovery = period.kind == "state" and period.node and period.began in ends
         recovered = label("Recovered on `<node>`", node=period.node or "") if is_recovery else []
@@ -162,29 +201,32 @@ def _mark_recoveries(periods: Sequence[Period], claims: Sequence[ServiceDown]) -
 def _name_loss(outage: Outage) -> str:
     if outage.cause == NO_WRITES:
         return "No writes"
+    if outage.cause == "paused" and outage.role != "promoted":
+        return "Unresponsive"
     return "Not promoted" if outage.role == "promoted" else "Down"
 
 
-def _draw_outage(case: IncidentContext, claim: ServiceDown) -> Iterator[Period]:
+def _draw_outage(case: IncidentContext, downtime: Downtime, claim: ServiceDown) -> Iterator[Period]:
     """Yield an outage of the incident.  If its beginning lies in a range, that range has a bar of its own."""
-    outage = claim.outage
-    began, ended = find_begin(outage), _find_end(case, outage)
+    outage, proof = downtime.outage, _cite(case, downtime)
+    began, ended = downtime.began, _find_end(case, outage)
     if outage.ended is None:
         yield Period(None, began, float("inf"))
     is_range = not has_exact_begin(outage) and (outage.ended is None or measure_outage(outage)[0] >= 1)
     if is_range and began < outage.latest < ended:
         labels = label("Went down in this period", "Possibly down")
-        yield Period("waiting", began, outage.latest, labels, _cite(case, outage), is_fault=True, is_estimate=True)
+        if outage.cause == "paused":
+            labels = label("Became unresponsive in this period", "Possibly unresponsive")
+        yield Period("waiting", began, outage.latest, labels, proof, is_fault=True, is_estimate=True)
         began = outage.latest
     is_estimate = not has_exact_begin(outage) and began != outage.latest
-    yield Period("fault", began, ended, _word_outage(case, claim), _cite(case, outage), is_estimate=is_estimate)
+    yield Period("fault", began, ended, _word_outage(case, outage, claim), proof, is_estimate=is_estimate)
     if outage.ended is None and not outage.is_removed:
         labels = label("The logs do not show a recovery", "Unknown")
-        yield Period("silent", ended, find_extent(case.store).until, labels, _cite(case, outage))
+        yield Period("silent", ended, find_extent(case.store).until, labels, proof)
 
 
-def _word_outage(case: IncidentContext, claim: ServiceDown) -> list[Prose]:
-    outage = claim.outage
+def _word_outage(case: IncidentContext, outage: Outage, claim: ServiceDown) -> list[Prose]:
     loss = "Possibly down" if claim.may_have_run else _name_loss(outage)
     if outage.is_partial:
         loss = f"{loss} on `<node>`"
@@ -203,17 +245,16 @@ def _word_outage(case: IncidentContext, claim: ServiceDown) -> list[Prose]:
     return label(f"{loss}, length unknown", loss, node=outage.source)
 
 
-def _draw_other(case: IncidentContext, outage: Outage) -> Period:
+def _draw_other(case: IncidentContext, downtime: Downtime) -> Period:
     """Return an outage that belongs to no incident, or to another one."""
-    began, length = find_begin(outage), abbreviate_outage(outage) if outage.ended is not None else ""
+    outage, proof = downtime.outage, _cite(case, downtime)
+    began, length = downtime.began, abbreviate_outage(outage) if outage.ended is not None else ""
     is_stopped = outage.ended is None and outage.is_left_stopped and not (outage.is_partial or outage.unseen_on)
     ended = find_extent(case.store).until if is_stopped else _find_end(case, outage)
     if outage.reason in FAULTS:
         labels = label(f"{_name_loss(outage)}, but not in this incident", _name_loss(outage))
-        return Period("planned", began, ended, labels, _cite(case, outage), is_estimate=not has_exact_begin(outage))
+        return Period("planned", began, ended, labels, proof, is_estimate=not has_exact_begin(outage))
     long, short = ("Orderly move", "Move") if outage.reason in MOVES else ("Orderly stop", "Stopped")
     if outage.is_removed:
         long, short = "Removed from the configuration", "Removed"
-    return Period(
-        "planned", began, ended, label(*[f"{long}, {length}"] * bool(length), long, short), _cite(case, outage)
-    )
+    return Period("planned", began, ended, label(*[f"{long}, {length}"] * bool(length), long, short), proof)

@@ -208,5 +208,6 @@ def merge_tracks(group: Sequence[Track], frame: Frame) -> Track:
         periods.append(alike[0] if alike[0].kind == "event" else alike[0]._replace(began=began, ended=ended))
     periods.sort(key=lambda one: (one.shows_fault, one.kind not in ("running", "state")))
     names = tuple(name for track in group for name in track.names)
+    title = name_all([part["text"] for track in group for part in track.title if isinstance(part, dict)] or names)
     members = tuple(name for track in group for name in track.members)
-    return replace(group[0], title=name_all(names), names=names, members=members, periods=stack_periods(frame, periods))
+    return replace(group[0], title=title, names=names, members=members, periods=stack_periods(frame, periods))
