@@ -7,12 +7,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.report.chart.content.faults import SAME_FAULT_S, add_findings, name_finding
+from pcmklog.report.chart.content.fencing import is_fencing_result
 from pcmklog.report.chart.content.focus import Focus, choose_focus, parse_time
 from pcmklog.report.chart.content.lengths import abbreviate
 from pcmklog.report.chart.content.nodes import build_node_lanes, calm_lanes
 from pcmklog.report.chart.content.orders import draw_broken_order, draw_comparison
 from pcmklog.report.chart.content.serialize import list_tracks, serialize_chart
-from pcmklog.report.chart.content.services import build_service_lanes, list_bands, map_claims
+from pcmklog.report.chart.content.services import build_service_lanes, list_bands
 from pcmklog.report.chart.content.title import write_title
 from pcmklog.report.chart.content.tracks import Anchor, ArrowDraft, Frame, LaneDraft, Period, Track, label
 from pcmklog.report.chart.types import Chart
@@ -53,7 +54,7 @@ def build_chart(case: IncidentContext, events: Sequence[EventLine], waterfall: W
     broken = draw_broken_order(case.store, waterfall, failing, frame) if waterfall and failing else None
     arrows = [
         broken or _draw_refusal(case, anchors, by_node) or _draw_effect(case, anchors),
-        *_draw_fencing(focus, by_node),
+        *_draw_fencing(case, focus, by_node),
     ]
     shown = [*filter(None, arrows)][:MAX_RED_ARROWS]
     if waterfall and failing and (comparison := _compare(case, waterfall, failing, frame)):
@@ -65,12 +66,12 @@ def build_chart(case: IncidentContext, events: Sequence[EventLine], waterfall: W
     ]
     if not any(map(_has_bars, lanes)) and not (lanes := _draw_events(events, frame)):
         return None
-    bands = list_bands(case, map_claims(case), frame)
+    bands = list_bands(case, focus.downtimes.claims, frame)
     return serialize_chart(case.store, title, frame, lanes, bands, shown)
 
 
 def _build_lanes(case: IncidentContext, focus: Focus) -> list[LaneDraft]:
-    return [*build_service_lanes(case, focus.services, focus.bystanders, focus.frame), *build_node_lanes(case, focus)]
+    return [*build_service_lanes(case, focus), *build_node_lanes(case, focus)]
 
 
 def _has_bars(lane: LaneDraft) -> bool:
@@ -139,12 +140,15 @@ def _draw_effect(case: IncidentContext, anchors: Mapping[str, Anchor]) -> ArrowD
     return None
 
 
-def _draw_fencing(focus: Focus, lanes: Mapping[str, LaneDraft]) -> Iterator[ArrowDraft]:
+def _draw_fencing(case: IncidentContext, focus: Focus, lanes: Mapping[str, LaneDraft]) -> Iterator[ArrowDraft]:
     """Yield an arrow from each fencing operation of the incident to the node that it hit."""
     tracks = [(lane, track) for lane in lanes.values() for track in lane.tracks if track.kind == "fencing"]
     for entry in focus.entries:
         target = lanes.get(entry.node or "")
-        if entry.kind != "fenced" or target is None or not focus.frame.overlaps(entry.ts, entry.ts):
+        is_by_device = is_fencing_result(entry) and entry.kind not in ("fencing-failed", "fencing-confirmed")
+        if not is_by_device or entry.node not in case.fenced:
+            continue
+        if target is None or not focus.frame.overlaps(entry.ts, entry.ts):
             continue
         for lane, track in tracks:
             if lane is not target and any(period.proof == entry.proofs[0] for period in track.periods):

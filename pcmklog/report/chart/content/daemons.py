@@ -27,6 +27,7 @@ from pcmklog.report.chart.content.tracks import (
 )
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, DaemonRunRow, read_runs
 from pcmklog.state.sequences.record import SLACK_S, SequenceRecord
+from pcmklog.state.sequences.start_failure import PACEMAKER
 from pcmklog.store import Store, once
 from pcmklog.timeline.entry import Entry
 
@@ -273,7 +274,19 @@ def _draw_pacemaker(store: Store, node: str, lives: Sequence[_Life], frame: Fram
     sequences = (one for one in index_sequences(store).select(node, frame) if one.has_pacemaker and one.steps)
     phases = (_draw_startup(one) if one.kind == "startup" else _draw_shutdown(one) for one in sequences)
     ends = _list_ends(life for life in own if life.run.role == MCP)
-    return stack_periods(frame, running, phases, ends)
+    return stack_periods(frame, running, (_date_phase(store, phase) for phase in phases), ends)
+
+
+def _date_phase(store: Store, phase: Period) -> Period:
+    """Return a start or stop of Pacemaker with the times of its entries, which its steps give only roughly."""
+
+    def date(at: float, kinds: Sequence[str]) -> float:
+        near = list_entries(store, kinds, phase.node or "", Frame(at - SAME_EVENT_S, at + SAME_EVENT_S))
+        times = (entry.ts for entry in near if entry.details.program == PACEMAKER and not entry.is_coarse)
+        return min(times, key=lambda ts: abs(ts - at), default=at)
+
+    began = date(phase.began, ["software-started", "software-stopping"])
+    return phase._replace(began=began, ended=max(began, date(phase.ended, ["software-stopped"])))
 
 
 def _draw_startup(startup: SequenceRecord) -> Period:

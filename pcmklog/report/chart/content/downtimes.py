@@ -7,6 +7,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce
+from pcmklog.incidents.claims.observed import ServiceDown
 from pcmklog.report.chart.content.history import SpanIndex
 from pcmklog.report.chart.content.tracks import Frame
 from pcmklog.report.narrative.lengths import has_exact_begin
@@ -47,21 +48,38 @@ def is_outage_entry(entry: Entry) -> bool:
     return load_kinds()[entry.kind].milestone in ("down", "up")
 
 
-def select_downtimes(store: Store, resources: Iterable[str], frame: Frame) -> list[Downtime]:
-    """Return the outages of the services of some resources that reach into a time range."""
-    index = _index_downtimes(store)
-    found = {downtime: None for resource in resources for _, downtime in index.select(resource, frame)}
-    return sorted(found, key=lambda downtime: downtime.began)
+class IncidentDowntimes:
+    """The outages of all services as the entries of one incident date them, which its cause can make more exact."""
 
+    def __init__(self, store: Store, entries: Iterable[Entry], claims: Iterable[ServiceDown]) -> None:
+        self._index = _index_downtimes(store)
+        self._entries = {(entry.kind, entry.details.service, entry.proofs): entry for entry in entries}
+        self.claims: dict[Downtime, ServiceDown] = {}
+        """The outages that belong to the incident, each with what the incident says about it."""
+        for claim in claims:
+            if downtime := self._find(claim.outage):
+                self.claims.setdefault(downtime, claim)
 
-def find_downtime(store: Store, outage: Outage) -> Downtime | None:
-    """Return the outage of a whole service to which the outage of some of its resources belongs."""
-    first = outage.members[0] if outage.members else outage
-    span = Frame(first.began - SAME_SECOND_S, first.latest + SAME_SECOND_S)
-    for downtime in select_downtimes(store, [first.resource], span):
-        if any(_identify(member) == _identify(first) for member in downtime.outage.members):
+    def select(self, resources: Iterable[str], frame: Frame) -> list[Downtime]:
+        """Return the outages of the services of some resources that reach into a time range."""
+        found = {downtime: None for resource in resources for _, downtime in self._index.select(resource, frame)}
+        return sorted(map(self._redate, found), key=lambda downtime: downtime.began)
+
+    def _redate(self, downtime: Downtime) -> Downtime:
+        outage, down, up = downtime
+        if down is None:
             return downtime
-    return None
+        down = self._entries.get((down.kind, down.details.service, down.proofs), down)
+        return Downtime(_date_by_entries(outage, down, up), down, up)
+
+    def _find(self, outage: Outage) -> Downtime | None:
+        """Return the outage of a whole service to which the outage of some of its resources belongs."""
+        first = outage.members[0] if outage.members else outage
+        span = Frame(first.began - SAME_SECOND_S, coalesce(first.ended, inf))
+        for downtime in self.select([first.resource], span):
+            if any(_identify(member) == _identify(first) for member in downtime.outage.members):
+                return downtime
+        return None
 
 
 def _identify(outage: Outage) -> tuple[str, str, int | None, int | None]:
@@ -99,6 +117,8 @@ def _date_by_entries(outage: Outage, down: Entry | None, up: Entry | None) -> Ou
     if down:
         earliest, latest = down.bounds or (down.ts, down.ts)
         outage = outage._replace(began=down.ts, earliest=earliest, latest=latest, source=down.node or outage.source)
+    if down and down.bounds:
+        outage = outage._replace(basis="assumed")
     if up:
         outage = outage._replace(ended=max(up.ts, outage.began), target=up.node)
     return outage

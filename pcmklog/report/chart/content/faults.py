@@ -8,7 +8,9 @@ from typing import cast
 from pcmklog.model import GRAVE, Finding
 from pcmklog.parsers.daemons import get_family
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.report.chart.content.absences import SUDDEN_ENDS
 from pcmklog.report.chart.content.daemons import build_daemon_tracks
+from pcmklog.report.chart.content.entries import list_entries
 from pcmklog.report.chart.content.lengths import abbreviate
 from pcmklog.report.chart.content.tracks import (
     SAME_MOMENT_S,
@@ -88,7 +90,7 @@ def _add_finding(
     node = finding.node or (line.node if line else None) or next(iter(finding.nodes), "")
     placement = _place_finding(finding)
     lasts = placement.lasts and finding.at is not None and finding.until is not None and finding.until > finding.at
-    at = finding.at if placement.is_reset else at
+    at = _date_reset(case.store, node, finding) if placement.is_reset else at
     began, ended = (finding.at, finding.until) if lasts else (at, at)
     if node not in lanes or began is None or ended is None or not frame.overlaps(began, ended):
         return None
@@ -108,6 +110,14 @@ def _add_finding(
     )
     track.periods = stack_periods(frame, track.periods, [period])
     return Anchor(track, max(began, frame.since))
+
+
+def _date_reset(store: Store, node: str, finding: Finding) -> float | None:
+    """Return when a host went down according to the timeline, or else the time of its last message."""
+    if finding.at is None:
+        return None
+    silence = Frame(finding.at - SAME_FAULT_S, max(finding.until or finding.at, finding.at + SAME_FAULT_S))
+    return next((entry.ts for entry in list_entries(store, SUDDEN_ENDS, node, silence)), finding.at)
 
 
 def _spell_length(store: Store, finding: Finding, began: float, ended: float) -> str:

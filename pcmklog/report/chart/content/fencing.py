@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import NamedTuple
 
@@ -12,7 +12,7 @@ from pcmklog.report.chart.content.tracks import Frame, Period, Track, label, sta
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.store import Store, once
 from pcmklog.timeline.build import read_timeline
-from pcmklog.timeline.entry import Entry
+from pcmklog.timeline.entry import Entry, Proof
 
 ACTIONS = {"reboot": "Reboot", "off": "Power off", "on": "Unfence"}
 REQUESTS = ("fencing-decided", "fencing-requested")
@@ -39,6 +39,11 @@ class Attempt(NamedTuple):
         return self.last.details.device or logged or ""
 
 
+def is_fencing_result(entry: Entry) -> bool:
+    """Return whether an entry ends an attempt.  If two nodes fence each other, only their ends may show that."""
+    return entry.kind in RESULTS or (entry.kind == "host-down" and bool(entry.details.peer))
+
+
 def select_attempts(store: Store, frame: Frame) -> list[Attempt]:
     """Return the attempts to fence in a time range."""
     return _index_attempts(store).select(None, frame)
@@ -51,29 +56,39 @@ def _index_attempts(store: Store) -> SpanIndex[Attempt]:
 
 def _pair_entries(store: Store) -> Iterator[Attempt]:
     """Yield an attempt for each result, and for each request that has none."""
-    operations = {(row.target, event): row for row in read_fencings(store) for event in (row.wanted_event, *row.events)}
+    operations: dict[tuple[str, Proof], FencingRow] = {
+        (row.target, event): row for row in read_fencings(store) for event in (row.wanted_event, *row.events)
+    }
+    results = [
+        (entry, _find_operation(operations, entry.node or "", entry))
+        for entry in read_timeline(store)
+        if is_fencing_result(entry)
+    ]
+    answered = {operation.id for _, operation in results if operation}
     requests: dict[int, Entry] = {}
     for entry in (entry for entry in read_timeline(store) if entry.kind in REQUESTS):
-        operation = operations.get((entry.details.peer, entry.proofs[0]))
-        if operation and operation.ended is not None:
+        operation = _find_operation(operations, entry.details.peer, entry)
+        if operation and (operation.id in answered or operation.ended is not None):
             requests[operation.id] = entry
         else:
             yield Attempt(entry.details.peer, entry.ts, entry, operation)
-    for entry in (entry for entry in read_timeline(store) if entry.kind in RESULTS):
-        target = entry.node or ""
-        operation = operations.get((target, entry.proofs[0]))
+    for entry, operation in results:
         began = entry.ts
         if operation and operation.id in requests:
             began = requests[operation.id].ts
         elif operation:  # the request is not logged, but the progress of the operation may be
             began = coalesce(operation.wanted, operation.tried, began)
-        yield Attempt(target, min(began, entry.ts), entry, operation)
+        yield Attempt(entry.node or "", min(began, entry.ts), entry, operation)
+
+
+def _find_operation(operations: Mapping[tuple[str, Proof], FencingRow], target: str, entry: Entry) -> FencingRow | None:
+    return next((operations[target, proof] for proof in entry.proofs if (target, proof) in operations), None)
 
 
 def find_actor(store: Store, attempt: Attempt) -> str:
     """Return the node in whose lane an attempt is drawn."""
     last, operation = attempt.last, attempt.operation
-    names: list[str | None] = [last.details.peer if last.kind in RESULTS else None]
+    names: list[str | None] = [last.details.peer if is_fencing_result(last) else None]
     if operation:
         names += [operation.executor, operation.origin]
     nodes = {node.name for node in store.table("node")}
@@ -103,6 +118,8 @@ def _draw_attempt(node: str, attempt: Attempt) -> Period:
     if last.kind == "fenced":
         action = ACTIONS.get(operation.action or "", "Fence") if operation else "Fence"
         return period._replace(labels=label(f"{action} `<target>`", action, target=target))
+    if last.kind == "host-down":
+        return period._replace(labels=label("`<target>` went down while it was being fenced", "Fence", target=target))
     if last.kind == "fencing-confirmed":
         return period._replace(labels=label("`<target>` was confirmed to be off", "Confirmed", target=target))
     if last.kind == "fencing-failed":

@@ -13,11 +13,10 @@ from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.period import select_entries
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.report.chart.content.downtimes import is_outage_entry
-from pcmklog.report.chart.content.fencing import RESULTS
+from pcmklog.report.chart.content.downtimes import IncidentDowntimes, is_outage_entry
+from pcmklog.report.chart.content.fencing import is_fencing_result
 from pcmklog.report.chart.content.history import find_extent, index_sequences
 from pcmklog.report.chart.content.resources import Subject, index_outages, list_running
-from pcmklog.report.chart.content.services import map_claims
 from pcmklog.report.chart.content.tracks import Frame
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.types import EventLine
@@ -54,6 +53,7 @@ class Focus(NamedTuple):
     bystanders: list[Subject]
     resources: list[Subject]
     entries: list[Entry]
+    downtimes: IncidentDowntimes
 
 
 def parse_time(iso: str) -> float:
@@ -65,7 +65,9 @@ def choose_focus(case: IncidentContext, events: Sequence[EventLine], waterfall: 
     """Return what the chart shows; None if the incident has no time."""
     failed = _list_failed_nodes(case, waterfall)
     entries = select_entries(case.store, case.report)
-    if (frame := _choose_frame(case, entries, events, waterfall, failed)) is None:
+    downtimes = IncidentDowntimes(case.store, entries, case.report.outages)
+    core = [*_list_core_times(case, entries, downtimes)]
+    if (frame := _choose_frame(case, core, events, waterfall, failed)) is None:
         return None
     outages = [claim.outage for claim in case.report.outages]
     named = (
@@ -77,7 +79,8 @@ def choose_focus(case: IncidentContext, events: Sequence[EventLine], waterfall: 
     services = _list_services(case, entries)
     bystanders = [] if outages else [one for one in _list_bystanders(case, frame, failed) if one not in services]
     resources = _list_resources(case, services)
-    return Focus(frame, failed[:MAX_FAILED_NODES], _drop_repeats(named), services, bystanders, resources, entries)
+    nodes = _drop_repeats(named)
+    return Focus(frame, failed[:MAX_FAILED_NODES], nodes, services, bystanders, resources, entries, downtimes)
 
 
 def _drop_repeats(names: Iterable[str | None]) -> list[str]:
@@ -96,13 +99,13 @@ def _list_failed_nodes(case: IncidentContext, waterfall: Waterfall | None) -> li
 
 def _choose_frame(
     case: IncidentContext,
-    entries: Sequence[Entry],
+    core: Sequence[float],
     events: Sequence[EventLine],
     waterfall: Waterfall | None,
     failed: Sequence[str],
 ) -> Frame | None:
     further = [*(parse_time(event["at"]) for event in events), *_list_sequence_times(case, waterfall)]
-    times = [*_list_core_times(case, entries)] or further or _list_fallback_times(case.store, failed)
+    times = core or further or _list_fallback_times(case.store, failed)
     if not times:
         return None
     frame = Frame(min(times), max(times))
@@ -125,15 +128,15 @@ def _add_margins(store: Store, frame: Frame, times: Iterable[float]) -> Frame:
     return Frame(since, min(frame.until + margin * END_MARGINS, max(extent.until, frame.until) + BEYOND_LOGS_S))
 
 
-def _list_core_times(case: IncidentContext, entries: Sequence[Entry]) -> Iterator[float]:
+def _list_core_times(case: IncidentContext, entries: Sequence[Entry], downtimes: IncidentDowntimes) -> Iterator[float]:
     """Yield the times that the chart has to include."""
     report = case.report
     headline = report.headline.finding
     yield from filter(None, (headline.at, get_time_of_effect(headline)))
-    for downtime in map_claims(case):
+    for downtime in downtimes.claims:
         yield from (downtime.began, coalesce(downtime.outage.ended, downtime.outage.latest))
     for entry in entries:
-        if is_outage_entry(entry) or entry.kind in RESULTS:
+        if is_outage_entry(entry) or is_fencing_result(entry):
             yield from filter(None, (entry.ts, *(entry.bounds or ())))
 
 

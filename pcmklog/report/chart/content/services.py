@@ -11,7 +11,8 @@ from operator import attrgetter
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims.observed import ServiceDown
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.report.chart.content.downtimes import Downtime, find_downtime, select_downtimes
+from pcmklog.report.chart.content.downtimes import Downtime, IncidentDowntimes
+from pcmklog.report.chart.content.focus import Focus
 from pcmklog.report.chart.content.history import find_extent
 from pcmklog.report.chart.content.lengths import abbreviate, abbreviate_outage, compress
 from pcmklog.report.chart.content.resources import Subject, list_running
@@ -39,22 +40,11 @@ MAX_DETAILS = 20
 MAX_PLACES = 2  # nodes that a label names
 
 
-def map_claims(case: IncidentContext) -> dict[Downtime, ServiceDown]:
-    """Return the outages that belong to an incident, each with what the incident says about it."""
-    claims: dict[Downtime, ServiceDown] = {}
-    for claim in case.report.outages:
-        if downtime := find_downtime(case.store, claim.outage):
-            claims.setdefault(downtime, claim)
-    return claims
-
-
-def build_service_lanes(
-    case: IncidentContext, services: Sequence[Subject], bystanders: Sequence[Subject], frame: Frame
-) -> list[LaneDraft]:
+def build_service_lanes(case: IncidentContext, focus: Focus) -> list[LaneDraft]:
     """Return a lane for each service.  Services with the same course share one, and so do those beyond the first."""
-    claims = map_claims(case)
+    services, bystanders, frame = focus.services, focus.bystanders, focus.frame
     subjects = [*services, *bystanders][: MAX_LANES + MAX_DETAILS]
-    tracks = (_build_track(case, subject, claims, frame) for subject in subjects)
+    tracks = (_build_track(case, subject, focus.downtimes, frame) for subject in subjects)
     groups = group_alike(track for track in tracks if track.periods)
     bystander_names = {subject.name for subject in bystanders}
     while len(groups) >= MAX_LANES and groups[-1][0].names[0] in bystander_names:
@@ -63,16 +53,17 @@ def build_service_lanes(
     if len(merged) > MAX_LANES + 1 or len(services) > len(subjects):
         shown = {name for track in merged[:MAX_LANES] for name in track.names}
         rest = [service for service in services if service.name not in shown]
-        merged[MAX_LANES:] = [_summarize(case, rest, merged[MAX_LANES:], frame)]
+        merged[MAX_LANES:] = [_summarize(case, focus, rest, merged[MAX_LANES:])]
     for track in merged:
         track.remark = track.remark or ("Services" if track.names[1:] else "Service") * bool(track.names)
     return [LaneDraft("service", None, [track]) for track in merged]
 
 
-def _summarize(case: IncidentContext, services: Sequence[Subject], details: list[Track], frame: Frame) -> Track:
+def _summarize(case: IncidentContext, focus: Focus, services: Sequence[Subject], details: list[Track]) -> Track:
     """Return the row that shows when any of some services was down.  Only an outage of the incident is red."""
-    downtimes = select_downtimes(case.store, (name for service in services for name in service.resources), frame)
-    claims, labels = map_claims(case), label("At least one was down", "Down")
+    frame = focus.frame
+    downtimes = focus.downtimes.select((name for service in services for name in service.resources), frame)
+    claims, labels = focus.downtimes.claims, label("At least one was down", "Down")
     others = list_bands(case, (downtime for downtime in downtimes if downtime not in claims), frame)
     own = list_bands(case, (downtime for downtime in downtimes if downtime in claims), frame)
     periods = stack_periods(frame, (band._replace(kind="planned") for band in others), own)
@@ -111,11 +102,9 @@ def _find_end(case: IncidentContext, outage: Outage) -> float:
     return max(filter(None, (outage.latest, outage.stopped, outage.requested, outage.fenced)))
 
 
-def _build_track(
-    case: IncidentContext, subject: Subject, claims: Mapping[Downtime, ServiceDown], frame: Frame
-) -> Track:
-    downtimes = select_downtimes(case.store, subject.resources, frame)
-    own = {downtime: claims[downtime] for downtime in downtimes if downtime in claims}
+def _build_track(case: IncidentContext, subject: Subject, known: IncidentDowntimes, frame: Frame) -> Track:
+    downtimes = known.select(subject.resources, frame)
+    own = {downtime: known.claims[downtime] for downtime in downtimes if downtime in known.claims}
     doubled = {strip_instance(name) for one in case.select_findings([SECOND_COPY]) for name in one.resources}
     places = _list_places(case.store, subject, frame)
     if not doubled.isdisjoint(subject.resources):

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from pcmklog.report.chart.content.fencing import SUCCESSES
 from pcmklog.report.chart.content.focus import Focus
 from pcmklog.report.chart.content.history import index_sequences
 from pcmklog.report.narrative.context import IncidentContext
@@ -10,7 +9,6 @@ from pcmklog.report.narrative.prose import compose
 from pcmklog.report.narrative.types import Prose
 from pcmklog.report.postmortem.types import Waterfall
 from pcmklog.rules.engine.causes import is_mismatch, load_graph
-from pcmklog.words import natural
 
 MEMBERSHIP_RULES = ("MEM", "QRM")  # how their codes begin
 
@@ -20,8 +18,8 @@ def write_title(case: IncidentContext, focus: Focus, waterfall: Waterfall | None
     started = [node for node in focus.failed if "startup" in _list_sequence_kinds(case, focus, node)]
     if started[1:] and any(map(is_mismatch, case.report.findings)):
         return compose("Startups of `<nodes>`", nodes=started)
-    if fenced := sorted({entry.node or "" for entry in focus.entries if entry.kind in SUCCESSES}, key=natural):
-        return _name_fencing(case, fenced)
+    if case.fenced:
+        return _name_fencing(case, case.fenced)
     if waterfall:
         node = waterfall["failing"]["node"]
         kinds = _list_sequence_kinds(case, focus, node) or [waterfall["failing"]["kind"]]
