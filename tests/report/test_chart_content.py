@@ -15,38 +15,15 @@ from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.words import format_iso
 from tests.support.chart_invariants import list_chart_faults, list_rows
+from tests.support.chart_reading import find_row, get_chart, list_bars, list_titles, spell
 from tests.support.logs import bundle
 from tests.support.paths import SAMPLES
-from tests.support.reports import sample_report
 
 LATE_DATABASE = "ordering/late-database.tar.xz"
 FENCED = "bundles/corosync3-killed-and-fenced.tar.gz"
 MISMATCH = "bundles/plugin-v0-with-v1.tar.bz2"
 START = datetime(2026, 11, 2, 10, tzinfo=UTC)
 DAY_S = 86400
-
-
-def spell(prose):
-    return "".join(part if isinstance(part, str) else part["text"] for part in prose)
-
-
-def get_chart(sample):
-    return sample_report(SAMPLES / sample)["postmortem"]["incidents"][0]["chart"]
-
-
-def list_titles(chart):
-    return [[spell(row["title"]) for row in lane["rows"]] for lane in chart["lanes"]]
-
-
-def find_row(chart, lane, title=None):
-    rows = next(one["rows"] for one in chart["lanes"] if spell(one["rows"][0]["title"]) == lane)
-    return next(row for row in rows if spell(row["title"]) == (title or lane))
-
-
-def list_bars(row, *kinds):
-    """Return the kind, the minutes and seconds of both ends, and the longest label of the bars of a row."""
-    bars = (bar for bar in row["bars"] if not kinds or bar["kind"] in kinds)
-    return [(bar["kind"], bar["began"][14:19], bar["ended"][14:19], spell(bar["labels"][0])) for bar in bars]
 
 
 def list_arrows(chart):

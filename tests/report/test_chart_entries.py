@@ -16,8 +16,8 @@ from pcmklog.report.narrative.prose import locate
 from pcmklog.state.resources.service_outages import MOMENT_S
 from pcmklog.timeline.build import read_timeline
 from pcmklog.timeline.entry import load_kinds
-from tests.report.test_chart_content import find_row, get_chart, list_bars, spell
 from tests.support.chart_invariants import ROUNDING_S, list_chart_faults, list_rows
+from tests.support.chart_reading import find_row, get_chart, list_bars, spell
 from tests.support.paths import SAMPLES
 from tests.support.reports import examine_once, sample_report
 from tests.support.shared import shared
