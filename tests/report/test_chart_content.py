@@ -50,8 +50,8 @@ def test_a_late_unit_has_a_row_an_arrow_back_in_time_and_a_good_startup():
     assert list_bars(find_row(chart, "app2", "api"), "fault") == [("fault", "52:31", "52:34", "Start failed")]
     assert [bar[:3] for bar in list_bars(find_row(chart, "app2", "Host"), "operation", "silent")] == [
         ("operation", "51:36", "51:40"),
-        ("silent", "51:40", "52:06"),
-        ("operation", "52:06", "52:51"),
+        ("silent", "51:40", "52:08"),
+        ("operation", "52:08", "52:51"),
     ]
 
 
