@@ -129,6 +129,8 @@ def _shows_finding(track: Track, period: Period, finding: Finding, at: float) ->
     """Return whether a red period says what a finding does, or belongs to a more important finding of that moment."""
     if finding.operation or track.kind == "membership":
         return True
+    if period.kind == "waiting" and period.proof in finding.evidence:
+        return True
     distance = min(abs(period.began - at), abs(period.ended - at))
     if isinstance(period.proof, dict):
         return distance <= SAME_MOMENT_S

@@ -58,11 +58,10 @@ def draw_broken_order(store: Store, waterfall: Waterfall, lane: LaneDraft, frame
             length = abbreviate(late.at - early.at)
             is_startup = waterfall["failing"]["kind"] == "startup"
             what = "ready <length> too late" if is_startup else "<name> stopped <length> too early"
+            texts = [f"Broken order: {what}"]
             if early.track.kind == "corosync" and find_near_entry(store, ["stop-refused"], lane.node or "", early.at):
-                what = "<name> was asked to stop <length> too early, and refused"
-            return ArrowDraft(
-                late, early, label(f"Broken order: {what}", "Broken order", length=length, name=early.track.title)
-            )
+                texts = ["<name> was asked to stop <length> too early, and refused", "Asked <length> too early"]
+            return ArrowDraft(late, early, label(*texts, "Broken order", length=length, name=early.track.title))
     return None
 
 
