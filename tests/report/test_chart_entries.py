@@ -7,8 +7,9 @@ import pytest
 
 from pcmklog.analyze import build_report
 from pcmklog.incidents.period import select_entries
-from pcmklog.pipeline import explain
+from pcmklog.pipeline import examine, explain
 from pcmklog.report.chart.colours import assign_node_colours
+from pcmklog.report.chart.content.fencing import is_fencing_result
 from pcmklog.report.chart.content.tracks import ALIKE_S
 from pcmklog.report.chart.layout.plan import plan_chart
 from pcmklog.report.document.writer import Writer
@@ -18,27 +19,43 @@ from pcmklog.timeline.build import read_timeline
 from pcmklog.timeline.entry import load_kinds
 from tests.support.chart_invariants import ROUNDING_S, list_chart_faults, list_rows
 from tests.support.chart_reading import find_row, get_chart, list_bars, spell
+from tests.support.logs import bundle
 from tests.support.paths import SAMPLES
 from tests.support.reports import examine_once, sample_report
 from tests.support.shared import shared
 
 TRIO = "trials/trio/trio-logs.tar.xz"
 CHILD_KILLED = "bundles/plugin-v0-child-killed.tar.bz2"
-SAMPLES_BY_STACK = {
-    "plugin-v0": [CHILD_KILLED, "bundles/plugin-v0-with-v1.tar.bz2"],
-    "plugin-v1": ["bundles/plugin-v1-stop-refused.tar.bz2", "daemons/stop-refused-then-forced.tar.bz2"],
-    "cman": ["bundles/cman-leave-refused.tar.gz", "old_stacks/cman-two-votes.tar.gz"],
-    "corosync": [
-        "bundles/corosync2-stopped-under-pacemaker.tar.gz",
-        "bundles/corosync3-killed-and-fenced.tar.gz",
-        "bundles/corosync3-partition.tar.bz2",
-        "daemons/remote-cut-off.tar.gz",
-        "ordering/late-database.tar.xz",
-        "outages/fenced-in-turn.tar.xz",
-        TRIO,
+SAMPLES_WITH_INCIDENTS = [
+    CHILD_KILLED,
+    "bundles/plugin-v0-with-v1.tar.bz2",
+    "bundles/plugin-v1-stop-refused.tar.bz2",
+    "daemons/started-twice.tar.bz2",  # the plugin with `ver: 1`
+    "bundles/cman-leave-refused.tar.gz",
+    "old_stacks/beside-cman.tar.bz2",
+    "bundles/corosync2-stopped-under-pacemaker.tar.gz",
+    "bundles/corosync3-killed-and-fenced.tar.gz",
+    "bundles/corosync3-partition.tar.bz2",
+    "daemons/remote-cut-off.tar.gz",
+    "ordering/late-database.tar.xz",
+    "outages/fenced-in-turn.tar.xz",
+    TRIO,
+]
+OLD_STARTUPS = {
+    "plugin-v0": [
+        "corosync[30]:   [pcmk  ] info: pcmk_startup: CRM: Initialized",
+        "corosync[30]:   [pcmk  ] info: spawn_child: Forked child 46 for process crmd",
+    ],
+    "plugin-v1": [
+        "corosync[30]:   [pcmk  ] info: process_ais_conf: Enabling MCP mode: "
+        "Use the Pacemaker init script to complete Pacemaker startup",
+        "pacemakerd: [40]: info: start_child: Forked child 46 for process crmd",
+    ],
+    "cman": [
+        "corosync[30]:   [CMAN  ] CMAN 3.1.8 (built Nov  1 2026 06:45:06) started",
+        "pacemakerd: [40]: info: start_child: Forked child 46 for process crmd",
     ],
 }
-ALL_SAMPLES = [sample for samples in SAMPLES_BY_STACK.values() for sample in samples]
 
 
 def seconds(text):
@@ -54,7 +71,7 @@ def describe_entries(store, entries):
     described = []
     for entry in entries:
         kind, at = load_kinds()[entry.kind], entry.ts
-        edge = "fencing" if entry.is_fencing or entry.kind == "fencing-failed" else kind.milestone
+        edge = "fencing" if is_fencing_result(entry) else kind.milestone
         if edge == "down" and entry.bounds and entry.bounds.earliest:
             is_range = entry.bounds.latest - entry.bounds.earliest > MOMENT_S
             at = entry.bounds.earliest if is_range else at
@@ -67,8 +84,11 @@ def describe_entries(store, entries):
 
 @shared
 def read_incidents(sample):
-    """Return the incidents of a sample by ID, each with its entries and with those of the whole timeline."""
-    done = explain(examine_once(SAMPLES / sample))
+    return describe_incidents(explain(examine_once(SAMPLES / sample)))
+
+
+def describe_incidents(done):
+    """Return the incidents by ID, each with its entries and with those of the whole timeline."""
     with closing(done.store):
         report = build_report(done, page=False)
         timeline = describe_entries(done.store, read_timeline(done.store))
@@ -129,42 +149,113 @@ def is_cut_off(chart, mark):
     )
 
 
-@pytest.mark.parametrize("sample", ALL_SAMPLES)
-def test_each_outage_and_each_result_of_fencing_in_an_incident_is_drawn(sample):
+def list_undrawn(incident):
+    marks = [*list_outage_edges(incident["chart"]), *list_fencing_marks(incident["chart"])]
+    return [entry for entry in incident["entries"] if not any(shows(mark, entry) for mark in marks)]
+
+
+def list_invented(incident):
+    """A red outage must be an entry of the incident.  The margins of a chart can show other entries of the timeline."""
+    chart, invented = incident["chart"], []
+    for mark in (*list_outage_edges(chart), *list_fencing_marks(chart)):
+        entries = incident["entries"] if mark.get("is_red") else incident["all_entries"]
+        if not is_cut_off(chart, mark) and not any(shows(mark, entry) for entry in entries):
+            invented.append(mark)
+    return invented
+
+
+@pytest.mark.parametrize("sample", SAMPLES_WITH_INCIDENTS)
+def test_the_outages_and_the_fencing_in_a_chart_are_the_entries_of_its_incident(sample):
     incidents = read_incidents(sample)
     assert incidents
     for key, incident in incidents.items():
-        marks = [*list_outage_edges(incident["chart"]), *list_fencing_marks(incident["chart"])]
-        missing = [entry for entry in incident["entries"] if not any(shows(mark, entry) for mark in marks)]
-        assert missing == [], key
+        assert (list_undrawn(incident), list_invented(incident)) == ([], []), key
 
 
-@pytest.mark.parametrize("sample", ALL_SAMPLES)
-def test_each_outage_and_each_result_of_fencing_in_a_chart_is_an_entry(sample):
-    """A red outage is an entry of the incident.  The margins of a chart can show other entries of the timeline."""
-    for key, incident in read_incidents(sample).items():
-        chart, invented = incident["chart"], []
-        for mark in (*list_outage_edges(chart), *list_fencing_marks(chart)):
-            entries = incident["entries"] if mark.get("is_red") else incident["all_entries"]
-            if not is_cut_off(chart, mark) and not any(shows(mark, entry) for entry in entries):
-                invented.append(mark)
-        assert invented == [], key
-
-
-@pytest.mark.parametrize("sample", ALL_SAMPLES)
-def test_a_node_is_shown_as_fenced_from_the_entry_of_its_fencing(sample):
+@pytest.mark.parametrize("sample", SAMPLES_WITH_INCIDENTS)
+def test_a_node_is_shown_as_fenced_only_after_the_entry_of_its_fencing(sample):
     for incident in read_incidents(sample).values():
         fencings = [entry for entry in incident["all_entries"] if entry["kind"] == "fenced"]
         for row in (row for row in list_rows(incident["chart"]) if row["kind"] == "membership"):
             for bar in (bar for bar in row["bars"] if spell(bar["labels"][-1]) == "Fenced"):
                 entry = next(entry for entry in fencings if entry["line"] == bar["line"])
-                assert (entry["names"], seconds(bar["began"]) >= entry["at"] - ROUNDING_S) == ({bar["node"]}, True)
+                assert entry["names"] == {bar["node"]}
+                assert seconds(bar["began"]) >= entry["at"] - ROUNDING_S
 
 
-@pytest.mark.parametrize("stack", SAMPLES_BY_STACK)
-def test_the_samples_of_each_stack_have_outages_to_compare(stack):
-    incidents = [incident for sample in SAMPLES_BY_STACK[stack] for incident in read_incidents(sample).values()]
-    assert {"down", "up"} <= {entry["edge"] for incident in incidents for entry in incident["entries"]}
+def write_old_log(node, stack, lines):
+    startup = ["corosync[30]:   [MAIN  ] Corosync Cluster Engine ('1.4.7'): started and ready to provide service."]
+    dated = [*(("00:00", text) for text in (*startup, *OLD_STARTUPS[stack])), *lines]
+    return "".join(f"Nov  2 10:{at} {node} {text}\n" for at, text in dated)
+
+
+def report_operation(operation, code, result):
+    return (
+        f"crmd: [46]: info: process_lrm_event: LRM operation db_{operation} "
+        f"(call=3, rc={code}, cib-update=13, confirmed=true) {result}"
+    )
+
+
+def request_fencing(target):
+    return f"pengine: [45]: WARN: stage6: Scheduling Node {target} for STONITH"
+
+
+def report_fencing(target, number, *, is_done=True):
+    verb, result = ("was", "OK") if is_done else ("was not", "Operation timed out")
+    return (
+        f"crmd: [46]: notice: tengine_stonith_notify: Peer {target} {verb} terminated (reboot) by n1 for n1: "
+        f"{result} (ref=0000000{number}-69f8-4013-9f69-26f4d0ebaf6a)"
+    )
+
+
+def analyze_failed_stop(folder, stack, fencing_lines):
+    """Return the incident in which `db` fails to stop on `n2`, and starts on `n1` after some fencing operations."""
+    failed = [
+        ("00:30", report_operation("start_0", 0, "ok")),
+        ("05:00", report_operation("monitor_10000", 7, "not running")),
+        ("05:03", report_operation("stop_0", 1, "unknown error")),
+    ]
+    logs = {"n1": [*fencing_lines, ("05:40", report_operation("start_0", 0, "ok"))], "n2": failed, "n3": []}
+    files = {f"{node}/var/log/messages": write_old_log(node, stack, lines) for node, lines in logs.items()}
+    done = explain(examine([bundle(folder, files)], jobs=1))
+    assert {node.stack for node in done.store.table("node")} == {stack}
+    return describe_incidents(done)["i1"]
+
+
+@pytest.mark.parametrize("stack", OLD_STARTUPS)
+def test_an_outage_with_fencing_on_an_old_stack_is_drawn_from_its_entries(tmp_path, stack):
+    lines = [
+        ("05:04", request_fencing("n2")),
+        ("05:20", report_fencing("n2", 1, is_done=False)),
+        ("05:30", request_fencing("n2")),
+        ("05:35", report_fencing("n2", 2)),
+    ]
+    incident = analyze_failed_stop(tmp_path, stack, lines)
+    assert [entry["kind"] for entry in incident["entries"]] == [
+        "service-down",
+        "fencing-failed",
+        "fenced",
+        "service-up",
+    ]
+    assert (list_undrawn(incident), list_invented(incident)) == ([], [])
+    assert list_bars(find_row(incident["chart"], "n1", "Fencing")) == [
+        ("fault", "05:04", "05:20", "Fencing n2 failed"),
+        ("operation", "05:30", "05:35", "Reboot n2"),
+    ]
+
+
+def test_fencing_operations_at_the_same_time_do_not_hide_each_other(tmp_path):
+    lines = [
+        ("05:04", request_fencing("n2")),
+        ("05:10", request_fencing("n3")),
+        ("05:20", report_fencing("n3", 1)),
+        ("05:35", report_fencing("n2", 2)),
+    ]
+    chart = analyze_failed_stop(tmp_path, "cman", lines)["chart"]
+    assert [list_bars(row) for row in list_rows(chart) if row["kind"] == "fencing"] == [
+        [("operation", "05:10", "05:20", "Reboot n3")],
+        [("operation", "05:04", "05:35", "Reboot n2")],
+    ]
 
 
 def test_a_node_that_is_fenced_for_a_failed_stop_responds_until_it_is_fenced():
@@ -214,9 +305,7 @@ def test_each_failed_attempt_to_fence_is_drawn():
 
 def test_a_refused_stop_of_corosync_is_not_drawn_as_a_stop():
     chart = get_chart("bundles/plugin-v1-stop-refused.tar.bz2")
-    assert spell(chart["arrows"][0]["labels"][0]) == (
-        "Broken order: Corosync was asked to stop 41 s too early, and refused"
-    )
+    assert spell(chart["arrows"][0]["labels"][0]) == "Corosync was asked to stop 41 s too early, and refused"
     assert list_bars(find_row(chart, "node1", "Corosync"), "operation", "waiting") == [
         ("waiting", "20:33", "21:14", "Refused to stop while Pacemaker was running")
     ]
