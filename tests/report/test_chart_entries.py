@@ -41,14 +41,14 @@ SAMPLES_WITH_INCIDENTS = [
     "outages/fenced-in-turn.tar.xz",
     TRIO,
 ]
+MCP_ADVICE = "Use the Pacemaker init script to complete Pacemaker startup"
 OLD_STARTUPS = {
     "plugin-v0": [
         "corosync[30]:   [pcmk  ] info: pcmk_startup: CRM: Initialized",
         "corosync[30]:   [pcmk  ] info: spawn_child: Forked child 46 for process crmd",
     ],
     "plugin-v1": [
-        "corosync[30]:   [pcmk  ] info: process_ais_conf: Enabling MCP mode: "
-        "Use the Pacemaker init script to complete Pacemaker startup",
+        "corosync[30]:   [pcmk  ] info: process_ais_conf: Enabling MCP mode: " + MCP_ADVICE,
         "pacemakerd: [40]: info: start_child: Forked child 46 for process crmd",
     ],
     "cman": [
