@@ -215,7 +215,9 @@ def analyze_failed_stop(folder, stack, fencing_lines):
         ("05:00", report_operation("monitor_10000", 7, "not running")),
         ("05:03", report_operation("stop_0", 1, "unknown error")),
     ]
-    logs = {"n1": [*fencing_lines, ("05:40", report_operation("start_0", 0, "ok"))], "n2": failed, "n3": []}
+    idle = ("09:00", "crmd: [46]: notice: do_state_transition: State transition S_TRANSITION_ENGINE -> S_IDLE")
+    started = ("05:40", report_operation("start_0", 0, "ok"))
+    logs = {"n1": [*fencing_lines, started, idle], "n2": failed, "n3": [idle]}
     files = {f"{node}/var/log/messages": write_old_log(node, stack, lines) for node, lines in logs.items()}
     done = explain(examine([bundle(folder, files)], jobs=1))
     assert {node.stack for node in done.store.table("node")} == {stack}
@@ -267,7 +269,7 @@ def test_a_node_that_is_fenced_for_a_failed_stop_responds_until_it_is_fenced():
         ("waiting", "37:36", "37:44", "No quorum, 1 of 3 nodes"),
     ]
     assert list_bars(find_row(chart, "cache")) == [
-        ("state", "36:50", "37:12", "On oslo"),
+        ("state", chart["began"][14:19], "37:12", "On oslo"),
         ("fault", "37:12", "37:40", "Down for 28 s"),
         ("state", "37:40", chart["ended"][14:19], "Recovered on bern"),
     ]

@@ -15,6 +15,7 @@ from pcmklog.report.chart.content.history import SpanIndex, find_extent
 from pcmklog.report.chart.content.lengths import abbreviate
 from pcmklog.report.chart.content.tracks import Frame, Period, Proof, label
 from pcmklog.state.nodes.absences import Absence, read_absences
+from pcmklog.state.nodes.node_losses import find_node_losses
 from pcmklog.store import Store, once
 from pcmklog.timeline.entry import Entry
 
@@ -109,11 +110,20 @@ def list_unresponsive(store: Store, leave: Leave) -> Iterator[Period]:
     before = Frame(max(absence.left - SAME_EVENT_S, lost.ts - CONSENSUS_S), lost.ts)
     ends = list_entries(store, (*SUDDEN_ENDS, *CRASHES), absence.node, before)
     signs = [(entry.ts, entry.proofs[0]) for entry in ends if _ends_messaging(entry)]
+    signs = signs or [(at, lost.proofs[0]) for _, at in _index_resets(store).select(absence.node, before)]
     timeouts = index_token_losses(store).between(absence.observers, max(absence.left, before.since), before.until)
     signs = signs or [(row.ts, row.id) for row in timeouts[-len(absence.observers) :]]
     if signs and (first := min(signs, key=itemgetter(0)))[0] < lost.ts:
         texts = f"Not responding, removed after {abbreviate(lost.ts - first[0])}", "Not responding"
         yield Period("waiting", first[0], lost.ts, label(*texts), first[1], absence.node, is_fault=True)
+
+
+@once
+def _index_resets(store: Store) -> SpanIndex[tuple[str, float]]:
+    """Return the last lines of the nodes that fencing reset.  With SBD, that happens long before the result."""
+    losses = (loss for loss in find_node_losses(store) if loss.onset and loss.onset.sign == "fencing")
+    resets = [(loss.node, loss.last_line) for loss in losses if loss.last_line is not None]
+    return SpanIndex(resets, lambda reset: (reset[0], reset[1], reset[1]))
 
 
 def _ends_messaging(entry: Entry) -> bool:
