@@ -8,13 +8,15 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
+from typing import cast
 
 from pcmklog.report import facts
-from pcmklog.report.narrative.types import EventLine, Place, Prose
+from pcmklog.report.narrative.types import EntryLine, EventLine, Place, Prose
 from pcmklog.report.postmortem.note_types import CheckedCitation, Conclusion
 from pcmklog.report.postmortem.types import Incident
 
 QUOTATION_OPENING = "The log contains "
+SUDDEN_ENDS = ("host-down", "host-silent")
 
 
 def list_event_keys(events: Sequence[EventLine]) -> list[str]:
@@ -25,6 +27,8 @@ def list_event_keys(events: Sequence[EventLine]) -> list[str]:
         key = facts.format_location(event["line"]) if event["line"] else f"{event['at'][:19]}Z"
         seen[key] += 1
         keys.append(key if seen[key] == 1 else f"{key}#{seen[key]}")
+        if event.get("kind") in SUDDEN_ENDS:  # stored notes refer to a crash by the line of the boot that proves it
+            seen.update(map(facts.format_location, cast("EntryLine", event)["further_lines"]))
     return keys
 
 
