@@ -22,6 +22,7 @@ from pcmklog.incidents.findings import baseline
 from pcmklog.incidents.findings.clusters import Cluster, collect_incidents, link_cluster_findings, list_all_findings
 from pcmklog.incidents.findings.saved import FINDINGS, INCIDENTS, load_saved_findings
 from pcmklog.incidents.grouping import find_incidents, renumber_findings
+from pcmklog.incidents.leading import order_by_impact
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.catalog.proofread import check_user_templates
 from pcmklog.ingest.files.excerpts import describe_long_service_log
@@ -254,10 +255,12 @@ def _find_incidents(done: Examined, saved_findings: list[Finding] | None, option
         store.execute(void, RULE, INTERNAL_ERROR)
     if several := examine_clusters(store, done.checks, options["messages"], options.get("given", NO_OVERRIDES)):
         several, incidents = collect_incidents(several)
-        return done._replace(findings=list_all_findings(several), parts=several, incidents=incidents)
+        findings = list_all_findings(several)
+        return done._replace(findings=findings, parts=several, incidents=order_by_impact(incidents, findings))
     if findings is None:
         findings = causes.link_findings(causes.number_findings(find(store, done.checks, step)), find_disruptions(store))
     findings, incidents = renumber_findings(findings, find_incidents(store, findings))
+    incidents = order_by_impact(incidents, findings)
     if options.get("cache") and saved_findings is None and not _has_failed_rule(store):
         store.results[FINDINGS], store.results[INCIDENTS] = findings, incidents
         store.results[DROPPED] = store.table(DROPPED)

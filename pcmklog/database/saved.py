@@ -41,7 +41,10 @@ KEPT = "kept"  # how the file is called beside the tables of the run
 PART = "part"  # and the file that is being written
 RAW = ("source", "setting", "config_error", "note")
 """Tables that are small, and that later stages change: they are copied."""
-JUDGED = frozenset({"finding", "incident", "change", "dropped_candidate", "diagnosis", "timeline_entry"})
+JUDGED = frozenset({
+    "finding", "incident", "change", "dropped_candidate", "diagnosis", "timeline_entry", "service_outage",
+    "outage_owner",
+})  # fmt: skip
 """Tables that the rules fill; they are used again as long as these are the same."""
 # What nodes, facts and clocks add to the tables that are filled while reading.
 ANEW = """

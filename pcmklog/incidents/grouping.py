@@ -106,6 +106,7 @@ class History(NamedTuple):
     lasting: frozenset[str] = frozenset()  # the findings that keep a node or clients out, or a second copy running
     barred: Sequence[Outage] = ()
     is_device: Callable[[str], bool] = lambda _resource: False  # for fencing
+    connections: Sequence[Outage] = ()  # the outages of the connections to remote nodes
 
     def is_about_devices(self, finding: Finding) -> bool:
         """Return whether only fencing devices failed; a service that failed at the same time matters more."""
@@ -118,7 +119,8 @@ def find_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
     absences, ties = partial(list_absences, store), cache(partial(_load_ties, store))
     services = partial(read_service_history, store)
     history = History(find_disruptions(store), outages, select_shut_down(store, outages), absences, ties, services)
-    history = history._replace(is_device=partial(is_fence_device, store))
+    connections = [row for row in list_outages(store) if row.form == "connection"]
+    history = history._replace(is_device=partial(is_fence_device, store), connections=connections)
     of_stack = (one for one in findings if not one.code.startswith("SYS"))  # a stopped node may fill its disk, too
     lasting = {} if is_excerpt(store) else find_lasting_faults(store, of_stack)
     unreachable = [one.id for one in findings if one.code in causes.load_graph().unreachable]
@@ -156,7 +158,7 @@ def group_findings(findings: Sequence[Finding], history: History | None = None) 
     drafts = [draft for group in groups for draft in _list_drafts(group, periods, history)]
     drafts.sort(key=lambda draft: draft.owner.began)
     owners = [draft.owner for draft in drafts]
-    down = assign_outages(history.outages, owners, history.shut_down, history.barred)
+    down = assign_outages(history.outages, owners, history.shut_down, history.barred, history.connections)
     incidents = [*_point_back([*map(_Draft.finish, drafts, down)], findings), *undated]
     of_devices = {one.id for one in findings if history.is_about_devices(one)}
     return order_incidents(sorted(incidents, key=lambda one: one.headline in of_devices), findings)
@@ -254,6 +256,8 @@ def order_incidents(incidents: Iterable[Incident], findings: Sequence[Finding]) 
 
     One that is only a state without a cause, and took no service down, comes after its equals.  A fault comes before
     the loss of quorum with which its cluster was shut down.
+
+    Stored notes refer to these IDs, so this order must not change.  `leading.py` decides the order of the report.
     """
     states = {finding.id for finding in findings if causes.is_seldom_root(finding)}
 
@@ -272,10 +276,15 @@ def order_incidents(incidents: Iterable[Incident], findings: Sequence[Finding]) 
             -(one.began or 0.0),
         )
 
-    ordered = sorted(incidents, key=rank)
-    if ordered and (fault := _find_fault_before_shutdown(ordered, findings)):
-        ordered.insert(0, ordered.pop(ordered.index(fault)))
+    ordered = put_fault_before_shutdown(sorted(incidents, key=rank), findings)
     return [replace(incident, id=f"i{number}") for number, incident in enumerate(ordered, 1)]
+
+
+def put_fault_before_shutdown(ordered: list[Incident], findings: Sequence[Finding]) -> list[Incident]:
+    """Return incidents in an order that does not begin with a mere loss of quorum at a shutdown after a fault."""
+    if ordered and (fault := _find_fault_before_shutdown(ordered, findings)):
+        return [fault, *(incident for incident in ordered if incident is not fault)]
+    return ordered
 
 
 def _find_fault_before_shutdown(ordered: Sequence[Incident], findings: Sequence[Finding]) -> Incident | None:

@@ -51,11 +51,13 @@ def assign_outages(
     owners: Sequence[Owner],
     shut_down: Sequence[Outage] = (),
     barred: Sequence[Outage] = (),
+    connections: Sequence[Outage] = (),
 ) -> list[tuple[Outage, ...]]:
     """Return the outages of each owner.  All are in order of time; see `select_shut_down` and `list_barred`.
 
     The strongest claim wins, and the rest of a group goes with the member that was claimed.  A fault is compared with
-    the times of Pacemaker's operations, because these are what it caused or disturbed.
+    the times of Pacemaker's operations, because these are what it caused or disturbed.  The outages of the `connections`
+    to remote nodes only show whose fault kept the services of these nodes down.
     """
     faults = (one for owner in owners for one in owner.faults)
     deleted = {name for one in faults if one.variant.startswith("deleted") for name in one.resources}
@@ -71,7 +73,7 @@ def assign_outages(
     book.grant(book.claim_disturbed())
     book.grant(book.claim_halted(shut_down))
     book.grant(book.claim_kept_down(shut_down))
-    book.grant(book.claim_remote())
+    book.grant(book.claim_remote(map(date_by_request, connections)))
     book.grant(book.claim_split())
     book.grant(book.claim_groups())
     book.grant_barred(barred)
@@ -159,10 +161,15 @@ class _Assignment:
                 if is_move and (is_in_stop or has_waited):
                     yield row, place
 
-    def claim_remote(self) -> Claims:
+    def claim_remote(self, connections: Iterable[Outage]) -> Claims:
         """Claim what went down with a remote node, and still waited for it when its connection failed to start."""
         by_node = group_rows(self._outages, "source")
-        for link, place in [pair for pair in self.granted.items() if pair[0].cause == "failed"]:
+        # Without the configuration, a connection cannot be told from a service.
+        links = [*self.granted.items()]
+        for link in connections:
+            failures = self._hits.between([link.resource], link.began, coalesce(link.ended, inf))
+            links += [(link, hit.id) for hit in failures[:1]]
+        for link, place in (pair for pair in links if pair[0].cause == "failed"):
             for row in _select(by_node[link.resource], link.began - AFTER_S, link.began):
                 if coalesce(row.ended, inf) >= coalesce(link.ended, inf):
                     yield row, place

@@ -21,6 +21,7 @@ from pcmklog.incidents.story.choose import Story, build_story
 from pcmklog.incidents.window import Window, find_with_causes, narrow_to_window
 from pcmklog.model import Bundle, Finding
 from pcmklog.query.chronicle.table import write_timeline_table
+from pcmklog.query.outage_tables import write_outage_tables
 from pcmklog.report.data.lines.applications import is_of_application
 from pcmklog.rule import Rule
 from pcmklog.store import Store
@@ -64,6 +65,7 @@ class Examined(NamedTuple):
                 return self
             reports = explain_incidents(self.store, self.incidents, self.findings, self.parts)
             write_diagnoses(self.store, reports)
+            write_outage_tables(self.store, reports, [part.store for part in self.parts])
             return self._replace(reports=reports)
 
     def build_story(self, report: IncidentReport, *, application_lines: bool = True) -> Story:

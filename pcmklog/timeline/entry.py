@@ -63,6 +63,11 @@ class Entry(NamedTuple):
     bounds: Bounds | None = None
     is_coarse: bool = False
 
+    @property
+    def is_fencing(self) -> bool:
+        """Whether it shows that its node was fenced.  If two nodes fence each other, they may log no result."""
+        return self.kind in ("fenced", "fencing-confirmed") or (self.kind == "host-down" and bool(self.details.peer))
+
 
 class Kind(NamedTuple):
     """An entry of `kinds.toml`, which describes the keys."""

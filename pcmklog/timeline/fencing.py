@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 
 from pcmklog.model import Event
 from pcmklog.state.fencing.requests import (
@@ -19,13 +19,12 @@ from pcmklog.timeline.commands import follows_command
 from pcmklog.timeline.entry import Details, Entry
 from pcmklog.timeline.quotes import cite_reason
 
-INTERLEAVED_S = 0.1  # by which the lines of different files about one request can be out of order
 LATER_KINDS = frozenset({*PROGRESS_KINDS, *SUCCESS_KINDS, *FAILURE_KINDS})
 
 
 def list_fencing_entries(store: Store) -> Iterator[Entry]:
     """Yield the entries of all requests to fence a node."""
-    fencings = _join_split_requests(read_fencings(store))
+    fencings = read_fencings(store)
     events = store.known({event for fencing in fencings for event in fencing.events})
     for fencing in fencings:
         yield from _list_request(store, fencing, events)
@@ -34,28 +33,6 @@ def list_fencing_entries(store: Store) -> Iterator[Entry]:
         if event.ts is not None and (target := event.fields.get("target")):
             details = Details(peer=target, seconds=read_timeout(event.fields.get("delay")))
             yield Entry(event.ts, "fencing-delayed", event.node, (event.id,), details)
-
-
-def _join_split_requests(fencings: Sequence[FencingRow]) -> list[FencingRow]:
-    """Join the two rows of a request that failed so fast that one file has its result before another has its start."""
-    joined: list[FencingRow] = []
-    latest: dict[str, int] = {}
-    for fencing in fencings:
-        place = latest.get(fencing.target)
-        if place is not None and _is_same_request(first := joined[place], fencing):
-            joined[place] = first._replace(events=first.events + fencing.events, said=first.said or fencing.said)
-        else:
-            latest[fencing.target] = len(joined)
-            joined.append(fencing)
-    return joined
-
-
-def _is_same_request(first: FencingRow, later: FencingRow) -> bool:
-    if first.outcome != "failed" or later.outcome != "failed" or first.ended is None or later.wanted is None:
-        return False
-    has_own_id = bool(first.operation and later.operation)
-    has_own_plan = later.wanted != later.tried
-    return not has_own_id and not has_own_plan and later.wanted - first.ended < INTERLEAVED_S
 
 
 def _list_request(store: Store, fencing: FencingRow, events: Mapping[int, Event]) -> Iterator[Entry]:

@@ -76,7 +76,7 @@ def _cite_beginning(
 
 def _list_outage(outage: Outage, moves: TimeIndex, proofs: tuple[Proof, ...]) -> Iterator[Entry]:
     down_kind, up_kind = _choose_kinds(outage)
-    details = Details(service=outage.parent or outage.resource, resource=outage.resource)
+    details = Details(service=outage.service, resource=outage.resource)
     if proofs:
         is_exact = outage.earliest is not None and outage.latest - outage.earliest <= MOMENT_S
         bounds = None if is_exact else Bounds(outage.earliest, outage.latest)

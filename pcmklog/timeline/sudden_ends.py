@@ -6,6 +6,7 @@ from math import inf
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, coalesce
+from pcmklog.state.fencing.races import find_crossing_request
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.host.boots.boot_history import read_boot_history
 from pcmklog.state.host.boots.shutdowns import find_host_shutdown
@@ -13,7 +14,7 @@ from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.nodes.node_losses import NodeLoss, find_node_losses
 from pcmklog.state.onset import Onset
 from pcmklog.store import Store, once
-from pcmklog.timeline.entry import Bounds, Entry, Proof
+from pcmklog.timeline.entry import Bounds, Details, Entry, Proof
 
 SLACK_S = 2.0
 RESULT_S = 180.0  # from the reset of a node to the result of its fencing, for which SBD waits out a timeout
@@ -34,8 +35,19 @@ def list_sudden_ends(store: Store) -> list[Entry]:
         else:
             entry = _make_silence(store, loss, onset, boots, fencings)
         if entry is not None and entry.proofs:
-            entries.append(entry)
+            entries.append(_add_crossing_request(store, entry))
     return entries
+
+
+def _add_crossing_request(store: Store, entry: Entry) -> Entry:
+    """Return the end of a node with the peer that was fencing it, if the two nodes were fencing each other."""
+    if entry.kind != "host-down" or entry.node is None:
+        return entry
+    earliest, latest = entry.bounds or (entry.ts, entry.ts)
+    request = find_crossing_request(store, entry.node, coalesce(earliest, entry.ts), latest)
+    if request is None or request.origin is None:
+        return entry
+    return entry._replace(proofs=(*entry.proofs, request.wanted_event), details=Details(peer=request.origin))
 
 
 def _is_ended_by_fencing(node: str, onset: Onset, fencings: TimeIndex) -> bool:

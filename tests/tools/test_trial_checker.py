@@ -30,7 +30,7 @@ from tools.score.trials.views import View
 T0 = 1_800_000_000
 SHOP, CACHE = ["shop-web", "shop-ip"], ["cache-kv", "cache-ip"]
 HEADS = ["Severity", "Incident", "Downtime", "Final state"]
-POSTMORTEM_HEADS = ["No.", "Time (UTC)", "Service down", "Node fenced", "Root cause"]
+POSTMORTEM_HEADS = ["ID", "Time (UTC)", "Service down", "Node fenced", "Root cause"]
 CAUSE = "ops ran: nginx -s quit"
 
 

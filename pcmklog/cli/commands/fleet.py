@@ -228,8 +228,8 @@ def like(
     *,
     archive: Annotated[Path, typer.Option("--in", metavar="ARCHIVE", help="Directory of the archive.")],
     incident: Annotated[
-        str, typer.Option("--incident", metavar="ID", help="The incident to compare (i1 is the most urgent).")
-    ] = "i1",
+        str, typer.Option("--incident", metavar="ID", help="The incident to compare, instead of the most urgent one.")
+    ] = "",
     most: Annotated[
         int | None,
         typer.Option("--most", "-n", min=1, metavar="N", help="List N incidents, even if they match poorly."),
@@ -262,6 +262,7 @@ def like(
         done = examine(bundles, page=False, stories=False)
         with closing(done.store):
             tables, analysis = build_tables_and_report(done)
+            incident = incident or next((one.id for one in done.incidents), "i1")
             if errors := describe_internal_errors(analysis):
                 if incident not in (row["id"] for row in tables["incidents"]):
                     raise PcmklogError(errors)

@@ -4,7 +4,7 @@ select
   title, headline, root, nodes, findings, services
 from main.incident;
 
-comment on view incidents is 'Findings that belong together in time and cause: the open ones first, then the gravest';
+comment on view incidents is 'Findings that belong together in time and cause: the open ones first, then those with the greatest impact';
 comment on column incidents.id is 'i1, i2 ...';
 comment on column incidents.severity is 'That of its gravest finding';
 comment on column incidents.began is 'When it began';

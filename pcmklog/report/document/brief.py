@@ -69,14 +69,13 @@ def _write_incidents(writer: Writer, accounts: Sequence[Account]) -> Iterator[Bl
         "Final state": describe_final_state(writer, accounts),
     }
     yield Fields([(label, text) for label, text in fields.items() if text])
-    labels = overview.number_incidents(writer, accounts)
-    actions = write_actions(writer, accounts, {key: f"incident {key}" for key in labels} if has_several else None)
+    actions = write_actions(writer, accounts, overview.label_incidents(accounts) if has_several else None)
     has_hazard = any(account.incident.get("precautions") for account in accounts)
     if has_hazard:  # a reader who misses these warnings could advise a step that loses data
         yield from actions
     yield from sections.write_findings(first, has_nearby=bool(first.incident["nearby"]))
     if has_several:
-        yield from make_section("All incidents", overview.write_incident_table(writer, accounts, labels))
+        yield from make_section("All incidents", overview.write_incident_table(writer, accounts))
     consequences = join_texts(*map(writer.resolve, first.narrative["consequences"]))
     yield from make_section("Explanation", make_paragraphs(join_texts(first.chain, consequences)))
     yield from write_excerpt(writer)

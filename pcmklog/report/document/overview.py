@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 
 from pcmklog.report import facts, wording
 from pcmklog.report.document.account import Account
@@ -20,7 +20,9 @@ from pcmklog.report.document.model import (
     plain,
     spell_plainly,
 )
+from pcmklog.report.document.sections import write_outage_table
 from pcmklog.report.document.writer import Writer
+from pcmklog.report.narrative.types import InterruptionRow
 from pcmklog.words import join_in_order, natural, times
 
 MAX_SINGLE_ROWS = 40  # of more incidents, those with the same cause share a row
@@ -32,10 +34,9 @@ def sort_by_time(accounts: Sequence[Account]) -> list[Account]:
     return sorted(accounts, key=lambda account: (not account.row.get("began"), account.row.get("began") or ""))
 
 
-def number_incidents(writer: Writer, accounts: Sequence[Account]) -> dict[str, str]:
-    """Return what each incident is called: its id for an engineer, and else its number in order of time."""
-    ids = [account.incident["id"] for account in sort_by_time(accounts)]
-    return {key: key if writer.reader == "engineer" else str(number) for number, key in enumerate(ids, 1)}
+def label_incidents(accounts: Sequence[Account]) -> dict[str, str]:
+    """Return what a list of steps calls each incident, by its ID."""
+    return {account.incident["id"]: f"incident {account.incident['id']}" for account in sort_by_time(accounts)}
 
 
 def name_incidents(writer: Writer) -> Text:
@@ -52,7 +53,9 @@ def summarize_incidents(writer: Writer, accounts: Sequence[Account]) -> Text:
     narrative = writer.postmortem.get("narrative")
     totals = writer.resolve(narrative["totals"]) if narrative else []
     opening = plain(f"The logs show {len(rows):,} incidents{period}.")
-    return join_texts(opening, totals, *_describe_fencings(accounts, is_all=len(rows) == len(accounts)))
+    fencings = _describe_fencings(accounts, is_all=len(rows) == len(accounts))
+    planned = writer.resolve(narrative.get("interruption_totals", [])) if narrative else []
+    return join_texts(opening, totals, *fencings, planned)
 
 
 def _describe_period(first: str, last: str) -> str:
@@ -72,9 +75,9 @@ def _describe_fencings(accounts: Sequence[Account], *, is_all: bool) -> Iterator
         yield plain("The cluster did not fence any node.")
 
 
-def count_causes(accounts: Sequence[Account], labels: Mapping[str, str]) -> Text:
+def count_causes(accounts: Sequence[Account]) -> Text:
     """Return for which incidents the root cause is established."""
-    unknown = [labels[account.incident["id"]] for account in sort_by_time(accounts) if not account.is_established]
+    unknown = [account.incident["id"] for account in sort_by_time(accounts) if not account.is_established]
     known = len(accounts) - len(unknown)
     if not unknown:
         return plain(f"The root cause is established for {'both' if known == 2 else 'all'} incidents.")
@@ -84,26 +87,51 @@ def count_causes(accounts: Sequence[Account], labels: Mapping[str, str]) -> Text
     others = others if len(unknown) <= MAX_LABELS else f"the other {len(unknown)}"
     which = f"{known} incidents"
     if known == 1:
-        which = f"incident {next(labels[own.incident['id']] for own in accounts if own.is_established)}"
+        which = f"incident {next(own.incident['id'] for own in accounts if own.is_established)}"
     return plain(f"The root cause is established for {which}, but not for {others}.")
 
 
-def write_incident_table(writer: Writer, accounts: Sequence[Account], labels: Mapping[str, str]) -> list[Block]:
-    """Return the table of incidents, and how many it lacks."""
+def write_incident_table(writer: Writer, accounts: Sequence[Account]) -> list[Block]:
+    """Return the table of incidents and other outages in order of time, and how many incidents it lacks."""
     groups = [[account] for account in sort_by_time(accounts)]
     if len(groups) > MAX_SINGLE_ROWS:
         groups = _group_repeats(writer, sort_by_time(accounts))
-    heads = (
-        "No." if writer.reader == "customer" else "Id",
-        f"Time ({wording.get_zone_name()})",
-        "Service down",
-        "Node fenced",
-        "Root cause",
-    )
-    rows = [_write_row(writer, group, labels) for group in groups]
+    heads = ("ID", f"Time ({wording.get_zone_name()})", "Service down", "Node fenced", "Root cause")
+    dated = [(group[0].row.get("began") or "", _write_row(writer, group)) for group in groups]
+    for row in _get_interruptions(writer):
+        label, when, downtime, reason = _write_interruption(writer, row)
+        dated.append((row["at"], TableRow([label, when, downtime, [], reason])))
+    rows = [row for _, row in sorted(dated, key=lambda pair: (not pair[0], pair[0]))]
     missing = len(facts.get_rows(writer.report, "incidents")) - len(accounts)
     rest = f"The JSON report has {wording.format_count(missing, 'more incident')}." if missing else ""
     return [Table(heads, rows, main_column=4), *make_paragraphs(plain(rest))]
+
+
+def write_interruption_table(writer: Writer) -> list[Block]:
+    """Return a table of only the outages that belong to no incident, for a list of incidents that has other columns."""
+    rows = [TableRow(_write_interruption(writer, row)) for row in _get_interruptions(writer)]
+    if not rows:
+        return write_folded_interruptions(writer)
+    return [Table(("Outside the incidents", "Time", "Service down", "Reason"), rows, main_column=3)]
+
+
+def write_folded_interruptions(writer: Writer) -> list[Block]:
+    """Return the outages that belong to no incident, if they are too many to have a row each."""
+    narrative = writer.postmortem.get("narrative")
+    if not narrative or _get_interruptions(writer):
+        return []
+    return write_outage_table(writer, narrative["interruptions"])
+
+
+def _get_interruptions(writer: Writer) -> list[InterruptionRow]:
+    narrative = writer.postmortem.get("narrative")
+    return narrative.get("interruption_rows", []) if narrative else []
+
+
+def _write_interruption(writer: Writer, row: InterruptionRow) -> list[Text]:
+    when = wording.format_short_time(writer.report, row["at"])
+    label = "planned" if row["is_planned"] else "other"
+    return [plain(label), plain(when), writer.resolve(row["downtime"]), writer.resolve(row["reason"])]
 
 
 def _group_repeats(writer: Writer, accounts: Sequence[Account]) -> list[list[Account]]:
@@ -117,7 +145,7 @@ def _group_repeats(writer: Writer, accounts: Sequence[Account]) -> list[list[Acc
     return [*groups.values()]
 
 
-def _write_row(writer: Writer, group: Sequence[Account], labels: Mapping[str, str]) -> TableRow:
+def _write_row(writer: Writer, group: Sequence[Account]) -> TableRow:
     first, last = group[0], group[-1]
     began = [wording.format_short_time(writer.report, at) for own in (first, last) if (at := own.row.get("began"))]
     when = " to ".join(dict.fromkeys(began))
@@ -129,7 +157,7 @@ def _write_row(writer: Writer, group: Sequence[Account], labels: Mapping[str, st
     cause = describe_cause_briefly(first)
     if cluster := first.incident["cluster"]:
         cause = [Piece("Cluster "), Piece(cluster, "name"), Piece(": "), *cause]
-    return TableRow([plain(labels[first.incident["id"]]), plain(when), downtime or plain("none"), fenced, cause])
+    return TableRow([plain(first.incident["id"]), plain(when), downtime or plain("none"), fenced, cause])
 
 
 def describe_cause_briefly(account: Account, *, has_error: bool = True) -> Text:

@@ -116,25 +116,24 @@ def write_details(account: Account, interruptions: Sequence[OutageLine] = ()) ->
 
 
 def _write_several(writer: Writer, accounts: Sequence[Account], max_detailed: int) -> Iterator[Block]:
-    labels = overview.number_incidents(writer, accounts)
     final_state = describe_final_state(writer, accounts)
     totals = overview.summarize_incidents(writer, accounts)
-    paragraphs = make_paragraphs(totals, final_state, overview.count_causes(accounts, labels))
-    table = overview.write_incident_table(writer, accounts, labels)
+    paragraphs = make_paragraphs(totals, final_state, overview.count_causes(accounts))
+    table = overview.write_incident_table(writer, accounts)
     yield from make_section("Summary", [*environment.write_warnings(writer), *paragraphs, *table])
     yield from background.write_statements(writer)
     yield from _write_environment(writer)
     detailed = sorted(accounts, key=lambda account: not account.has_notes)[:max_detailed]
     finder = RestatementFinder(accounts)
     for account in overview.sort_by_time(detailed):
-        heading = [*plain(f"Incident {labels[account.incident['id']]}: "), *account.title]
+        heading = [*plain(f"Incident {account.incident['id']}: "), *account.title]
         blocks = finder.withdraw_passages(account, [*write_summary(account, account.impact), *write_details(account)])
         yield from make_section(heading, [*blocks, *sections.write_notes_on(account)])
     if len(detailed) < len(accounts):
         yield from make_paragraphs(plain("The HTML report has the details of the other incidents."))
-    yield from make_section("Other interruptions", sections.write_outage_table(writer, list_interruptions(writer)))
+    yield from make_section("Other interruptions", overview.write_folded_interruptions(writer))
     yield from make_section("Final state", make_paragraphs(final_state))
-    yield from write_actions(writer, accounts, {key: f"incident {label}" for key, label in labels.items()})
+    yield from write_actions(writer, accounts, overview.label_incidents(accounts))
 
 
 def list_interruptions(writer: Writer) -> list[OutageLine]:

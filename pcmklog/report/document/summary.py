@@ -130,13 +130,13 @@ def _write_related(account: Account, *, details: bool) -> list[Block]:
 
 
 def _write_several(writer: Writer, accounts: Sequence[Account], *, details: bool) -> Iterator[Block]:
-    first, labels = accounts[0], overview.number_incidents(writer, accounts)
+    first = accounts[0]
     count = len(facts.get_rows(writer.report, "incidents"))
     impact = join_texts(first.impact, plain(f"This is the most urgent of {count:,} incidents."))
     yield from _write_answers(first, impact, describe_final_state(writer, accounts))
     yield from background.write_statements(writer)
     totals = make_paragraphs(overview.summarize_incidents(writer, accounts))
-    yield from make_section("All incidents", [*totals, *overview.write_incident_table(writer, accounts, labels)])
+    yield from make_section("All incidents", [*totals, *overview.write_incident_table(writer, accounts)])
     others = [own for own in accounts[1:] if own.has_notes or own.row.get("open") or count <= MAX_EXPLAINED]
     others.sort(key=lambda account: not account.has_notes)
     for account in (first, *others[: max(MAX_EXPLAINED - 1, sum(own.has_notes for own in others))]):
@@ -147,9 +147,9 @@ def _write_several(writer: Writer, accounts: Sequence[Account], *, details: bool
             blocks += _write_related(account, details=details)
         heading = [*plain(f"Incident {account.incident['id']}: "), *account.title]
         yield from make_section(heading, [*blocks, *sections.write_notes_on(account)])
-    yield from make_section("Other interruptions", sections.write_outage_table(writer, list_interruptions(writer)))
+    yield from make_section("Other interruptions", overview.write_folded_interruptions(writer))
     yield from write_excerpt(writer)
-    yield from write_actions(writer, accounts, {key: f"incident {key}" for key in labels})
+    yield from write_actions(writer, accounts, overview.label_incidents(accounts))
 
 
 def _write_background(writer: Writer, accounts: Sequence[Account], *, details: bool) -> Iterator[Block]:

@@ -116,6 +116,11 @@ def _answer_urgent(account: Account) -> Answer:
     return answer._replace(content=content, weight=action.weight)
 
 
+def format_interruptions(document: PageAccounts) -> Markup:
+    """Return the table of the outages that belong to no incident."""
+    return document.format_blocks(overview.write_interruption_table)
+
+
 def count_unlisted(document: PageAccounts) -> int:
     """Return how many incidents have no account, because there are too many."""
     return len(facts.get_rows(document.writer.report, "incidents")) - len(document.accounts)

@@ -27,18 +27,18 @@ from pcmklog.report.narrative.changes import (
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.evidence import list_evidence, quote_deciding_error
 from pcmklog.report.narrative.final_state import is_restored, write_final_state
-from pcmklog.report.narrative.impact import (
-    has_unexplained_range,
-    list_consequences,
-    summarize_downtime,
-    summarize_incidents,
-    write_impact,
-)
+from pcmklog.report.narrative.impact import has_unexplained_range, list_consequences, write_impact
 from pcmklog.report.narrative.lengths import measure_outage
 from pcmklog.report.narrative.outages import list_interruptions, list_outage_lines
 from pcmklog.report.narrative.prose import join_sentences, say
 from pcmklog.report.narrative.timeline import list_event_lines, list_sequence_begin
 from pcmklog.report.narrative.title import write_title
+from pcmklog.report.narrative.totals import (
+    list_interruption_rows,
+    summarize_downtime,
+    summarize_incidents,
+    summarize_other_outages,
+)
 from pcmklog.report.narrative.types import ClusterNarrative, Fencing, Narrative
 from pcmklog.report.postmortem.types import Postmortem, Waterfall
 from pcmklog.rules.advice.final_state import read_final_state
@@ -113,6 +113,8 @@ def _write_cluster_narrative(
         "totals": summarize_incidents([IncidentContext(stores[report.cluster], report) for report in reports]),
         "interruptions": interruptions,
         "interruptions_summary": summary,
+        "interruption_rows": list_interruption_rows(stops),
+        "interruption_totals": summarize_other_outages(stops),
         "final_state": join_sentences(states),
         "is_restored": all(is_restored(stores[name], own) for name, own in by_cluster.items()),
     }

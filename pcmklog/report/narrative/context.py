@@ -13,6 +13,7 @@ from pcmklog.incidents.grades import is_symptom, reports_reason
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import carries
+from pcmklog.incidents.period import select_entries
 from pcmklog.incidents.story.entry import StoryEntry, load_story_table
 from pcmklog.incidents.story.links import cite_finding, list_links
 from pcmklog.ingest.files.excerpts import is_excerpt
@@ -22,6 +23,7 @@ from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.state.resources.tables import Outage
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.store import Store
+from pcmklog.timeline.entry import Entry
 from pcmklog.words import natural
 
 FENCING_RULES = "FEN"  # how their codes begin
@@ -67,12 +69,19 @@ class IncidentContext:
         return sorted(self.select_findings(load_graph().fencings), key=lambda finding: finding.at or 0.0)
 
     @cached_property
+    def entries(self) -> list[Entry]:
+        """The entries of the timeline that the incident shows."""
+        return select_entries(self.store, self.report)
+
+    @cached_property
     def fencing_operations(self) -> list[str]:
-        """The node of each fencing operation that was carried out."""
-        done = [finding.node for finding in self.fencings if finding.node and finding.variant not in NOT_DONE]
-        absent = (absence.node for absence in self.report.incident.absences if absence.fenced)
-        hosts = (row.source for row in self.report.incident.outages if row.sign == "fencing")
-        return [*done, *(node for node in dict.fromkeys((*absent, *hosts)) if node not in done)]
+        """The node of each fencing among the entries.  The period can also hold the fencing of another incident."""
+        own = {finding.node for finding in self.fencings} | {away.node for away in self.report.incident.absences}
+        own.update(row.source for row in self.report.incident.outages if row.sign == "fencing")
+        shown = [entry.node for entry in self.entries if entry.is_fencing and entry.node and entry.node in own]
+        # Status output and lines without a timestamp can report a fencing too, but they give no entry.
+        reported = (finding.node for finding in self.fencings if finding.variant not in NOT_DONE)
+        return [*shown, *(node for node in reported if node and node not in shown)]
 
     @cached_property
     def fenced(self) -> list[str]:

@@ -72,7 +72,7 @@ def _write_line(folded: FoldedEntry, lines: Mapping[Proof, Evidence | None]) -> 
         "kind": entry.kind,
         "subject": kind.subject,
         "details": _select_known(entry.details),
-        "is_milestone": bool(kind.milestone),
+        "is_milestone": bool(kind.milestone) or entry.is_fencing,
         "is_cause": False,
         "is_routine": entry.is_routine,
         "is_coarse": entry.is_coarse,

@@ -33,7 +33,7 @@ from pcmklog.words import clock, day, display_zone, is_other_day, times
 
 NO_OUTAGE = "The logs show no service outage from this fault."
 OUTAGE_UNKNOWN = "The logs do not show whether a service was down."
-MAX_SERVICES = 4
+TOGETHER_S = 2.0  # services that go down and come back within this time share a sentence
 MAX_SENTENCES = 3  # on outages; the table has all
 
 
@@ -86,7 +86,7 @@ def _describe_outages(case: IncidentContext) -> Iterator[Prose]:
         by_service.setdefault((claim.outage.resource, claim.outage.role), []).append(claim)
     repeated = [claims for claims in by_service.values() if claims[1:] and not claims[0].outage.is_partial]
     single = [claim for claims in by_service.values() if claims not in repeated for claim in claims]
-    groups = [*((claims, True) for claims in repeated), *((claims, False) for claims in group_alike(single))]
+    groups = [*((claims, True) for claims in repeated), *((claims, False) for claims in _join_simultaneous(single))]
     groups.sort(key=lambda group: all(claim.outage.ended is not None for claim in group[0]))
     for place, (claims, is_repeated) in enumerate(groups[:MAX_SENTENCES]):
         describe = _describe_repeats if is_repeated else _describe_outage
@@ -94,6 +94,37 @@ def _describe_outages(case: IncidentContext) -> Iterator[Prose]:
     if rest := [claim.outage for claims, _ in groups[MAX_SENTENCES:] for claim in claims]:
         names = [*{row.resource for row in rest}]
         yield say("<services> <were> affected too", services=name_services(rest), were=be(names))
+
+
+def _join_simultaneous(claims: Sequence[ServiceDown]) -> list[list[ServiceDown]]:
+    """Return the outages in groups that can share a sentence, although their times may differ by a moment."""
+    groups: list[list[ServiceDown]] = []
+    for alike in group_alike(claims):
+        recent = groups[-MAX_SENTENCES:]
+        if group := next((group for group in recent if _are_simultaneous(group[0], alike[0])), None):
+            group += alike
+        else:
+            groups.append([*alike])
+    return groups
+
+
+def _are_simultaneous(claim: ServiceDown, other: ServiceDown) -> bool:
+    first, second = claim.outage, other.outage
+    if not (_is_plain(claim) and _is_plain(other)) or name_condition(claim) != name_condition(other):
+        return False
+    if has_exact_begin(first) != has_exact_begin(second) or abs(first.began - second.began) > TOGETHER_S:
+        return False
+    if first.ended is None or second.ended is None:
+        return first.ended == second.ended and has_exact_begin(first)
+    return abs(first.ended - second.ended) <= TOGETHER_S
+
+
+def _is_plain(claim: ServiceDown) -> bool:
+    """Return whether the sentence on an outage needs no reservation."""
+    row = claim.outage
+    if claim.may_have_run or claim.is_only_started or claim.status or row.is_partial or row.is_removed:
+        return False
+    return not row.unseen_on if row.ended is None else row.is_end_seen and bool(spell_outage(row))
 
 
 class _Dating:
@@ -110,7 +141,11 @@ def _describe_outage(case: IncidentContext, claims: Sequence[ServiceDown], datin
     is_plural = len({one.outage.resource for one in claims}) > 1
     subject = name_services([one.outage for one in claims])
     if row.ended is None:
+        if len({int(one.outage.began) for one in claims}) > 1:  # "at about", for services that are a moment apart
+            claim = replace(claim, outage=row._replace(basis="assumed"))
         return _describe_open_outage(case, claim, subject, dating, is_plural=is_plural)
+    if len(group_alike(claims)) > 1:
+        return _describe_staggered(claims, dating)
     length = spell_outage(row)
     condition = name_condition(claim, is_plural=is_plural)
     template = (
@@ -123,6 +158,21 @@ def _describe_outage(case: IncidentContext, claims: Sequence[ServiceDown], datin
     values = {"length": length, "began": clock(row.began), "ended": clock(row.ended), "node": row.source}
     sentence = say(template, values, subject=subject, day=dating.day, zone=dating.zone)
     return join_sentences([sentence, *_qualify_outage(claim)])
+
+
+def _describe_staggered(claims: Sequence[ServiceDown], dating: _Dating) -> Prose:
+    """Return one sentence on services whose outages are over, and began and ended a moment apart."""
+    rows = [claim.outage for claim in claims]
+    by_length: dict[str, list[Outage]] = {}
+    for row in rows:
+        by_length.setdefault(spell_outage(row), []).append(row)
+    (length, first), *others = by_length.items()
+    condition = name_condition(claims[0], is_plural=len(first) > 1)
+    clauses = [compose(f"<services> {condition} for <length>", services=name_services(first), length=length)]
+    clauses += (compose("<services> for <length>", services=name_services(own), length=text) for text, own in others)
+    period = "between <began> and <ended>" if has_exact_begin(rows[0]) else "until <ended>"
+    values = {"began": clock(min(row.began for row in rows)), "ended": clock(max(row.ended or 0.0 for row in rows))}
+    return say(f"<outages><day>, {period}<zone>", values, outages=list_prose(clauses), day=dating.day, zone=dating.zone)
 
 
 def _describe_open_outage(
@@ -350,38 +400,3 @@ def _describe_absences(case: IncidentContext) -> Iterator[Prose]:
     has_service_down = bool(case.main_outages) or bool(out and list_down_services(case.store))
     if out and incident.is_open and not has_service_down and not case.is_excerpt:
         yield say("The cluster has lost redundancy, because no service can fail over to `<nodes>`", nodes=out)
-
-
-def summarize_downtime(case: IncidentContext) -> Prose:
-    """Return the services that were down with their durations, for a table of incidents."""
-    phrases = []
-    for name, rows in group_rows((claim.outage for claim in case.report.outages), "resource").items():
-        if any(row.ended is None for row in rows):
-            is_down = any(map(case.is_still_down, rows))
-            length = "until the end of the logs" if is_down else "no recovery logged"
-        elif rows[1:]:
-            length = f"{times(len(rows))}, {spell_total(rows)}".rstrip(", ")
-        else:
-            length = spell_outage(rows[0])
-        phrases.append(compose("`<name>` (<length>)" if length else "`<name>`", name=name, length=length))
-    return list_prose(phrases)
-
-
-def summarize_incidents(cases: Sequence[IncidentContext]) -> Prose:
-    """Return how often and for how long each service was down in several incidents, those that are still down first."""
-    rows = [claim.outage for case in cases for claim in case.report.outages if not claim.outage.is_partial]
-    down = {
-        claim.outage.resource for case in cases for claim in case.report.outages if case.is_still_down(claim.outage)
-    }
-    services = sorted(group_rows(rows, "resource").items(), key=lambda pair: (pair[0] not in down, -len(pair[1])))
-    sentences = []
-    for name, own in services[:MAX_SERVICES]:
-        template = f"<service> was down {times(len(own))}"
-        if name in down:
-            template += ", the last time until the end of the logs" if own[1:] else ", until the end of the logs"
-        elif total := spell_total(own):
-            template += f", for {total}{' in total' if own[1:] else ''}"
-        sentences.append(say(template, service=name_services(own)))
-    if others := [name for name, _ in services[MAX_SERVICES:]]:
-        sentences.append(say("`<names>` <was> affected too", names=others, was=be(others)))
-    return join_sentences(sentences)

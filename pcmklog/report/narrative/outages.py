@@ -93,7 +93,7 @@ def _find_reason(case: IncidentContext, claims: Sequence[ServiceDown]) -> Prose:
     """Return why some services went down."""
     row = claims[0].outage
     if row.reason == "failback":
-        return _describe_orderly(case.store, row, None)
+        return describe_orderly(case.store, row, None)
     failures = _word_failures(list_failures(case, claims)[:2])
     if occasion := _explain_loss(row) or (_explain_stop(case, row) if row.cause == "stopped" else []):
         is_later = row.cause == "node lost" and bool(row.members) and row.members[0].cause != row.cause
@@ -102,7 +102,7 @@ def _find_reason(case: IncidentContext, claims: Sequence[ServiceDown]) -> Prose:
         return join_sentences(failures)
     if row.cause in LAST_RESORTS:
         return say(LAST_RESORTS[row.cause], node=row.source)
-    return _describe_orderly(case.store, row, _find_order(case, row))
+    return describe_orderly(case.store, row, _find_order(case, row))
 
 
 def _word_failures(failures: Sequence[Finding]) -> list[Prose]:
@@ -183,7 +183,7 @@ def follows_return(store: Store, row: Outage, target: str | None) -> bool:
     return not was_asked_for(store, row.source, row.began, row.began)
 
 
-def _describe_orderly(store: Store, row: Outage, order: Order | AnyClaim | None) -> Prose:
+def describe_orderly(store: Store, row: Outage, order: Order | AnyClaim | None) -> Prose:
     """Return why a service was stopped or moved in an orderly way."""
     values = {"source": row.source, "node": row.destination or ""}
     is_move = row.destination not in (None, row.source)
@@ -207,7 +207,7 @@ def list_interruptions(stops: Sequence[Stops]) -> tuple[list[OutageLine], Prose]
     """Return the outages that belong to no incident as rows, one for each service and reason, and their summary."""
     alike: dict[str, tuple[Prose, list[Outage]]] = {}
     for store, row, order in sorted(_list_stopped(stops), key=lambda found: found[1].began):
-        reason = _describe_orderly(store, row, order)
+        reason = describe_orderly(store, row, order)
         alike.setdefault(repr((row.resource, row.role, row.ended is None, reason)), (reason, []))[1].append(row)
     shared: dict[str, tuple[OutageLine, list[Outage]]] = {}
     for reason, rows in alike.values():

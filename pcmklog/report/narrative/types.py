@@ -36,6 +36,15 @@ class OutageLine(TypedDict):
     reason: Prose
 
 
+class InterruptionRow(TypedDict):
+    """A row of the table of incidents for outages that belong to no incident."""
+
+    at: str
+    is_planned: bool
+    downtime: Prose
+    reason: Prose
+
+
 class EventLine(TypedDict):
     """A row of the timeline.  An outage, a fencing operation and a recovery are `is_milestone`."""
 
@@ -135,5 +144,7 @@ class ClusterNarrative(TypedDict):
     totals: Prose  # of the outages of each service
     interruptions: list[OutageLine]  # that belong to no incident
     interruptions_summary: Prose
+    interruption_rows: NotRequired[list[InterruptionRow]]  # the same outages in order of time, unless they are many
+    interruption_totals: NotRequired[Prose]  # of each service, for planned work and for other stops
     final_state: Prose
     is_restored: bool  # all services and nodes that an incident hit are known to be back

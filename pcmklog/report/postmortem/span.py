@@ -11,21 +11,27 @@ from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.window import Window
 from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.report.data.downtime import (
+    Occasion,
+    ServiceOutage,
+    group_for_totals,
+    list_incident_outages,
+    list_other_outages,
+)
 from pcmklog.report.data.planned import Stops
+from pcmklog.report.narrative.lengths import measure_total
 from pcmklog.report.postmortem.overview import sum_downtime
-from pcmklog.report.postmortem.types import Period, PeriodKind, ServiceDowntime, Span, SpanLane
+from pcmklog.report.postmortem.types import Downtime, Period, PeriodKind, ServiceDowntime, Span, SpanLane
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.node_losses import date_absence
-from pcmklog.state.resources.service_outages import merge_outages
-from pcmklog.state.resources.tables import NO_SERVICES, index_services
+from pcmklog.state.resources.tables import NO_SERVICES, Outage, Service, index_services
 from pcmklog.state.sequences.coverage import find_coverage
-from pcmklog.store import Row
 from pcmklog.words import NOBODY, format_iso, natural
 
 QUIET_S = 300.0  # by which the log of a node may begin later than the others without lacking anything
 MAX_CHANGES = 500  # the latest
-OUTAGES: tuple[PeriodKind, ...] = ("outage", "planned", "stop")
+PERIOD_KINDS: dict[Occasion, PeriodKind] = {"unplanned": "outage", "planned": "planned", "other": "stop"}
 KINDS = ("service", "node", "cluster")
 
 
@@ -35,7 +41,7 @@ class _Item(NamedTuple):
     since: float
     until: float
     incident: str | None = None
-    outage: Row | None = None
+    outage: ServiceOutage | None = None
 
 
 def build_span(clusters: Sequence[Stops], reports: Sequence[IncidentReport], window: Window | None) -> Span | None:
@@ -48,10 +54,11 @@ def build_span(clusters: Sequence[Stops], reports: Sequence[IncidentReport], win
     since, until = max(min(logged, default=inf), window.since), min(coalesce(coverage.find_end(), -inf), window.until)
     if since >= until:
         return None
-    items = [*_list_outages(stops, reports), *_list_of_nodes(stops, reports), *_list_changes(stops, reports)]
+    outages = (*list_other_outages(stops), *list_incident_outages(reports))
+    items = [*map(_place_outage, outages), *_list_of_nodes(stops, reports), *_list_changes(stops, reports)]
     by_lane = group_rows((one for one in items if one.since <= until and one.until >= since), "lane")
     services = (row for row in index_services(store).values() if row.form not in NO_SERVICES)
-    names = {("service", row.parent or row.resource) for row in services if window.is_about([row.resource])}
+    names = {("service", _name_service(row)) for row in services if window.is_about([row.resource])}
     names |= {("node", row.name) for row in store.table("node")}
     names |= {lane for lane in by_lane if not (window.service and lane[0] == "service")}
     order = sorted(names, key=lambda lane: (KINDS.index(lane[0]), natural(lane[1])))
@@ -63,24 +70,15 @@ def build_span(clusters: Sequence[Stops], reports: Sequence[IncidentReport], win
     return {"since": format_iso(since) or "", "until": format_iso(until) or "", "lanes": lanes, "downtime": downtime}
 
 
-def _list_outages(stops: Stops, reports: Sequence[IncidentReport]) -> Iterator[_Item]:
-    services = index_services(stops.store)
+def _place_outage(row: ServiceOutage) -> _Item:
+    outage = row.outage
+    until = coalesce(outage.ended, outage.began if outage.is_removed else inf)
+    return _Item(("service", outage.service), PERIOD_KINDS[row.occasion], outage.began, until, row.incident, row)
 
-    def list_items(rows: Sequence[Row], kind: PeriodKind, incident: str | None = None) -> Iterator[_Item]:
-        for row in rows:
-            member = services.get(row.resources[0])
-            lane = "service", (member and member.parent) or row.resource
-            yield _Item(lane, kind, row.began, coalesce(row.ended, row.began if row.is_removed else inf), incident, row)
 
-    of_work = [row for told in stops.work for row in told.list_summed()]
-    asked = [row for stop in stops.planned for row in stop.outages]
-    planned = dict.fromkeys((*of_work, *asked))
-    for is_over in (True, False):  # an outage that lasts would swallow the later ones of its group
-        yield from list_items(merge_outages(row for row in planned if bool(row.ended) == is_over), "planned")
-    for rows in (*stops.older, *(stop.outages for stop in stops.others)):
-        yield from list_items(merge_outages(row for row in rows if row not in planned), "stop")
-    for report in reports:
-        yield from list_items([one.outage for one in report.outages], "outage", report.incident.id)
+def _name_service(service: Service) -> str:
+    """Return the name that the outages of a resource are counted under; a clone has the name of its primitive."""
+    return service.resource if service.form in ("clone", "promotable") else service.parent or service.resource
 
 
 def _list_of_nodes(stops: Stops, reports: Sequence[IncidentReport]) -> Iterator[_Item]:
@@ -126,5 +124,17 @@ def _clip(item: _Item, since: float, until: float) -> Period:
 
 
 def _sum_up(service: str, items: Sequence[_Item]) -> ServiceDowntime:
-    unplanned, planned, other = (sum_downtime([one.outage for one in items if one.kind == kind]) for kind in OUTAGES)
+    rows = [item.outage for item in items if item.outage]
+    unplanned, planned, other = (_sum_rows(group_for_totals(rows, kind).get(service, ())) for kind in PERIOD_KINDS)
     return {"service": service, "unplanned": unplanned, "planned": planned, "other": other}
+
+
+def _sum_rows(outages: Sequence[Outage]) -> Downtime:
+    """Return a total whose bounds are the sums of the printed durations."""
+    total = sum_downtime(outages)
+    if total["downtime_s"] is None:
+        return total
+    least, most = measure_total([outage for outage in outages if outage.ended is not None])
+    most = None if total["downtime_max_s"] is None else most
+    estimate = min(max(total["downtime_s"], least), coalesce(most, inf))
+    return total | {"downtime_s": estimate, "downtime_min_s": least, "downtime_max_s": most}

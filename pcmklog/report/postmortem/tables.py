@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from pcmklog.incidents.outage_sentences import format_downtime
 from pcmklog.report import wording
+from pcmklog.report.narrative.lengths import spell_range
 from pcmklog.report.postmortem.types import LABELS, Downtime, OverviewRow, TimelineEntry
 from pcmklog.words import times
 
@@ -84,8 +85,9 @@ def format_total(total: Downtime) -> str:
     """Return how often and how long a service was down."""
     if not (count := total.get("outages", 0)):
         return wording.UNKNOWN
-    has_length = (total.get("downtime_min_s") or 0.0) >= 1 if total["is_down"] else total["downtime_s"] is not None
-    over = format_length({**total, "is_down": False}) if has_length else ""
+    over = ""
+    if total["downtime_s"] is not None:
+        over = spell_range(total.get("downtime_min_s") or 0.0, total.get("downtime_max_s"))
     return ", ".join(filter(None, (times(count), over, "still down" if total["is_down"] else "")))
 
 

@@ -32,6 +32,7 @@ from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.state.fencing.episodes import FencingEpisode, list_fencing_episodes
+from pcmklog.state.fencing.races import list_randomly_delayed
 from pcmklog.state.fencing.requests import FENCING_KINDS, PLAN_KINDS
 from pcmklog.state.fencing.startup import UNCLEAN, UNSEEN, has_met
 from pcmklog.state.placement.history import find_input, load_cib
@@ -80,6 +81,11 @@ def _finding(
 ) -> Finding:
     names = sorted((one.target, other.target))
     half, device = MAX_COURSE_LINES // 2, _find_own_device(store, *names)
+    variant, extra = "", {}
+    if device:
+        variant, extra = "own-devices", {"fence device": device}
+    elif randomized := list_randomly_delayed(store):
+        variant, extra = "random-delay", {"fence device": randomized[0], "survivor": names[0]}
     return Finding(
         None,
         f"{names[0]} and {names[1]} {words} at {' and '.join(dict.fromkeys(map(clock, (first, second))))}.",
@@ -87,8 +93,8 @@ def _finding(
         until=other.began if other.began != one.began else None,
         evidence=(*one.events[:half], *other.events[:half]),
         nodes=tuple(names),
-        extra={"fence device": device} if device else {},
-        variant="own-devices" if device else "",
+        extra=extra,
+        variant=variant,
     )
 
 

@@ -57,6 +57,7 @@ EVIDENCE_RANKS = {
 
 MAX_GAP_S = 180.0  # seconds of silence after which a new word is about a new request
 SAME_RESULT_S = 5.0  # seconds in which all nodes and daemons tell of one result
+INTERLEAVED_S = 0.1  # by which the lines of different files about one request can be out of order
 ATTEMPT_KINDS = (
     "fencing.wanted",
     "fencing.initiated",
@@ -201,8 +202,35 @@ def list_requests(store: Store) -> list[Request]:
             mine.append(request)
             found.append(request)
         request.add_line(row)
+    found = _join_split_requests(found)
     _date_returns(store, found)
     return found
+
+
+def _join_split_requests(requests: list[Request]) -> list[Request]:
+    """Join the parts of a request that failed so fast that one file has its result before another has its start."""
+    joined: list[Request] = []
+    latest: dict[str, Request] = {}
+    for request in requests:
+        first = latest.get(request.target)
+        if first is not None and _is_rest_of(first, request):
+            for row in request.rows:
+                first.add_line(row)
+        else:
+            latest[request.target] = request
+            joined.append(request)
+    return joined
+
+
+def _is_rest_of(first: Request, later: Request) -> bool:
+    if first.outcome != "failed" or later.outcome != "failed":
+        return False
+    failed, opening = first.result, later.rows[0]
+    if failed is None or failed.ts is None or opening.ts is None:
+        return False
+    has_own_id = bool(first.operation and later.operation)
+    has_own_plan = not any(row.ts == opening.ts for row in later.select_lines(ATTEMPT_KINDS))
+    return not has_own_id and not has_own_plan and opening.ts - failed.ts < INTERLEAVED_S
 
 
 def was_withdrawn(store: Store, request: Request, row: FencingLine) -> bool:

@@ -60,6 +60,7 @@ order by i.source, w.path
 """,
 )
 IMPLICIT = re.compile(r"-ip-[\d.a-f:-]+$|bundle")  # the parts of a bundle are no primitives of the CIB
+REMOTE = ("ocf", "remote")  # the agent of the connection to a remote node
 WRAPPERS = ("master", "clone", "bundle")
 TAKEOVER_S = 30.0  # in a shorter wait for its start, a service has hardly run elsewhere and been stopped again
 WAKING_S = 2.0  # too short for a service to count as back after a pause
@@ -73,6 +74,7 @@ def fill_services(store: Store) -> None:
         config.setdefault(row.name, {})[row.key] = row.value
     forms = {row.name: row.form for row in store.rows(FORMS)}
     forms |= {name: "fencing" for name, keys in config.items() if keys.get("class") == "stonith"}
+    forms |= {name: "connection" for name, keys in config.items() if (keys.get("class"), keys.get("type")) == REMOTE}
     is_cloned = {name: True for name, form in forms.items() if form == "clone"}
     tracker = Tracker(store, is_cloned | {name: not keys.keys().isdisjoint(WRAPPERS) for name, keys in config.items()})
     tracker.follow()

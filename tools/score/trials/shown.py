@@ -35,7 +35,8 @@ def read_page_overview(page: str) -> list[dict[str, str]]:
 
 def read_markdown_overview(postmortem: str) -> list[dict[str, str]]:
     """Return the rows of the post-mortem's table of incidents, each with its cells by heading."""
-    return _read_table(MarkdownIt().enable("table").render(postmortem), "Node fenced")
+    rows = _read_table(MarkdownIt().enable("table").render(postmortem), "Node fenced")
+    return [row for row in rows if row["ID"] not in ("planned", "other")]
 
 
 def _read_table(page: str, head: str) -> list[dict[str, str]]:

@@ -12,6 +12,7 @@ from pcmklog.incidents.claims.observed import observe
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhyFenced, WhyFound
 from pcmklog.state.fencing.episodes import ON_REQUEST, list_fencing_episodes
+from pcmklog.state.fencing.races import find_logged_delay, list_randomly_delayed
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.store import Store
 
@@ -58,6 +59,7 @@ def compare_sides(case: Case, _question: WhyFenced) -> Link | None:
     first, second = race
     is_undelayed, device, is_shared = _read_delays(case.store)
     apart = abs(first.asked - second.asked)
+    delays = [find_logged_delay(case.store, one.target, other.asked) for one, other in (race, race[::-1])]
     claim = conclude(
         "FenceRace",
         cite("inferred", second.event, second.asked),
@@ -65,7 +67,12 @@ def compare_sides(case: Case, _question: WhyFenced) -> Link | None:
         nodes=tuple(sorted((first.target, second.target))),
         seconds=apart if apart >= MOMENT_S else 0.0,
         is_undelayed=is_undelayed,
+        equal_delay=delays[0] if delays[0] == delays[1] else None,
     )
+    if randomized := list_randomly_delayed(case.store):
+        entry = "replace-random-delay" if len(randomized) == 1 else "replace-random-delays"
+        values = {"fence device": randomized[0], "survivor": min(first.target, second.target)}
+        return Link((claim,), remedies=(make_remedy(entry, "fencing", values),))
     entry = "check-delay" if not is_undelayed else "delay-shared-device" if is_shared else "delay-own-device"
     return Link((claim,), remedies=(make_remedy(entry, "fencing", {"fence device": device}),))
 
