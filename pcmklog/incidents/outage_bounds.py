@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from math import inf
+from math import floor, inf
 
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims.concluded import EffectStands
 from pcmklog.incidents.downtime import was_cut_off
-from pcmklog.state.resources.service_outages import MOMENT_S
+from pcmklog.state.resources.service_outages import MOMENT_S, merge_outages
 from pcmklog.state.resources.tables import Outage
+from pcmklog.timeline.entry import Bounds, Entry, load_kinds
 
 DYING_S = 15.0  # from the kill or stop of a process to the line about the end of its unit
 CUT_OFF_S = 120.0  # from the loss of an interface to the cluster's answer
@@ -41,6 +42,28 @@ def bound_by_changes(outage: Outage, changes: Sequence[EffectStands], stops: Ite
         return _begin_at(outage, caused)
     cut = min((one.at for one in changes if one.at and one.part in ("traffic", "interface")), default=-inf)
     return outage._replace(earliest=cut) if was_cut_off(outage) and earliest < cut <= outage.began else outage
+
+
+def date_entries(entries: Sequence[Entry], outages: Iterable[Outage], bounded: Iterable[Outage]) -> list[Entry]:
+    """Return the entries of an incident, in which its outages begin when its causes say that they did.
+
+    The timeline knows no causes.  `outages` are those of the incident's resources, and `bounded` are the outages of its
+    services after `bound_by_changes`.
+    """
+    by_end = {(outage.service, outage.ended): outage for outage in bounded}
+    changed = {}
+    for outage in merge_outages(outages):
+        new = by_end.get((outage.service, outage.ended), outage)
+        if (new.began, new.earliest, new.latest) != (outage.began, outage.earliest, outage.latest):
+            changed[outage.service, outage.began] = new
+
+    def redate(entry: Entry) -> Entry:
+        new = changed.get((entry.details.service, entry.ts))
+        if new is None or load_kinds()[entry.kind].milestone != "down":
+            return entry
+        return entry._replace(ts=new.began, bounds=Bounds(new.earliest, new.latest))
+
+    return sorted(map(redate, entries), key=lambda entry: floor(entry.ts)) if changed else [*entries]
 
 
 def _begin_at(outage: Outage, at: float) -> Outage:

@@ -56,8 +56,8 @@ def assign_outages(
     """Return the outages of each owner.  All are in order of time; see `select_shut_down` and `list_barred`.
 
     The strongest claim wins, and the rest of a group goes with the member that was claimed.  A fault is compared with
-    the times of Pacemaker's operations, because these are what it caused or disturbed.  The outages of the `connections`
-    to remote nodes only show whose fault kept the services of these nodes down.
+    the times of Pacemaker's operations, because these are what it caused or disturbed.  The outages of the
+    `connections` to remote nodes only show whose fault kept the services of these nodes down.
     """
     faults = (one for owner in owners for one in owner.faults)
     deleted = {name for one in faults if one.variant.startswith("deleted") for name in one.resources}

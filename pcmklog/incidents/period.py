@@ -14,6 +14,7 @@ from typing import NamedTuple
 from pcmklog.incidents.cited_events import CitedEvent, is_same_event, list_cited_events
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.outage_bounds import date_entries
 from pcmklog.incidents.planned_work import list_absences_at_begin
 from pcmklog.rules.engine.causes import is_setting
 from pcmklog.store import Store
@@ -68,7 +69,8 @@ def select_entries(store: Store, report: IncidentReport) -> list[Entry]:
         if event.is_of_cause and places.isdisjoint(matching):
             usual = [place for place in matching if not timeline[place].is_routine]
             places.update((usual or matching)[:1])
-    return [timeline[place] for place in sorted(places)]
+    entries = [timeline[place] for place in sorted(places)]
+    return date_entries(entries, report.incident.outages, (claim.outage for claim in report.outages))
 
 
 def find_entries_of(timeline: Sequence[Entry], event: CitedEvent) -> list[int]:

@@ -44,11 +44,11 @@ def cut(text, heading):
 def test_a_node_without_pacemaker_is_told_before_the_finished_outage_of_another_incident(read):
     text = read("trio9102", 3)
     assert "| books-db | between 13:16:57 and 13:17:05 |" in text  # not before its stop
-    assert "Incident 1: kyiv is out of the cluster because pacemaker was not enabled" in text
+    assert "Incident i1: kyiv is out of the cluster because pacemaker was not enabled" in text
     assert "kyiv was running Corosync but not Pacemaker" in cut(text, "Summary")
     assert "A separate outage of books belongs to another incident" in text
     assert "no service can fail over to kyiv" in text
-    assert re.search(r"books \| 13:15:53 \| 5 seconds.*shop \| 13:15:53 \| 9 seconds", cut(text, "Other interruptions"))
+    assert "| planned | 13:15:53 | books (5 seconds) and shop (9 seconds) |" in cut(text, "Summary")
 
 
 def test_a_node_that_stopped_itself_is_started_after_the_repair(read):

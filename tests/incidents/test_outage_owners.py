@@ -57,6 +57,20 @@ def test_a_move_that_waits_for_the_fencing_of_its_node_belongs_to_that():
     assert tell([finding("FEN601", 30.0)], [move]) == [[move]]
 
 
+def test_an_orderly_stop_that_the_loss_of_its_node_cuts_short_belongs_to_that_loss():
+    move = down("web", -120, -80, "stopped", source="node2")
+    stop = down("web", 0, 28, "node lost", requested=NOON + 25)
+    assert tell([finding("MEM407", 23.0), finding("FEN601", 25.0)], [move, stop]) == [[stop]]
+
+
+@pytest.mark.parametrize("node", ["remote1", "node2"])
+def test_a_connection_that_fails_to_start_prolongs_only_the_outages_of_its_node(node):
+    link, service = down("remote1", 1, 200), down("db", 0, 210, "stopped", source=node)
+    history = History(outages=[service], connections=[link])
+    (incident,) = group_findings(causes.number_findings([failed("remote1", 50, operation="start")]), history)
+    assert incident.outages == ((service,) if node == "remote1" else ())
+
+
 LOSS = finding("MEM407"), down("web", 0, 40, "node lost")
 FAILED_MOVE = failed("web", 2, "node3", "start"), down("web", 0, 40)
 

@@ -82,7 +82,10 @@ def test_a_node_that_loses_a_fencing_race_went_down_although_no_result_is_logged
     reboot = [*boot(360), (361, "n2", "kernel: Linux version 6.1.0 (gcc) #1 SMP"), *startup(364, "n2")]
     alive = corosync(322, "n2", "[QUORUM] Members[2]: 1 2")
     rows = list_rows(read_entries(tmp_path, alive, *race, *reboot), *ENDS)
-    assert [row[1:] for row in rows] == [("n2", "The node was fenced by n1."), ("n1", WENT_DOWN)]
+    assert [row[1:] for row in rows] == [
+        ("n2", "The node was fenced by n1."),
+        ("n1", "The node went down without a shutdown while n2 was fencing it."),
+    ]
 
 
 def test_only_a_step_of_at_least_a_second_is_a_jump_of_the_clock(tmp_path):

@@ -9,8 +9,8 @@ from tests.support.paths import SAMPLES
 from tests.support.reports import analyze_briefly
 
 
-def device(name, hosts):
-    parameters = pairs(f"{name}-p", f"pcmk_host_list={hosts}", "instance_attributes")
+def device(name, hosts, more=""):
+    parameters = pairs(f"{name}-p", f"pcmk_host_list={hosts} {more}".strip(), "instance_attributes")
     return primitive(name, inside=parameters, agent='class="stonith" type="fence_ipmilan"')
 
 
@@ -25,8 +25,9 @@ OWN = device("ipmi1", "node1") + device("ipmi2", "node2")
         (device("f-pdu", "node1,node2"), "f-pdu --set-parameter pcmk_delay_max"),
         (OWN + device("f-pdu", "node1,node2"), "f-pdu --set-parameter pcmk_delay_max"),
         (OWN, "ipmi1 --set-parameter pcmk_delay_base"),
+        (device("f-pdu", "node1,node2", "pcmk_delay_max=8"), "f-pdu --set-parameter pcmk_delay_base"),
     ],
-    ids=["no CIB", "shared", "own and shared", "own"],
+    ids=["no CIB", "shared", "own and shared", "own", "random delay"],
 )
 def test_the_delay_fits_the_devices(tmp_path, devices, setting):
     bundle = shutil.copytree(SAMPLES / "rules/FEN605/bad", tmp_path / "bundle")

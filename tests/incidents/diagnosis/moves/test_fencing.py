@@ -58,11 +58,16 @@ def make_device(name, hosts, **parameters):
         (
             make_device("bmc", "n1 n2", pcmk_delay_max="30"),
             False,
-            "Check whether a fencing delay lets one node survive",
+            "--resource bmc --set-parameter pcmk_delay_base --parameter-value n1:15s",
+        ),
+        (
+            make_device("bmc1", "n1", pcmk_delay_max="30") + make_device("bmc2", "n2", pcmk_delay_max="30"),
+            False,
+            "Replace the random delays with a fixed delay for one node",
         ),
         ("", False, "Check whether a fencing delay lets one node survive"),
     ],
-    ids=["shared", "own", "delayed", "no CIB"],
+    ids=["shared", "own", "random", "both random", "no CIB"],
 )
 def test_the_report_advises_a_delay_only_where_there_is_none(tmp_path, devices, is_undelayed, step):
     told = tell(tmp_path, *list_race_lines(), resources=devices, files=write_corosync_conf())
