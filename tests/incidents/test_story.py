@@ -1,7 +1,8 @@
 """Which entries the timeline of an incident has, on plain values."""
 
-from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.story.choose import LOOK_BACK_S, MAX_ENTRIES, choose_entries, find_period
+
+from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.story.entry import StoryEntry
 
 FAULT = 10_000.0
