@@ -10,7 +10,7 @@ from pcmklog.model import Finding
 from pcmklog.state.resources.service_outages import merge_outages
 
 SEVERE_S = 30.0
-"""A fencing, or a critical fault without a measured outage, ranks like an outage of at least this many seconds."""
+"""A fencing or a critical fault ranks like an outage of at least this many seconds, even if no service was down."""
 
 
 def order_by_impact(incidents: Sequence[Incident], findings: Sequence[Finding]) -> list[Incident]:
@@ -28,12 +28,9 @@ def order_by_impact(incidents: Sequence[Incident], findings: Sequence[Finding]) 
     return put_fault_before_shutdown(ordered, findings)
 
 
-def _measure_impact(incident: Incident) -> float:
-    """Return the downtime of all services together, in seconds."""
+def _measure_impact(incident: Incident) -> tuple[float, float]:
+    """Return the seconds by which an incident ranks, and the downtime of all its services together."""
     outages = merge_outages(outage for outage in incident.outages if not outage.is_partial)
     downtime = sum(outage.seconds or 0.0 for outage in outages)
-    is_fenced = any(absence.fenced for absence in incident.absences)
-    is_unmeasured = incident.severity == "critical" and not outages
-    if downtime < SEVERE_S and (is_fenced or is_unmeasured):
-        return SEVERE_S
-    return downtime
+    is_severe = incident.severity == "critical" or any(absence.fenced for absence in incident.absences)
+    return max(downtime, SEVERE_S) if is_severe else downtime, downtime

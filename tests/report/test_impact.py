@@ -31,8 +31,9 @@ def make_incident(name, *seconds, recovery=Fact.yes, severity="error"):
         ([make_incident("i1", 5), make_incident("i2", 5)], "i1 i2"),
         ([make_incident("i1", recovery=Fact.no), make_incident("i2", 5), make_incident("i3", 90)], "i1 i3 i2"),
         ([make_incident("i1", severity="critical"), make_incident("i2", 5), make_incident("i3", 90)], "i3 i1 i2"),
+        ([make_incident("i1", severity="critical"), make_incident("i2", 2, severity="critical")], "i2 i1"),
     ],
-    ids=["all services count", "equal", "open", "critical without an outage"],
+    ids=["all services count", "equal", "open", "critical without an outage", "both critical"],
 )
 def test_among_incidents_that_are_over_the_greatest_impact_leads(incidents, order):
     assert [incident.id for incident in order_by_impact(incidents, [])] == order.split()
