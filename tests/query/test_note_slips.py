@@ -149,6 +149,6 @@ def test_a_model_cannot_publish_an_instruction(done):
 def test_a_hidden_command_is_in_no_passage_of_another_incident():
     trio = pipeline.explain(analyze.examine([SAMPLES / "trials/trio/trio-logs.tar.xz"]))
     command = re.compile(r"At 02:06:24.{0,40}systemctl stop redis-server")
-    assert command.search(conclude(trio, "Author: Dana")[0].partition("## Incident 4:")[2])
+    assert command.search(conclude(trio, "Author: Dana")[0].partition("## Incident i18:")[2])
     postmortem, warnings = conclude(trio, "## i20\nHide entry: oslo/auth.log:73")
     assert (warnings, command.findall(postmortem)) == ("", [])

@@ -78,6 +78,8 @@ class IncidentContext:
         """The node of each fencing among the entries.  The period can also hold the fencing of another incident."""
         own = {finding.node for finding in self.fencings} | {away.node for away in self.report.incident.absences}
         own.update(row.source for row in self.report.incident.outages if row.sign == "fencing")
+        if not own:
+            return []
         shown = [entry.node for entry in self.entries if entry.is_fencing and entry.node and entry.node in own]
         # Status output and lines without a timestamp can report a fencing too, but they give no entry.
         reported = (finding.node for finding in self.fencings if finding.variant not in NOT_DONE)

@@ -136,5 +136,4 @@ def _sum_rows(outages: Sequence[Outage]) -> Downtime:
         return total
     least, most = measure_total([outage for outage in outages if outage.ended is not None])
     most = None if total["downtime_max_s"] is None else most
-    estimate = min(max(total["downtime_s"], least), coalesce(most, inf))
-    return total | {"downtime_s": estimate, "downtime_min_s": least, "downtime_max_s": most}
+    return total | {"downtime_min_s": least, "downtime_max_s": most}
