@@ -132,7 +132,9 @@ def test_each_total_is_the_sum_of_its_rows_in_every_output(analyses, name):
 def test_sql_gives_the_incident_and_the_service_of_a_resource(analyses):
     done, _ = analyses("pair9108")
     StoreViews(done.store)
-    query = "select service, incident from outages where resource = 'cache-kv' and began::time between ? and ?"
+    query = (
+        "select service, incident from outages where resource = 'cache-kv' and began::timestamp::time between ? and ?"
+    )
     assert done.store.connection.execute(query, ["13:22:30", "13:22:35"]).fetchall() == [("cache", "i11")]
     assert done.store.connection.execute(query, ["13:30:20", "13:30:30"]).fetchall() == [("cache", None)]
 

@@ -71,7 +71,7 @@ def test_incidents_without_an_account_are_counted_and_an_open_one_is_explained(w
     report["incidents"] += [whole["incidents"][0] | {"id": f"i{n}"} for n in range(101, 276)]
     screen = render(report, "text")
     assert "175 more incidents" in fold(screen)
-    assert re.findall(r"(?m)^Incident (i\d+): ", screen) == ["i1", whole["incidents"][-1]["id"]]
+    assert re.findall(r"(?m)^Incident (i\d+): ", screen) == [whole["incidents"][place]["id"] for place in (0, -1)]
 
 
 def test_the_span_has_each_incident_and_sums_up_each_service(whole):
