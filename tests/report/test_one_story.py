@@ -51,7 +51,7 @@ def test_the_terminal_lists_every_incident_by_time_and_then_tells_the_most_urgen
     assert sorted(times) == sorted(row["id"] for row in whole["incidents"])
     (row,) = re.findall(rf"(?m)^ *{find_id(whole, 'was masked')} .*(?:\n {{4}}.*)*", screen)
     assert all(value in fold(row) for value in ("cache (23", "redis-server", "masked", "riga"))
-    assert re.findall(r"(?m)^Incident (i\d+): ", screen) == ["i1"]
+    assert re.findall(r"(?m)^Incident (i\d+): ", screen) == ["i2"]  # both groups were down for nearly a minute
 
 
 def test_the_services_have_the_outages_as_their_causes_bound_them(whole):
@@ -160,7 +160,8 @@ def test_the_post_mortem_is_one_story_in_one_zone_with_its_repair(trio, whole):
 
 def test_the_post_mortem_of_a_whole_bundle_has_a_section_for_each_incident(whole):
     text = render(whole, "postmortem")
-    assert re.findall(r"(?m)^## Incident (\d+):", text) == [str(n + 1) for n in range(len(whole["incidents"]))]
+    by_time = sorted(whole["incidents"], key=lambda row: row["began"])
+    assert re.findall(r"(?m)^## Incident (\w+):", text) == [row["id"] for row in by_time]
     assert "redis-server was masked on riga" in fold(text)
     assert "details of the other incidents" not in text
 
