@@ -63,7 +63,7 @@ def select_entries(store: Store, report: IncidentReport) -> list[Entry]:
     A routine entry is selected only if the cause cites it, or if it is a start after which its node failed.
     """
     timeline, period = read_timeline(store), find_period(store, report)
-    places = set()
+    places: set[int] = set()
     if period:
         in_period = find_places(timeline, period.since, period.until)
         places.update(place for place in in_period if not timeline[place].is_routine)

@@ -11,7 +11,7 @@ from pcmklog.report.narrative.entries import write_report_rows
 from pcmklog.report.narrative.types import EntryLine
 from pcmklog.store import Store
 from pcmklog.timeline.build import read_timeline
-from pcmklog.timeline.entry import Entry, load_kinds
+from pcmklog.timeline.entry import Entry
 from pcmklog.timeline.selection import fold_repeats, select_period
 
 EPISODE_GAP_S = 120.0  # a longer pause separates two pieces of work
@@ -37,18 +37,15 @@ def list_other_events(
 
 
 def _select_fencing_episodes(store: Store, entries: Sequence[Entry], reports: Sequence[IncidentReport]) -> list[Entry]:
-    if not any(map(_is_fencing, entries)):
+    if not any(entry.is_fencing for entry in entries):
         return []
     covered: set[int] = set()
     for report in reports:
         if period := find_period(store, report):
             covered.update(find_places(entries, period.since, period.until))
     others = [entry for place, entry in enumerate(entries) if place not in covered]
-    return [entry for episode in _split_episodes(others) if any(map(_is_fencing, episode)) for entry in episode]
-
-
-def _is_fencing(entry: Entry) -> bool:
-    return load_kinds()[entry.kind].milestone == "fenced"
+    episodes = (episode for episode in _split_episodes(others) if any(entry.is_fencing for entry in episode))
+    return [entry for episode in episodes for entry in episode]
 
 
 def _split_episodes(entries: Sequence[Entry]) -> Iterator[list[Entry]]:

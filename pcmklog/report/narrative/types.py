@@ -128,7 +128,7 @@ class Narrative(TypedDict):
     possible_causes: list[Prose]
     factors: list[Prose]
     began_with_failback: bool  # so the settings behind other failbacks contributed to it too
-    timeline: list[EntryLine | EventLine]
+    timeline: list[EventLine]
     final_state: Prose
     brief: NotRequired[Brief]
 

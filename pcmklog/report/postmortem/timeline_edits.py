@@ -24,12 +24,18 @@ def list_event_keys(events: Sequence[EventLine]) -> list[str]:
     seen: Counter[str] = Counter()
     keys = []
     for event in events:
-        key = facts.format_location(event["line"]) if event["line"] else f"{event['at'][:19]}Z"
+        line = _choose_key_line(event)
+        key = facts.format_location(line) if line else f"{event['at'][:19]}Z"
         seen[key] += 1
         keys.append(key if seen[key] == 1 else f"{key}#{seen[key]}")
-        if event.get("kind") in SUDDEN_ENDS:  # stored notes refer to a crash by the line of the boot that proves it
-            seen.update(map(facts.format_location, cast("EntryLine", event)["further_lines"]))
     return keys
+
+
+def _choose_key_line(event: EventLine) -> Place | None:
+    """Return the citation of an event.  A crash shares its first line with the outages, and is known by its last."""
+    if event.get("kind") in SUDDEN_ENDS:
+        return [event["line"], *cast("EntryLine", event)["further_lines"]][-1]
+    return event["line"]
 
 
 def list_own_events(incident: Incident) -> list[EventLine]:
