@@ -23,6 +23,7 @@ from pcmklog.incidents.window import Window, find_with_causes, narrow_to_window
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Bundle, Finding
 from pcmklog.query.chronicle.table import write_timeline_table
+from pcmklog.query.outage_tables import write_outage_tables
 from pcmklog.report.data.lines.applications import is_of_application
 from pcmklog.rule import Rule
 from pcmklog.store import Store
@@ -66,6 +67,7 @@ class Examined(NamedTuple):
                 return self
             reports = explain_incidents(self.store, self.incidents, self.findings, self.parts)
             write_diagnoses(self.store, reports)
+            write_outage_tables(self.store, reports, [part.store for part in self.parts])
             return self._replace(reports=reports)
 
     def find_best_leads(self, report: IncidentReport, *, application_lines: bool = True) -> BestLeads:
