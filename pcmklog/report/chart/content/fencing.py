@@ -17,7 +17,6 @@ from pcmklog.timeline.entry import Entry, Proof
 ACTIONS = {"reboot": "Reboot", "off": "Power off", "on": "Unfence"}
 REQUESTS = ("fencing-decided", "fencing-requested")
 SUCCESSES = ("fenced", "fencing-confirmed")
-RESULTS = (*SUCCESSES, "fencing-failed")
 MAX_ROWS = 3  # for operations that ran at the same time
 
 
@@ -41,7 +40,7 @@ class Attempt(NamedTuple):
 
 def is_fencing_result(entry: Entry) -> bool:
     """Return whether an entry ends an attempt.  If two nodes fence each other, only their ends may show that."""
-    return entry.kind in RESULTS or (entry.kind == "host-down" and bool(entry.details.peer))
+    return entry.is_fencing or entry.kind == "fencing-failed"
 
 
 def select_attempts(store: Store, frame: Frame) -> list[Attempt]:

@@ -11,7 +11,6 @@ from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.incidents.impact import get_time_of_effect
-from pcmklog.incidents.period import select_entries
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report.chart.content.downtimes import IncidentDowntimes, is_outage_entry
 from pcmklog.report.chart.content.fencing import is_fencing_result
@@ -64,7 +63,7 @@ def parse_time(iso: str) -> float:
 def choose_focus(case: IncidentContext, events: Sequence[EventLine], waterfall: Waterfall | None) -> Focus | None:
     """Return what the chart shows; None if the incident has no time."""
     failed = _list_failed_nodes(case, waterfall)
-    entries = select_entries(case.store, case.report)
+    entries = case.entries
     downtimes = IncidentDowntimes(case.store, entries, case.report.outages)
     core = [*_list_core_times(case, entries, downtimes)]
     if (frame := _choose_frame(case, core, events, waterfall, failed)) is None:
