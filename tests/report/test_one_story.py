@@ -154,7 +154,8 @@ def test_the_post_mortem_is_one_story_in_one_zone_with_its_repair(trio, whole):
     assert {*re.findall(r"\b(\d\d):\d\d:\d\d", text)} == {"02"}  # the nodes log 03
     assert re.search(r"\| 02:28:28 \|.*systemctl unmask redis-server", text)
     assert "already reverted at 02:28:28" in text
-    assert not re.search(r"portal|```sh|Still needed", text)
+    assert not re.search(r"```sh|Still needed", text)
+    assert "portal" not in text.partition("## Timeline")[0]  # only the timeline has the outage that overlaps
     assert re.search(r"\| 02:27:27 \|.*mask", text)
 
 
