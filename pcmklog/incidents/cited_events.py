@@ -11,6 +11,7 @@ from pcmklog.incidents.claims.observed import CommandRun, Found, PacemakerStarte
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.since_success.value import RankedChange
+from pcmklog.incidents.story.entry import load_story_table
 from pcmklog.incidents.story.links import cite_finding
 from pcmklog.rules.engine.causes import is_setting, list_ancestors
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
@@ -19,6 +20,7 @@ from pcmklog.timeline.entry import Entry, Proof, load_kinds
 Role = Literal["trigger", "exposure", "cause", "worse", "repair", "change", "fault"]
 """The part of an event in an incident.  A "change" is linked to the failure, but is not proven to be its cause."""
 
+MAX_MILESTONES = 20  # findings; the timeline has its own entries for nearly all of them
 SAME_ACT_S = 2.0
 PACEMAKER_KINDS: dict[type, str] = {PacemakerStarted: "software-started", ShutdownRequested: "software-stopping"}
 
@@ -72,7 +74,15 @@ def _list_claims(report: IncidentReport) -> Iterator[tuple[Role, AnyClaim]]:
     yield from (("repair", claim) for claim in report.repairs)
     headline = report.headline.finding
     ancestors = list_ancestors(headline, {finding.id: finding for finding in report.findings})
-    main_findings = (report.root, *ancestors, headline, report.prolonging, *report.main_facts)
+    milestones = [finding for finding in report.findings if finding.code in load_story_table()["milestones"]]
+    main_findings = (
+        report.root,
+        *ancestors,
+        headline,
+        report.prolonging,
+        *report.main_facts,
+        *milestones[:MAX_MILESTONES],
+    )
     for finding in {finding.id: finding for finding in main_findings if finding}.values():
         yield "fault", cite_finding(finding)
 

@@ -36,7 +36,7 @@ def list_service_entries(store: Store) -> Iterator[Entry]:
     outages = [outage for outage in list_outages(store) if outage.form not in NO_SERVICES]
     moves = _index_planned_moves(store) if outages else TimeIndex(())
     merged = merge_outages(outages)
-    host_ends = {(entry.node, entry.ts): entry.proofs for entry in list_sudden_ends(store)}
+    host_ends = {(entry.node, entry.ts): entry.proofs[:2] for entry in list_sudden_ends(store)}
     for outage in merged:
         yield from _list_outage(outage, moves, _cite_beginning(outage, host_ends))
     yield from _list_first_starts(store, outages)

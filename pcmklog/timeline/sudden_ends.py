@@ -35,8 +35,16 @@ def list_sudden_ends(store: Store) -> list[Entry]:
         else:
             entry = _make_silence(store, loss, onset, boots, fencings)
         if entry is not None and entry.proofs:
-            entries.append(_add_crossing_request(store, entry))
+            entries.append(_cite_next_boot(_add_crossing_request(store, entry), boots))
     return entries
+
+
+def _cite_next_boot(entry: Entry, boots: TimeIndex) -> Entry:
+    """Return an end whose last line is the node's next boot, if the logs have one.  No shutdown precedes that boot."""
+    boot = boots.after(entry.node or "", entry.ts - SLACK_S)
+    if boot is None:
+        return entry
+    return entry._replace(proofs=(*(proof for proof in entry.proofs if proof != boot.id), boot.id))
 
 
 def _add_crossing_request(store: Store, entry: Entry) -> Entry:
@@ -76,7 +84,7 @@ def _make_silence(store: Store, loss: NodeLoss, onset: Onset, boots: TimeIndex, 
     earliest = max(coalesce(onset.earliest, -inf), loss.last_line)
     bounds = Bounds(earliest, max(earliest, min(loss.silent_by, boot.ts)))
     kind = "host-silent" if fencings.has(loss.node, earliest, boot.ts) else "host-down"
-    proofs = tuple(dict.fromkeys((*reversed(_cite_end(store, loss, onset)), boot.id)))
+    proofs = tuple(reversed(_cite_end(store, loss, onset))) or (boot.id,)
     return Entry(min(onset.ts, bounds.latest), kind, loss.node, proofs, bounds=bounds)
 
 
