@@ -269,19 +269,18 @@ def picture(paths: Sequence[Path], wanted: Wanted, fmt: str, **options: Unpack[O
     """Draw the timeline of some nodes and a time range as `svg` or `png`."""
     if wanted.daemons or wanted.min_severity or wanted.where:
         raise PcmklogError("--daemon, --min-severity and --where cannot be used with a picture (svg or png).")
-    from pcmklog.query import timeline as timelines
-    from pcmklog.query.timeline.entries import take_incident_as_time
-    from pcmklog.report import render_scene
-    from pcmklog.report.picture import svg
+    from pcmklog import pipeline
+    from pcmklog.query.chronicle.chart import select_chart
+    from pcmklog.report import render_scene, use_report_zone
+    from pcmklog.report.picture.bundle_chart import build_bundle_scene
 
     done = _run_pipeline(paths, **options)
-    wanted = take_incident_as_time(done.store, done.incidents, wanted)
-    nodes, since, until = timelines.resolve_nodes_and_range(done.store, done.findings, wanted, done.incidents)
-    report = build_report(
-        done, secrets=options.get("secrets", False), redact=options.get("redact"), page=False, stories=False
-    )
-    span = (round(since * 1000), round(until * 1000)) if wanted.since or wanted.until or wanted.around else None
-    return render_scene(svg.build_report_scene(report, nodes if wanted.nodes else (), span), fmt)
+    chart = select_chart(done, wanted)
+    clean = make_redactor(done, secrets=options.get("secrets", False), redact=options.get("redact"))
+    report, _ = pipeline.assemble_in_steps(done, clean, stories=False, every_file=False)
+    with use_report_zone(report):
+        scene = build_bundle_scene(report, clean(chart) if clean else chart, has_all_nodes=not wanted.nodes)
+    return render_scene(scene, fmt)
 
 
 def lines(

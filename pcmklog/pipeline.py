@@ -355,10 +355,20 @@ def assemble_in_steps(
     if not application_lines:
         result["context"] = mask_application_lines(done.store, result)
         result["postmortem"] = mask_quoted_lines(done.store, result)
+    if stories and not any(incident.get("chart") for incident in result["postmortem"]["incidents"]):
+        result["bundle_chart"] = _draw_bundle(done, application_lines=application_lines)
     cited = list_cited_files(result["postmortem"])
     result["postmortem"]["short_paths"] = [*list_short_paths(done.store.sources, cited)]
     report = clean.report(result) if clean else result
     return cast("Report", report), lambda: cast("Report", report | page.collect(result, reports))
+
+
+def _draw_bundle(done: Examined, *, application_lines: bool) -> object:
+    """Return the chart that the SVG and PNG reports show if no incident has a chart."""
+    from pcmklog.query.page.charts import draw_bundle  # noqa: PLC0415 - a summary has no chart
+
+    with shown_in(done.store.zone):
+        return draw_bundle(done, application_lines=application_lines)
 
 
 def _add_notes(done: Examined, report: dict[str, Any], *, secrets: bool) -> dict[str, Any]:

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from contextlib import AbstractContextManager
 
     from pcmklog.report.output.writer import OutputWriter
-    from pcmklog.report.picture.drawing import Scene
+    from pcmklog.report.picture.shapes import Scene
 
 RENDERERS: dict[str, str] = {
     "html": "pcmklog.report.html.page",
@@ -72,8 +72,8 @@ def _render_file(report: Mapping[str, Any], fmt: str, image: str | None) -> byte
     """Render one of several files.  The post-mortem links to the `image` that is written next to it."""
     from pcmklog.report.json_view import PAGE_ONLY  # noqa: PLC0415 - views are imported when they are needed
 
-    if fmt != "html":  # the report has these keys only if a page is written too
-        report = {key: value for key, value in report.items() if key not in PAGE_ONLY}
+    if fmt != "html":  # the report has these keys only if a page is written too, except for the chart of an image
+        report = {key: value for key, value in report.items() if key not in PAGE_ONLY or key == "bundle_chart"}
     if fmt != "postmortem" or image is None:
         return render_bytes(report, fmt)
     with use_report_zone(report):

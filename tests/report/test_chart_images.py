@@ -19,7 +19,7 @@ from pcmklog.report.output.writer import OutputWriter
 from pcmklog.report.picture import fonts, png, svg
 from pcmklog.report.picture.chart import build_chart_scene
 from pcmklog.report.picture.chart_styles import COLOURS
-from pcmklog.report.picture.drawing import Scene, TextLabel
+from pcmklog.report.picture.shapes import Scene, TextLabel
 from tests.support.charts import bar, chart, event, lane, make_late_start, make_random_chart, make_writer, row
 from tests.support.report_samples import EVIL
 from tests.support.reports import BUNDLES, sample_report

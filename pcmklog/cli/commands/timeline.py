@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from enum import StrEnum
 from pathlib import Path
-from typing import TYPE_CHECKING, Annotated, cast
+from typing import TYPE_CHECKING, Annotated, NamedTuple, cast
 
 import typer
 
@@ -30,6 +30,8 @@ from pcmklog.query.incident_names import INCIDENT_ID
 if TYPE_CHECKING:
     from pcmklog.query.options import Options
     from pcmklog.report.facts import Report
+    from pcmklog.report.output.writer import OutputWriter
+    from pcmklog.timeline import Wanted
 
 
 class OutputFormat(StrEnum):
@@ -41,6 +43,14 @@ class OutputFormat(StrEnum):
     MD = "md"
     SVG = "svg"
     PNG = "png"
+
+
+class _Style(NamedTuple):
+    """How a text is to be written."""
+
+    fmt: OutputFormat
+    width: int
+    has_colour: bool
 
 
 @app.command(epilog=TIME_HELP)
@@ -69,10 +79,7 @@ def timeline(  # noqa: PLR0913 - one parameter an option
     Exit status: 0 on success, 2 if the bundle or an option is invalid.
     """
     with report_errors(debug=reading.debug):
-        from pcmklog.analyze import picture, read_chronicle
-        from pcmklog.analyze import timeline as laid_out
-        from pcmklog.query.chronicle.formats import render_chronicle
-        from pcmklog.query.timeline import render
+        from pcmklog.analyze import picture
 
         bundles, chosen, names = words.parse_arguments(bundles, chosen, takes_names=True)
         incident = _name_incident(chosen, names, fmt) if story else None
@@ -89,26 +96,47 @@ def timeline(  # noqa: PLR0913 - one parameter an option
                 )
             elif fmt in (OutputFormat.SVG, OutputFormat.PNG):
                 content = picture(bundles, wanted, fmt, **options)
-            elif not (raw or wanted.filters_messages):
-                is_for_reading = fmt in (OutputFormat.TEXT, OutputFormat.MD)
-                chronicle = read_chronicle(bundles, wanted, options, folds_repeats=is_for_reading)
-                if chronicle.names and not chronicle.rows:
-                    words.raise_no_match(chronicle.names)
-                content = render_chronicle(chronicle, fmt, width=width or get_terminal_width(160), colour=shown)
             else:
-                found = laid_out(bundles, wanted, **options)
-                names = [name for name in names if name in found.nodes or not INCIDENT_ID.fullmatch(name)]
-                brief = not (chosen.min_severity or chosen.where or chosen.daemon or names)
-                if names and not (found.entries or found.left_out):
-                    words.raise_no_match(names)
-                content = render(found, fmt, colour=shown, width=width or get_terminal_width(160), brief=brief)
-        if output is None:
-            with use_pager():
-                write_stdout(content)
-        else:
-            encoded = content if isinstance(content, bytes) else content.encode("utf-8", "replace")
-            writer.write_file(output, encoded)
+                style = _Style(fmt, width or get_terminal_width(160), shown)
+                if raw or wanted.filters_messages:
+                    content = _render_messages(bundles, wanted, options, style, chosen, names)
+                else:
+                    content = _render_entries(bundles, wanted, options, style)
+        _write_content(content, output, writer)
         return FINE
+
+
+def _render_entries(bundles: list[Path], wanted: Wanted, options: Options, style: _Style) -> str:
+    from pcmklog.analyze import read_chronicle
+    from pcmklog.query.chronicle.formats import render_chronicle
+
+    is_for_reading = style.fmt in (OutputFormat.TEXT, OutputFormat.MD)
+    chronicle = read_chronicle(bundles, wanted, options, folds_repeats=is_for_reading)
+    if chronicle.names and not chronicle.rows:
+        words.raise_no_match(chronicle.names)
+    return render_chronicle(chronicle, style.fmt, width=style.width, colour=style.has_colour)
+
+
+def _render_messages(
+    bundles: list[Path], wanted: Wanted, options: Options, style: _Style, chosen: FilterOptions, names: list[str]
+) -> str:
+    from pcmklog.analyze import timeline as lay_out_messages
+    from pcmklog.query.timeline import render
+
+    found = lay_out_messages(bundles, wanted, **options)
+    names = [name for name in names if name in found.nodes or not INCIDENT_ID.fullmatch(name)]
+    brief = not (chosen.min_severity or chosen.where or chosen.daemon or names)
+    if names and not (found.entries or found.left_out):
+        words.raise_no_match(names)
+    return render(found, style.fmt, colour=style.has_colour, width=style.width, brief=brief)
+
+
+def _write_content(content: str | bytes, output: Path | None, writer: OutputWriter) -> None:
+    if output is None:
+        with use_pager():
+            write_stdout(content)
+    else:
+        writer.write_file(output, content if isinstance(content, bytes) else content.encode("utf-8", "replace"))
 
 
 def _name_incident(chosen: FilterOptions, names: list[str], fmt: OutputFormat) -> str | None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator, Sequence
-from math import inf
 
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.incidents.incident_report import IncidentReport
@@ -11,10 +10,11 @@ from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Section
 from pcmklog.query.examined import Examined
 from pcmklog.report import facts
+from pcmklog.report.chart.bundle.build import ALL_TIME, build_bundle_chart
+from pcmklog.report.chart.bundle.summary import summarize_chart
 from pcmklog.report.chart.content.orders import MAX_UNITS, list_units
 from pcmklog.report.chart.content.tracks import Frame
 from pcmklog.report.chart.sequences.build import Failure, UnitNames, build_sequence_chart
-from pcmklog.report.chart.sequences.cluster import build_cluster_chart
 from pcmklog.report.chart.types import Chart
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.sequences.listing import select_sequences
@@ -23,19 +23,27 @@ from pcmklog.state.sequences.record import SequenceRecord, list_sequences
 from pcmklog.store import Store
 
 
-def collect_charts(done: Examined, report: Section, reports: Sequence[IncidentReport]) -> Section:
-    """Return the keys `sequence_charts` and `cluster_chart`; unmasked."""
+def collect_charts(
+    done: Examined, report: Section, reports: Sequence[IncidentReport], *, application_lines: bool
+) -> Section:
+    """Return the keys `sequence_charts`, `bundle_chart` and `cluster_chart`; unmasked."""
+    whole = (
+        report["bundle_chart"] if "bundle_chart" in report else draw_bundle(done, application_lines=application_lines)
+    )
     is_mere_excerpt = is_excerpt(done.store) and not report["sequences"]
+    has_summary = not (reports or done.parts or is_mere_excerpt)
+    within = Frame(done.window.since, done.window.until) if done.window else ALL_TIME
     return {
         "sequence_charts": [*_list_sequence_charts(done, report, reports)],
-        "cluster_chart": None if reports or done.parts or is_mere_excerpt else _draw_cluster(done),
+        "bundle_chart": whole,
+        "cluster_chart": summarize_chart(whole, within) if whole and has_summary else None,
     }
 
 
-def _draw_cluster(done: Examined) -> Chart | None:
-    with contain_errors(done.store, "the chart of the cluster"):
-        within = Frame(done.window.since, done.window.until) if done.window else Frame(-inf, inf)
-        return build_cluster_chart(done.store, within)
+def draw_bundle(done: Examined, *, application_lines: bool) -> Chart | None:
+    """Return the chart of the whole bundle; unmasked."""
+    with contain_errors(done.store, "the chart of the whole bundle"):
+        return build_bundle_chart([part.store for part in done.parts] or [done.store], quotes_lines=application_lines)
     return None
 
 

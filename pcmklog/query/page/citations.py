@@ -14,7 +14,7 @@ STORY_KEYS = ("postmortem", "findings", "leads", "durations")
 """The keys of the report whose cited lines come with their neighbours."""
 OTHER_KEYS = (
     "sequences", "marks", "memberships", "state", "fencing", "operations", "questions", "invariants", "changes",
-    "open_lines", "snapshots", "run_lines", "sequence_charts", "cluster_chart", "failed_operations",
+    "open_lines", "snapshots", "sequence_charts", "bundle_chart",
 )  # fmt: skip
 
 

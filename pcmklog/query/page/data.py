@@ -64,7 +64,7 @@ class PageData:
             raw, masked_lines = self._prepared.get("lines") or self._collect_lines(cited)
             data: Section = {"origins": map_origins(store, report["findings"]), "transitions": transitions}
             data |= pane.collect_incident_keys(self._done, report | data, reports, application_lines=evidence is None)
-            data |= charts.collect_charts(self._done, report, reports)
+            data |= charts.collect_charts(self._done, report, reports, application_lines=evidence is None)
             documents, cited_rows = pane.collect_documents(self._done, report | data, raw, self._clean, evidence)
             logs = list_application_logs(store, report, raw)
             data = self._mask(data | {"applications": {"only_evidence": evidence is not None, "logs": logs}})

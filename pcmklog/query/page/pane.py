@@ -16,14 +16,13 @@ from pcmklog.query.page.files import FileCollector
 from pcmklog.query.page.leads import collect_leads
 from pcmklog.report.data.durations import collect_durations
 from pcmklog.report.data.lines.selection import Place
-from pcmklog.report.data.services import list_failed_operations, list_run_lines
 from pcmklog.report.privacy.redactor import Redactor
 
 
 def collect_incident_keys(
     done: Examined, report: Section, reports: Sequence[IncidentReport], *, application_lines: bool
 ) -> Section:
-    """Return `leads` and `durations` for the detailed incidents, `run_lines` and `failed_operations`; unmasked."""
+    """Return `leads` and `durations` for the detailed incidents; unmasked."""
     by_id = {one.incident.id: one for one in reports}
     plans = {row["incident"]: row["plans"] for row in report["transitions"]}
     leads, durations = [], []
@@ -35,13 +34,7 @@ def collect_incident_keys(
         if not is_excerpt(store):
             with contain_errors(store, "the lists of evidence"):
                 leads.append(collect_leads(done, told, reports, application_lines=application_lines))
-    stores = [part.store for part in done.parts] or [done.store]
-    return {
-        "leads": [*filter(None, leads)],
-        "durations": [*filter(None, durations)],
-        "run_lines": [row for store in stores for row in list_run_lines(store)],
-        "failed_operations": [row for store in stores for row in list_failed_operations(store)],
-    }
+    return {"leads": [*filter(None, leads)], "durations": [*filter(None, durations)]}
 
 
 def _list_detailed(report: Section) -> list[Section]:

@@ -8,7 +8,9 @@ from pcmklog.report.narrative.types import Place, Prose
 
 BarKind = Literal["state", "running", "operation", "waiting", "silent", "planned", "fault", "event"]
 """A wide pale band, a line, a box, dashes, hatching, a grey band, a red box, and a tick for a single moment."""
-RowKind = Literal["service", "membership", "host", "corosync", "pacemaker", "daemon", "unit", "resource", "fencing"]
+RowKind = Literal[
+    "service", "membership", "host", "corosync", "pacemaker", "daemon", "unit", "resource", "fencing", "administration"
+]
 LaneKind = Literal["service", "node", "others", "comparison"]
 
 
@@ -24,6 +26,12 @@ class Bar(TypedDict):
     is_fault: NotRequired[bool]  # for a kind other than "fault": drawn in red
     is_estimate: NotRequired[bool]  # its beginning is not known exactly
     is_coarse: NotRequired[bool]  # its log has whole seconds, so a fraction only keeps the order of the steps
+    entry: NotRequired[str]  # in the chart of a whole bundle: the kind of the timeline's entry that a tick shows
+
+
+def has_caption(tick: Bar) -> bool:
+    """Return whether the tick of an entry has a short label besides its sentence.  Without one, it is not labelled."""
+    return len(tick["labels"]) > 1
 
 
 class Row(TypedDict):

@@ -14,7 +14,6 @@ from pcmklog.model import Section
 from pcmklog.report.data.types import PeriodRow
 from pcmklog.state.config.properties import list_maintenance_times
 from pcmklog.state.resources.activities import Wait
-from pcmklog.state.resources.operation_spans import list_operation_spans
 from pcmklog.state.resources.places import Place, find_places
 from pcmklog.state.resources.tables import (
     NO_SERVICES,
@@ -31,8 +30,6 @@ from pcmklog.store import Store
 from pcmklog.words import format_iso
 
 MAX_SERVICES = 500  # those that were down longest stand first
-MAX_FAILED_OPERATIONS = 300
-MAX_CITED_RUNS = 750
 
 
 def list_services(store: Store, reports: Sequence[IncidentReport] = ()) -> list[Section]:
@@ -66,47 +63,6 @@ def _list_outage_records(store: Store, reports: Sequence[IncidentReport]) -> lis
     of_incidents = {identify(outage): outage for report in reports for outage in report.resource_outages}
     records = (of_incidents.get(identify(row), row) for row in list_outages(store) if row.form not in NO_SERVICES)
     return sorted(records, key=attrgetter("began", "role"))
-
-
-def list_run_lines(store: Store) -> list[Section]:
-    """Return the page's key `run_lines`: the line with which each run of a resource began or ended."""
-    edges = [
-        (run, ts, event)
-        for run in list_runs(store)[-MAX_CITED_RUNS:]
-        for ts, event in ((run.since, run.since_event), (run.until, run.until_event))
-    ]
-    places = store.places(event for _, _, event in edges)
-    return [
-        {
-            "resource": run.resource,
-            "node": run.node,
-            "at": format_iso(ts),
-            "file": places[event][0],
-            "line": places[event][1],
-        }
-        for run, ts, event in edges
-        if event in places
-    ]
-
-
-def list_failed_operations(store: Store) -> list[Section]:
-    """Return the page's key `failed_operations`: the times and the result's line of the latest ones."""
-    failed = [span for span in list_operation_spans(store) if span.outcome == "failed" and span.proof is not None]
-    latest = sorted(failed, key=lambda span: span.last)[-MAX_FAILED_OPERATIONS:]
-    lines = store.locate_lines([span.proof for span in latest if span.proof is not None])
-    return [
-        {
-            "resource": span.name,
-            "node": span.node,
-            "task": span.task,
-            "at": format_iso(span.first),
-            "until": format_iso(span.last),
-            "file": line.file,
-            "line": line.line,
-        }
-        for span, line in zip(latest, lines, strict=True)
-        if line
-    ]
 
 
 def _describe_place(service: Service, place: Place) -> Section:

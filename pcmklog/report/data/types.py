@@ -466,9 +466,8 @@ class Report(TypedDict, total=False):  # a whole report has all keys that are no
     documents: NotRequired[list[Section]]
     durations: NotRequired[list[Section]]
     leads: NotRequired[list[Section]]
-    run_lines: NotRequired[list[Section]]
-    failed_operations: NotRequired[list[Section]]
     sequence_charts: NotRequired[list[Section]]
+    bundle_chart: NotRequired[Section | None]
     cluster_chart: NotRequired[Section | None]
     # The drawn timeline
     timeline: list[Section]

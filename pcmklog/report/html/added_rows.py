@@ -8,8 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.report import facts
 from pcmklog.report.data.lines.messages import count_header_words
-from pcmklog.report.facts import Report, Row
-from pcmklog.report.wording import escape_controls
+from pcmklog.report.facts import Report
 
 RECOGNISED = 1  # the meaning of a line of which no more is known
 ONLY_MESSAGE = -1  # in place of the words of a header
@@ -62,18 +61,3 @@ def list_event_rows(report: Report) -> Iterator[AddedRow]:
             coarse=numbers["coarse"][row],
             **named,
         )
-
-
-def list_marked_events(report: Report) -> list[Row]:
-    """Return each event that has a mark on the timeline, for marks that stand for several."""
-    events, rows = facts.get_section(report, "events"), [*list_event_rows(report)]
-    marked: list[Row] = []
-    for number, kind in events.get("marks", {}).items():
-        row = rows[int(number)]
-        texts = {"node": row.node, "daemon": row.daemon, "said": row.text, "place": f"{row.file}:{row.line}"}
-        until = row.at + events["lasting"].get(number, 0)
-        marked.append(
-            {"at": row.at, "until": until, "times": row.times, "title": events["kinds"][kind]}
-            | {key: escape_controls(text) for key, text in texts.items()}
-        )
-    return marked

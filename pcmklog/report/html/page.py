@@ -43,7 +43,6 @@ from pcmklog.report.html import (
     span,
     zones,
 )
-from pcmklog.report.html.added_rows import list_marked_events
 from pcmklog.report.html.chart import get_node_colours
 from pcmklog.report.html.document import format_text
 from pcmklog.report.html.environment import make_environment
@@ -57,8 +56,9 @@ from pcmklog.report.html.prose import (
 from pcmklog.report.html.scripts import link_modules, read_asset
 from pcmklog.report.html.sequence_charts import SequenceCharts, render_cluster_chart
 from pcmklog.report.order import CausalChain
-from pcmklog.report.picture import drawing, svg, timeline
-from pcmklog.report.picture.sources import BarSources, list_bar_sources
+from pcmklog.report.picture import plot_data, svg
+from pcmklog.report.picture.bundle_chart import build_bundle_scene
+from pcmklog.report.picture.shapes import Box
 from pcmklog.report.postmortem import tables
 from pcmklog.report.postmortem.types import LINES_HEADING
 from pcmklog.report.sequences import comparison, listing, process_tree, timing
@@ -96,6 +96,7 @@ WORDS = (
     span,
     durations,
     paste_wording,
+    plot_data,
     chapters,
     commands,
     config_changes,
@@ -114,9 +115,6 @@ WORDS = (
     zones,
 )
 """The modules that templates call."""
-
-PAPER = 860
-"""Pixels of the drawing that takes the timeline's place on paper and where no script runs."""
 
 SENTENCE = 2000
 """Letters of a title; only one that quotes a runaway log line is longer."""
@@ -178,24 +176,21 @@ class Fragments:
 def render(report: Report) -> str:
     """Render the report as an HTML page of under ten megabytes."""
     page, size, by, fragments = "", 0, 1, Fragments()
-    figure = None
-    whole = timeline.build_whole_timeline(report)
+    whole = plot_data.build_plot_data(report)
     while by <= LEAST:
         limits = PageLimits().divided(by)
-        figure = timeline.limit_timeline(whole, limits.marks) if whole else None
+        figure = plot_data.limit_findings(whole, limits.marks) if whole else None
         page, account_bytes = _page(report, limits, figure, fragments)
         size = len(page.encode("utf-8", "replace"))
         reducible = size - account_bytes  # the accounts have limits of their own
         if reducible <= MOST_BYTES:
             break
         by *= max(2, -(-(reducible - FIXED_BYTES) // (MOST_BYTES - FIXED_BYTES)))
-    has_shared_marks = figure is not None and any(times > 1 for _, _, _, times, *_ in figure["marks"])
     document = fragments.once("document", caller=partial(accounts.PageAccounts, report))
     more = {
         "node_colours": [*get_node_colours(document.writer).items()],
         "intervals": list_intervals(report),
         "members": [wording.flatten_text(str(row.get("name"))) for row in facts.get_rows(report, "nodes")],
-        "marked": list_marked_events(report) if has_shared_marks else [],
     }
     data = embedded_lines.pack_lines(report, MAX_PAGE_BYTES - size, more).data
     # A draft quotes lines, so it must not show up in a page of the same bundle that hides more.
@@ -204,17 +199,18 @@ def render(report: Report) -> str:
     return f'{before}<script type="application/zlib" id="raw-lines" data-key="{key}">{data}</script>\n{end}{after}'
 
 
-def _page(report: Report, limits: PageLimits, figure: timeline.Figure | None, fragments: Fragments) -> tuple[str, int]:
+def _page(
+    report: Report, limits: PageLimits, figure: plot_data.PlotData | None, fragments: Fragments
+) -> tuple[str, int]:
     """Return the page without its lines, and how many bytes of it are the accounts of incidents."""
     told = order.list_causal_chains(report)
     shown = _shown(told, limits)
-    paper = svg.draw(drawing.build_scene(figure, svg.format_title(report), width=PAPER)) if figure else ""
+    paper = fragments.once("paper", caller=partial(_draw_paper, report))
     scripts = {
         "early": read_asset("early.js"),
         "main": link_modules("main.js"),
         "plotly": read_asset("plotly-basic.min.js"),
     }
-    sources = fragments.once("sources", caller=partial(BarSources, report))
     parts = chapters.group_by_incident(report, shown)
     document = fragments.once("document", caller=partial(accounts.PageAccounts, report))
     anchors = {part.incident["id"]: part.anchor for part in parts if part.incident}
@@ -231,8 +227,7 @@ def _page(report: Report, limits: PageLimits, figure: timeline.Figure | None, fr
             policy=fragments.once("policy", caller=partial(build_security_policy, [*scripts.values()])),
             style=Markup("".join(map(read_asset, STYLES))),  # noqa: S704 - our own files
             scripts={name: Markup(script) for name, script in scripts.items()},  # noqa: S704 - our own files
-            figure=figure | {"sources": list_bar_sources(figure, sources)} if figure else None,
-            sources=sources,
+            figure=figure,
             node_colours=get_node_colours(document.writer),
             whole_scale=span.scale_report(report),
             paper=Markup(paper) if paper else "",  # noqa: S704 - escaped there
@@ -253,6 +248,15 @@ def _page(report: Report, limits: PageLimits, figure: timeline.Figure | None, fr
         )
     )
     return page, packer.used_bytes
+
+
+def _draw_paper(report: Report) -> str:
+    """Return the drawing that replaces the zoomable timeline in print and without scripts.  It needs no tooltips."""
+    if not (chart := report.get("bundle_chart")):
+        return ""
+    scene = build_bundle_scene(report, chart)
+    scene.shapes = [shape._replace(told="") if isinstance(shape, Box) else shape for shape in scene.shapes]
+    return svg.draw(scene)
 
 
 def build_security_policy(scripts: list[str]) -> str:

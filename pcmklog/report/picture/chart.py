@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import groupby
 from math import cos, pi, sin
 
@@ -32,14 +32,17 @@ from pcmklog.report.document.model import Piece, Text, plain, spell_plainly
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report, list_internal_errors
 from pcmklog.report.picture.chart_styles import choose_bar_style, choose_label_colour, get_node_colour
-from pcmklog.report.picture.drawing import WIDTH, Box, Circle, Polyline, Scene, Shape, TextLabel, TextRun
 from pcmklog.report.picture.palette import COLOURS, mix
+from pcmklog.report.picture.shapes import WIDTH, Box, Circle, Polyline, Scene, Shape, TextLabel, TextRun
 
 MARGIN, MAX_NAMES, AXIS_HEIGHT, LINE_HEIGHT = 18, 220, 24, 24  # pixels
 HEADLINE, TITLE, BODY = Font(17, is_bold=True), Font(13, is_bold=True), Font(12)
 MAX_HEADLINE_LINES, MAX_EVENT_LINES = 3, 2
 CORNER_RADIUS, TIP_LENGTH, ARROW_WIDTH = 8, 5, 1.75
 TIP_VECTORS = {"up": (0, -1), "down": (0, 1), "left": (-1, 0), "right": (1, 0)}
+
+Decorator = Callable[[PlacedRow, float, Callable[[float], float]], Iterable[Shape]]
+"""Returns further shapes for a row, given its vertical middle and a function from percent to pixels."""
 
 
 def find_charted_incident(report: Report) -> Account | None:
@@ -59,9 +62,9 @@ def build_incident_scene(account: Account) -> Scene:
     return build_chart_scene(plan, flatten_pieces([*warning, *account.title]))
 
 
-def build_chart_scene(plan: ChartPlan, headline: Text) -> Scene:
+def build_chart_scene(plan: ChartPlan, headline: Text, decorate: Decorator | None = None) -> Scene:
     """Return a chart below a headline.  The rows that a click would show are omitted."""
-    return _Painter(plan).paint(headline)
+    return _Painter(plan, decorate).paint(headline)
 
 
 def _write(x: float, y: float, text: Text, font: Font, colour: str, anchor: str = "start") -> TextLabel:
@@ -83,8 +86,8 @@ def _draw_mark(mark: Mark, x: float, y: float) -> Iterator[Shape]:
 class _Painter:
     """Collects the shapes of a chart from top to bottom."""
 
-    def __init__(self, plan: ChartPlan) -> None:
-        self._plan = plan
+    def __init__(self, plan: ChartPlan, decorate: Decorator | None) -> None:
+        self._plan, self._decorate = plan, decorate
         self._left = measure_names(plan, MAX_NAMES)
         self._width = WIDTH - self._left - MARGIN
         self._y = 12.0
@@ -164,6 +167,8 @@ class _Painter:
             self._front += (self._draw_stroke(stroke, y) for stroke in row.strokes)
             self._front += (shape for label in fitted.labels for shape in self._draw_label(label, y, ground))
             self._front += (shape for mark in fitted.marks for shape in _draw_mark(mark, self._place(mark.x), y))
+            if self._decorate:
+                self._front += self._decorate(row, y, self._place)
         self._y += LANE_PADDING
 
     def _draw_name(self, lane: PlacedLane, row: PlacedRow, y: float) -> Iterator[Shape]:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from pcmklog.report.chart.layout.model import Label
-from pcmklog.report.picture.drawing import Box
 from pcmklog.report.picture.palette import COLOURS, mix
+from pcmklog.report.picture.shapes import Box
 
 
 class BarStyle(NamedTuple):

@@ -12,8 +12,8 @@ from itertools import pairwise
 from PIL import Image, ImageDraw
 
 from pcmklog.report.facts import Report
-from pcmklog.report.picture.drawing import Box, Circle, Polyline, Scene, Shape, TextLabel
 from pcmklog.report.picture.fonts import find_missing_characters, split_by_font
+from pcmklog.report.picture.shapes import Box, Circle, Polyline, Scene, Shape, TextLabel
 from pcmklog.report.picture.svg import build_main_scene
 
 SCALE = 2

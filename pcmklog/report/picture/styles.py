@@ -1,9 +1,10 @@
-"""How things look on the timeline: by words, colour, and shape or hatching, for nothing is told by colour alone."""
+"""The looks of the Plotly timeline.  Each has words and a shape or hatching, so that colour is never the only sign."""
 
 from __future__ import annotations
 
 from typing import NamedTuple
 
+from pcmklog.report.chart.types import Bar, RowKind
 from pcmklog.report.picture.palette import paint
 
 
@@ -24,45 +25,29 @@ class Style(NamedTuple):
         return paint(self.fill)
 
 
-LIVES = {
-    "running": Style("running at the end", "node"),
-    "stopped": Style("stopped cleanly", "fill", outline="node"),
-    "exited": Style("exited by itself", "fault", "/"),
-    "killed": Style("killed", "fault", "x"),
-    "lost": Style("lost", "surface", "\\", "edge"),
-    "unknown": Style("end not known", "surface", ".", "edge"),
+BARS = {
+    "running": Style("Running", "node"),
+    "state": Style("Member or running", "pale"),
+    "silent": Style("No log messages", "surface", "/", "line"),
+    "planned": Style("Planned", "line"),
+    "waiting": Style("Waiting", "surface", outline="node"),
+    "operation": Style("Starting or stopping", "fill", outline="node"),
+    "trouble": Style("Impaired or absent", "fault-soft", outline="fault"),
+    "fault": Style("Fault", "fault"),
+    "outage": Style("Service down", "fault"),
 }
-"""How a daemon's life ended."""
+"""The looks of periods, from back to front."""
 
-BANDS = {
-    "whole": Style("all members, quorate", "pale"),
-    "quorate": Style("quorate", "pale"),
-    "degraded": Style("members missing, quorate", "pale", outline="node"),
-    "inquorate": Style("no quorum", "surface", outline="node"),
-    "split": Style("network partition", "fault-soft", outline="fault"),
-    "member": Style("member, quorum not logged", "pale"),
-    "down": Style("down", "line"),
-    "serving": Style("service running", "fill"),
-    "promoted": Style("promoted", "fill", outline="node"),
-    "perhaps": Style("service perhaps unavailable", "fault-soft", "/", "fault"),
-    "outage": Style("service unavailable", "fault"),
-    "failed": Style("operation failed", "fault"),
-    "dc": Style("DC", "node"),
+TICKS = {
+    "event": Style("Event", "node"),
+    "failure": Style("Failure", "fault"),
+    "unfenced": Style("Fencing failed", "fault"),
+    "fenced": Style("Fenced", "fault"),
 }
-"""What a node, a service or the cluster was."""
+"""The looks of moments."""
 
-MARKS = {
-    "step": Style("step of a startup or shutdown", "node"),
-    "event": Style("key event", "node"),
-    "edit": Style("configuration changed", "ink-2"),
-    "ring": Style("membership formed", "edge"),
-    "hole": Style("no log", "surface", "/", "line"),
-    "lines": Style("lines", "node"),
-    "severe": Style("severe lines", "fault"),
-    "fenced": Style("fencing succeeded", "ink-2"),
-    "unfenced": Style("fencing failed", "fault"),
-    "fencing": Style("fencing without result", "ink-2"),
-}
+DENSITY = {"lines": Style("lines", "node"), "severe": Style("severe lines", "fault")}
+FENCING_RESULTS = {"fenced": "fenced", "fencing-confirmed": "fenced", "fencing-failed": "unfenced"}
 
 SEVERITY = {
     "critical": Style("critical", "fault"),
@@ -71,7 +56,7 @@ SEVERITY = {
     "info": Style("info", "ink-3"),
 }
 
-LOOKS = LIVES | BANDS | MARKS | SEVERITY
+LOOKS = BARS | TICKS | DENSITY | SEVERITY
 
 FAMILIES = {
     "ORD": "order",
@@ -87,3 +72,13 @@ FAMILIES = {
     "LOG": "logs",
 }
 """What the families of rules are about."""
+
+
+def choose_look(row: RowKind, bar: Bar) -> str:
+    """Return the key in `LOOKS` for a bar of a chart."""
+    kind, is_red = bar["kind"], bar.get("is_fault", False)
+    if kind == "event":
+        return FENCING_RESULTS.get(bar.get("entry", ""), "failure" if is_red else "event")
+    if kind == "fault" and row == "service":
+        return "outage"
+    return "trouble" if is_red else kind

@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from html import escape
 
-from pcmklog.report import facts, use_report_zone, wording
+from pcmklog.report import use_report_zone, wording
 from pcmklog.report.chart.layout.measure import CODE_SCALE
 from pcmklog.report.facts import Report
+from pcmklog.report.picture.bundle_chart import build_bundle_scene
 from pcmklog.report.picture.chart import build_incident_scene, find_charted_incident
-from pcmklog.report.picture.drawing import WIDTH, Box, Circle, Polyline, Scene, Shape, TextLabel, build_scene
-from pcmklog.report.picture.timeline import build_timeline_data
+from pcmklog.report.picture.shapes import Box, Circle, Polyline, Scene, Shape, TextLabel
 
 FONTS = "system-ui, -apple-system, 'Segoe UI', Roboto, 'Noto Sans', 'DejaVu Sans', Arial, sans-serif"
 NAME_FONTS = "ui-monospace, Menlo, Consolas, 'Liberation Mono', monospace"
@@ -32,33 +32,7 @@ def build_main_scene(report: Report) -> Scene:
     """Draw the chart of the most urgent incident, or the timeline if no incident has a chart."""
     with use_report_zone(report):
         account = find_charted_incident(report)
-        return build_incident_scene(account) if account else build_report_scene(report)
-
-
-def build_report_scene(
-    report: Report, nodes: Sequence[str] = (), span: tuple[int, int] | None = None, most: int = 2000
-) -> Scene:
-    """Draw the timeline of a report as shapes; the drawing is one sentence if nothing has a time."""
-    with use_report_zone(report):
-        return _paper(report, nodes, span, most)
-
-
-def _paper(report: Report, nodes: Sequence[str], span: tuple[int, int] | None, most: int) -> Scene:
-    shown = build_timeline_data(report, most)
-    if shown is None:
-        return Scene(
-            WIDTH,
-            40,
-            format_title(report),
-            [TextLabel(12, 20, "Nothing in this bundle has a time: there is no timeline.")],
-        )
-    return build_scene(shown, format_title(report), nodes, span)
-
-
-def format_title(report: Report) -> str:
-    """Return the title of the drawing: the bundle's name and the report's result."""
-    name = str(facts.get_section(report, "bundle").get("name") or "cluster")
-    return wording.flatten_text(f"{name}: {facts.get_section(report, 'postmortem').get('result', 'No result')}")
+        return build_incident_scene(account) if account else build_bundle_scene(report, report.get("bundle_chart"))
 
 
 def draw(drawn: Scene) -> str:

@@ -21,7 +21,6 @@ from pcmklog.report.postmortem.anchors import resolve_heading
 from pcmklog.report.postmortem.effects import MAX_STATES, select_known_states
 from pcmklog.report.postmortem.incident import write_incident
 from pcmklog.report.postmortem.overview import build_overview
-from pcmklog.report.postmortem.picture import PictureBuilder
 from pcmklog.report.postmortem.scope import (
     describe_assumed_year,
     list_checked,
@@ -76,7 +75,7 @@ def build_postmortem(  # noqa: PLR0913 - all but three have a default
     }
     in_full = [one for one in reports if one.incident.id in ids]
     incidents, others = [*_write_incidents(report, in_full, repeats=bool(noted))], [*_write_others(reports, in_full)]
-    _add_details(report, (*incidents, *others), (*in_full, *select_detailed(reports)), build_story, build_waterfall)
+    _add_details((*incidents, *others), (*in_full, *select_detailed(reports)), build_story, build_waterfall)
     entries = [entry for incident in incidents for entry in list_entries(incident)]
     claims = (claim for one in in_full for claim in (*one.cause, *one.nearby, *one.worse))
     named = {name for claim in claims if isinstance(claim, NoPlace) for name in claim.reason.ids}
@@ -166,17 +165,15 @@ def _write_incidents(report: Report, reports: Sequence[IncidentReport], *, repea
 
 
 def _add_details(
-    report: Report,
     incidents: Sequence[Incident],
     detailed: Sequence[IncidentReport],
     build_story: BuildStory | None,
     build_waterfall: BuildWaterfall | None,
 ) -> None:
-    """Add the timeline, the leads, the picture and the waterfall to those incidents that are `detailed`."""
+    """Add the timeline, the leads and the waterfall to those incidents that are `detailed`."""
     if not detailed:
         return
-    painter, by_id = PictureBuilder(report), {one.incident.id: one for one in detailed}
-    rows = {row["id"]: row for row in report["incidents"]}
+    by_id = {one.incident.id: one for one in detailed}
     for incident in (one for one in incidents if one["id"] in by_id):
         whole = by_id[incident["id"]]
         if build_story:
@@ -184,7 +181,6 @@ def _add_details(
             with whole.bind_day():
                 add_leads(incident, story)
             add_timeline(incident, story)
-        incident["picture"] = painter.draw(rows[incident["id"]], incident)
         incident["waterfall"] = build_waterfall(whole) if build_waterfall else None
 
 

@@ -16,6 +16,7 @@ from pcmklog.report.chart.content.serialize import list_tracks, serialize_chart
 from pcmklog.report.chart.content.services import build_service_lanes, list_bands
 from pcmklog.report.chart.content.title import write_title
 from pcmklog.report.chart.content.tracks import Anchor, ArrowDraft, Frame, LaneDraft, Period, Track, label
+from pcmklog.report.chart.outline import outline_chart
 from pcmklog.report.chart.types import Chart
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.prose import drop_full_stop
@@ -37,6 +38,8 @@ def add_charts(postmortem: Postmortem, stores: Mapping[str | None, Store], repor
             case = IncidentContext(stores[report.cluster], report)
             with contain_errors(case.store, "the chart of an incident"), report.bind_day():
                 incident["chart"] = build_chart(case, incident["narrative"]["timeline"], incident["waterfall"])
+                if chart := incident["chart"]:
+                    incident["picture"] = outline_chart(case.store, chart, incident)
 
 
 def build_chart(case: IncidentContext, events: Sequence[EventLine], waterfall: Waterfall | None) -> Chart | None:

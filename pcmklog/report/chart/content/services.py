@@ -104,7 +104,7 @@ def _build_track(case: IncidentContext, subject: Subject, frame: Frame) -> Track
     rows = (one for name in subject.resources for one in index_outages(case.store).select(name, frame))
     others = merge_outages(one for one in rows if (one.resource, one.role, one.began_event) not in own)
     doubled = {strip_instance(name) for one in case.select_findings([SECOND_COPY]) for name in one.resources}
-    places = _list_places(case.store, subject, frame)
+    places = list_places(case.store, subject, frame)
     if not doubled.isdisjoint(subject.resources):
         places = map(_mark_second_copy, places)
     periods = stack_periods(
@@ -116,7 +116,7 @@ def _build_track(case: IncidentContext, subject: Subject, frame: Frame) -> Track
     return Track("service", name_all([subject.name]), [*_mark_recoveries(periods, claims)], (subject.name,))
 
 
-def _list_places(store: Store, subject: Subject, frame: Frame) -> Iterator[Period]:
+def list_places(store: Store, subject: Subject, frame: Frame) -> Iterator[Period]:
     """Yield where a service ran.  For a promotable one, that is where it was promoted."""
     services = index_services(store)
     promotable = [name for name in subject.resources if name in services and services[name].form == "promotable"]

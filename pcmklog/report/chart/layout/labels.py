@@ -120,7 +120,7 @@ def fit_row(row: PlacedRow, scale: ChartScale, width: float) -> FittedRow:
     labeller.reserve_arrows()
     if row.note:
         labeller.add(labeller.propose_notes())
-    labelled = [place for place, bar in enumerate(row.bars) if bar.labels and bar.kind != "running"]
+    labelled = [place for place, bar in enumerate(row.bars) if _needs_label(bar)]
     labelled.sort(key=lambda place: (not row.bars[place].is_fault, row.bars[place].kind != "event"))
     for place in (place for place in labelled if row.bars[place].kind not in BACKGROUNDS):
         labeller.add(labeller.propose_bar_labels(place), place)
@@ -131,6 +131,10 @@ def fit_row(row: PlacedRow, scale: ChartScale, width: float) -> FittedRow:
     for place in (place for place in labelled if row.bars[place].kind == "operation"):
         labeller.add(labeller.propose_short_operation(place))
     return FittedRow(marks, labeller.labels)
+
+
+def _needs_label(bar: PlacedBar) -> bool:
+    return bar.is_labelled and bool(bar.labels) and bar.kind != "running"
 
 
 class _Labeller:

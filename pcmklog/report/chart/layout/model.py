@@ -36,6 +36,7 @@ class PlacedBar(NamedTuple):
     is_fault: bool
     is_estimate: bool
     is_coarse: bool = False
+    is_labelled: bool = True  # otherwise its labels are only for the tooltip
 
 
 class PlacedBand(NamedTuple):

@@ -22,7 +22,7 @@ from pcmklog.report.chart.layout.names import NameShortener
 from pcmklog.report.chart.layout.scale import ChartScale, Period
 from pcmklog.report.chart.layout.space import MIN_WIDTH, list_gaps, locate_bar, span
 from pcmklog.report.chart.marks import is_fault_event, number_events
-from pcmklog.report.chart.types import Arrow, Band, Bar, Chart, Lane, Row
+from pcmklog.report.chart.types import Arrow, Band, Bar, Chart, Lane, Row, has_caption
 from pcmklog.report.document.model import Piece, Text
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.narrative.types import EventLine, Place, Prose
@@ -158,6 +158,7 @@ class _Planner:
             is_fault=bar["kind"] == "fault" or bar.get("is_fault", False),
             is_estimate=bar.get("is_estimate", False),
             is_coarse=bar.get("is_coarse", False),
+            is_labelled="entry" not in bar or has_caption(bar),
         )
 
     def place_band(self, band: Band) -> PlacedBand:

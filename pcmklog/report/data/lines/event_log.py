@@ -57,7 +57,6 @@ class Runs(NamedTuple):
 
     id: np.ndarray
     ts: np.ndarray
-    until: np.ndarray
     times: np.ndarray
     rank: np.ndarray
     size: np.ndarray
@@ -72,8 +71,7 @@ def build_event_log(store: Store, findings: Sequence[Finding], *, application_li
 
     Columns are texts with a number for each row, parted by blanks: places in the lists beside them, or what their
     names say.  `at` is in milliseconds since the row before; `shift` leads to the milliseconds by which the clock face
-    of the writer is ahead of UTC.  `marks` leads from a row that stands on the timeline to its kind.
-    `coarse` is 1 if the logs have only the second of a row.
+    of the writer is ahead of UTC.  `coarse` is 1 if the logs have only the second of a row.
     """
     by_event = {
         proof: finding.id for finding in reversed(findings) for proof in finding.evidence if isinstance(proof, int)
@@ -108,9 +106,7 @@ def _find_runs(store: Store, chosen: str, proofs: Sequence[int]) -> Runs:
     begins = np.flatnonzero(is_fresh)
     times, lowest = np.diff(begins, append=len(order)), np.minimum.reduceat(order, begins)
     has_proof = np.logical_or.reduceat(np.isin(ids[order], proofs), begins)
-    return Runs(
-        ids[lowest], ts[begins], ts[begins + times - 1], times, np.where(has_proof, 0, ranks[lowest]), sizes[lowest]
-    )
+    return Runs(ids[lowest], ts[begins], times, np.where(has_proof, 0, ranks[lowest]), sizes[lowest])
 
 
 def _keep_fitting(runs: Runs, moments: Sequence[float]) -> Runs:
@@ -132,7 +128,7 @@ def _columns(runs: Runs, rows: Sequence[Row], by_event: Mapping[int, str]) -> Se
         known = lists[name] = {value: str(place) for place, value in enumerate(dict.fromkeys(column))}
         return " ".join([known[value] for value in column])
 
-    milliseconds, lasting = _to_milliseconds(runs.ts), _to_milliseconds(runs.until - runs.ts)
+    milliseconds = _to_milliseconds(runs.ts)
     repeated = np.flatnonzero(runs.times > 1).tolist()
     columns = {
         "at": " ".join(str(later - earlier) for earlier, later in pairwise(milliseconds[:1] + milliseconds)),
@@ -151,10 +147,5 @@ def _columns(runs: Runs, rows: Sequence[Row], by_event: Mapping[int, str]) -> Se
         **{name: [*known] for name, known in lists.items()},
         "columns": columns,
         "times": {str(place): runs.times.item(place) for place in repeated},
-        "lasting": {str(place): lasting[place] for place in repeated},
         "proofs": {str(place): by_event[row.id] for place, row in enumerate(rows) if row.id in by_event},
-        "kinds": [*MARKED_KINDS],
-        "marks": {
-            str(place): MARKED_KINDS.index(row.kind) for place, row in enumerate(rows) if row.kind in MARKED_KINDS
-        },
     }

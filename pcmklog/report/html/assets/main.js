@@ -46,7 +46,7 @@ connectCitations(unpacked);
 const sections = connectSections();
 const logReady = unpacked.then(async (table) => {
   await new Promise((resolve) => setTimeout(resolve));
-  await drawTimeline(sections, table?.marked ?? []);
+  await drawTimeline(sections);
   if (table && table.texts.length > MANY_LINES) preparePatterns(table.texts);
 });
 Object.assign(window, { report: { logReady } }); // for tests and benchmarks

@@ -7,7 +7,7 @@ import { byId } from "./dom.js";
  * @typedef {Record<"file" | "node" | "daemon" | "level" | "at" | "turn" | "coarse" | "line" | "header" | "meaning" | "mark" | "like" | "routine" | "original", number[]>
  *   & Record<"files" | "nodes" | "daemons" | "levels" | "texts" | "meanings" | "members", string[]>
  *   & {times: Record<number, number>, evidence: Record<string, Record<number, string>>, documents: FileInfo[], scope: string,
- *     isComplete: boolean, intervals: [number, number, string, string, string][], marked: object[], node_colours: [string, number][]}} Packed
+ *     isComplete: boolean, intervals: [number, number, string, string, string][], node_colours: [string, number][]}} Packed
  * @typedef {Packed & {order: number[], weights: number[], colours: string[]}} Table
  *   `order` has the rows by time, and those without one (`at` is 0) last.
  */

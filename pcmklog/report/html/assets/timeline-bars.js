@@ -1,57 +1,51 @@
-/* The traces of the timeline for what lasted: states, runs, failed operations, missing logs and the density of lines. */
+/* The traces of the timeline for what lasted: states, outages, operations, missing logs and the density of lines. */
+import { formatLoggedTime } from "./time.js";
+import { isTick } from "./timeline-events.js";
 import { HOVER, formatMoment, makeLabels, writeTooltip } from "./timeline-figure.js";
 
 /**
  * @typedef {import("./timeline-scene.js").Scene} Scene
  * @typedef {import("./timeline-figure.js").Trace} Trace
- * @typedef {{since: number, until: number, y: number, thickness: number, colour: number, text: string, source?: string, label?: string}} Box
+ * @typedef {import("./timeline-figure.js").Bar} Bar
  */
 
-/** @type {Record<string, number>} */
-const THICKNESS = { band: 14, service: 12, resource: 11, life: 9 };
-const LINE_THICKNESS = 3;
-const LETTER_WIDTH = 5.4;
+const LINE_THICKNESS = 2;
+const LANE_PADDING = 6; // pixels of a lane's height that its bars leave free
+const SOLID_LOOKS = ["fault", "outage"];
+const LETTER_WIDTH = 5.6;
 const BUCKETS = 200; // in a strip of the density
 
-/** @param {Scene} scene @param {string} look @param {Box[]} boxes @returns {Trace} */
-function makeBars(scene, look, boxes) {
+/** @param {Scene} scene @param {Bar} bar */
+function describeBar(scene, { lane, since, until, look, labels, place, isEstimate, isCoarse }) {
+  const [from, to] = [since, until].map((at) => formatLoggedTime(at, isCoarse || at % 1000 === 0));
+  const head = `${scene.lanes[lane].label}: ${labels[0] ?? scene.figure.looks[look].words}`;
+  return writeTooltip(scene, head, `${isEstimate ? "about " : ""}${from} to ${to}`, place);
+}
+
+/** @param {Scene} scene @param {string} look @param {Bar[]} bars @returns {Trace} */
+function makeBars(scene, look, bars) {
   const { words, fill, outline, hatch } = scene.figure.looks[look];
-  const least = (scene.length / scene.axisWidth) * (look === "failed" ? 4 : 2);
+  const least = (scene.length / scene.axisWidth) * (SOLID_LOOKS.includes(look) ? 5 : 2);
   /* Plotly draws a hatching in its own colours only if the whole trace has the same. */
-  const paint = (/** @type {string} */ name) => (hatch ? scene.paint(name) : boxes.map(({ colour }) => scene.paint(name, colour)));
+  const paint = (/** @type {string} */ name) => (hatch ? scene.paint(name) : bars.map(({ colour }) => scene.paint(name, colour)));
   return {
     type: "bar",
     orientation: "h",
     name: words,
     meta: look,
-    base: boxes.map(({ since }) => since),
-    x: boxes.map(({ since, until }) => Math.max(until - since, least)),
-    y: boxes.map(({ y }) => y),
-    width: boxes.map(({ thickness }) => thickness),
+    base: bars.map(({ since }) => since),
+    x: bars.map(({ since, until }) => Math.max(until - since, least)),
+    y: bars.map(({ lane }) => scene.lanes[lane].middle),
+    width: bars.map(({ lane }) => (look === "running" ? LINE_THICKNESS : scene.lanes[lane].height - LANE_PADDING)),
     marker: {
       color: paint(fill),
       line: outline ? { width: 1, color: paint(outline) } : { width: 0 },
       pattern: hatch ? { shape: hatch, size: 6, solidity: 0.16, fgcolor: paint(outline || "surface"), bgcolor: paint(fill) } : {},
     },
-    customdata: boxes.map(({ source = "", since }) => ["line", source, since]),
-    hovertext: boxes.map(({ text }) => text),
+    customdata: bars.map(({ place, since }) => ["line", place, since]),
+    hovertext: bars.map((bar) => describeBar(scene, bar)),
     hovertemplate: HOVER,
   };
-}
-
-/** The periods without logs, across the lanes of their nodes. @param {Scene} scene @returns {Trace[]} */
-export function drawHoles(scene) {
-  const boxes = scene.figure.holes.flatMap(([node, since, until, words]) => {
-    const own = scene.lanes.filter((lane) => lane.isShown && lane.node === node && lane.kind !== "name");
-    const text = writeTooltip(scene, `${scene.figure.nodes[node].name}: ${words}`, `${formatMoment(since)} to ${formatMoment(until)}`);
-    const groups = [false, true].map((isDensity) => own.filter((lane) => (lane.kind === "lines") === isDensity));
-    return groups.filter((lanes) => lanes.length).map((lanes) => {
-      const [{ top }, last] = [lanes[0], lanes[lanes.length - 1]];
-      const bottom = last.top + last.height;
-      return { since, until, y: (top + bottom) / 2, thickness: bottom - top - 2, colour: 0, text };
-    });
-  });
-  return boxes.length ? [makeBars(scene, "hole", boxes)] : [];
 }
 
 /** @param {Scene} scene @returns {Trace[]} */
@@ -81,51 +75,27 @@ export function drawDensity(scene) {
   });
 }
 
-/** Yield each bar with its look.  A daemon is a line, and only its end shows how it ended. @param {Scene} scene @returns {Generator<[string, Box]>} */
-function* listBoxes(scene) {
-  const { bars, sources, bar_colours: colours } = scene.figure;
-  for (const [index, [place, since, until, look, label, [head, ...lines]]] of bars.entries()) {
-    const { isShown, kind, middle } = scene.lanes[place];
-    if (!isShown || !scene.isNear(since, until) || (look === "unknown" && kind !== "life")) continue;
-    const [begin, end] = sources[index];
-    const text = writeTooltip(scene, head, `${formatMoment(since)} to ${formatMoment(until)}`, ...lines);
-    const box = { since, until, source: begin || end, label, y: middle, thickness: THICKNESS[kind], colour: colours[index], text };
-    if (look === "dc") yield [look, { ...box, y: middle + 6, thickness: 2 }];
-    else if (kind !== "life" || look === "unknown") yield [look, box];
-    else {
-      const ending = look === "running" ? until : Math.max(since, until - scene.length / 100);
-      yield ["running", { ...box, until: ending, thickness: LINE_THICKNESS }];
-      if (look !== "running") yield [look, { ...box, since: ending, source: end }];
-    }
+/** Return the longest label that fits into a bar, before the next tick. @param {Scene} scene @param {Bar} bar @param {number[]} ticks The times of those in its lane. */
+function labelInside(scene, { lane, since, until, look, labels }, ticks) {
+  const [from, to] = [Math.max(since, scene.since), Math.min(until, scene.until)];
+  if (look === "running" || scene.toX(to) - scene.toX(from) < 4 * LETTER_WIDTH) return [];
+  const edges = [from, ...ticks.filter((at) => at > from && at < to), to];
+  for (const text of labels) {
+    const x = edges.slice(0, -1).find((edge, place) => scene.toX(edges[place + 1]) - scene.toX(edge) > text.length * LETTER_WIDTH + 8);
+    const colour = scene.paint(SOLID_LOOKS.includes(look) ? "on-solid" : look === "trouble" ? "fault-ink" : "ink-2");
+    if (x !== undefined) return [{ x, y: scene.lanes[lane].middle, text, colour }];
   }
-}
-
-/** The labels of failed operations, after their bars where no other is. @param {Scene} scene @param {Box[]} boxes */
-function labelFailures(scene, boxes) {
-  /** @type {Map<number, number>} */
-  const free = new Map();
-  return boxes.filter(({ until }) => scene.isInView(until)).sort((one, other) => other.until - one.until).flatMap(({ since, until, y, label = "" }) => {
-    const left = Math.max(scene.toX(until), scene.toX(since) + 4);
-    const fits = left + label.length * LETTER_WIDTH + 8 < (free.get(y) ?? scene.axisWidth);
-    free.set(y, scene.toX(since));
-    return fits ? [{ x: scene.toTime(left), y, text: label, colour: scene.paint("fault-ink") }] : [];
-  });
-}
-
-/** The label inside a bar, or its first part, if there is room. @param {Scene} scene @param {Box} box */
-function labelInside(scene, { since, until, y, label = "" }) {
-  const x = Math.max(since, scene.since);
-  const room = scene.toX(Math.min(until, scene.until)) - scene.toX(x);
-  const text = [label, label.split(",")[0]].find((one) => one && one.length * LETTER_WIDTH + 8 < room);
-  return text ? [{ x, y, text, colour: scene.paint("ink-2") }] : [];
+  return [];
 }
 
 /** @param {Scene} scene @returns {Trace[]} */
 export function drawBars(scene) {
-  /** @type {Map<string, Box[]>} */
-  const byLook = new Map(scene.figure.order.map((look) => [look, []]));
-  for (const [look, box] of listBoxes(scene)) byLook.get(look)?.push(box);
-  const used = [...byLook].filter(([, boxes]) => boxes.length);
-  const labels = used.flatMap(([look, boxes]) => (look === "failed" ? labelFailures(scene, boxes) : boxes.flatMap((box) => labelInside(scene, box))));
-  return [...used.map(([look, boxes]) => makeBars(scene, look, boxes)), makeLabels("text", labels, 10)];
+  const periods = scene.bars.filter(({ look }) => !isTick(look));
+  const ticks = scene.lanes.map(() => /** @type {number[]} */ ([]));
+  for (const { lane, since } of scene.bars.filter(({ look }) => isTick(look)).sort((one, other) => one.since - other.since)) ticks[lane].push(since);
+  const traces = scene.figure.order.flatMap((look) => {
+    const own = periods.filter((bar) => bar.look === look);
+    return own.length ? [makeBars(scene, look, own)] : [];
+  });
+  return [...traces, makeLabels("text", periods.flatMap((bar) => labelInside(scene, bar, ticks[bar.lane])), 10)];
 }

@@ -1,20 +1,19 @@
-/* The data of the timeline, which picture/timeline.py writes into #figure, and the colours and texts of all its parts.
+/* The data of the timeline, which picture/plot_data.py writes into #figure, and the colours and texts of all its parts.
    Times are milliseconds since 1970.  Lanes and nodes are identified by their index, and the cluster is the node -1. */
 import { formatLoggedTime } from "./time.js";
 
 /**
- * @typedef {{node: number, kind: string, label: string, main: boolean, faulty: boolean, height: number}} Lane
- * @typedef {[lane: number, since: number, until: number, look: string, label: string, lines: string[]]} Bar
- * @typedef {[lane: number, at: number, until: number, times: number, look: string, title: string, said: string, place: string]} Mark
- * @typedef {{id: string, n: number, lane: number, nodes: number[], at: number, until: number, severity: string, family: string,
- *   code: string, title: string, where: string, rank: number, said: string, place: string}} Finding
- * @typedef {{points: [at: number, lane: number][], look: string, text: string, told: string, place: string}} Fencing
+ * @typedef {{node: number, kind: string, label: string, faulty: boolean, height: number}} Lane
+ * @typedef {[lane: number, since: number, until: number, look: string, colour: number, labels: string[], place: string, entry: string,
+ *   isEstimate: boolean, isCoarse: boolean]} StoredBar
+ * @typedef {{lane: number, since: number, until: number, look: string, colour: number, labels: string[], place: string, entry: string,
+ *   isEstimate: boolean, isCoarse: boolean}} Bar A period, or the tick of an event if it has the kind of an `entry`.
+ * @typedef {{id: string, number: number, lane: number, nodes: number[], at: number, until: number, severity: string, family: string,
+ *   code: string, title: string, where: string, rank: number, message: string, place: string}} Finding
  * @typedef {{began: number, step: number, nodes: [node: number, buckets: number[][]][]}} Density
  * @typedef {{words: string, fill: string, outline: string, hatch: string}} Look
  * @typedef {{all: number[], near: number[] | null, nodes: {name: string, note: string, colour: number}[], lanes: Lane[],
- *   order: string[], looks: Record<string, Look>, holes: [node: number, since: number, until: number, words: string][],
- *   bars: Bar[], bar_colours: number[], sources: string[][], marks: Mark[], moved_steps: number[], rings: [at: number, lines: string[]][],
- *   ring_sources: string[], findings: Finding[], fencing: Fencing[], density: Density[]}} Figure
+ *   order: string[], looks: Record<string, Look>, bars: StoredBar[], findings: Finding[], density: Density[]}} Figure
  * @typedef {Record<string, any>} Trace What Plotly draws.  Its `meta` is a look, or else says what the trace is for.
  */
 
@@ -27,6 +26,9 @@ const GREYS = { node: "edge", fill: "line", pale: "sunken" };
 
 /** @type {CanvasRenderingContext2D | null} */
 let ruler = null;
+
+/** @param {StoredBar} stored @returns {Bar} */
+export const readBar = ([lane, since, until, look, colour, labels, place, entry, isEstimate, isCoarse]) => ({ lane, since, until, look, colour, labels, place, entry, isEstimate, isCoarse });
 
 /** @param {HTMLElement} plot */
 export const isNarrow = (plot) => plot.clientWidth < NARROW;
@@ -78,11 +80,12 @@ export function fitText(text, room, size) {
 /** @param {{isNarrow: boolean}} scene @param {string[]} lines The first one is bold. */
 export function writeTooltip(scene, ...[head, ...lines]) {
   const length = scene.isNarrow ? 44 : 96;
-  const rows = [`<b>${escapeText(cutText(head, length * 2))}</b>`];
-  for (const line of lines.filter(Boolean)) {
+  const wrap = (/** @type {string} */ line) => {
+    const rows = [];
     for (let at = 0; at < line.length && at < length * 5; at += length) rows.push(escapeText(line.slice(at, at + length)));
-  }
-  return rows.join("<br>");
+    return rows;
+  };
+  return [`<b>${wrap(head).join("<br>")}</b>`, ...lines.filter(Boolean).flatMap(wrap)].join("<br>");
 }
 
 /** A trace that the pointer ignores, and that has no entry in the legend. @param {string} meta @param {Trace} more @returns {Trace} */

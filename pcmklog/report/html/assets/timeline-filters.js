@@ -28,12 +28,13 @@ export class Filters {
   }
 
   /** @param {import("./timeline-figure.js").Lane} lane */
-  showsLane({ node, kind, main, faulty }) {
-    const isChosen = (/** @type {string} */ which) => which === "all" || (which === "main" ? main : which === DEFAULT && faulty);
+  showsLane({ node, kind, faulty }) {
+    const isChosen = (/** @type {string} */ which) => which === "all" || (which === DEFAULT && faulty);
     if (!this.showsNode(node)) return false;
-    if (kind === "life") return isChosen(this.chosen.daemons);
+    if (kind === "corosync" || kind === "pacemaker") return this.chosen.daemons !== "none";
+    if (kind === "daemon") return isChosen(this.chosen.daemons);
     if (kind === "resource") return isChosen(this.chosen.resources);
-    return !this.hidden.show.has(kind === "rings" ? "ring" : kind);
+    return !this.hidden.show.has(kind);
   }
 
   /** @param {HTMLElement} button @param {boolean} isOn */

@@ -37,10 +37,10 @@ function drawSpans(scene, placed, color) {
 
 /** @param {Scene} scene @param {PlacedFinding} placed */
 function placeMark(scene, { finding, index, row }) {
-  const { n, severity, code, rank, where, at, until } = finding;
-  const head = `f${n} ${severity} ${code}${rank ? `, first fault ${rank}` : ""}`;
+  const { number, severity, code, rank, where, at, until } = finding;
+  const head = `f${number} ${severity} ${code}${rank ? `, first fault ${rank}` : ""}`;
   const when = `${where}, ${formatMoment(at)}${until > at ? ` to ${formatMoment(until)}` : ""}`;
-  const text = writeTooltip(scene, head, when, finding.title, finding.said, finding.place, "Click to open its line");
+  const text = writeTooltip(scene, head, when, finding.title, finding.message, finding.place, "Click to open its line");
   return { x: at, y: findY(scene, finding.lane, row), data: ["finding", index], text };
 }
 
@@ -51,9 +51,9 @@ function drawNumbers(scene, severity, placed, color) {
   return {
     ...makeMarks(scene.figure, severity, placed.map((one) => placeMark(scene, one)), { ...SYMBOLS[severity], color, opacity: 1, line }),
     mode: "markers+text",
-    text: findings.map(({ n }) => `<b>f${n}</b>`),
+    text: findings.map(({ number }) => `<b>f${number}</b>`),
     textposition: "middle center",
-    textfont: { color: scene.paint("on-solid"), size: findings.map(({ n }) => (n > 99 ? 7 : n > 9 ? 8 : 10)) },
+    textfont: { color: scene.paint("on-solid"), size: findings.map(({ number }) => (number > 99 ? 7 : number > 9 ? 8 : 10)) },
   };
 }
 
@@ -62,7 +62,7 @@ function drawCrowds(scene) {
   const crowds = scene.crowds.filter(({ lane }) => scene.lanes[lane].isShown);
   const marks = crowds.map(({ lane, indexes }) => {
     const findings = indexes.map((index) => scene.figure.findings[index]);
-    const names = findings.map(({ n }) => n).sort((one, other) => one - other).slice(0, MAX_NAMED).map((n) => `f${n}`);
+    const names = findings.map(({ number }) => number).sort((one, other) => one - other).slice(0, MAX_NAMED).map((n) => `f${n}`);
     const text = writeTooltip(scene, `${indexes.length} more findings`, names.join(", "), "Click to zoom in");
     return { x: findings[0].at, y: findY(scene, lane, MAX_ROWS), data: ["more", indexes], text };
   });

@@ -3,14 +3,14 @@ import { byId, make } from "./dom.js";
 import { SEVERITIES, nameToken } from "./timeline-figure.js";
 
 /** The name of their lane or their own label explains these looks. */
-const SELF_EXPLAINING = ["whole", "quorate", "member", "serving", "promoted", "running", "dc", "ring", "edit", "lines", "severe", "fenced", "unfenced", "fencing"];
+const SELF_EXPLAINING = ["running", "state", "lines", "severe"];
 const BAR = "M.5 3.5H15.5V12.5H.5Z";
 /** @type {Record<string, string>} */
-const SHAPES = { critical: "M5 1H11L15 5V11L11 15H5L1 11V5Z", error: "M2 2H14V14H2Z", warning: "M8 0L16 8L8 16L0 8Z", info: "M8 1A7 7 0 1 0 8.01 1Z" };
+const SHAPES = { critical: "M5 1H11L15 5V11L11 15H5L1 11V5Z", error: "M2 2H14V14H2Z", warning: "M8 0L16 8L8 16L0 8Z", info: "M8 1A7 7 0 1 0 8.01 1Z", fenced: "M2 3H14L8 14Z" };
 /** @type {Record<string, string>} */
-const OPEN_SHAPES = { event: "M8 4A4 4 0 1 0 8.01 4Z", step: "M8 2V14" };
+const OPEN_SHAPES = { event: "M8 2V14", failure: "M8 2V14", unfenced: "M3 3L13 13M3 13L13 3" };
 /** @type {Record<string, string>} */
-const HATCHES = { "/": "M0 13L8 3M8 13L16 3", "\\": "M0 3L8 13M8 3L16 13", x: "M0 3L16 13M0 13L16 3", "-": "M0 6H16M0 10H16", ".": "M3 6h2M8 10h2M12 6h2" };
+const HATCHES = { "/": "M0 13L8 3M8 13L16 3" };
 
 /** @param {string} tag @param {Record<string, string>} attributes */
 function makeSvg(tag, attributes) {
@@ -40,7 +40,6 @@ export function drawLegend(scene, traces) {
   const isInView = (/** @type {import("./timeline-figure.js").Trace} */ { x, base }) =>
     x.some((/** @type {number} */ value, /** @type {number} */ index) => (base ? scene.isInView(base[index], base[index] + value) : scene.isInView(value)));
   const used = new Set(traces.filter((trace) => trace.name === figure.looks[trace.meta]?.words && isInView(trace)).map((trace) => trace.meta));
-  const omitted = scene.filters.chosen.daemons === "faulty" ? [...SELF_EXPLAINING, "step", "event"] : SELF_EXPLAINING;
-  const looks = [...new Set([...SEVERITIES, ...figure.order])].filter((look) => used.has(look) && !omitted.includes(look));
+  const looks = [...new Set([...SEVERITIES, ...figure.order])].filter((look) => used.has(look) && !SELF_EXPLAINING.includes(look));
   byId("legend").replaceChildren(...looks.map((look) => make("li", "", makeSwatch(figure, look), figure.looks[look].words)));
 }

@@ -1,5 +1,5 @@
 /* Give the lanes and findings of the timeline their places for one view.  `y` counts pixels from the top. */
-import { SEVERITIES, isNarrow, measureText, readPalette } from "./timeline-figure.js";
+import { SEVERITIES, isNarrow, measureText, readBar, readPalette } from "./timeline-figure.js";
 
 /**
  * @typedef {import("./timeline-figure.js").Figure} Figure
@@ -46,6 +46,8 @@ export class Scene {
     this.left = this.#measureLabels();
     this.axisWidth = Math.max(this.width - this.left - RIGHT_MARGIN, 100);
     this.#placeLanes(rows, this.#stackFindings(rows));
+    /** The bars and ticks that are drawn. */
+    this.bars = figure.bars.filter(([lane, since, until]) => this.lanes[lane].isShown && this.isNear(since, until)).map(readBar);
   }
 
   /** The position of a time on the axis in pixels. @param {number} at */

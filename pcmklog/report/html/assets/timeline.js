@@ -6,8 +6,8 @@ import { openLine } from "./citations.js";
 import { byId, findAll, findTarget, makeButton } from "./dom.js";
 import { findStory } from "./story.js";
 import { formatIso } from "./time.js";
-import { drawBars, drawDensity, drawHoles } from "./timeline-bars.js";
-import { drawEvents, drawFencing, drawMemberships, groupKeyEvents } from "./timeline-events.js";
+import { drawBars, drawDensity } from "./timeline-bars.js";
+import { drawEvents } from "./timeline-events.js";
 import { formatMoment, makeDecoration } from "./timeline-figure.js";
 import { CHOICES, Filters } from "./timeline-filters.js";
 import { drawFindings, listFirstFaultNotes } from "./timeline-findings.js";
@@ -50,17 +50,13 @@ class Timeline {
   drawing = 0;
   marking = 0;
 
-  /**
-   * @param {Plotly} plotly @param {import("./timeline-figure.js").Figure} figure @param {Sections} sections
-   * @param {import("./timeline-events.js").KeyEvent[]} events
-   */
-  constructor(plotly, figure, sections, events) {
+  /** @param {Plotly} plotly @param {import("./timeline-figure.js").Figure} figure @param {Sections} sections */
+  constructor(plotly, figure, sections) {
     this.plotly = plotly;
     this.figure = figure;
     this.sections = sections;
     this.plot = /** @type {Plot} */ (byId("plot"));
     this.filters = new Filters(figure);
-    this.singles = groupKeyEvents(figure, events);
     this.view = figure.all;
   }
 
@@ -68,12 +64,9 @@ class Timeline {
     this.drawing = 0;
     const scene = new Scene(this.figure, this.filters, this.plot, this.view, this.rows);
     const traces = [
-      ...drawHoles(scene),
       ...drawDensity(scene),
-      ...drawMemberships(scene),
       ...drawBars(scene),
-      ...drawEvents(scene, this.singles),
-      ...drawFencing(scene),
+      ...drawEvents(scene),
       ...drawFindings(scene, this.current),
       makeDecoration("axis", { mode: "markers", xaxis: "x2", x: [scene.since], y: [-100], marker: { opacity: 0 } }), // an axis needs a trace
     ];
@@ -106,9 +99,9 @@ class Timeline {
 
   /** Choose a finding, and describe it below the plot. @param {number} index */
   choose(index) {
-    const { n, severity, code, where, at, title } = this.figure.findings[index];
+    const { number, severity, code, where, at, title } = this.figure.findings[index];
     this.current = index;
-    byId("told").replaceChildren(`Finding f${n}, ${severity} ${code}, ${where}, ${formatMoment(at)}: ${title} `, makeButton("read it", () => this.read(index), "link"));
+    byId("told").replaceChildren(`Finding f${number}, ${severity} ${code}, ${where}, ${formatMoment(at)}: ${title} `, makeButton("read it", () => this.read(index), "link"));
     this.drawSoon();
   }
 
@@ -135,7 +128,7 @@ class Timeline {
   /** Choose the next or the previous finding. @param {number} by */
   step(by) {
     const { findings } = this.figure;
-    const shown = [...findings.keys()].filter((index) => this.filters.showsFinding(findings[index])).sort((one, other) => findings[one].n - findings[other].n);
+    const shown = [...findings.keys()].filter((index) => this.filters.showsFinding(findings[index])).sort((one, other) => findings[one].number - findings[other].number);
     if (!shown.length) return;
     const place = shown.indexOf(this.current ?? -1);
     const next = shown[(Math.max(place, by > 0 ? -1 : 0) + by + shown.length) % shown.length];
@@ -254,12 +247,12 @@ class Timeline {
   }
 }
 
-/** @param {Sections} sections @param {object[]} events The single key events, for marks that stand for several. */
-export async function drawTimeline(sections, events) {
+/** @param {Sections} sections */
+export async function drawTimeline(sections) {
   const { Plotly: plotly } = /** @type {{Plotly?: Plotly}} */ (window);
   const source = document.getElementById("figure");
   if (!source || !plotly) return;
-  const timeline = new Timeline(plotly, JSON.parse(source.textContent ?? ""), sections, /** @type {import("./timeline-events.js").KeyEvent[]} */ (events));
+  const timeline = new Timeline(plotly, JSON.parse(source.textContent ?? ""), sections);
   followAddress(() => timeline.readAddress());
   followMoment((moment) => timeline.markMoment(moment));
   for (const button of findAll("[data-swatch]")) button.prepend(makeSwatch(timeline.figure, button.dataset.swatch ?? ""));
