@@ -71,12 +71,12 @@ def test_each_view_has_the_columns_and_rows_that_sql_shows(root, tmp_path):
 
 
 @pytest.mark.slow
-def test_the_figure_has_every_finding_and_life_of_the_report(case):
+def test_the_figure_has_every_finding_and_the_events_of_the_report(case):
     figure = case.figure()
     shown = {key for trace in figure.data if trace.customdata is not None for key in trace.customdata}
     assert shown == {finding["id"] for finding in case.report["findings"] if finding["at"]}
-    assert {"killed", "lost", "running at the end"} <= {trace.name for trace in figure.data}
-    assert "pcmk-3 corosync" in figure.layout.yaxis.ticktext
+    assert {"Fenced", "Failure", "Fault or outage", "Running"} <= {trace.name for trace in figure.data}
+    assert "pcmk-3 Corosync" in figure.layout.yaxis.ticktext
 
 
 def test_what_a_log_says_is_no_markup_in_the_figure(tmp_path):
@@ -100,5 +100,5 @@ def test_scripts_may_name_bundles_as_strings(tmp_path):
 
 def test_the_figure_shows_the_fencing_of_a_node_without_logs(root):
     figure = Analysis(root / "sample_logs/rules/FEN601/bad").figure()
-    (arrow,) = (trace for trace in figure.data if trace.type == "scatter" and trace.mode == "lines+markers")
-    assert "node3" in figure.layout.yaxis.ticktext[arrow.y[-1]]
+    (mark,) = (trace for trace in figure.data if trace.name == "Fenced")
+    assert "node3" in figure.layout.yaxis.ticktext[mark.y[-1]]

@@ -17,6 +17,7 @@ from pcmklog.report.document.model import plain
 from pcmklog.report.html.scripts import read_asset
 from pcmklog.report.output.writer import OutputWriter
 from pcmklog.report.picture import fonts, png, svg
+from pcmklog.report.picture.bundle_chart import build_bundle_scene
 from pcmklog.report.picture.chart import build_chart_scene
 from pcmklog.report.picture.chart_styles import COLOURS
 from pcmklog.report.picture.shapes import Scene, TextLabel
@@ -94,7 +95,7 @@ def test_the_picture_of_a_report_is_its_chart_or_else_the_timeline():
     assert shown.count("1") == 2  # in the chart, and in the list of events
     del report["postmortem"]["incidents"][0]["chart"]  # as an earlier version has stored it
     for other in (report, sample_report(HEALTHY)):
-        assert render(other, "svg") == svg.draw(svg.build_report_scene(other))
+        assert render(other, "svg") == svg.draw(build_bundle_scene(other, other["bundle_chart"]))
 
 
 @pytest.mark.slow

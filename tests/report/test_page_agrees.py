@@ -6,8 +6,6 @@ import pytest
 
 from pcmklog.report import render
 from pcmklog.report.html.settings import SettingsTable, list_settings_tables, summarize_differences
-from pcmklog.report.node_states import MembershipView, list_cluster_intervals
-from pcmklog.report.postmortem.picture import PictureBuilder
 from pcmklog.report.sequences.comparison import OTHER_STACK, build_waterfall_table
 from tests.support.paths import ROOT, SAMPLES
 from tests.support.reports import analyze_briefly, sample_report
@@ -18,24 +16,14 @@ def mixed():
     return json.loads((ROOT / "tests/golden/plugin-v0-with-v1.json").read_text("utf-8"))
 
 
-def test_a_node_that_could_not_join_is_not_drawn_as_well(mixed):
-    picture = PictureBuilder(mixed).draw(mixed["incidents"][0], mixed["postmortem"]["incidents"][0])
-    assert [lane["bars"][-1]["state"] for lane in picture["lanes"]] == ["well", "degraded"]
+def test_a_node_that_could_not_join_is_not_drawn_as_well():
+    picture = sample_report(SAMPLES / "bundles/plugin-v0-with-v1.tar.bz2")["postmortem"]["incidents"][0]["picture"]
+    assert [lane["bars"][-1]["state"] for lane in picture["lanes"] if lane["kind"] == "node"] == ["well", "degraded"]
 
 
 def test_the_steps_that_only_one_of_two_stacks_has_are_marked(mixed):
     table = build_waterfall_table(mixed["postmortem"]["incidents"][0]["waterfall"], mixed)
     assert [step for step, cells in table.rows if OTHER_STACK in cells] == ["plugin in MCP mode", "pacemakerd started"]
-
-
-@pytest.mark.parametrize(("before", "met_ms", "is_split"), [("", 5000, False), ("", 60_000, True), ("ab", 5000, True)])
-def test_nodes_that_meet_soon_after_a_start_were_in_no_partition(before, met_ms, is_split):
-    def list_views(node):
-        turns = (0, 1000, before), (1000, met_ms, node), (met_ms, 99_000, "ab")
-        return [(since, until, MembershipView("member", (*members,), None)) for since, until, members in turns]
-
-    looks = {interval.look for interval in list_cluster_intervals({node: list_views(node) for node in "ab"})}
-    assert ("split" in looks) == is_split
 
 
 def test_a_file_with_one_copy_is_not_said_to_be_equal_on_all_nodes():

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -11,8 +12,10 @@ from xml.etree import ElementTree as ET
 import pytest
 from PIL import Image
 
-from pcmklog.report.picture import fonts, png, svg, timeline
-from pcmklog.report.picture.drawing import Box, TextLabel, build_scene
+from pcmklog.report.picture import fonts, png, svg
+from pcmklog.report.picture.bundle_chart import build_bundle_scene
+from pcmklog.report.picture.plot_data import build_plot_data
+from pcmklog.report.picture.shapes import Box
 from tests.support.paths import ROOT
 from tests.support.report_large import vast
 from tests.support.report_samples import EVIL, at, evil, healthy, minimal, rich
@@ -22,7 +25,7 @@ SVG = "{http://www.w3.org/2000/svg}"
 
 
 def texts(drawing: str) -> list[str]:
-    return [element.text or "" for element in ET.fromstring(drawing).iter(f"{SVG}text")]  # noqa: S314 - our own
+    return ["".join(element.itertext()) for element in ET.fromstring(drawing).iter(f"{SVG}text")]  # noqa: S314 - our own
 
 
 def pcmklog(*arguments: object) -> subprocess.CompletedProcess[bytes]:
@@ -36,7 +39,7 @@ def test_svg_is_well_formed_whatever_stands_in_the_logs(make) -> None:
     root = ET.fromstring(drawing)  # noqa: S314 - our own
     assert root.tag == f"{SVG}svg"
     assert {element.tag.removeprefix(SVG) for element in root.iter()} <= {
-        *("svg", "title", "defs", "pattern", "path", "rect", "circle", "text"),
+        *("svg", "title", "defs", "pattern", "path", "rect", "circle", "text", "tspan"),
     }
     assert not any("href" in name or name.startswith("on") for element in root.iter() for name in element.attrib)
 
@@ -48,40 +51,36 @@ def test_svg_shows_foreign_text_as_text() -> None:
 
 
 def test_numbers_are_those_of_the_page() -> None:
-    figure = timeline.build_timeline_data(rich())
+    figure = build_plot_data(rich())
     assert figure
-    shown = set(texts(svg.render(rich())))
-    near = [row for row in figure["findings"] if figure["near"][0] <= row["at"] <= figure["near"][1]]
-    assert {f"f{row['n']}" for row in near} <= shown
+    tooltips = re.findall(r"<title>f(\d+) \w+ (\w+)", svg.render(rich()))
+    assert sorted(tooltips) == sorted((str(row["number"]), row["code"]) for row in figure["findings"])
 
 
-def test_drawing_holds_the_chosen_nodes_and_stretch_only() -> None:
-    drawn = svg.build_report_scene(rich(), ["pcmk-2"])
-    names = [shape.text for shape in drawn.shapes if isinstance(shape, TextLabel) and shape.bold]
-    assert "pcmk-2" in names
-    assert "pcmk-1" not in names
-    figure = timeline.build_timeline_data(rich())
-    assert figure
-    early = build_scene(figure, "x", (), (figure["all"][0], figure["all"][0] + 60_000))
-    assert not [shape for shape in early.shapes if isinstance(shape, TextLabel) and shape.text == "2"]
+def test_drawing_has_the_findings_of_the_chosen_nodes_and_time_range_only() -> None:
+    report = rich()
+    chart = report["bundle_chart"] | {"ended": at("06:45:00.000")}
+
+    def list_codes(lanes: list[dict[str, object]]) -> set[str]:
+        drawn = build_bundle_scene(report, chart | {"lanes": lanes}, has_all_nodes=False)
+        tooltips = (shape.told for shape in drawn.shapes if isinstance(shape, Box))
+        return set(re.findall(r"[A-Z]{3}\d{3}", " ".join(tooltips)))
+
+    assert list_codes(chart["lanes"]) == {"VER302", "FRK201", "ORD107"}
+    assert list_codes(chart["lanes"][:2]) == {"VER302"}
 
 
-def test_a_node_that_only_findings_name_has_no_empty_lane() -> None:
-    lost = {"node": "node 9", "lane": "findings", "at": at("06:46:40.000"), "finding": "f1"}
-    figure = timeline.build_timeline_data(rich() | {"marks": [*rich().get("marks", []), lost]})
-    assert figure
-    assert "node 9" not in [lane["label"] for lane in figure["lanes"]]
-
-
-def test_what_is_told_by_colour_is_told_by_hatching_too() -> None:
-    boxes = [shape for shape in svg.build_report_scene(rich()).shapes if isinstance(shape, Box)]
-    hatches = [{shape.hatch for shape in boxes if ending in shape.told} for ending in ("killed", "exited by itself")]
-    assert hatches == [{"x"}, {"/"}]
+@pytest.mark.slow
+def test_a_crowded_row_has_no_more_ticks_than_pixels() -> None:
+    report = vast()
+    drawn = build_bundle_scene(report, report["bundle_chart"])
+    ticks = [shape for shape in drawn.shapes if isinstance(shape, Box) and "started on pcmk-1" in shape.told]
+    assert 100 < len(ticks) <= drawn.width
 
 
 @pytest.mark.slow
 def test_png_has_twice_the_size_of_the_drawing() -> None:
-    drawn = svg.build_report_scene(rich())
+    drawn = svg.build_main_scene(rich())
     with Image.open(io.BytesIO(png.draw(drawn))) as image:
         assert image.format == "PNG"
         assert image.size == (2 * drawn.width, 2 * drawn.height)

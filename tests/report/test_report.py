@@ -18,7 +18,6 @@ from pcmklog.report.html.environment import make_anchor
 from pcmklog.report.html.prose import format_prose
 from pcmklog.report.markdown import ticket
 from pcmklog.report.output.writer import OutputWriter
-from pcmklog.report.picture import timeline
 from pcmklog.report.text import summary
 from tests.support.report_large import vast
 from tests.support.report_samples import EVIL, Report, at, drawn, evil, finding, healthy, minimal, rich
@@ -217,27 +216,7 @@ def test_foreign_text_starts_no_script_and_no_element() -> None:
     assert len(page.scripts) == len(clean.scripts)
 
 
-def test_timeline_has_a_lane_for_each_daemon_and_a_mark_for_each_finding() -> None:
-    figure = timeline.build_timeline_data(rich())
-    assert figure
-    own = [(lane["kind"], lane["label"]) for lane in figure["lanes"] if lane["node"] == 0]
-    assert own[:4] == [("name", "pcmk-1"), ("life", "corosync"), ("life", "pacemakerd"), ("life", "cib")]
-    assert sorted(row["id"] for row in figure["findings"]) == sorted(row["id"] for row in rich()["findings"])
-    assert {figure["lanes"][row["lane"]]["kind"] for row in figure["findings"]} == {"findings"}
-    assert timeline.build_timeline_data(minimal()) is None
-
-
-@pytest.mark.slow
-def test_marks_that_are_too_many_are_counted_together() -> None:
-    every, figure = timeline.build_timeline_data(vast(), 100_000), timeline.build_timeline_data(vast(), 500)
-    assert every
-    assert figure
-    assert len(every["marks"]) > 500 >= len(figure["marks"])
-    assert sum(mark[3] for mark in figure["marks"]) == sum(mark[3] for mark in every["marks"])
-    assert figure["left"]["bar"] == len(every["bars"]) - 500
-
-
-def test_bands_tell_members_quorum_and_who_is_apart() -> None:
+def test_views_have_the_members_and_the_quorum_of_each_node() -> None:
     def state(name: str, aspect: str, value: str, since: str, until: str) -> Report:
         return {"node": name, "aspect": aspect, "value": value, "since": at(since), "until": at(until)}
 
@@ -254,59 +233,7 @@ def test_bands_tell_members_quorum_and_who_is_apart() -> None:
         )
     ]
     seen = node_states.collect_membership_views({"state": rows})
-    assert [(spell.look, spell.text) for spell in node_states.list_node_intervals(seen)["b"]] == [
-        ("quorate", "2 of 2, quorate"),
-        ("inquorate", "1 of 2, no quorum"),
-    ]
-    assert [(spell.look, spell.text) for spell in node_states.list_cluster_intervals(seen)] == [
-        ("whole", "2 of 2, quorate"),
-        ("split", "apart: 1 + 1 of 2"),
-    ]
-
-
-def test_nodes_without_log_are_hatched_where_they_have_none() -> None:
-    report = rich() | {
-        "logs": [
-            {"node": "pcmk-1", "began": at("06:00:00.000"), "ended": at("06:59:00.000"), "holes": []},
-            {
-                "node": "pcmk-2",
-                "began": at("06:30:00.000"),
-                "ended": at("06:59:00.000"),
-                "holes": [{"began": at("06:40:00.000"), "until": at("06:45:00.000"), "files": 2}],
-            },
-        ]
-    }
-    figure = timeline.build_timeline_data(report)
-    assert figure
-    assert [(row[0], row[3]) for row in figure["holes"]] == [
-        (1, "no log before this"),
-        (1, "2 rotated files missing"),
-        (2, "no log of this node"),
-    ]
-
-
-def test_fencing_is_an_arrow_on_a_lane_of_its_target() -> None:
-    fenced = {
-        "target": "pcmk-2",
-        "origin": "pcmk-3",
-        "executor": "pcmk-1",
-        "wanted": at("06:46:40.000"),
-        "tried": at("06:46:41.000"),
-        "ended": at("06:46:44.000"),
-        "outcome": "succeeded",
-        "action": "reboot",
-    }
-    figure = timeline.build_timeline_data(
-        rich() | {"fencing": [fenced, fenced | {"outcome": "failed", "executor": None}]}
-    )
-    assert figure
-    (since, lane), (until, same) = figure["fencing"][0]["points"]
-    assert (figure["lanes"][lane]["kind"], same, until - since) == ("fencing", lane, 4000)
-    assert figure["nodes"][figure["lanes"][lane]["node"]]["name"] == "pcmk-2"
-    assert [(arrow["look"], arrow["text"]) for arrow in figure["fencing"]] == [
-        ("fenced", "reboot by pcmk-1: succeeded"),
-        ("unfenced", "reboot: failed"),
-    ]
+    assert [(view.look, view.members) for *_, view in seen["b"]] == [("quorate", ("a", "b")), ("inquorate", ("b",))]
 
 
 def test_times_are_short_where_the_date_repeats() -> None:

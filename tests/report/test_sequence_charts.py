@@ -69,7 +69,7 @@ def test_a_whole_second_keeps_the_order_of_a_clean_shutdown_and_gets_no_fraction
 
 def test_only_a_report_without_an_incident_has_a_chart_of_the_cluster():
     chart = analyze_sample(HEALTHY)["cluster_chart"]
-    assert [lane["node"] for lane in chart["lanes"]] == ["alpha", "beta", "gamma"]
+    assert [lane["node"] for lane in chart["lanes"] if lane["node"]] == ["alpha", "beta", "gamma"]
     assert not is_red(chart)
     assert analyze_sample(LATE_DATABASE)["cluster_chart"] is None
 
@@ -96,4 +96,6 @@ def test_a_json_report_has_the_tables_without_the_charts():
 def test_redaction_covers_the_charts():
     report = analyze([SAMPLES / HEALTHY], jobs=1, redact=StandIns())
     assert report["sequence_charts"]
-    assert not re.search("alpha|beta|gamma", json.dumps([report["sequence_charts"], report["cluster_chart"]]))
+    assert not re.search(
+        "alpha|beta|gamma", json.dumps([report["sequence_charts"], report["cluster_chart"], report["bundle_chart"]])
+    )

@@ -2,7 +2,20 @@
 
 from __future__ import annotations
 
-from tests.support.report_samples import NODES, Report, at, finding, healthy, incident, node, rich, sequence
+from pcmklog.report.chart.bundle.build import MAX_ITEMS
+from tests.support.report_samples import (
+    NODES,
+    Report,
+    at,
+    finding,
+    healthy,
+    incident,
+    node,
+    node_lane,
+    rich,
+    sequence,
+    tick,
+)
 from tests.support.report_shape import finish
 from tests.support.shared import shared
 
@@ -58,6 +71,8 @@ def vast() -> Report:
         }
         for _ in range(20_000)
     ]
+    clocks = [f"06:{second // 60:02}:{second % 60:02}.000" for second in range(MAX_ITEMS)]
+    report["bundle_chart"]["lanes"] = [node_lane(name, [tick(name, clock) for clock in clocks]) for name in NODES]
     report["memberships"] = [
         {"ring": str(number), "at": at("06:10:00.000"), "members": list(NODES), "joined": [], "left": []}
         for number in range(20_000)

@@ -129,6 +129,32 @@ def sequence(
     }
 
 
+def tick(name: str, clock: str) -> Report:
+    """The bar for an entry of the timeline."""
+    return {
+        "kind": "event",
+        "began": at(clock),
+        "ended": at(clock),
+        "labels": [["Pacemaker started on ", {"kind": "name", "text": name}], ["Started"]],
+        "node": name,
+        "line": {"node": name, "file": f"{name}/corosync.log", "line": 12},
+        "entry": "software-started",
+    }
+
+
+def node_lane(name: str, ticks: list[Report]) -> Report:
+    """A node in the chart of the whole bundle."""
+
+    def row(kind: str, title: str, bars: list[Report]) -> Report:
+        return {"key": f"{name} {kind}", "kind": kind, "title": [title], "remark": "", "is_fault": False, "bars": bars}
+
+    whole = {"began": at("06:00:00.000"), "ended": at("06:59:00.000"), "node": name, "line": None}
+    running = whole | {"kind": "running", "labels": [["Running"]]}
+    pacemaker = row("pacemaker", "Pacemaker", [running, *ticks]) | {"details": [row("daemon", "crmd", [running])]}
+    membership = row("membership", name, [whole | {"kind": "state", "labels": [["Member"]]}])
+    return {"kind": "node", "node": name, "note": [], "rows": [membership, pacemaker]}
+
+
 def healthy() -> Report:
     return finish(
         {
@@ -172,6 +198,14 @@ def healthy() -> Report:
                 for number, name in enumerate(NODES, 1)
                 for place, lane in enumerate(("corosync", "pacemakerd", "cib", "crmd"))
             ],
+            "bundle_chart": {
+                "title": ["Timeline"],
+                "began": at("06:00:00.000"),
+                "ended": at("06:59:00.000"),
+                "lanes": [node_lane(name, [tick(name, f"06:0{n}:01.000")]) for n, name in enumerate(NODES, 1)],
+                "bands": [],
+                "arrows": [],
+            },
             "memberships": [
                 {"ring": "12", "at": at("06:02:00.000"), "members": list(NODES[:2]), "joined": ["pcmk-2"], "left": []}
             ],

@@ -158,7 +158,7 @@ class _Plot:
         for row in _list_shown_rows(rows):
             label = "Membership" if row["kind"] == "membership" else self._spell(row["title"])
             lane = self._add_lane(node, row["kind"], label, is_faulty=row["is_fault"])
-            self.bars += (self._place_bar(lane, row, bar) for bar in row["bars"])
+            self.bars += (self._place_bar(lane, bar) for bar in row["bars"])
         if has_findings:
             self._finding_lanes[name] = self._add_lane(node, "findings", "Findings")
 
@@ -172,13 +172,13 @@ class _Plot:
     def _spell(self, prose: Prose) -> str:
         return wording.shorten(spell_plainly(flatten_pieces(self._writer.resolve(prose))), MAX_TEXT)
 
-    def _place_bar(self, lane: int, row: Row, bar: Bar) -> PlotBar:
+    def _place_bar(self, lane: int, bar: Bar) -> PlotBar:
         since = _read_time(bar["began"])
         return PlotBar(
             lane=lane,
             since=since,
             until=max(since, _read_time(bar["ended"])),
-            look=choose_look(row["kind"], bar),
+            look=choose_look(bar),
             colour=self.get_colour(bar["node"]),
             labels=[*map(self._spell, bar["labels"])],
             place=wording.escape_controls(facts.format_location(bar["line"])) if bar["line"] else "",

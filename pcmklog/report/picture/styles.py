@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from pcmklog.report.chart.types import Bar, RowKind
+from pcmklog.report.chart.types import Bar
 from pcmklog.report.picture.palette import paint
 
 
@@ -33,8 +33,7 @@ BARS = {
     "waiting": Style("Waiting", "surface", outline="node"),
     "operation": Style("Starting or stopping", "fill", outline="node"),
     "trouble": Style("Impaired or absent", "fault-soft", outline="fault"),
-    "fault": Style("Fault", "fault"),
-    "outage": Style("Service down", "fault"),
+    "fault": Style("Fault or outage", "fault"),
 }
 """The looks of periods, from back to front."""
 
@@ -74,11 +73,9 @@ FAMILIES = {
 """What the families of rules are about."""
 
 
-def choose_look(row: RowKind, bar: Bar) -> str:
+def choose_look(bar: Bar) -> str:
     """Return the key in `LOOKS` for a bar of a chart."""
     kind, is_red = bar["kind"], bar.get("is_fault", False)
     if kind == "event":
         return FENCING_RESULTS.get(bar.get("entry", ""), "failure" if is_red else "event")
-    if kind == "fault" and row == "service":
-        return "outage"
     return "trouble" if is_red else kind

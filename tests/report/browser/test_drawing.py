@@ -107,7 +107,8 @@ def test_at_first_only_daemons_with_a_fault_have_a_lane_and_the_legend_is_short(
       return [first, legend, lanes()];
     """
     first, legend, every = asked(browser, html.render(sample_report(SAMPLE)), script, query="?from=x&daemons=nonsense")
-    assert (first.count("corosync"), every.count("corosync")) == (1, 3)
+    assert first.count("Corosync") == 3
+    assert (first.count("pacemaker-based"), every.count("pacemaker-based")) == (1, 3)
     assert 0 < legend <= 12
 
 
@@ -142,15 +143,15 @@ def test_goes_from_the_text_to_the_mark(browser: Browser) -> None:
     assert "FRK201" in said
 
 
-def test_shows_the_raw_line_of_a_mark_as_text(browser: Browser) -> None:
+def test_shows_the_sentence_of_a_mark_as_text(browser: Browser) -> None:
     script = """
-      const trace = plot.data.find((one) => one.name.startsWith('step'));
+      const trace = plot.data.find((one) => one.meta === 'event');
       plot.emit('plotly_click', { points: [{ customdata: trace.customdata[0] }] });
       await soon();
       return [document.images.length, trace.hovertext.join(''), window.hacked];
     """
     images, hovering, hacked = asked(browser, drawn(evil), script)
-    assert "Nov 22 06:46:" in hovering
+    assert "pcmk-1/corosync.log:12" in hovering
     assert "<img" not in hovering
     assert (images, hacked) == (0, None)
 
@@ -166,25 +167,21 @@ def test_draws_no_more_than_a_browser_moves_with_ease(browser: Browser) -> None:
 
 
 def test_marks_that_share_a_place_come_apart_when_the_view_is_near(browser: Browser) -> None:
-    report = sample_report(SAMPLE)
-    key = [
-        row
-        for row in report["marks"]
-        if not row["finding"] and row["node"] == "pcmk-2" and row["lane"] == "pacemaker-controld"
-    ]
-    first, last = key[0], key[-1]
-    others = [row for row in report["marks"] if row not in key]
-    report["marks"] = [*others, first | {"until": last["at"], "count": len(key), "evidence": None}]
     script = """
-      const drawn = () => plot.data.filter((one) => one.meta === 'event').flatMap((one) => one.hovertext)
-        .filter((text) => text.includes('pcmk-2, pacemaker-controld, ')).length;
-      const figure = JSON.parse(document.getElementById('figure').textContent);
-      await press('[data-range="all"]'); await press('[data-daemons="all"]');
-      return [drawn(), figure.marks.filter((mark) => mark[3] > 1).length];
+      const drawn = () => plot.data.find((one) => one.meta === 'event');
+      const countInView = () => {
+        const [from, to] = plot.layout.xaxis.range.map(Number);
+        return drawn().x.filter((at) => at >= from && at <= to).length;
+      };
+      const near = countInView();
+      await press('[data-range="all"]');
+      return [near, countInView(), drawn().hovertext[1]];
     """
-    marks, together = asked(browser, html.render(report), script)
-    assert together == 1
-    assert 5 < marks <= len(key)  # equal lines that follow each other are one row of the log
+    minute = "?from=2026-11-22T06:10:00Z&to=2026-11-22T06:10:59.500Z"
+    near, whole, tooltip = asked(browser, drawn(vast), script, query=minute)
+    assert near == 3 * 60
+    assert whole < 1000
+    assert "Also at 06:00:" in tooltip
 
 
 def test_a_finding_that_lasts_has_a_line_to_its_end(browser: Browser) -> None:
@@ -202,11 +199,13 @@ def test_bars_have_the_colours_of_their_nodes_and_a_failed_start_is_red(browser:
     script = """
       const token = (name) => getComputedStyle(document.documentElement).getPropertyValue(name).trim();
       const find = (look) => plot.data.find((one) => one.meta === look);
-      const serving = find('serving');
+      const serving = find('state');
       const fills = ['app1', 'app2'].map((node) => [...new Set(
-        serving.marker.color.filter((_, at) => serving.hovertext[at].includes(`ran on ${node}`)))]);
-      const failed = find('failed');
-      return [fills, failed.marker.color, failed.customdata[0][1], ['--fill-1', '--fill-2', '--fault'].map(token)];
+        serving.marker.color.filter((_, at) => serving.hovertext[at].includes(`: On ${node}`)))]);
+      const failed = find('fault');
+      const at = failed.hovertext.findIndex((text) => text.includes('Start failed'));
+      const tokens = ['--fill-1', '--fill-2', '--fault'].map(token);
+      return [fills, [failed.marker.color[at]], failed.customdata[at][1], tokens];
     """
     fills, failed, place, (first, second, red) = asked(browser, render_sample(LATE_DATABASE), script, dark=dark)
     assert (fills, failed) == ([[first], [second]], [red])

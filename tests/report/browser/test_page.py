@@ -15,7 +15,6 @@ from pcmklog.report import order
 from pcmklog.report.html import page as html
 from pcmklog.report.html import repeats, settings
 from pcmklog.report.markdown import ticket as markdown
-from pcmklog.report.picture import timeline
 from pcmklog.report.postmortem.build import suggest_reading
 from pcmklog.report.sequences import comparison, process_tree
 from pcmklog.report.sequences.timing import list_timed_sequences
@@ -350,13 +349,9 @@ def test_next_step_names_the_bundle_where_no_finding_has_one():
     assert "reboot" not in suggest_reading(report)
 
 
-def test_page_lists_configuration_changes_and_marks_them_on_the_timeline():
+def test_page_lists_configuration_changes():
     page = html.render(rich())
     assert "<td>node pcmk-2: standby = on</td><td>root on pcmk-3 with cibadmin</td>" in page
-    figure = timeline.build_timeline_data(rich())
-    (mark,) = [mark for mark in figure["marks"] if mark[4] == "edit"]
-    assert figure["lanes"][mark[0]]["kind"] == "edits"
-    assert mark[5] == "node pcmk-2: standby = on, changed by root on pcmk-3 with cibadmin"
 
 
 def test_causes_from_before_the_time_range_are_marked():

@@ -11,7 +11,6 @@ import { HOVER, formatMoment, makeLabels, writeTooltip } from "./timeline-figure
 
 const LINE_THICKNESS = 2;
 const LANE_PADDING = 6; // pixels of a lane's height that its bars leave free
-const SOLID_LOOKS = ["fault", "outage"];
 const LETTER_WIDTH = 5.6;
 const BUCKETS = 200; // in a strip of the density
 
@@ -25,7 +24,7 @@ function describeBar(scene, { lane, since, until, look, labels, place, isEstimat
 /** @param {Scene} scene @param {string} look @param {Bar[]} bars @returns {Trace} */
 function makeBars(scene, look, bars) {
   const { words, fill, outline, hatch } = scene.figure.looks[look];
-  const least = (scene.length / scene.axisWidth) * (SOLID_LOOKS.includes(look) ? 5 : 2);
+  const least = (scene.length / scene.axisWidth) * (look === "fault" ? 5 : 2);
   /* Plotly draws a hatching in its own colours only if the whole trace has the same. */
   const paint = (/** @type {string} */ name) => (hatch ? scene.paint(name) : bars.map(({ colour }) => scene.paint(name, colour)));
   return {
@@ -82,7 +81,7 @@ function labelInside(scene, { lane, since, until, look, labels }, ticks) {
   const edges = [from, ...ticks.filter((at) => at > from && at < to), to];
   for (const text of labels) {
     const x = edges.slice(0, -1).find((edge, place) => scene.toX(edges[place + 1]) - scene.toX(edge) > text.length * LETTER_WIDTH + 8);
-    const colour = scene.paint(SOLID_LOOKS.includes(look) ? "on-solid" : look === "trouble" ? "fault-ink" : "ink-2");
+    const colour = scene.paint(look === "fault" ? "on-solid" : look === "trouble" ? "fault-ink" : "ink-2");
     if (x !== undefined) return [{ x, y: scene.lanes[lane].middle, text, colour }];
   }
   return [];

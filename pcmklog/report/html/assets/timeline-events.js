@@ -11,6 +11,7 @@ import { makeLabels, makeMarks, measureText, writeTooltip } from "./timeline-fig
 const MAX_TICKS = 1500; // of one look near the view; beyond that, those on the same spot share a mark
 const SPOT_WIDTH = 4; // pixels
 const MAX_LISTED = 6; // events in one tooltip
+const SERVICE_TICK_SIZE = 4; // a longer one would hide a short outage
 const LABEL_SIZE = 10;
 const LABEL_GAP = 14; // pixels
 /** @type {Record<string, {symbol: string, size: number, width: number}>} */
@@ -76,7 +77,8 @@ export function drawEvents(scene) {
       return (isCrowded ? own.slice(0, 1) : own).map((tick) => placeTick(scene, tick, spot));
     });
     const color = marks.map(({ tick }) => scene.paint(scene.figure.looks[look].fill, tick.colour));
-    return marks.length ? [makeMarks(scene.figure, look, marks, { symbol, size, color, opacity: 1, line: { width, color } })] : [];
+    const sizes = marks.map(({ tick }) => (look === "event" && scene.lanes[tick.lane].kind === "service" ? SERVICE_TICK_SIZE : size));
+    return marks.length ? [makeMarks(scene.figure, look, marks, { symbol, size: sizes, color, opacity: 1, line: { width, color } })] : [];
   });
   return [...traces, makeLabels("event labels", labelTicks(scene, ticks), LABEL_SIZE)];
 }
