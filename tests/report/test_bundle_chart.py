@@ -146,7 +146,7 @@ def test_a_command_is_quoted_only_if_the_lines_of_applications_are_wanted(tmp_pa
 def test_the_summary_of_a_crowded_chart_is_its_last_part():
     summary = summarize_chart(vast()["bundle_chart"], Frame(-inf, inf))
     assert summary["title"][0].startswith("Cluster activity in the last part of the logs")
-    assert max(len(row["bars"]) for lane in summary["lanes"] for row in lane["rows"]) == MAX_BARS
+    assert sum("entry" in bar for bar in summary["lanes"][0]["rows"][1]["bars"]) == MAX_BARS
 
 
 @pytest.mark.slow

@@ -47,7 +47,8 @@ def test_svg_is_well_formed_whatever_stands_in_the_logs(make) -> None:
 def test_svg_shows_foreign_text_as_text() -> None:
     drawing = svg.render(evil())
     assert "<script" not in drawing
-    assert any(EVIL[:20] in text for text in texts(drawing))
+    assert any(EVIL[:6] in text for text in texts(drawing))  # a long name is shortened
+    assert any(EVIL in (title.text or "") for title in ET.fromstring(drawing).iter(f"{SVG}title"))  # noqa: S314 - our own
 
 
 def test_numbers_are_those_of_the_page() -> None:

@@ -145,6 +145,7 @@ def test_goes_from_the_text_to_the_mark(browser: Browser) -> None:
 
 def test_shows_the_sentence_of_a_mark_as_text(browser: Browser) -> None:
     script = """
+      await press('[data-range="all"]');
       const trace = plot.data.find((one) => one.meta === 'event');
       plot.emit('plotly_click', { points: [{ customdata: trace.customdata[0] }] });
       await soon();
@@ -208,7 +209,7 @@ def test_bars_have_the_colours_of_their_nodes_and_a_failed_start_is_red(browser:
       return [fills, [failed.marker.color[at]], failed.customdata[at][1], tokens];
     """
     fills, failed, place, (first, second, red) = asked(browser, render_sample(LATE_DATABASE), script, dark=dark)
-    assert (fills, failed) == ([[first], [second]], [red])
+    assert (fills, failed) == ([[f"{first}73"], [f"{second}73"]], [red])  # with the opacity of a pale colour
     assert place.endswith("app2/var/log/syslog:654")
 
 

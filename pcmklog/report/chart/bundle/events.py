@@ -19,7 +19,7 @@ FENCING_REQUESTS = ("fencing-decided", "fencing-requested", "fencing-delayed")
 MEMBERSHIP_LAYERS = ("corosync", "heartbeat", "openais", "aisexec")
 UNQUOTED = {"command": "A command was run", "task": "An automation tool ran a task"}
 
-FAULT_CAPTIONS = {
+CAPTIONS = {
     "host-down": "Went down",
     "host-silent": "Stopped responding",
     "stop-refused": "Refused to stop",
@@ -42,10 +42,6 @@ FAULT_CAPTIONS = {
     "resource-barred": "Barred",
     "resource-barred-everywhere": "Barred",
     "resource-blocked": "Blocked",
-}
-"""The short labels of the entries that are drawn in red."""
-
-CAPTIONS = FAULT_CAPTIONS | {
     "booted": "Booted",
     "clock-jumped": "Clock jumped",
     "daemon-respawned": "Respawned",
@@ -58,7 +54,7 @@ CAPTIONS = FAULT_CAPTIONS | {
     "maintenance-began": "Maintenance",
     "package-changed": "Package",
 }
-"""The other kinds have only a tooltip, because a bar in their row already shows them or they are minor."""
+"""The short labels of ticks.  The other kinds have only a tooltip, because they are minor or a bar shows them."""
 
 
 class RowAddress(NamedTuple):
@@ -124,7 +120,7 @@ def _draw_tick(line: EntryLine) -> Bar:
         "line": line["line"],
         "entry": kind,
     }
-    if kind in FAULT_CAPTIONS:
+    if line.get("is_fault") and kind != "quorum-lost":  # its bar is red unless orderly stops led to the loss
         tick["is_fault"] = True
     if line["is_estimate"]:
         tick["is_estimate"] = True

@@ -12,7 +12,7 @@ from pcmklog.report.chart.content.lengths import abbreviate_outage, compress
 from pcmklog.report.chart.content.resources import Subject
 from pcmklog.report.chart.content.services import list_places
 from pcmklog.report.chart.content.tracks import Frame, Period, label, stack_periods
-from pcmklog.report.narrative.lengths import has_exact_begin
+from pcmklog.report.narrative.lengths import has_exact_begin, measure_outage
 from pcmklog.report.narrative.types import Prose
 from pcmklog.state.resources.service_outages import merge_outages
 from pcmklog.state.resources.tables import FAULTS, MOVES, NO_SERVICES, NO_WRITES, Outage, index_services, list_outages
@@ -63,12 +63,17 @@ def _draw_outage(entry: Entry, outage: Outage, logs_end: float) -> Iterator[Peri
         yield period._replace(kind="planned", is_estimate=entry.bounds is not None)
     elif entry.kind == DOUBTFUL:
         yield period._replace(kind="waiting", is_fault=True, is_estimate=entry.bounds is not None)
-    elif outage.earliest is not None and not has_exact_begin(outage) and outage.earliest < outage.latest < ended:
+    elif outage.earliest is not None and _has_uncertain_part(outage) and outage.earliest < outage.latest < ended:
         labels = label("Went down in this period", "Possibly down")
         yield Period("waiting", outage.earliest, outage.latest, labels, period.proof, is_fault=True, is_estimate=True)
         yield period._replace(began=outage.latest)
     else:
         yield period._replace(is_estimate=entry.bounds is not None)
+
+
+def _has_uncertain_part(outage: Outage) -> bool:
+    """Return whether an outage began within a range, and certainly lasted for a second or more after that range."""
+    return not has_exact_begin(outage) and (outage.ended is None or measure_outage(outage)[0] >= 1)
 
 
 def _name_outage(entry: Entry, outage: Outage) -> str:
