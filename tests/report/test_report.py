@@ -198,8 +198,13 @@ def test_control_characters_are_written_out(view: Callable[[Report], str]) -> No
     assert "\\x1b[2J" in said.replace("\\\\", "\\").replace("\\[", "[")
 
 
+def drop_chart(report: Report) -> Report:
+    """Return a report without the chart of the whole bundle, which is not written to the JSON file."""
+    return {key: value for key, value in report.items() if key != "bundle_chart"}
+
+
 def test_json_view_is_the_report() -> None:
-    assert json.loads(json_view.render(rich())) == rich()
+    assert json.loads(json_view.render(rich())) == drop_chart(rich())
     odd = {"findings": [{"title": "\udcff\x1b", "confidence": float("nan")}], "span": (1, 2)}
     assert json.loads(json_view.render(odd)) == {
         "findings": [{"title": "\ufffd\x1b", "confidence": None}],
@@ -209,7 +214,7 @@ def test_json_view_is_the_report() -> None:
 
 def test_foreign_text_starts_no_script_and_no_element() -> None:
     page, clean = Page(html.render(evil())), Page(html.render(rich()))
-    ours = ("wbr", "code")  # paths break at /, and parts of the odd name are highlighted as names
+    ours = ("wbr", "code", "tspan")  # paths break at /, and parts of the odd name are highlighted as names
     assert not any(f"<{tag}" in EVIL for tag in ours)
     tags, expected = ([tag for tag, _ in each.elements if tag not in ours] for each in (page, clean))
     assert tags == expected
@@ -265,7 +270,7 @@ def test_writes_the_files_that_were_asked_for(tmp_path: Path) -> None:
     assert [path.name for path in paths] == [
         f"web.{end}" for end in ("html", "md", "postmortem.md", "txt", "json", "svg")
     ]
-    assert json.loads(paths[4].read_bytes()) == healthy()
+    assert json.loads(paths[4].read_bytes()) == drop_chart(healthy())
 
 
 def test_terminal_needs_neither_jinja2_nor_a_painter() -> None:

@@ -73,6 +73,8 @@ def _outline_services(row: Row, frame: Frame) -> Iterator[plain.Lane]:
 def _list_node_states(store: Store, node: str, lane: Lane) -> Iterator[Period]:
     """Yield the states of a node, of which the later ones cover the earlier ones."""
     rated = [(bar, _rate_membership(store, node, bar)) for bar in lane["rows"][0]["bars"]]
+    if not rated:
+        yield Period("state", -inf, inf, [[UNKNOWN], ["The logs do not show the node as a member"]])
     yield from (_make_state(bar, state) for bar, state in rated if state == WELL)
     for row in (row for row in lane["rows"] if row["kind"] == "pacemaker"):
         yield from (_make_state(bar, DEGRADED) for bar in row["bars"] if _is_red(bar))
