@@ -65,6 +65,10 @@ WITHOUT_PASSWORD_LETTERS = compile_lazily(
     r"(?i)(?:run|ssh|java|catalina|tomcat_start|edir_jvm|squid|named|rndc|send_arp|qnetd|migrate)_opt(?:s|ions)"
 )
 """Documented parameters of agents that are passed to a program in which none of these letters takes a password."""
+TSIG_KEY_NAME = compile_lazily(r"hmac-[a-z\d-]{3,12}:[\w.-]{1,80}:(?=.)")
+"""What precedes the secret in the option `-y` of nsupdate and dig."""
+STORED_SECRET = compile_lazily(r"--secret[ =][a-z]+(?:[_.-][a-z]+\d?)+(?![^\s,])")
+"""An option of a container engine, which takes the name of a secret that the engine has stored."""
 KEY_LETTERS = frozenset("kKy")
 TAKES_WORD_AS_KEY = compile_lazily(r"openssl|ipmi|pk12util|\benc\b")
 NAME_LETTERS = frozenset("hHuUlnrdiI")
@@ -82,6 +86,7 @@ BEFORE_HOST = compile_lazily(
     r"""://[^\s/:@]{0,100}:(?!\d{1,5}/)(?P<in_url>[^\s"']{1,300})@"""
     r"""|(?:(?<![^\s"'=])|(?<=thin:)|(?<=oci:))[\w.-]{1,64}[:/](?!/)(?P<bare>[^\s"'/]{3,300})@(?!sha256:)(?=[\w/])"""
 )
+LOGIN_AT_HOST = compile_lazily(r"[a-z][a-z_.-]{0,30}\d{0,2}:[^\s@]+@(?:[a-z][a-z\d-]*\.){2,6}[a-z]{2,12}(?::\d{1,5})?")
 URL_USER = (
     r"(?:(?:sql|postgres|db|rediss?|amqps?)://[\w.-]{0,64}:(?=\d{1,5}/\S{1,200}@)"
     r"|://[\w.-]{0,64}:(?!\d{1,5}\b|[$%{<\[*/\s]))"
@@ -157,13 +162,15 @@ def find_secrets(name: str, value: str) -> tuple[Span, ...]:
         return ()
     if NUMBERED_NAME.fullmatch(value) and is_descriptive(name):
         return ()
+    if name == "run_opts":
+        value = STORED_SECRET.sub(lambda option: " " * len(option[0]), value)
     spans = [*_find_named_values(value), *_find_short_options(name, value), *_find_in_urls(name, value)]
     spans += (word.span() for word in NAME_OR_KEY.finditer(value) if _is_random(word[0]))
     spans += _find_after_user(name, value, 0)
     is_command = value.startswith(("/", "-")) and " " in value
     if is_command or (rate_name(name) is Rating.UNKNOWN and not describes_value(name, value)):
         spans += _find_by_appearance(value)
-    return _merge(span for span in spans if not NO_SECRET.fullmatch(value, *span))
+    return _merge(_drop_key_name(value, span) for span in spans if not NO_SECRET.fullmatch(value, *span))
 
 
 def find_variable_secrets(name: str, value: str) -> tuple[Span, ...]:
@@ -330,23 +337,41 @@ def _find_after_user(name: str, value: str, offset: int) -> Iterator[Span]:
 
 
 def _find_in_urls(name: str, text: str) -> Iterator[Span]:
-    if receiver := BEFORE_RECEIVER.match(text):
-        yield receiver.span(receiver.lastindex or 0)
-    if "@" in text:
-        yield from (login.span("in_url" if login["in_url"] else "bare") for login in BEFORE_HOST.finditer(text))
-        yield from (login.span("bare") for login in URL_LOGIN.finditer(text))
+    yield from _find_before_hosts(text)
     is_receiver = RECEIVER_NAME.search(name) is not None
     if is_receiver and name != "recipient" and "://" not in text:  # a part of an address, as in `webhook_path`
         yield from (part.span() for part in URL_PART.finditer(text) if looks_generated(part[0]))
     for url in URL.finditer(text):
-        is_web = text.endswith(("http", "https"), 0, url.start())
-        if url["user"] and (looks_generated(url["user"]) or (is_web and len(url["user"]) >= SHORTEST)):
+        if _has_token_as_user(url):
             yield url.span("user")
         yield from _find_in_path(text, *url.span("rest"), is_receiver=is_receiver)
-        if is_receiver and not text.endswith(HOST_SCHEMES, 0, url.start()):
-            yield from (part.span() for part in URL_PART.finditer(text, *url.span("host")))
-        elif is_receiver:
-            yield from (part.span() for part in HOST_LABEL.finditer(text, *url.span("host")) if _is_token(part[0]))
+        if is_receiver:
+            yield from _find_in_receiver_host(url)
+
+
+def _find_before_hosts(text: str) -> Iterator[Span]:
+    """Yield the passwords and communities that precede an `@` and a host."""
+    if "@" not in text:
+        return
+    if receiver := BEFORE_RECEIVER.match(text):
+        yield receiver.span(receiver.lastindex or 0)
+    yield from (login.span("in_url" if login["in_url"] else "bare") for login in BEFORE_HOST.finditer(text))
+    yield from (login.span("bare") for login in URL_LOGIN.finditer(text))
+
+
+def _has_token_as_user(url: re.Match[str]) -> bool:
+    user = url["user"] or ""
+    is_web = url.string.endswith(("http", "https"), 0, url.start())
+    return looks_generated(user) or (is_web and len(user) >= SHORTEST)
+
+
+def _find_in_receiver_host(url: re.Match[str]) -> Iterator[Span]:
+    """Yield the tokens in the host of a receiver's URL."""
+    text, host = url.string, url.span("host")
+    if text.endswith(HOST_SCHEMES, 0, url.start()):
+        yield from (part.span() for part in HOST_LABEL.finditer(text, *host) if _is_token(part[0]))
+    else:
+        yield from (part.span() for part in URL_PART.finditer(text, *host))
 
 
 def _find_in_path(text: str, begin: int, end: int, *, is_receiver: bool) -> Iterator[Span]:
@@ -373,9 +398,20 @@ def _find_by_appearance(text: str) -> Iterator[Span]:
     for word in WORD.finditer(text):
         is_name = text.startswith("=", word.end()) or word[0].startswith("-")
         is_announced = word.start() in exempt or (word.start() - 1 in exempt and text[word.start() - 1] in "\"'")
-        is_endpoint = "://" in word[0] or re.fullmatch(r"[\w.-]+:(?:\d{2,5}|(?:\d{2,5}:)?/.*)", word[0])
-        if not (is_name or is_announced or is_endpoint) and looks_generated(word[0]):
+        if not (is_name or is_announced or _is_endpoint(word)) and looks_generated(word[0]):
             yield word.span()
+
+
+def _is_endpoint(word: re.Match[str]) -> bool:
+    """Return whether a word is an address, whose password the rules for URLs and logins find."""
+    if "://" in word[0] or re.fullmatch(r"[\w.-]+:(?:\d{2,5}|(?:\d{2,5}:)?/.*)", word[0]):
+        return True
+    return bool(LOGIN_AT_HOST.fullmatch(word[0]) and BEFORE_HOST.match(word.string, word.start()))
+
+
+def _drop_key_name(text: str, span: Span) -> Span:
+    key_name = TSIG_KEY_NAME.match(text, *span)
+    return (key_name.end(), span[1]) if key_name else span
 
 
 def _merge(spans: Iterator[Span]) -> tuple[Span, ...]:
