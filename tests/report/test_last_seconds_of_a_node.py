@@ -1,5 +1,7 @@
 """A node that sbd resets is a member until the reset, and is back even if its boot has only a whole second."""
 
+from itertools import takewhile
+
 import pytest
 
 from pcmklog.analyze import build_report
@@ -60,8 +62,9 @@ def report(tmp_path_factory):
 
 def test_the_picture_has_the_node_as_a_member_until_its_last_line(report):
     lanes = report["postmortem"]["incidents"][0]["picture"]["lanes"]
-    first = next(lane["bars"][0] for lane in lanes if lane["name"] == "n2")
-    assert (first["state"], first["until"]) == ("well", "2026-11-02T10:10:20.800Z")
+    bars = next(lane["bars"] for lane in lanes if lane["name"] == "n2")
+    *_, last = takewhile(lambda bar: bar["state"] == "well", bars)
+    assert last["until"] == "2026-11-02T10:10:20.800Z", bars
 
 
 def test_the_reset_is_no_detail_of_the_timeline(report):

@@ -14,11 +14,14 @@ from pcmklog.report.postmortem import types as plain
 from pcmklog.report.postmortem.timeline import list_marked
 from pcmklog.state.nodes.absences import read_absences
 from pcmklog.state.nodes.intervals import group_intervals
+from pcmklog.state.resources.tables import list_outages
 from pcmklog.store import Store
 from pcmklog.words import format_iso
 
 MAX_MARKS = 8
 WELL, DEGRADED, DOWN, UNKNOWN = "well", "degraded", "down", "unknown"
+SERVICE_STATES = {"state": WELL, "fault": DOWN, "planned": DOWN}
+ROUNDING_S = 0.001  # the times of a chart have milliseconds
 
 
 def outline_chart(store: Store, chart: Chart, incident: plain.Incident) -> plain.Picture | None:
@@ -27,7 +30,7 @@ def outline_chart(store: Store, chart: Chart, incident: plain.Incident) -> plain
     lanes: list[plain.Lane] = []
     for lane in chart["lanes"]:
         if lane["kind"] == "service":
-            lanes += _outline_services(lane["rows"][0], frame)
+            lanes += _outline_services(store, lane["rows"][0], frame)
         elif lane["kind"] == "node" and lane["node"]:
             bars = _write_bars(frame, _list_node_states(store, lane["node"], lane))
             lanes.append({"name": lane["node"], "kind": "node", "bars": bars})
@@ -55,19 +58,30 @@ def _write_bars(frame: Frame, states: Iterable[Period]) -> list[plain.Bar]:
             "state": spell_prose(period.labels[0]),
             "text": spell_prose(period.labels[1]),
         }
-        for period in stack_periods(frame, states)
+        for period in stack_periods(frame, (state for state in states if state.ended - state.began >= ROUNDING_S))
     ]
 
 
-def _outline_services(row: Row, frame: Frame) -> Iterator[plain.Lane]:
+def _outline_services(store: Store, row: Row, frame: Frame) -> Iterator[plain.Lane]:
     """Yield a lane for each service that a row stands for."""
-    states = {"state": WELL, "fault": DOWN, "planned": DOWN}
-    bars = _write_bars(frame, (_make_state(bar, states.get(bar["kind"], UNKNOWN)) for bar in row["bars"]))
-    for part in row["title"]:
-        if not isinstance(part, str):
-            yield {"name": part["text"], "kind": "service", "bars": [bar.copy() for bar in bars]}
+    for name in (part["text"] for part in row["title"] if not isinstance(part, str)):
+        states = (state for bar in row["bars"] for state in _list_service_states(store, name, bar))
+        yield {"name": name, "kind": "service", "bars": _write_bars(frame, states)}
     for detail in row.get("details", ()):
-        yield from _outline_services(detail, frame)
+        yield from _outline_services(store, detail, frame)
+
+
+def _list_service_states(store: Store, service: str, bar: Bar) -> Iterator[Period]:
+    """Yield the states in a bar.  An outage with an uncertain beginning is down from the time that `impact` gives."""
+    state = _make_state(bar, SERVICE_STATES.get(bar["kind"], UNKNOWN))
+    if _is_red(bar) and bar.get("is_estimate"):
+        outages = (outage for outage in list_outages(store) if service in (outage.resource, outage.parent))
+        inside = [outage.began for outage in outages if state.began - ROUNDING_S <= outage.began <= state.ended]
+        if inside:
+            yield _make_state(bar, UNKNOWN, "Went down in this period")._replace(ended=min(inside))
+            yield _make_state(bar, DOWN)._replace(began=min(inside))
+            return
+    yield state
 
 
 def _list_node_states(store: Store, node: str, lane: Lane) -> Iterator[Period]:
