@@ -8,6 +8,7 @@ from __future__ import annotations
 from typing import Literal, NotRequired, TypedDict
 
 from pcmklog.model import Section
+from pcmklog.report.chart.types import Chart
 from pcmklog.report.postmortem.note_types import CaseNotes
 from pcmklog.report.postmortem.types import Postmortem
 
@@ -467,7 +468,7 @@ class Report(TypedDict, total=False):  # a whole report has all keys that are no
     durations: NotRequired[list[Section]]
     leads: NotRequired[list[Section]]
     sequence_charts: NotRequired[list[Section]]
-    bundle_chart: NotRequired[Section | None]
+    bundle_chart: NotRequired[Chart | None]
     cluster_chart: NotRequired[Section | None]
     # The drawn timeline
     timeline: list[Section]

@@ -118,7 +118,7 @@ def _add_rows(chart: Chart, groups: dict[str, list[FindingMark]]) -> Chart:
     for lane in chart["lanes"]:
         findings = list_finding_rows(f"{FINDINGS}{lane['node']}") if lane["node"] else []
         lanes.append(lane | {"rows": [*(row | {"details": []} for row in lane["rows"]), *findings]})
-    return chart | {"lanes": lanes}
+    return {**chart, "lanes": lanes}
 
 
 def _thin_bars(bars: Sequence[PlacedBar], width: float) -> list[PlacedBar]:
