@@ -8,7 +8,9 @@ from typing import cast
 from pcmklog.model import GRAVE, Finding
 from pcmklog.parsers.daemons import get_family
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.report.chart.content.absences import SUDDEN_ENDS
 from pcmklog.report.chart.content.daemons import build_daemon_tracks
+from pcmklog.report.chart.content.entries import list_entries
 from pcmklog.report.chart.content.lengths import abbreviate
 from pcmklog.report.chart.content.tracks import (
     SAME_MOMENT_S,
@@ -88,7 +90,7 @@ def _add_finding(
     node = finding.node or (line.node if line else None) or next(iter(finding.nodes), "")
     placement = _place_finding(finding)
     lasts = placement.lasts and finding.at is not None and finding.until is not None and finding.until > finding.at
-    at = finding.at if placement.is_reset else at
+    at = _date_reset(case.store, node, finding) if placement.is_reset else at
     began, ended = (finding.at, finding.until) if lasts else (at, at)
     if node not in lanes or began is None or ended is None or not frame.overlaps(began, ended):
         return None
@@ -110,6 +112,14 @@ def _add_finding(
     return Anchor(track, max(began, frame.since))
 
 
+def _date_reset(store: Store, node: str, finding: Finding) -> float | None:
+    """Return when a host went down according to the timeline, or else the time of its last message."""
+    if finding.at is None:
+        return None
+    silence = Frame(finding.at - SAME_FAULT_S, max(finding.until or finding.at, finding.at + SAME_FAULT_S))
+    return next((entry.ts for entry in list_entries(store, SUDDEN_ENDS, node, silence)), finding.at)
+
+
 def _spell_length(store: Store, finding: Finding, began: float, ended: float) -> str:
     length = abbreviate(count_seconds(began, ended))
     return f"at least {length}" if lasts_to_end(store, finding) else length
@@ -118,6 +128,8 @@ def _spell_length(store: Store, finding: Finding, began: float, ended: float) ->
 def _shows_finding(track: Track, period: Period, finding: Finding, at: float) -> bool:
     """Return whether a red period says what a finding does, or belongs to a more important finding of that moment."""
     if finding.operation or track.kind == "membership":
+        return True
+    if period.kind == "waiting" and period.proof in finding.evidence:
         return True
     distance = min(abs(period.began - at), abs(period.ended - at))
     if isinstance(period.proof, dict):
