@@ -182,8 +182,9 @@ def test_the_picture_has_the_outage_the_lost_node_and_the_numbers_of_the_text():
     lanes = {lane["name"]: lane["bars"] for lane in picture["lanes"]}
     down = [(bar["since"], bar["until"]) for bar in lanes[outage["service"]] if bar["state"] == "down"]
     assert down == [(outage["down"], outage["up"])]
-    first, *_, last = ((bar["state"], bar["text"]) for bar in lanes["pcmk-3"])
-    assert (first, last) == (("well", "Member with quorum"), ("down", "Fenced by pcmk-1"))
+    first, *_, fenced, last = ((bar["state"], bar["text"]) for bar in lanes["pcmk-3"])
+    assert first == ("well", "Member with quorum")
+    assert (fenced, last) == (("down", "Fenced by pcmk-1"), ("down", "Not rejoined"))
     assert {bar["state"] for bar in lanes["pcmk-1"]} == {"well"}
     marks = {mark["number"]: mark["at"][:19] for mark in picture["marks"]}
     assert marks[incident["title"]["mark"]] == "2026-11-22T07:00:11"
