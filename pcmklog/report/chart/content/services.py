@@ -106,7 +106,7 @@ def _build_track(case: IncidentContext, subject: Subject, known: IncidentDowntim
     downtimes = known.select(subject.resources, frame)
     own = {downtime: known.claims[downtime] for downtime in downtimes if downtime in known.claims}
     doubled = {strip_instance(name) for one in case.select_findings([SECOND_COPY]) for name in one.resources}
-    places = _list_places(case.store, subject, frame)
+    places = list_places(case.store, subject, frame)
     if not doubled.isdisjoint(subject.resources):
         places = map(_mark_second_copy, places)
     periods = stack_periods(
@@ -143,7 +143,7 @@ def _extend_places(places: Sequence[Period], downtimes: Sequence[Downtime]) -> I
     yield from places
 
 
-def _list_places(store: Store, subject: Subject, frame: Frame) -> Iterator[Period]:
+def list_places(store: Store, subject: Subject, frame: Frame) -> Iterator[Period]:
     """Yield where a service ran.  For a promotable one, that is where it was promoted."""
     services = index_services(store)
     promotable = [name for name in subject.resources if name in services and services[name].form == "promotable"]
