@@ -18,7 +18,7 @@ import pytest
 from pcmklog.__main__ import GC_THRESHOLD
 from pcmklog.query.cache.folder import open_folder
 from pcmklog.query.cache.session import NOTICE_GIVEN, CacheSession
-from tests.support.browser import Browser, Reader
+from tests.support.browser import Browser, PageActions, Reader
 from tests.support.duckdb_pool import reuse_instances
 from tests.support.forkserver import ForkServer
 from tests.support.patching import OTHER_PATCHES, WatchedMonkeyPatch
@@ -31,6 +31,7 @@ from tests.support.shared import get_shared_folder, share_in, suspend_sharing
 Run = Callable[..., "subprocess.CompletedProcess[str]"]
 
 MARKERS = (
+    "also_in_firefox: runs twice, with the fixture `reader` in Chromium and in Firefox",
     "browser: needs Chromium; every test that uses the fixture `browser` has it",
     "corpus: needs the labelled bundles that PCMKLOG_CORPUS names",
     "needs(*tools): needs these programs or libraries, such as lnav, journalctl or libarchive",
@@ -76,6 +77,12 @@ def pytest_make_collect_report(collector: pytest.Collector):
     if isinstance(collector, pytest.Directory) and int(os.environ.get("PYTEST_XDIST_WORKER", "gw0")[2:]) % 2:
         report.result.reverse()
     return report
+
+
+def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
+    if metafunc.definition.get_closest_marker("also_in_firefox"):
+        browsers = [pytest.param(name, marks=pytest.mark.needs(name)) for name in ("chromium", "firefox")]
+        metafunc.parametrize("reader", browsers, indirect=True)
 
 
 def pytest_itemcollected(item: pytest.Item) -> None:
@@ -207,11 +214,21 @@ def reading_browser(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Reader
         yield started
 
 
+@pytest.fixture(scope="session")
+def reading_firefox(tmp_path_factory: pytest.TempPathFactory) -> Iterator[PageActions]:
+    from tests.support.firefox import FirefoxReader  # noqa: PLC0415 - few runs need its WebSocket client
+
+    with closing(FirefoxReader(find_tool("firefox"), tmp_path_factory.mktemp("firefox"))) as started:
+        yield started
+
+
 @pytest.fixture
-def reader(reading_browser: Reader) -> Iterator[Reader]:
-    """Chromium in real time; the test fails if a page writes to its console."""
-    yield reading_browser
-    assert reading_browser.leave() == ""
+def reader(request: pytest.FixtureRequest) -> Iterator[Reader]:
+    """A browser in real time, by default Chromium; the test fails if a page writes to its console."""
+    is_firefox = getattr(request, "param", "chromium") == "firefox"
+    started = request.getfixturevalue("reading_firefox" if is_firefox else "reading_browser")
+    yield started
+    assert started.leave() == ""
 
 
 @pytest.fixture(scope="session")

@@ -61,7 +61,7 @@ def _list_services(
     """Yield the state of the resources that were down or failed; members of a group in one state share a claim."""
     services = {row.resource: row for row in store.table("service")}
     affected = _map_affected_services(services, incidents, by_id)
-    places = _find_final_places(store, incidents)
+    places = find_final_places(store, incidents)
     alike: dict[tuple[str, Place], list[str]] = {}
     for name in (one for one in affected if places[one].tool or one not in map_pasted_states(store)):
         alike.setdefault((services[name].parent or name, places[name]), []).append(name)
@@ -95,7 +95,7 @@ def _map_affected_services(
     return affected
 
 
-def _find_final_places(store: Store, incidents: Sequence[Incident]) -> dict[str, Place]:
+def find_final_places(store: Store, incidents: Sequence[Incident]) -> dict[str, Place]:
     """Return where each resource runs in the end, or that it was stopped on request outside these incidents."""
     faults = {(row.resource, row.began) for one in incidents for row in one.outages}
     requested = {name for name, row in find_requested_stops(store).items() if (name, row.began) not in faults}

@@ -1,4 +1,4 @@
-"""What the cluster did, in the words of all views: operations, fencing, invariants and upstream's questions as rows."""
+"""What the cluster did, in the words of all views: fencing, invariants and upstream's questions as rows."""
 
 from __future__ import annotations
 
@@ -10,7 +10,6 @@ from pcmklog.words import listing
 
 STATUS = {"holds": "OK", "violated": "violated", "not checkable": "cannot be checked"}
 COUNTED = {"violated": "violated", "holds": "OK", "not checkable": "cannot be checked"}
-KINDS = {"shutdown": "was shut down", "failover": "was lost or fenced", "standby": "was put into standby"}
 STEPS = (
     ("loss noticed by the other nodes", "loss not noticed by the other nodes"),
     ("recovery calculated", "no recovery calculated"),
@@ -19,7 +18,6 @@ STEPS = (
     ("fencing succeeded", "fencing failed"),
 )
 """What `yes` and `no` mean as answers about a node that was lost, behind the first question."""
-MOVES = 12
 ASKED = ("Loss noticed", "Recovery calculated", "Fencing scheduled", "Fencing attempted", "Fencing succeeded")
 """The questions about a node that was lost or fenced, behind the first, as heads of columns."""
 
@@ -51,31 +49,6 @@ def summarize_invariants(report: Report) -> str:
     """Count the invariants by status in one line; return "" for a report that has none."""
     found = [str(row.get("status")) for row in facts.get_rows(report, "invariants")]
     return ", ".join(f"{found.count(status)} {word}" for status, word in COUNTED.items() if status in found)
-
-
-def describe_operation(row: Row) -> str:
-    """Describe what happened to a node and which resources the cluster moved."""
-    text = f"{row.get('node')} {KINDS.get(str(row.get('kind')), 'went')}"
-    if row.get("asked_by"):
-        text += f", requested by {row['asked_by']}"
-    if row.get("kind") == "shutdown":
-        text += f"; the shutdown was {row.get('outcome') or 'unknown'}"
-    moves = [describe_move(each, row.get("began")) for each in row.get("moves") or ()]
-    more = f" and {len(moves) - MOVES} more" if len(moves) > MOVES else ""
-    if moves:
-        return f"{text}. {'; '.join(moves[:MOVES])}{more}."
-    return f"{text}. No resource was moved."
-
-
-def describe_move(row: Row, began: object = None) -> str:
-    """Describe one resource action: `move vip from alpha to beta: ok after 0.3 s`."""
-    source, target = row.get("from"), row.get("to")
-    way = f"{f' from {source}' if source and source != target else ''}{f' to {target}' if target else ''}"
-    if row.get("action") in ("start", "restart", "promote"):
-        way = f" on {target}"
-    after = wording.measure_seconds(str(began) if began else None, row.get("done"))
-    took = f" after {wording.format_exact_duration(after)}" if after is not None and row.get("outcome") == "ok" else ""
-    return f"{row.get('action')} {row.get('resource')}{way}: {row.get('outcome')}{took}"
 
 
 def describe_fencing(row: Row) -> str:

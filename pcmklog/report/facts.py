@@ -277,11 +277,6 @@ def format_bundle_kind(report: Report) -> str:
     return "log files" if named == "logs" else named
 
 
-def has_cluster_activity(report: Report) -> bool:
-    """Return whether the report has any cases, operations, fencing, invariants or memberships."""
-    return any(get_rows(report, key) for key in ("questions", "operations", "fencing", "invariants", "memberships"))
-
-
 def format_clock_offset(node: Row) -> str:
     """Format a node's clock offset: `+3.200 s`, `unknown`, or `reference` for the reference clock."""
     clock = get_section(node, "clock")

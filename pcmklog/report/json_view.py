@@ -19,7 +19,7 @@ LONE_SURROGATE = re.compile("[\ud800-\udfff]")
 MANY_ROWS = 100
 PAGE_ONLY = frozenset(
     {"applications", "documents", "durations", "events", "leads", "origins", "raw_lines", "run_lines", "transitions"}
-    | {"cluster_chart", "failed_operations", "sequence_charts"}
+    | {"cluster_chart", "failed_operations", "sequence_charts", "tabs"}
 )
 """What a page browses; programs take all events from `pcmklog timeline --raw --format json`."""
 

@@ -116,7 +116,44 @@ class Browser:
         return message
 
 
-class Reader(Browser):
+class PageActions:
+    """What a reader does in any browser, by way of the browser's own `evaluate` and `use_mouse`."""
+
+    def go_back(self):
+        self.evaluate("new Promise((done) => { addEventListener('popstate', () => done()); history.back(); })")
+        self.evaluate(SETTLE)
+
+    def read(self, selector):
+        """Return the texts of the elements that are not hidden."""
+        return self.evaluate(f"{select_visible(selector)}.map((one) => one.innerText ?? one.textContent)")
+
+    def locate(self, selector, text="", *, scroll=False):
+        """Return the box of the first such element with this text, in the window."""
+        return self.evaluate(f"""{{
+          const one = {select_visible(selector)}.find((one) => one.textContent.includes({json.dumps(text)}));
+          if ({json.dumps(scroll)}) one.scrollIntoView({{ block: 'nearest' }});
+          one.getClientRects()[0].toJSON(); }}""")
+
+    def click(self, selector, text=""):
+        box = self.locate(selector, text, scroll=True)
+        self.use_mouse((box["x"] + box["width"] / 2, box["y"] + box["height"] / 2))
+
+    def drag(self, selector, *shares):
+        """Drag across an element, between shares of its width."""
+        box = self.locate(selector, scroll=True)
+        self.use_mouse(*((box["x"] + box["width"] * share, box["y"] + box["height"] / 2) for share in shares))
+
+    def fill(self, selector, text):
+        """Replace the text of a field, or choose an option."""
+        self.evaluate(f"""{{
+          const field = {select_visible(selector)}[0];
+          field.focus();
+          field.value = {json.dumps(text)};
+          for (const name of ['input', 'change']) field.dispatchEvent(new Event(name, {{ bubbles: true }})); }}""")
+        self.evaluate(SETTLE)
+
+
+class Reader(Browser, PageActions):
     """Uses a page in real time, with the mouse and the keyboard.  After each action it waits for the page."""
 
     def open(self, page, *, size=(1400, 900), dark=False, query="", scripts=True):
@@ -131,42 +168,18 @@ class Reader(Browser):
         self._navigate("Page.reload")
         self.evaluate(SETTLE)
 
-    def go_back(self):
-        self.evaluate("new Promise((done) => { addEventListener('popstate', () => done()); history.back(); })")
-        self.evaluate(SETTLE)
-
     def evaluate(self, script):
         result = self._call("Runtime.evaluate", expression=script, awaitPromise=True, returnByValue=True)
         assert "exceptionDetails" not in result, result
         return result["result"].get("value")
 
-    def read(self, selector):
-        """Return the texts of the elements that are not hidden."""
-        return self.evaluate(f"{_select(selector)}.map((one) => one.innerText ?? one.textContent)")
-
-    def locate(self, selector, text="", *, scroll=False):
-        """Return the box of the first such element with this text, in the window."""
-        return self.evaluate(f"""{{
-          const one = {_select(selector)}.find((one) => one.textContent.includes({json.dumps(text)}));
-          if ({json.dumps(scroll)}) one.scrollIntoView({{ block: 'nearest' }});
-          one.getClientRects()[0].toJSON(); }}""")
-
-    def click(self, selector, text=""):
-        box = self.locate(selector, text, scroll=True)
-        self.use_mouse((box["x"] + box["width"] / 2, box["y"] + box["height"] / 2))
-
     def follow(self, selector):
         """Click something that loads the page again, and wait for that."""
-        self._navigate("Runtime.evaluate", expression=f"{_select(selector)}[0].click()")
+        self._navigate("Runtime.evaluate", expression=f"{select_visible(selector)}[0].click()")
         self.evaluate(SETTLE)
 
     def allow_pasting(self):
         self._call("Browser.grantPermissions", permissions=["clipboardReadWrite", "clipboardSanitizedWrite"])
-
-    def drag(self, selector, *shares):
-        """Drag across an element, between shares of its width."""
-        box = self.locate(selector, scroll=True)
-        self.use_mouse(*((box["x"] + box["width"] * share, box["y"] + box["height"] / 2) for share in shares))
 
     def use_mouse(self, *points):
         """Press the button at the first point, and release it at the last."""
@@ -181,15 +194,6 @@ class Reader(Browser):
             for kind in ("keyDown", "keyUp"):
                 self._call("Input.dispatchKeyEvent", type=kind, key=key, windowsVirtualKeyCode=KEY_CODES.get(key, 0))
             self.evaluate(SETTLE)
-
-    def fill(self, selector, text):
-        """Replace the text of a field, or choose an option."""
-        self.evaluate(f"""{{
-          const field = {_select(selector)}[0];
-          field.focus();
-          field.value = {json.dumps(text)};
-          for (const name of ['input', 'change']) field.dispatchEvent(new Event(name, {{ bubbles: true }})); }}""")
-        self.evaluate(SETTLE)
 
     def download(self, selector):
         """Click a button, and return the text of the file that it saves."""
@@ -221,5 +225,6 @@ class Reader(Browser):
         return console
 
 
-def _select(selector):
+def select_visible(selector):
+    """Return the script that lists the visible elements of a selector."""
     return f"[...document.querySelectorAll({json.dumps(selector)})].filter((one) => one.checkVisibility())"

@@ -13,7 +13,7 @@ from pcmklog.report.data.lines.selection import Place
 STORY_KEYS = ("postmortem", "findings", "leads", "durations")
 """The keys of the report whose cited lines come with their neighbours."""
 OTHER_KEYS = (
-    "sequences", "marks", "memberships", "state", "fencing", "operations", "questions", "invariants", "changes",
+    "sequences", "marks", "memberships", "state", "fencing", "tabs", "questions", "invariants", "changes",
     "open_lines", "snapshots", "run_lines", "sequence_charts", "cluster_chart", "failed_operations",
 )  # fmt: skip
 

@@ -54,7 +54,7 @@ class PageData:
 
     def collect(self, report: Section, reports: Sequence[IncidentReport]) -> Section:
         """Return the keys for a report whose texts are not yet masked."""
-        from pcmklog.query.page import charts, pane  # noqa: PLC0415 - only for a page
+        from pcmklog.query.page import charts, pane, tabs  # noqa: PLC0415 - only for a page
 
         store, evidence = self._done.store, None if self._application_lines else _list_cited(report)
         with shown_in(store.zone):
@@ -65,6 +65,7 @@ class PageData:
             data: Section = {"origins": map_origins(store, report["findings"]), "transitions": transitions}
             data |= pane.collect_incident_keys(self._done, report | data, reports, application_lines=evidence is None)
             data |= charts.collect_charts(self._done, report, reports)
+            data["tabs"] = tabs.collect_tabs(self._done, reports)
             documents, cited_rows = pane.collect_documents(self._done, report | data, raw, self._clean, evidence)
             logs = list_application_logs(store, report, raw)
             data = self._mask(data | {"applications": {"only_evidence": evidence is not None, "logs": logs}})

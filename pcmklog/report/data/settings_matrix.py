@@ -7,9 +7,10 @@ from collections.abc import Iterator
 from pcmklog.model import Section
 from pcmklog.parsers.config.packages import read_differences
 from pcmklog.parsers.secret_names import is_secret_setting
-from pcmklog.store import Query, Store
+from pcmklog.state.config.config_files import read_files
+from pcmklog.store import Query, Row, Store
 
-ANALYSIS = "analysis.txt"
+ANALYSIS, CIB = "analysis.txt", "cib.xml"
 MAX_DIFF_LINES = 5000  # the diffs come first, then the errors of the logs
 MOST = 400  # values; those that differ stand first
 # What is configured, and what is installed.  Of the CIB the options of the cluster: its resources are no setting of a
@@ -23,7 +24,7 @@ TOLD = r"""
 SETTINGS = Query(
     requires="setting",
     sql=f"""
-select file, path, coalesce(node, '') as node, value from setting where {TOLD}
+select file, path, coalesce(node, '') as node, value, source from setting where {TOLD}
 order by list_position(['packages', 'corosync.conf', 'cluster.conf', 'pacemaker.env', 'cib.xml'], file), path, 3,
   source, line
 """,
@@ -37,9 +38,7 @@ def list_settings(store: Store) -> list[Section]:
     """
     having: dict[str, set[str]] = {}
     values: dict[tuple[str, str], dict[str, str]] = {}
-    for row in store.rows(SETTINGS):
-        if is_secret_setting(row.path):
-            continue
+    for row in _list_current_settings(store):
         having.setdefault(row.file, set()).add(row.node)
         values.setdefault((row.file, row.path), {}).setdefault(row.node, row.value)  # of two equal files the first
     if "" in having.get("packages", ()):  # crm report may link all nodes to one list although theirs differed
@@ -55,6 +54,15 @@ def list_settings(store: Store) -> list[Section]:
         kept = {id(row) for row in sorted(found, key=lambda row: not row["differs"])[:MOST]}
         found = [row for row in found if id(row) in kept]
     return found
+
+
+def _list_current_settings(store: Store) -> Iterator[Row]:
+    """Yield the settings that may be shown.  Of a node's CIBs, only the one in force counts, and no temporary copy."""
+    current_cibs = {file.source for file in read_files(store, CIB)}
+    for row in store.rows(SETTINGS):
+        is_other_cib = row.file == CIB and row.source not in current_cibs
+        if not is_other_cib and not is_secret_setting(row.path):
+            yield row
 
 
 def _list_reported_versions(store: Store) -> Iterator[tuple[str, dict[str, str]]]:

@@ -470,6 +470,7 @@ class Report(TypedDict, total=False):  # a whole report has all keys that are no
     failed_operations: NotRequired[list[Section]]
     sequence_charts: NotRequired[list[Section]]
     cluster_chart: NotRequired[Section | None]
+    tabs: NotRequired[Section | None]
     # The drawn timeline
     timeline: list[Section]
     marks: list[Section]

@@ -6,7 +6,7 @@ import re
 
 from pcmklog.report import facts, wording
 from pcmklog.report.document.account import Account
-from pcmklog.report.facts import Report
+from pcmklog.report.facts import Report, Row
 from pcmklog.report.quotations import NODE_TIME_REMARK
 
 TIME_OR_DATE = re.compile(r"\d\d:\d\d(?::\d\d)?|\d{4}-\d\d-\d\d")
@@ -56,3 +56,16 @@ def list_quoted_times(report: Report) -> list[str]:
         for found in TIME_OR_DATE.finditer(message)
     )
     return [*dict.fromkeys(snippets)][:MAX_QUOTED_TIMES]
+
+
+def format_local_time(finding: Row) -> str:
+    """Format the time of a finding as the node's own clock had it, with its zone.
+
+    Empty where nothing tells the zone, and where it is what the cluster's clock says in UTC.
+    """
+    iso = str(finding.get("local") or "")
+    if len(iso) < 29 or (iso.endswith("+00:00") and iso[:23] == str(finding.get("at"))[:23]):
+        return ""
+    zone = "UTC" if iso.endswith("+00:00") else f"UTC{iso[-6:]}"
+    date = f"{iso[:10]} " if iso[:10] != str(finding.get("at"))[:10] else ""
+    return f"{date}{iso[11:23]} {zone}"

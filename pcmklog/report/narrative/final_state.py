@@ -17,6 +17,7 @@ from pcmklog.report.narrative.prose import be, compose, join_sentences, list_nam
 from pcmklog.report.narrative.types import Outcome, Prose
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.causes import is_setting, load_graph
+from pcmklog.state.nodes.roster import list_standby_nodes
 from pcmklog.state.resources.left_down import list_down_services
 from pcmklog.state.resources.tables import Outage
 from pcmklog.store import Store
@@ -229,7 +230,7 @@ def _list_node_states(store: Store, states: Sequence[NodeEndState]) -> Iterator[
         for node, state in final.nodes.items()
         if state in UNCONCERNED and node not in known
     )
-    yield from ((node, "<was> in standby mode", {}) for node in _list_standby(store) if _is_member(node, states))
+    yield from ((node, "<was> in standby mode", {}) for node in list_standby_nodes(store) if _is_member(node, states))
 
 
 def _list_affected_nodes(states: Sequence[NodeEndState]) -> Iterator[Clause]:
@@ -267,13 +268,6 @@ def _is_member(node: str, states: Sequence[NodeEndState]) -> bool:
     return not any(claim.name == node and (claim.is_premature or _name_node_state(claim)) for claim in states)
 
 
-def _list_standby(store: Store) -> list[str]:
-    final = read_final_state(store)
-    nodes = final.placement.cib.nodes if final.placement else {}
-    members = [node for node, state in final.nodes.items() if state == "member" and node in nodes]
-    return [node for node in members if nodes[node].attributes.flag("standby")]
-
-
 def _leaves_stack_working(report: IncidentReport) -> bool:
     """Return whether members can be called online: an incident is over, or is only about resources."""
     is_of_resources = all(finding.resources for finding in report.findings if finding.severity in GRAVE)
@@ -283,7 +277,7 @@ def _leaves_stack_working(report: IncidentReport) -> bool:
 def _describe_online(store: Store, states: Sequence[NodeEndState], *, may_be_whole: bool) -> Iterator[Prose]:
     """Yield that all nodes were online, or which of those that an incident hit were."""
     final = read_final_state(store)
-    standby = _list_standby(store)
+    standby = list_standby_nodes(store)
     online = [node for node, state in final.nodes.items() if state == "member" and _is_member(node, states)]
     online = [node for node in online if node not in final.unconfirmed and node not in standby]
     if len(online) == len(final.nodes) > 1 and may_be_whole and not is_excerpt(store):

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from math import inf
 
 from pcmklog.database.near import TimeIndex
-from pcmklog.database.rows import add_columns, coalesce, sort_rows
+from pcmklog.database.rows import add_columns, coalesce, make_row, sort_rows
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.disruptions import judge_restart
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
@@ -84,12 +84,13 @@ def _collect_operations(store: Store) -> list[_Operation]:
     for absence in read_absences(store):
         if departures := select_departures(store, absence):
             _add_absence(exits, sort_rows(departures, "ts", "event"))
+    returns = TimeIndex(make_row(id=0, node=absence.node, ts=absence.rejoined) for absence in read_absences(store))
     tries: dict[str, list[float]] = {}
     for row in sort_rows((row for row in read_fencings(store) if row.wanted is not None), "wanted", "id"):
         first, last = tries.get(row.target, [row.wanted, row.wanted])
         tries[row.target] = [first if row.wanted - last <= TRAIL_S else row.wanted, row.ended or row.wanted]
         if row.is_done:
-            _add_fencing(exits, row, tries[row.target][0])
+            _add_fencing(exits, row, tries[row.target][0], returns)
     exits.extend(
         _Operation("standby", row.node, row.since, row.since, until=row.until, events=[row.proof])
         for row in sort_rows((row for row in store.table("state") if row.aspect == "standby"), "since", "node")
@@ -113,21 +114,24 @@ def _add_absence(exits: list[_Operation], departures: list[Departure]) -> None:
     exits.append(_Operation("failover", first.node, first.ts, first.ts, until=until, events=events, left=first.ts))
 
 
-def _add_fencing(exits: list[_Operation], row: FencingRow, wanted: float) -> None:
-    """Add a fencing to the loss that it follows, or as a new operation; `wanted` is of the first request."""
+def _add_fencing(exits: list[_Operation], row: FencingRow, wanted: float, returns: TimeIndex) -> None:
+    """Add a fencing to the loss that it follows, or as a new operation; `wanted` is of the first request.
+
+    A return of the node to the cluster ends an operation, so later fencing and later moves are not part of it.
+    """
     ended = coalesce(row.notified, row.wanted)
+    back = returns.after(row.target, ended)
+    until = min(ended + REACTION_S, back.ts if back else inf)
     for out in exits:
-        if out.node == row.target and out.fencing is None and wanted - REACTION_S <= out.began <= ended + RECOVERY_S:
+        is_near = out.node == row.target and wanted - REACTION_S <= out.began <= ended + RECOVERY_S
+        is_over = out.until < wanted if out.kind == "standby" else returns.has(out.node, out.began + SLACK_S, wanted)
+        if is_near and out.fencing is None and not is_over:
             out.fencing, out.kind = row.id, "failover"
             out.began, out.ended = min(out.began, wanted), max(out.ended, ended)
-            out.until = max(out.until, ended + REACTION_S)
+            out.until = max(out.until, until)
             out.events.extend(row.events[:3])
             return
-    exits.append(
-        _Operation(
-            "failover", row.target, wanted, ended, until=ended + REACTION_S, fencing=row.id, events=row.events[:3]
-        )
-    )
+    exits.append(_Operation("failover", row.target, wanted, ended, until=until, fencing=row.id, events=row.events[:3]))
 
 
 def _add_transitions(out: _Operation, plans: list[Transition]) -> None:

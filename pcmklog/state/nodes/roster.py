@@ -92,6 +92,14 @@ def map_last_states(store: Store) -> dict[str, str]:
     return {node: state for node, state in sorted(states.items()) if node not in find_retired_nodes(store)}
 
 
+def list_standby_nodes(store: Store) -> list[str]:
+    """Return the members that are in standby mode according to the newest CIB."""
+    placement = load_last_placement(store)
+    nodes = placement.cib.nodes if placement else {}
+    members = [node for node, state in map_last_states(store).items() if state == "member" and node in nodes]
+    return [node for node in members if nodes[node].attributes.flag("standby")]
+
+
 def is_cluster_stopped(store: Store, node: str) -> bool:
     """Return whether a node's own log shows that neither Corosync nor Pacemaker runs there in the end."""
     corosync = find_last_run(store, node, MESSAGING, inf)

@@ -1,0 +1,22 @@
+"""Collect the content of the tabs Cluster, Nodes and Services.  If that fails, they are left empty, with a warning."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from math import inf
+
+from pcmklog.database.internal_errors import contain_errors
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.query.examined import Examined
+from pcmklog.report.data.tabs.build import build_tabs
+from pcmklog.report.data.tabs.types import Tabs
+from pcmklog.store import Store
+
+
+def collect_tabs(done: Examined, reports: Sequence[IncidentReport]) -> Tabs | None:
+    """Return the key `tabs` for the time range of the report; unmasked."""
+    stores: dict[str | None, Store] = {part.name: part.store for part in done.parts} or {None: done.store}
+    period = (done.window.since, done.window.until) if done.window else (-inf, inf)
+    with contain_errors(done.store, "the tabs Cluster, Nodes and Services"):
+        return build_tabs(stores, reports, period)
+    return None

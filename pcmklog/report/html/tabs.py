@@ -1,0 +1,79 @@
+"""The tables and cards of the tabs Cluster, Nodes and Services, from the page's key `tabs`."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple, cast
+
+from markupsafe import Markup
+
+from pcmklog.report import facts
+from pcmklog.report.data.tabs.types import EventSelection, NodeTab, ServiceOutage, Tabs
+from pcmklog.report.document.events import EVENT_COLUMN, write_event_table
+from pcmklog.report.document.writer import Writer
+from pcmklog.report.facts import Report
+from pcmklog.report.html.document import format_text
+from pcmklog.report.narrative.types import EntryLine
+
+MAX_CARDS = 48
+
+
+class EventRow(NamedTuple):
+    """An entry of the timeline with its sentence."""
+
+    entry: EntryLine
+    text: Markup
+
+
+class EventTable(NamedTuple):
+    """The rows of a table, and the number of its events that the page has no room for."""
+
+    rows: list[EventRow]
+    left_out: int
+
+
+def get_tabs(report: Report) -> Tabs:
+    """Return the content of the tabs, which is empty if the report was made without the keys of the page."""
+    nothing: EventSelection = {"rows": [], "left_out": 0}
+    empty: Tabs = {"events": [], "fencing": nothing, "membership": nothing, "nodes": [], "services": []}
+    return cast("Tabs", report.get("tabs") or empty)
+
+
+def has_cluster_tab(report: Report) -> bool:
+    """Return whether the tab Cluster has anything to show."""
+    tabs = get_tabs(report)
+    has_entries = bool(tabs["fencing"]["rows"] or tabs["membership"]["rows"] or list_failovers(report))
+    return has_entries or any(facts.get_rows(report, key) for key in ("questions", "invariants", "memberships"))
+
+
+def write_table(writer: Writer, selection: EventSelection, limit: int) -> EventTable:
+    """Return at most `limit` rows.  Routine entries give way first, and outages and fencing operations last."""
+    events = get_tabs(writer.report)["events"]
+
+    def rank(number: int) -> tuple[bool, bool, int]:
+        return not events[number]["is_milestone"], events[number]["is_routine"], -number
+
+    numbers = sorted(selection["rows"], key=rank)
+    shown = [events[number] for number in sorted(numbers[:limit])]
+    table = write_event_table(writer, shown, "")
+    rows = [EventRow(entry, format_text(row.cells[EVENT_COLUMN])) for entry, row in zip(shown, table.rows, strict=True)]
+    return EventTable(rows, selection["left_out"] + sum(events[number]["count"] for number in numbers[limit:]))
+
+
+def count_events(report: Report, selection: EventSelection) -> int:
+    """Return the number of events in a selection, including the repeats."""
+    events = get_tabs(report)["events"]
+    return selection["left_out"] + sum(events[number]["count"] for number in selection["rows"])
+
+
+def list_failovers(report: Report) -> list[ServiceOutage]:
+    """Return the outages after which a service ran on another node, in order of time."""
+    outages = (outage for service in get_tabs(report)["services"] for outage in service["outages"])
+    moved = (outage for outage in outages if outage["up"] and outage["target"] not in (None, outage["source"]))
+    return sorted(moved, key=lambda outage: outage["down"])
+
+
+def select_cards(nodes: Sequence[NodeTab]) -> list[NodeTab]:
+    """Return the nodes that get a card.  If there are too many, those that are online give way."""
+    by_urgency = sorted(range(len(nodes)), key=lambda place: (nodes[place]["mood"] == "ok", not nodes[place]["losses"]))
+    return [nodes[place] for place in sorted(by_urgency[:MAX_CARDS])]
