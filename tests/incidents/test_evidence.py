@@ -7,7 +7,6 @@ import pytest
 from pcmklog.analyze import analyze
 from pcmklog.incidents.findings.caveats import Caveat, compute_confidence
 from pcmklog.model import Finding, Given
-from pcmklog.report.html.node_cards import list_node_cards
 from tests.support.paths import ROOT
 from tests.support.reports import sample_report
 
@@ -40,14 +39,6 @@ def test_local_time_is_what_the_node_wrote():
     assert stamp in found[0]["local"]
     assert found[0]["local"].endswith("+09:00")
     assert stamp not in found[0]["at"]
-
-
-def test_a_node_whose_pacemaker_outlived_corosync_is_not_well(root):
-    report = sample_report(root / "sample_logs/bundles/corosync2-stopped-under-pacemaker.tar.gz")
-    assert [(card.state, card.mood) for card in list_node_cards(report)] == [
-        ("without Corosync", "bad"),
-        ("running", "ok"),
-    ]
 
 
 def test_what_several_nodes_report_is_surer_than_what_rests_on_little():

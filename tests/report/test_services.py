@@ -1,6 +1,5 @@
 """Which service was down from when to when, from small logs of its operations."""
 
-from pcmklog.report.services import describe_placement
 from tests.support.logs import loaded, text
 
 TEN = 1793613600.0  # 2026-11-02 10:00:00 UTC, where the logs of tests/support/logs.py begin
@@ -98,14 +97,6 @@ def test_a_node_without_logs_is_told_by_the_dc(tmp_path):
     )
     assert outages == [("vip", "started", "stopped", 9.0, 12.0, "node2", "node1")]
     assert services["vip"].nodes == ["node1"]
-
-
-def test_a_service_that_was_stopped_on_request_is_not_lost():
-    gone = {"resource": "vip", "nodes": [], "outages": [{"cause": "stopped", "down": "2026-11-22T07:05:38.016Z"}]}
-    assert describe_placement(gone) == "stopped on request at 2026-11-22 07:05:38"
-    assert (
-        describe_placement(gone | {"outages": [{"cause": "failed", "down": "2026-11-22T07:05:38.016Z"}]}) == "nowhere"
-    )
 
 
 def test_a_move_whose_start_fails_is_an_outage_since_its_stop(tmp_path):

@@ -56,7 +56,7 @@ def test_where_the_logs_do_not_tell_no_view_says_that_a_service_runs_nowhere(tmp
     log.write_text("".join(line(60 * minute, text) for minute, text in enumerate(said)))
     report = analyze([log])
     assert (report["present"]["services"][0]["state"], report["services"][0]["may_run"]) == ("unknown", True)
-    assert "no later start in these logs" in page.render(report).partition('data-label="Runs on: ">')[2][:50]
+    assert page.render(report).partition('data-label="State: ">')[2].startswith("Not seen to start again in the logs.")
     (explanation,) = why([log], "shop")["explanations"]
     assert (explanation["state"], "nowhere" in explanation["summary"]) == ("unknown", False)
 

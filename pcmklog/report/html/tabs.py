@@ -16,6 +16,7 @@ from pcmklog.report.html.document import format_text
 from pcmklog.report.narrative.types import EntryLine
 
 MAX_CARDS = 48
+MAX_OUTAGES = 500  # rows of one tab
 
 
 class EventRow(NamedTuple):
@@ -23,13 +24,6 @@ class EventRow(NamedTuple):
 
     entry: EntryLine
     text: Markup
-
-
-class EventTable(NamedTuple):
-    """The rows of a table, and the number of its events that the page has no room for."""
-
-    rows: list[EventRow]
-    left_out: int
 
 
 def get_tabs(report: Report) -> Tabs:
@@ -46,18 +40,12 @@ def has_cluster_tab(report: Report) -> bool:
     return has_entries or any(facts.get_rows(report, key) for key in ("questions", "invariants", "memberships"))
 
 
-def write_table(writer: Writer, selection: EventSelection, limit: int) -> EventTable:
-    """Return at most `limit` rows.  Routine entries give way first, and outages and fencing operations last."""
+def write_rows(writer: Writer, selection: EventSelection) -> list[EventRow]:
+    """Return the rows of a table, in the words of `pcmklog timeline`."""
     events = get_tabs(writer.report)["events"]
-
-    def rank(number: int) -> tuple[bool, bool, int]:
-        return not events[number]["is_milestone"], events[number]["is_routine"], -number
-
-    numbers = sorted(selection["rows"], key=rank)
-    shown = [events[number] for number in sorted(numbers[:limit])]
-    table = write_event_table(writer, shown, "")
-    rows = [EventRow(entry, format_text(row.cells[EVENT_COLUMN])) for entry, row in zip(shown, table.rows, strict=True)]
-    return EventTable(rows, selection["left_out"] + sum(events[number]["count"] for number in numbers[limit:]))
+    shown = [events[number] for number in selection["rows"]]
+    rows = write_event_table(writer, shown, "").rows
+    return [EventRow(entry, format_text(row.cells[EVENT_COLUMN])) for entry, row in zip(shown, rows, strict=True)]
 
 
 def count_events(report: Report, selection: EventSelection) -> int:

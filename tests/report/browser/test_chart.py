@@ -163,6 +163,7 @@ def test_without_scripts_daemons_expand_and_names_stay_in_view(reader):
     assert reader.locate(".chart-name", "app1")["x"] == box["x"]
 
 
+@pytest.mark.also_in_firefox
 def test_a_bar_and_a_mark_open_their_lines_and_a_drag_chooses_a_range(reader):
     reader.open(render_sample(LATE_DATABASE), size=(1440, 900))
     for part in ("a.chart-bar.as-operation[title*=Boot]", "a.chart-mark.is-fault"):

@@ -88,6 +88,7 @@ def test_like_lines_are_hidden_and_filters_come_back_from_the_address(reader, sm
     assert "shop" in reader.read("#log-rows .by")
 
 
+@pytest.mark.also_in_firefox
 def test_a_bad_pattern_is_refused_or_stopped_and_the_next_one_works(reader, small):
     reader.open(small[1], query="?tab=log")
     reader.fill("#log-text", "/(open/")
@@ -113,6 +114,7 @@ def test_one_search_covers_logs_and_configuration_with_one_row_for_a_message(rea
     assert [text.strip() for text in reader.read("#log-rows .words")] == ["cluster_name: orders"]
 
 
+@pytest.mark.also_in_firefox
 def test_the_log_is_filtered_and_turned_to_a_moment(reader):
     reader.open(render_sample(FENCED), query="#log")
     reader.fill("#log-node", "pcmk-2")

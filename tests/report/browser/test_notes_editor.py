@@ -56,6 +56,7 @@ def test_saved_notes_are_verified_and_stay_text(reader, tmp_path):
     assert again.count("Evidence:") == saved.count("Evidence:") == 2
 
 
+@pytest.mark.also_in_firefox
 def test_the_draft_is_in_the_story_until_it_is_discarded(reader):
     write_notes(reader, cause="<b>A slow recovery</b>")
     reader.reload()

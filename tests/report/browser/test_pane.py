@@ -75,6 +75,7 @@ def test_a_link_to_an_entry_of_the_detailed_timeline_unfolds_it(reader):
     assert reader.read(f"#{entry}")
 
 
+@pytest.mark.also_in_firefox
 def test_a_picked_line_has_its_meaning_the_state_and_a_mark_on_the_timeline(reader):
     reader.open(render_sample(LATE_DATABASE))
     reader.click("#log-open")  # it opens on the main line of the incident
@@ -104,6 +105,7 @@ def test_the_log_follows_a_dragged_range_and_back_undoes_it(reader, axis):
     assert reader.read("#log-count") == before
 
 
+@pytest.mark.also_in_firefox
 def test_the_keyboard_leads_from_a_citation_through_the_log_and_back(reader):
     reader.open(render_sample(LATE_DATABASE))
     reader.evaluate("document.querySelector('.of-cause .file[data-place$=\":688\"]').focus()")
@@ -127,6 +129,7 @@ def test_bars_show_the_database_coming_up_after_the_failed_start_and_open_their_
         assert words in reader.read(PICKED)[0]
 
 
+@pytest.mark.also_in_firefox
 def test_a_mark_of_the_timeline_opens_its_line(reader):
     reader.open(render_sample(LATE_DATABASE), query="#timeline")
     reader.click("#plot .textpoint text", "f1")

@@ -39,6 +39,7 @@ def list_shown(reader):
     return reader.evaluate(f"{charts}.map((one) => one.dataset.chart)")
 
 
+@pytest.mark.also_in_firefox
 def test_the_faulty_sequence_is_shown_first_and_any_other_after_a_click(reader):
     reader.open(render_sample(LATE_DATABASE), query="#sequences")
     assert list_shown(reader) == ["s6"]

@@ -48,6 +48,7 @@ def test_every_time_is_that_of_a_report_in_the_chosen_zone(reader):
     assert {time[:2] for time in CLOCK.findall(" ".join(reader.read(".answer, .events, .of-summary")))} == {"16"}
 
 
+@pytest.mark.also_in_firefox
 def test_a_time_gets_its_date_if_the_zone_moves_it_to_another_day(reader, tmp_path):
     times = [f"2026-03-05T{time}+00:00" for time in ("22:00:00", "22:59:50", "22:59:55", "23:00:20")]
     reader.open(render_outage(tmp_path, times), query="?zone=Europe/Berlin")

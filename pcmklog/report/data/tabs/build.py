@@ -31,6 +31,8 @@ def build_tabs(
         own_reports = [report for report in reports if report.cluster == cluster]
         tabs["nodes"] += list_node_tabs(store, own_events, own_reports)
         tabs["services"] += list_service_tabs(store, own_events, own_reports, period, cluster)
-    tabs["services"].sort(key=lambda service: (not service["is_down"], not service["has_fault"], natural(service["name"])))
+    tabs["services"].sort(
+        key=lambda service: (not service["is_down"], not service["has_fault"], natural(service["name"]))
+    )
     del tabs["services"][MAX_SERVICES:]
     return tabs

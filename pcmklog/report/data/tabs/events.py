@@ -13,7 +13,7 @@ from pcmklog.timeline.build import read_timeline
 from pcmklog.timeline.entry import Entry, load_kinds
 from pcmklog.timeline.selection import FoldedEntry, fold_repeats, select_period
 
-MAX_EVENTS = 1500
+MAX_EVENTS = 1000  # after folding; each takes about a kilobyte of the page
 FENCED = ("fenced", "fencing-confirmed")
 PRESENCE_KINDS = frozenset({
     *FENCED, "booted", "host-shutdown", "host-down", "host-silent", "software-stopping", "standby-began",

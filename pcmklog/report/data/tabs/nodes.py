@@ -15,6 +15,7 @@ from pcmklog.state.nodes.presence import NodeState, find_node_states, is_being_f
 from pcmklog.state.nodes.roster import list_standby_nodes, map_last_states
 from pcmklog.state.nodes.run_index import find_last_run, find_running_pacemaker
 from pcmklog.state.online import NodeStatus, find_node_statuses
+from pcmklog.state.resources.places import find_places
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING
 from pcmklog.state.status.observations import list_observations
 from pcmklog.store import Store
@@ -26,7 +27,7 @@ CONDITIONS: dict[str, Condition] = {
     "no pacemaker": ("Pacemaker not running", "bad"),
     "broken pacemaker": ("Pacemaker not working", "bad"),
     "booted": ("booted, but not in the cluster", "bad"),
-    "separated": ("separated from the other nodes", "bad"),
+    "separated": ("running without the other nodes", "bad"),
     "stopped": ("cluster software stopped", "quiet"),
     "no corosync": ("Corosync not running", "bad"),
     "down": ("not in the cluster", "bad"),
@@ -48,8 +49,9 @@ def list_node_tabs(store: Store, events: Sequence[ClusterEvent], reports: Sequen
             by_node[node].append(event)
     claims = {claim.name: claim for report in reports for claim in report.state if isinstance(claim, NodeEndState)}
     statuses = find_node_statuses(store, inf, list_observations(store))
+    names = {*map_last_states(store), *(node.name for node in store.table("node"))}
     tabs: list[NodeTab] = []
-    for name in sorted({*statuses, *map_last_states(store), *find_node_states(store)}, key=natural):
+    for name in sorted(names, key=natural):
         state, mood = _describe_node(store, name, claims.get(name), statuses.get(name, NodeStatus("unknown")))
         losses = [*_list_losses(by_node[name])]
         tabs.append(
@@ -67,11 +69,15 @@ def _describe_node(store: Store, name: str, claim: NodeEndState | None, status: 
     state = claim.state.state if claim and has_failed else map_last_states(store).get(name, presence.state)
     if state == "member":
         return ("being fenced", "bad") if is_being_fenced(store, presence) else _describe_member(store, name, status)
-    is_planned = presence.absence is None or presence.absence.is_planned
-    if state == "down" and is_planned and not has_failed:
-        return "shut down", "quiet"
     words, mood = CONDITIONS.get(state, NOT_KNOWN)
-    return words, "bad" if has_failed else mood
+    if has_failed:
+        return words, "bad"
+    if state == "down" and (presence.absence is None or presence.absence.is_planned):
+        return "shut down", "quiet"
+    last_run = find_last_run(store, name, MCP, inf)
+    if state == "no pacemaker" and last_run and last_run.how == "stopped":
+        return "Pacemaker stopped", "quiet"
+    return words, mood
 
 
 def _describe_member(store: Store, name: str, status: NodeStatus) -> Condition:
@@ -81,7 +87,7 @@ def _describe_member(store: Store, name: str, status: NodeStatus) -> Condition:
     pacemaker = find_running_pacemaker(store, name, MCP) or find_running_pacemaker(store, name)
     if pacemaker and pacemaker.stopping is not None:
         return "shutdown not finished", "quiet"
-    if status.status == "online":
+    if status.status == "online" or _runs_resources(store, name):
         return ("in standby mode", "quiet") if name in list_standby_nodes(store) else ("online", "ok")
     if pacemaker:
         return "Pacemaker running, but not seen to join", "quiet"
@@ -89,6 +95,11 @@ def _describe_member(store: Store, name: str, status: NodeStatus) -> Condition:
     if messaging and messaging.how == "running":
         return "Corosync running, Pacemaker not seen", "quiet"
     return NOT_KNOWN
+
+
+def _runs_resources(store: Store, name: str) -> bool:
+    """Return whether a member runs a resource in the end, which shows that a node without its own logs is online."""
+    return any(name in place.nodes for place in find_places(store).values())
 
 
 def _list_losses(events: Sequence[ClusterEvent]) -> Iterator[NodeLoss]:

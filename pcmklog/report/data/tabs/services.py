@@ -52,13 +52,11 @@ def list_service_tabs(
     cluster: str | None,
 ) -> list[ServiceTab]:
     """Return the services of one cluster, with their outages in a period."""
-    owners = {
-        name: row.parent or name for name, row in index_services(store).items() if row.form not in NO_SERVICES
-    }
+    owners = _map_owners(store)
     members: dict[str, list[str]] = defaultdict(list)
     for resource in sorted(owners, key=natural):
         members[owners[resource]].append(resource)
-    outages, entries = _group_outages(store, period), _group_events(events, owners)
+    outages, entries = _group_outages(store, owners, period), _group_events(store, owners, events)
     states = _describe_resources(store, reports, owners)
     tabs: list[ServiceTab] = []
     for name, resources in members.items():
@@ -78,21 +76,35 @@ def list_service_tabs(
     return tabs
 
 
-def _group_outages(store: Store, period: tuple[float, float]) -> dict[str, list[Outage]]:
+def _map_owners(store: Store) -> dict[str, str]:
+    """Return the service of each resource.  As in its outages, a cloned resource has its own name unless in a group."""
+    groups = {outage.parent for outage in list_outages(store)}
+    owners = {}
+    for name, row in index_services(store).items():
+        if row.form not in NO_SERVICES:
+            is_in_group = row.form == "primitive" or row.parent in groups
+            owners[name] = row.parent if row.parent and is_in_group else name
+    return owners
+
+
+def _group_outages(store: Store, owners: Mapping[str, str], period: tuple[float, float]) -> dict[str, list[Outage]]:
     since, until = period
     merged = merge_outages(outage for outage in list_outages(store) if outage.form not in NO_SERVICES)
     grouped: dict[str, list[Outage]] = defaultdict(list)
     for outage in sorted(merged, key=lambda outage: outage.began):
         if outage.began <= until and coalesce(outage.ended, inf) >= since:
-            grouped[outage.parent or outage.resource].append(outage)
+            grouped[owners[outage.resources[0]]].append(outage)
     return grouped
 
 
-def _group_events(events: Sequence[ClusterEvent], owners: Mapping[str, str]) -> dict[str, list[ClusterEvent]]:
+def _group_events(
+    store: Store, owners: Mapping[str, str], events: Sequence[ClusterEvent]
+) -> dict[str, list[ClusterEvent]]:
     grouped: dict[str, list[ClusterEvent]] = defaultdict(list)
+    wrappers = {row.parent: owners[name] for name, row in index_services(store).items() if name in owners}
     for event in events:
-        details = event.entry.details
-        grouped[details.service or owners.get(details.resource, details.resource)].append(event)
+        if name := event.entry.details.service or event.entry.details.resource:
+            grouped[owners.get(name) or wrappers.get(name, name)].append(event)
     return grouped
 
 
