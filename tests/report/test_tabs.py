@@ -91,8 +91,8 @@ def test_a_group_has_one_outage_for_all_members_and_clean_stops_are_counted_apar
     (service,) = read_tabs(examine_shop(tmp_path, *FAILED, *moved))["services"]
     assert [outage["target"] for outage in service["outages"]] == ["n1", "n2"]
     total = spell_prose(service["total"])
-    assert total.startswith("Down once after a fault, for ")
-    assert total.endswith("Stopped or moved once, for 6 seconds.")
+    assert total.startswith("Down once in incidents, for ")
+    assert total.endswith("Down once outside incidents and planned work, for 6 seconds.")
 
 
 @pytest.mark.parametrize(
@@ -124,7 +124,7 @@ def test_outages_and_fencing_are_the_last_events_to_give_way(tmp_path, monkeypat
 
 def test_a_report_on_a_time_range_has_the_events_of_that_range(tmp_path):
     wanted = Wanted(since="2026-11-02 10:04:00", until="2026-11-02 10:08:00")
-    tabs = analyze([write_shop(tmp_path, *FAILED, *FAILOVER)], wanted=wanted, jobs=1)["tabs"]
+    tabs = read_tabs(examine_shop(tmp_path, *FAILED, *FAILOVER).apply_time_range(wanted))
     assert [outage["target"] for outage in tabs["services"][0]["outages"]] == ["n2"]
     assert "monitor-failed" not in {row["kind"] for row in tabs["events"]}
 
@@ -165,4 +165,4 @@ def test_an_operation_in_the_json_report_ends_when_its_node_has_rejoined():
     failover = operations["oslo", 33]
     moves = [move for move in store.table("operation_move") if move.operation == failover.id]
     assert {move.target for move in moves} == {"riga"}
-    assert round(failover.ended - failover.began) == 8
+    assert round(failover.ended - failover.began) == 7

@@ -89,7 +89,7 @@ def test_the_page_does_not_list_a_deleted_resource_as_unavailable(tmp_path):
     logs = [started(30, "node1"), *DELETIONS["diff"], started(103.1, "node1", "stop")]
     page = html.render(analyze([bundle(tmp_path, files(healthy() + logs))], jobs=1))
     table = page.partition('id="services"')[2].partition("</table>")[0]
-    assert "after a fault" not in table
+    assert "in incidents" not in table
     assert "Removed from the configuration" in table
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from math import inf
 
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.incidents.incident_report import IncidentReport
@@ -16,7 +15,6 @@ from pcmklog.store import Store
 def collect_tabs(done: Examined, reports: Sequence[IncidentReport]) -> Tabs | None:
     """Return the key `tabs` for the time range of the report; unmasked."""
     stores: dict[str | None, Store] = {part.name: part.store for part in done.parts} or {None: done.store}
-    period = (done.window.since, done.window.until) if done.window else (-inf, inf)
     with contain_errors(done.store, "the tabs Cluster, Nodes and Services"):
-        return build_tabs(stores, reports, period)
+        return build_tabs(stores, reports, done.window)
     return None

@@ -8,7 +8,7 @@ from typing import NamedTuple, cast
 from markupsafe import Markup
 
 from pcmklog.report import facts
-from pcmklog.report.data.tabs.types import EventSelection, NodeTab, ServiceOutage, Tabs
+from pcmklog.report.data.tabs.types import EventSelection, NodeTab, OutageTabRow, Tabs
 from pcmklog.report.document.events import EVENT_COLUMN, write_event_table
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
@@ -54,7 +54,7 @@ def count_events(report: Report, selection: EventSelection) -> int:
     return selection["left_out"] + sum(events[number]["count"] for number in selection["rows"])
 
 
-def list_failovers(report: Report) -> list[ServiceOutage]:
+def list_failovers(report: Report) -> list[OutageTabRow]:
     """Return the outages after which a service ran on another node, in order of time."""
     outages = (outage for service in get_tabs(report)["services"] for outage in service["outages"])
     moved = (outage for outage in outages if outage["up"] and outage["target"] not in (None, outage["source"]))

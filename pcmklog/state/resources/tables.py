@@ -98,6 +98,11 @@ class Outage(NamedTuple):
         return Line(self.ended_log, self.ended_line)
 
     @property
+    def service(self) -> str:
+        """The name under which its downtime is counted: that of its group, or else its own."""
+        return self.parent or self.resource
+
+    @property
     def resources(self) -> tuple[str, ...]:
         """The resources that were down."""
         return tuple(dict.fromkeys(member.resource for member in self.members or (self,)))
@@ -185,12 +190,11 @@ def group_by_service(outages: Iterable[Outage]) -> list[list[Outage]]:
     groups: list[list[Outage]] = []
     latest: dict[str, tuple[float, list[Outage]]] = {}
     for row in sorted(outages, key=lambda row: row.began):
-        service = row.parent or row.resource
-        until, rows = latest.get(service, (-inf, []))
+        until, rows = latest.get(row.service, (-inf, []))
         if row.began > until:
             groups.append(rows := [])
         rows.append(row)
-        latest[service] = max(until, inf if row.ended is None else row.ended), rows
+        latest[row.service] = max(until, inf if row.ended is None else row.ended), rows
     return groups
 
 

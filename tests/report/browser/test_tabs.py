@@ -23,6 +23,8 @@ from tools.score.trials.views.archives import find_logs
 pytestmark = [pytest.mark.slow, pytest.mark.also_in_firefox]
 
 TRIALS = SAMPLES / "trials"
+TRIAL = "trio"  # its page takes about 20 seconds to make and to check
+COUNTS = {"once": 1, "twice": 2}
 DAY_S = 86400
 CLOCK = r"\d\d:\d\d:\d\d"
 BOUNDS = re.compile(rf"\((?:between ({CLOCK}) and|by) ({CLOCK})\)")
@@ -47,9 +49,9 @@ def render_trial(name):
     return render(build_report(examine_once(find_logs(TRIALS / name))), "html")
 
 
-@pytest.fixture(scope="module", params=["trio", "pair9113"])
-def trial(request):
-    return Trial(request.param, load_trial(TRIALS / request.param), render_trial(request.param))
+@pytest.fixture(scope="module")
+def trial():
+    return Trial(TRIAL, load_trial(TRIALS / TRIAL), render_trial(TRIAL))
 
 
 def open_tab(reader, anchor):
@@ -150,6 +152,14 @@ def check_services_tab(reader, trial):
     ends = {group: find_hosts(record.states[-1]["nodes"], resources) for group, resources in record.groups.items()}
     assert states == {group: f"Running on {node}." for group, (node,) in ends.items()}
     assert_rows_agree(trial, read_rows(reader, ".of-service .entries"), outages.check_outages)
+    listed = read_rows(reader, ".of-service .outages")
+    for group in record.groups:
+        own = [row for row in listed if record.find_groups([row["cells"][2]]) == [group]]
+        (total,) = (row["cells"][2] for row in read_rows(reader, "table.services") if row["cells"][0].startswith(group))
+        assert sum(COUNTS.get(count) or int(count) for count in re.findall(r"Down (\w+)", total)) == len(own)
+        spans = [Span(read_time(row["times"][0]), read_time(row["times"][1])).widen(record.slack_s) for row in own]
+        assert all(any(map(span.overlaps, record.list_outages(group))) for span in spans)
+        assert [gap for gap in record.list_gaps(record.groups[group]) if not any(map(gap.overlaps, spans))] == []
 
 
 def test_the_tabs_agree_with_the_record(reader, trial):

@@ -4,23 +4,33 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
-from math import inf
 
-from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims.observed import ServiceEndState
 from pcmklog.incidents.end_states import find_final_places
 from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.report.data.downtime import (
+    Occasion,
+    ServiceOutage,
+    group_for_totals,
+    list_incident_outages,
+    list_other_outages,
+)
+from pcmklog.report.data.planned import Stops
 from pcmklog.report.data.tabs.events import ClusterEvent, make_selection
-from pcmklog.report.data.tabs.types import ServiceOutage, ServiceTab
+from pcmklog.report.data.tabs.types import OutageTabRow, ServiceTab
 from pcmklog.report.narrative.lengths import has_exact_begin, spell_outage, spell_total
 from pcmklog.report.narrative.prose import compose, join_sentences, say
 from pcmklog.report.narrative.types import Prose
 from pcmklog.state.resources.places import Place
-from pcmklog.state.resources.service_outages import merge_outages
-from pcmklog.state.resources.tables import FAULTS, NO_SERVICES, Outage, index_services, list_outages
+from pcmklog.state.resources.tables import NO_SERVICES, Outage, index_services, list_outages
 from pcmklog.store import Store
 from pcmklog.words import format_iso, natural, times
 
+OCCASIONS: dict[Occasion, str] = {
+    "unplanned": "in incidents",
+    "planned": "during planned work",
+    "other": "outside incidents and planned work",
+}
 REASONS = {
     "failure": "A failure",
     "fencing": "A node was fenced",
@@ -45,18 +55,16 @@ FATES = {
 
 
 def list_service_tabs(
-    store: Store,
-    events: Sequence[ClusterEvent],
-    reports: Sequence[IncidentReport],
-    period: tuple[float, float],
-    cluster: str | None,
+    stops: Stops, events: Sequence[ClusterEvent], reports: Sequence[IncidentReport], cluster: str | None
 ) -> list[ServiceTab]:
-    """Return the services of one cluster, with their outages in a period."""
+    """Return the services of one cluster, with the outages of its incidents and of its other `stops`."""
+    store = stops.store
     owners = _map_owners(store)
     members: dict[str, list[str]] = defaultdict(list)
     for resource in sorted(owners, key=natural):
         members[owners[resource]].append(resource)
-    outages, entries = _group_outages(store, owners, period), _group_events(store, owners, events)
+    outages = _group_outages([*list_incident_outages(reports), *list_other_outages(stops)], owners)
+    entries = _group_events(store, owners, events)
     states = _describe_resources(store, reports, owners)
     tabs: list[ServiceTab] = []
     for name, resources in members.items():
@@ -67,7 +75,7 @@ def list_service_tabs(
                 "resources": resources,
                 "state": _describe_state({resource: states[resource][0] for resource in resources}),
                 "is_down": any(states[resource][1] for resource in resources),
-                "has_fault": any(outage.reason in FAULTS for outage in outages[name]),
+                "has_fault": any(row.occasion == "unplanned" for row in outages[name]),
                 "total": _describe_total(outages[name]),
                 "outages": [*map(_describe_outage, outages[name])],
                 "events": make_selection(entries[name]),
@@ -87,13 +95,11 @@ def _map_owners(store: Store) -> dict[str, str]:
     return owners
 
 
-def _group_outages(store: Store, owners: Mapping[str, str], period: tuple[float, float]) -> dict[str, list[Outage]]:
-    since, until = period
-    merged = merge_outages(outage for outage in list_outages(store) if outage.form not in NO_SERVICES)
-    grouped: dict[str, list[Outage]] = defaultdict(list)
-    for outage in sorted(merged, key=lambda outage: outage.began):
-        if outage.began <= until and coalesce(outage.ended, inf) >= since:
-            grouped[owners[outage.resources[0]]].append(outage)
+def _group_outages(rows: Sequence[ServiceOutage], owners: Mapping[str, str]) -> dict[str, list[ServiceOutage]]:
+    grouped: dict[str, list[ServiceOutage]] = defaultdict(list)
+    for row in sorted(rows, key=lambda row: row.outage.began):
+        if owner := owners.get(row.outage.resources[0]):
+            grouped[owner].append(row)
     return grouped
 
 
@@ -158,22 +164,26 @@ def _describe_state(states: Mapping[str, Prose]) -> Prose:
     )
 
 
-def _describe_total(outages: Sequence[Outage]) -> Prose:
-    faults = [outage for outage in outages if outage.reason in FAULTS]
-    others = [outage for outage in outages if outage.reason not in FAULTS]
-    return join_sentences([_count(faults, "Down <times> after a fault"), _count(others, "Stopped or moved <times>")])
+def _describe_total(rows: Sequence[ServiceOutage]) -> Prose:
+    """Return the totals of a service, which are those of the list of incidents."""
+    sentences = []
+    for occasion, words in OCCASIONS.items():
+        outages = [outage for own in group_for_totals(rows, occasion).values() for outage in own]
+        if not outages:
+            continue
+        template = f"Down <times> {words}"
+        if total := spell_total(outages):
+            template += ", for <total> in total" if outages[1:] else ", for <total>"
+        sentences.append(say(template, times=times(len(outages)), total=total))
+    if partial := sum(row.outage.is_partial for row in rows):
+        sentences.append(say("Some instances were down <times>", times=times(partial)))
+    return join_sentences(sentences)
 
 
-def _count(outages: Sequence[Outage], template: str) -> Prose:
-    if not outages:
-        return []
-    if total := spell_total(outages):
-        template += ", for <total> in total" if outages[1:] else ", for <total>"
-    return say(template, times=times(len(outages)), total=total)
-
-
-def _describe_outage(outage: Outage) -> ServiceOutage:
+def _describe_outage(row: ServiceOutage) -> OutageTabRow:
+    outage = row.outage
     return {
+        "incident": row.incident,
         "resource": outage.resource,
         "down": format_iso(outage.began) or "",
         "up": format_iso(outage.ended),

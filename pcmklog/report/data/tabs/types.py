@@ -35,9 +35,10 @@ class NodeTab(TypedDict):
     events: EventSelection
 
 
-class ServiceOutage(TypedDict):
+class OutageTabRow(TypedDict):
     """An outage of a service, which ran on the node `source` before, and on `target` afterwards."""
 
+    incident: str | None
     resource: str  # the group, or its only member that was down
     down: str
     up: str | None
@@ -58,7 +59,7 @@ class ServiceTab(TypedDict):
     is_down: bool
     has_fault: bool
     total: Prose
-    outages: list[ServiceOutage]
+    outages: list[OutageTabRow]
     events: EventSelection
 
 
