@@ -24,7 +24,6 @@ pytestmark = [pytest.mark.slow, pytest.mark.also_in_firefox]
 
 TRIALS = SAMPLES / "trials"
 TRIAL = "trio"  # its page takes about 20 seconds to make and to check
-COUNTS = {"once": 1, "twice": 2}
 DAY_S = 86400
 CLOCK = r"\d\d:\d\d:\d\d"
 BOUNDS = re.compile(rf"\((?:between ({CLOCK}) and|by) ({CLOCK})\)")
@@ -65,6 +64,11 @@ def open_tab(reader, anchor):
 
 def read_rows(reader, table):
     return reader.evaluate(READ_ROWS.format(table))
+
+
+def read_count(word):
+    """Return the number in "Fenced at", "Down once", "Down twice" or "Down 3 times"."""
+    return {"at": 1, "once": 1, "twice": 2}.get(word) or int(word)
 
 
 def count_seconds(clock):
@@ -127,6 +131,7 @@ def check_cluster_tab(reader, trial):
     assert_rows_agree(trial, read_rows(reader, "[aria-label=Fencing]"), hosts.check_fencings)
     membership = read_rows(reader, '[aria-label="Membership and shutdowns"]')
     assert_rows_agree(trial, membership, hosts.check_boots, hosts.check_shutdowns, hosts.check_power_losses)
+    assert len(read_rows(reader, "table.asked")) == len(trial.truth["fencings"])
     assert_failovers_agree(Record(trial.truth), read_rows(reader, '[aria-label="Failovers and moves"]'))
 
 
@@ -137,8 +142,8 @@ def check_nodes_tab(reader, trial):
     for node, card in zip(sorted(record.nodes), cards, strict=True):
         assert is_well(record.states[-1]["nodes"], node)
         assert card.split()[:3] == [node, "✓", "online"]
-        fenced = re.search(r"Fenced (?:(\d+) times|at)", card)
-        count = int(fenced[1] or 1) if fenced else 0
+        fenced = re.search(r"Fenced (\w+)", card)
+        count = read_count(fenced[1]) if fenced else 0
         assert count == sum(fencing.target == node for fencing in record.fencings)
     checks = hosts.check_boots, hosts.check_shutdowns, hosts.check_power_losses, hosts.check_fencings
     assert_rows_agree(trial, read_rows(reader, ".of-node"), *checks, commands.check_commands)
@@ -156,7 +161,7 @@ def check_services_tab(reader, trial):
     for group in record.groups:
         own = [row for row in listed if record.find_groups([row["cells"][2]]) == [group]]
         (total,) = (row["cells"][2] for row in read_rows(reader, "table.services") if row["cells"][0].startswith(group))
-        assert sum(COUNTS.get(count) or int(count) for count in re.findall(r"Down (\w+)", total)) == len(own)
+        assert sum(map(read_count, re.findall(r"Down (\w+)", total))) == len(own)
         spans = [Span(read_time(row["times"][0]), read_time(row["times"][1])).widen(record.slack_s) for row in own]
         assert all(any(map(span.overlaps, record.list_outages(group))) for span in spans)
         assert [gap for gap in record.list_gaps(record.groups[group]) if not any(map(gap.overlaps, spans))] == []
