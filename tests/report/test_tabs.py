@@ -1,5 +1,7 @@
 """The tabs Cluster, Nodes and Services show the entries of the timeline, and the state at the end of the logs."""
 
+import re
+
 import pytest
 
 from pcmklog.analyze import analyze
@@ -135,6 +137,14 @@ def test_the_page_has_the_cited_lines_but_no_password_of_a_command(tmp_path):
     assert "pcs stonith update pdu" in page.partition('aria-label="Events of n1"')[2].partition("</table>")[0]
     assert "Tr0ub4dor" not in with_embedded_lines(page)
     assert list_missing_citations(page) == []
+
+
+def test_a_time_has_its_date_where_the_day_changes(tmp_path):
+    later = "2026-11-05T08:00:00.000+00:00 n2 kernel: Linux version 6.1.0 (gcc) #1 SMP\n"
+    page = render(analyze([write_shop(tmp_path, *FAILOVER, more={"n2/kern.log": later})], jobs=1), "html")
+    table = page.partition('aria-label="Membership and shutdowns"')[2].partition("</table>")[0]
+    times = re.findall(r">([^<]+)</time>", table)
+    assert [time[:10] for time in times if " " in time] == ["2026-11-02", "2026-11-05"]
 
 
 def make_cib(refresh):

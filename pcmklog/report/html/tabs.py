@@ -44,7 +44,7 @@ def write_rows(writer: Writer, selection: EventSelection) -> list[EventRow]:
     """Return the rows of a table, in the words of `pcmklog timeline`."""
     events = get_tabs(writer.report)["events"]
     shown = [events[number] for number in selection["rows"]]
-    rows = write_event_table(writer, shown, "").rows
+    rows = write_event_table(writer, shown, "", marks_gaps=False).rows
     return [EventRow(entry, format_text(row.cells[EVENT_COLUMN])) for entry, row in zip(shown, rows, strict=True)]
 
 
