@@ -144,7 +144,8 @@ def test_a_time_has_its_date_where_the_day_changes(tmp_path):
     page = render(analyze([write_shop(tmp_path, *FAILOVER, more={"n2/kern.log": later})], jobs=1), "html")
     table = page.partition('aria-label="Membership and shutdowns"')[2].partition("</table>")[0]
     times = re.findall(r">([^<]+)</time>", table)
-    assert [time[:10] for time in times if " " in time] == ["2026-11-02", "2026-11-05"]
+    # The estimate of when the node went down lies halfway between its last line and its boot.
+    assert [time[:10] for time in times if " " in time] == ["2026-11-02", "2026-11-03", "2026-11-05"]
 
 
 def make_cib(refresh):

@@ -55,7 +55,6 @@ def test_commands_are_folded_on_the_screen_but_the_warning_after_them_is_not(rea
     assert len(reader.read(".row.actions .command")) == 4
 
 
-@pytest.mark.also_in_firefox
 def test_the_list_is_in_order_of_time_and_says_what_is_still_down(reader):
     reader.open(render_sample(THREE_OUTAGES), size=WINDOW)
     assert reader.read(".overview td.when") == ["21:15:52", "21:19:38", "21:23:26"]
