@@ -51,7 +51,7 @@ def test_the_terminal_lists_every_incident_by_time_and_then_tells_the_most_urgen
     assert sorted(times) == sorted(row["id"] for row in whole["incidents"])
     (row,) = re.findall(rf"(?m)^ *{find_id(whole, 'was masked')} .*(?:\n {{4}}.*)*", screen)
     assert all(value in fold(row) for value in ("cache (23", "redis-server", "masked", "riga"))
-    assert re.findall(r"(?m)^Incident (i\d+): ", screen) == ["i1"]
+    assert re.findall(r"(?m)^Incident (i\d+): ", screen) == ["i2"]  # both groups were down for nearly a minute
 
 
 def test_the_services_have_the_outages_as_their_causes_bound_them(whole):
@@ -71,7 +71,7 @@ def test_incidents_without_an_account_are_counted_and_an_open_one_is_explained(w
     report["incidents"] += [whole["incidents"][0] | {"id": f"i{n}"} for n in range(101, 276)]
     screen = render(report, "text")
     assert "175 more incidents" in fold(screen)
-    assert re.findall(r"(?m)^Incident (i\d+): ", screen) == ["i1", whole["incidents"][-1]["id"]]
+    assert re.findall(r"(?m)^Incident (i\d+): ", screen) == [whole["incidents"][place]["id"] for place in (0, -1)]
 
 
 def test_the_span_has_each_incident_and_sums_up_each_service(whole):
@@ -154,13 +154,15 @@ def test_the_post_mortem_is_one_story_in_one_zone_with_its_repair(trio, whole):
     assert {*re.findall(r"\b(\d\d):\d\d:\d\d", text)} == {"02"}  # the nodes log 03
     assert re.search(r"\| 02:28:28 \|.*systemctl unmask redis-server", text)
     assert "already reverted at 02:28:28" in text
-    assert not re.search(r"portal|```sh|Still needed", text)
+    assert not re.search(r"```sh|Still needed", text)
+    assert "portal" not in text.partition("## Timeline")[0]  # only the timeline has the outage that overlaps
     assert re.search(r"\| 02:27:27 \|.*mask", text)
 
 
 def test_the_post_mortem_of_a_whole_bundle_has_a_section_for_each_incident(whole):
     text = render(whole, "postmortem")
-    assert re.findall(r"(?m)^## Incident (\d+):", text) == [str(n + 1) for n in range(len(whole["incidents"]))]
+    by_time = sorted(whole["incidents"], key=lambda row: row["began"])
+    assert re.findall(r"(?m)^## Incident (\w+):", text) == [row["id"] for row in by_time]
     assert "redis-server was masked on riga" in fold(text)
     assert "details of the other incidents" not in text
 
@@ -201,8 +203,8 @@ def test_notes_choose_the_story_and_nothing_contradicts_them(trio, whole):
     report = choose(trio, Wanted(until="02:09"), notes=notes)
     text = render(report, "postmortem")
     assert "### Root cause\n\nThe licence had expired.\n" in text
-    assert re.search(r"For incident 2:\n\n\d+\. Renew it\.\n\nFor incident", text)
-    assert not re.search(r"\bi\d+\b", text)
+    assert re.search(rf"For incident {name}:\n\n\d+\. Renew it\.\n\n", text)
+    assert not re.search(r"[Ii]ncident \d", text)
     assert not re.search(r"Rejected|Nobody did|automatic|stopped outside", text)
     assert next(one for one in report["postmortem"]["incidents"] if one["id"] == twin)["cause"] == []
 
