@@ -14,10 +14,9 @@ from pcmklog.timeline.entry import Entry, load_kinds
 from pcmklog.timeline.selection import FoldedEntry, fold_repeats, select_period
 
 MAX_EVENTS = 1000  # after folding; each takes about a kilobyte of the page
-FENCED = ("fenced", "fencing-confirmed")
 PRESENCE_KINDS = frozenset({
-    *FENCED, "booted", "host-shutdown", "host-down", "host-silent", "software-stopping", "standby-began",
-    "standby-ended", "maintenance-began", "maintenance-ended",
+    "fenced", "fencing-confirmed", "booted", "host-shutdown", "host-down", "host-silent", "software-stopping",
+    "standby-began", "standby-ended", "maintenance-began", "maintenance-ended",
 })  # fmt: skip
 """The entries of other subjects that explain a change of the membership, or why a member runs no services."""
 
@@ -52,7 +51,7 @@ def list_events(stores: Sequence[Store], since: float, until: float) -> list[Clu
 
 def _rank(entry: Entry) -> int:
     """Return 0 for an outage or a fencing operation, and higher numbers for the entries that give way to them."""
-    if load_kinds()[entry.kind].milestone:
+    if entry.is_fencing or load_kinds()[entry.kind].milestone:
         return 0
     if entry.is_routine:
         return 3
@@ -82,7 +81,7 @@ def make_selection(events: Iterable[ClusterEvent]) -> EventSelection:
 
 def is_of_fencing(entry: Entry) -> bool:
     """Return whether an entry is about a request to fence a node, or about its result."""
-    return load_kinds()[entry.kind].subject == "fencing"
+    return entry.is_fencing or load_kinds()[entry.kind].subject == "fencing"
 
 
 def is_of_membership(entry: Entry) -> bool:

@@ -8,7 +8,7 @@ from math import inf
 
 from pcmklog.incidents.claims.observed import NodeEndState
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.report.data.tabs.events import FENCED, ClusterEvent, list_concerned_nodes, make_selection, unfold
+from pcmklog.report.data.tabs.events import ClusterEvent, list_concerned_nodes, make_selection, unfold
 from pcmklog.report.data.tabs.types import Mood, NodeLoss, NodeTab
 from pcmklog.state.membership.retired import find_retired_nodes
 from pcmklog.state.nodes.presence import NodeState, find_node_states, is_being_fenced
@@ -34,11 +34,8 @@ CONDITIONS: dict[str, Condition] = {
     "offline": ("offline", "bad"),
 }
 """The words for the states of `state/nodes/roster.py`, other than that of a member."""
-LOSSES = {
-    "Fenced": FENCED,
-    "Lost by the other nodes": ("node-lost",),
-    "Went down without a shutdown": ("host-down",),
-}
+LOSSES = {"node-lost": "Lost by the other nodes", "host-down": "Went down without a shutdown"}
+FENCED = "Fenced"
 
 
 def list_node_tabs(store: Store, events: Sequence[ClusterEvent], reports: Sequence[IncidentReport]) -> list[NodeTab]:
@@ -103,7 +100,10 @@ def _runs_resources(store: Store, name: str) -> bool:
 
 
 def _list_losses(events: Sequence[ClusterEvent]) -> Iterator[NodeLoss]:
-    for label, kinds in LOSSES.items():
-        if moments := [entry.ts for entry in unfold(events) if entry.kind in kinds]:
+    by_label: dict[str | None, list[float]] = defaultdict(list)
+    for entry in unfold(events):
+        by_label[FENCED if entry.is_fencing else LOSSES.get(entry.kind)].append(entry.ts)
+    for label in (FENCED, *LOSSES.values()):
+        if moments := by_label[label]:
             first, last = format_iso(min(moments)), format_iso(max(moments))
             yield {"label": label, "count": len(moments), "first": first or "", "last": last or ""}
