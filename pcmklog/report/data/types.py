@@ -470,6 +470,7 @@ class Report(TypedDict, total=False):  # a whole report has all keys that are no
     sequence_charts: NotRequired[list[Section]]
     bundle_chart: NotRequired[Chart | None]
     cluster_chart: NotRequired[Section | None]
+    tabs: NotRequired[Section | None]
     # The drawn timeline
     timeline: list[Section]
     marks: list[Section]

@@ -103,6 +103,14 @@ def _add_logged_states(store: Store, shown: dict[str, str]) -> dict[str, str]:
     return states | {node: state.state for node, state in left.items() if node in states or not shown}
 
 
+def list_standby_nodes(store: Store) -> list[str]:
+    """Return the members that are in standby mode according to the newest CIB."""
+    placement = load_last_placement(store)
+    nodes = placement.cib.nodes if placement else {}
+    members = [node for node, state in map_last_states(store).items() if state == "member" and node in nodes]
+    return [node for node in members if nodes[node].attributes.flag("standby")]
+
+
 def is_cluster_stopped(store: Store, node: str) -> bool:
     """Return whether a node's own log shows that neither Corosync nor Pacemaker runs there in the end."""
     corosync = find_last_run(store, node, MESSAGING, inf)

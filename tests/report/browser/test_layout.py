@@ -86,6 +86,7 @@ def test_an_incident_beyond_the_unpacked_ones_gets_the_same_view(reader):
     assert len(reader.read(".postmortem > h2")) == count
 
 
+@pytest.mark.also_in_firefox
 def test_log_rows_are_single_lines_in_columns_with_the_numbers_of_the_timeline(reader):
     reader.open(render_sample(LATE_DATABASE), size=WINDOW)
     reader.click(".of-timeline .mark.fault")
