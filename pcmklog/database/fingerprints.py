@@ -16,11 +16,12 @@ from pcmklog.packaged import USER_TOML
 MARKS = ("schema", "reading", "deriving")
 """The fingerprints that every saved database has; later ones also have `findings` and `code`."""
 # Whatever is not listed counts as part of reading, so a new module can only cause needless work, never a stale table.
-# The rules with their engine, and the timeline.
+# The rules with their engine, the timeline, and the wording of the titles that are saved.
 JUDGING = frozenset(
     [
         "database/internal_errors.py",
         "incidents",
+        "report/narrative",
         "rule.py",
         "rules",
         "timeline",
@@ -99,6 +100,7 @@ def _hash_parts() -> dict[str, bytes]:
     """Hash the top-level modules and folders; of those that serve several stages, what they contain."""
     top = {entry.name: entry for entry in files("pcmklog").iterdir()}
     own = {f"{name}/{entry.name}": entry for name in MIXED for entry in top.pop(name).iterdir()}
+    own["report/narrative"] = top["report"].joinpath("narrative")
     return {name: _content(entry) for name, entry in sorted((top | own).items())}
 
 

@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from math import inf
 
 from pcmklog.incidents.claims import observed
-from pcmklog.incidents.claims.observed import EndState
 from pcmklog.incidents.downtime import was_cut_off
 from pcmklog.state.resources.service_outages import MOMENT_S
 from pcmklog.state.resources.tables import IN_PLACE, NO_WRITES
@@ -17,71 +16,12 @@ from pcmklog.words import (
     duration,
     list_first,
     listing,
-    times,
 )
 
 MAX_NODES = 3  # that are named in a headline
-MAX_OUTAGE_SENTENCES = 4
 MAX_MEMBERS = 4  # of a group, that are named
 SHORTEST_S = 0.1
 OCCASIONS = {"no response": "stopped responding", "fencing": "was fenced"}
-
-
-def describe_harm(outages: Iterable[observed.ServiceDown], states: Iterable[EndState], because: str = "") -> str:
-    """Return in a few words which services are still down, or else which were; nothing if the logs do not tell."""
-    end = f" because {because}." if because else "."
-    claims = [claim for claim in outages if claim.is_of_fault and not claim.outage.is_partial]
-    is_doubted = all(claim.may_have_run for claim in claims)
-    rows = _select_distinct_outages(claims)
-    still = _select_still_down(rows, states)
-    if not (names := [*dict.fromkeys(row.resource for row in still or rows)]):
-        return ""
-    who, is_plural = list_first(names, MAX_NODES), len(names) > 1
-    if still:
-        state = _name_lasting_state(still, is_doubted=is_doubted)
-        return f"{who} {'are' if is_plural else 'is'} {state}{end}"
-    if not all(map(_has_known_length, rows)):
-        return ""
-    if len(rows) > len(names):
-        return f"{who} {'were' if is_plural else 'was'} down {'repeatedly' if is_plural else times(len(rows))}{end}"
-    return _describe_lengths(rows) + end if any((row.seconds or 0.0) >= MOMENT_S for row in rows) else ""
-
-
-def _select_distinct_outages(claims: Sequence[observed.ServiceDown]) -> list[Row]:
-    """Return the outages, except those inferred from silence and those of a promoted role within a group's outage."""
-    rows = [claim.outage for claim in claims if claim.outage.sign != "silence"]
-    return [row for row in rows if not any(carries(row, other) for other in rows)]
-
-
-def _select_still_down(rows: Sequence[Row], states: Iterable[EndState]) -> list[Row]:
-    """Return the outages without an end whose resources are down or unpromoted in the final state."""
-    ends = [one for one in states if isinstance(one, observed.ServiceEndState)]
-    down = {name for one in ends if one.place.state in ("down", "unpromoted") for name in one.resources}
-    return [row for row in rows if row.ended is None and down.intersection(row.resources)]
-
-
-def _name_lasting_state(rows: Sequence[Row], *, is_doubted: bool) -> str:
-    """Return the words for the state of services whose outages have not ended."""
-    if all(row.role == "promoted" for row in rows):
-        return "without a promoted instance"
-    return "blocked and may be down" if is_doubted else "down"
-
-
-def _has_known_length(outage: Row) -> bool:
-    """Return whether the logs show both the beginning and the end of an outage."""
-    return None not in (outage.seconds, outage.earliest) and bool(outage.is_end_seen)
-
-
-def _describe_lengths(rows: Sequence[Row]) -> str:
-    """Return for how long some services were down, each of them once."""
-    longest = max(rows, key=lambda row: row.seconds)
-    who, length = list_first([row.resource for row in rows], MAX_NODES), format_outage_length(longest)
-    if all(format_outage_length(row) == length for row in rows):
-        return f"{who} {'were' if rows[1:] else 'was'} down for {length}"
-    if len(rows) > MAX_NODES:
-        return f"{who} were down ({longest.resource} the longest, for {length})"
-    others = (f"{row.resource} for {format_outage_length(row)}" for row in rows if row is not longest)
-    return listing([f"{longest.resource} was down for {length}", *others])
 
 
 def format_outage_length(outage: Row) -> str:
@@ -119,34 +59,6 @@ def _identify_course(claim: observed.ServiceDown) -> tuple[object, ...]:
     )
 
 
-def describe_outage_briefly(claim: observed.ServiceDown, *alike: observed.ServiceDown, has_length: bool = True) -> str:
-    """Return when services were down, and where they came back.  What needs a reservation has the full sentence."""
-    row, rows = claim.outage, [one.outage for one in (claim, *alike)]
-    if claim.may_have_run:
-        return describe_unstopped(*rows)
-    is_doubtful = row.sign == "no response" and row.fenced is None and row.latest == row.noticed
-    is_unseen = bool(row.unseen_on) if row.ended is None else is_doubtful or not row.is_end_seen
-    if is_unseen or claim.status or row.cause in IN_PLACE or row.is_removed or row.is_partial or claim.is_only_started:
-        return describe_outage(*rows, is_only_started=claim.is_only_started, status=claim.status)
-    is_role = row.role == "promoted"
-    is_exact = row.earliest is not None and row.latest - row.earliest <= MOMENT_S
-    if row.earliest is None:
-        begin = f"at {clock(row.latest)} or earlier"
-    elif is_doubtful:
-        begin = f"at {_describe_begin(row)}"
-    elif is_exact:
-        begin = f"at {'' if row.basis == 'seen' else 'about '}{clock(row.began)}"
-    else:
-        begin = f"between {clock(row.earliest)} and {clock(row.latest)}"
-    lost, was = ("lost their primaries", "were") if alike else ("lost its primary", "was")
-    went = f"{listing(one.resource for one in rows)} {lost if is_role else 'went down'} {begin}"
-    if row.ended is None:
-        return f"{went}; the logs show no {'promotion by the cluster' if is_role else 'recovery'}."
-    back = f"{row.target} was promoted" if is_role else f"{was} back on {row.target}"
-    length = f" (after {format_outage_length(row)})" if has_length else ""
-    return f"{went}, and {back} at {clock(row.ended)}{length}."
-
-
 def describe_unstopped(*rows: Row) -> str:
     """Return the sentence for services whose stop failed, so that it is not known whether they still worked."""
     row, names, it = rows[0], listing(map(_name_service, rows)), "they" if rows[1:] else "it"
@@ -155,16 +67,6 @@ def describe_unstopped(*rows: Row) -> str:
     end = f", until {row.target} took over" if row.target != row.source else ""
     length = describe_length(row) if row.is_end_seen else f"from {clock(row.latest)} to {clock(row.ended)}"
     return f"{names} may have been down {length}{end}; the stop had failed, so {it} may have run on."
-
-
-def explain_range(outage: Row) -> str:
-    """Return why the length of an outage on a node that was cut off has wide bounds; nothing for any other."""
-    if not (was_cut_off(outage) and outage.ended):
-        return ""
-    return (
-        f"It ran on {outage.source} until {clock(outage.began)}. "
-        "The longer figure holds only if the network fault also kept its clients from that node."
-    )
 
 
 def describe_moves(rows: Sequence[Row]) -> str:
@@ -180,19 +82,6 @@ def carries(role: Row, service: Row) -> bool:
     """Return whether a promoted role came back within the outage of a group, as storage below it does."""
     is_within = role.ended is not None and service.began <= role.began and role.ended <= (service.ended or inf)
     return bool((role.role, service.role) == ("promoted", "started") and len(service.resources) > 1 and is_within)
-
-
-def describe_outages(outages: Iterable[observed.ServiceDown]) -> Iterator[str]:
-    """Yield a sentence for each service that was down; those of which the same is said share one."""
-    alike: dict[tuple[object, ...], list[observed.ServiceDown]] = {}
-    for claim in outages:
-        alike.setdefault(_identify_course(claim), []).append(claim)
-    groups = [*alike.values()]
-    for group in groups[:MAX_OUTAGE_SENTENCES]:
-        rows = (claim.outage for claim in group)
-        yield describe_outage(*rows, is_only_started=group[0].is_only_started, status=group[0].status)
-    if more := sum(map(len, groups[MAX_OUTAGE_SENTENCES:])):
-        yield f"There {'was 1 more outage' if more == 1 else f'were {more} more outages'} of services."
 
 
 def describe_outage(*rows: Row, is_only_started: bool = False, status: str = "") -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf
-from typing import NamedTuple, assert_never
+from typing import assert_never
 
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
@@ -13,7 +13,6 @@ from pcmklog.incidents.claims.observed import EndState
 from pcmklog.incidents.conclusions import describe_conclusion
 from pcmklog.incidents.diagnosis.catalogue import fill_entry
 from pcmklog.incidents.impact import describe_effect, locate_findings
-from pcmklog.incidents.lessons import find_lesson, find_reason_lesson
 from pcmklog.incidents.outage_sentences import (
     MAX_MEMBERS,
     MAX_NODES,
@@ -22,9 +21,7 @@ from pcmklog.incidents.outage_sentences import (
     describe_unstopped,
 )
 from pcmklog.incidents.takeover_sentences import describe_data, describe_lone_primary
-from pcmklog.model import Evidence
 from pcmklog.rules.engine.causes import is_setting
-from pcmklog.state.host.changes.as_activities import TOOLS
 from pcmklog.state.host.changes.change import choose_run_verb
 from pcmklog.state.nodes.absences import describe_return
 from pcmklog.state.nodes.presence import NodeState
@@ -34,7 +31,6 @@ from pcmklog.state.resources.places import Place
 from pcmklog.state.resources.transitions import Move
 from pcmklog.state.sequences.gaps import describe_gap
 from pcmklog.words import (
-    NOBODY,
     clock,
     day,
     duration,
@@ -44,9 +40,7 @@ from pcmklog.words import (
     listing,
 )
 
-UNIT_CHILD = re.compile(r"\([^()]+\)")  # until it executes the program of a unit; systemd: rename_process_from_path
 MAX_EDITS = 2
-MAX_DESCRIBED = 1  # known problems of which the cause says more than their title
 NO_PLACE_EFFECTS = {
     "blocked": "",
     "blocked later": "a further reason came later: ",
@@ -54,7 +48,6 @@ NO_PLACE_EFFECTS = {
     "no failover": "no other node could take over: ",
 }
 OLDER_THAN_LOGS = "; that failure is older than the logs of that node, and no new start was tried"
-CLUE = "A clue, not shown to be the cause: "
 ONLY_ORDERLY = "During this incident, these logs record only orderly stops and moves of services."
 NO_OUTAGE = "These logs record no downtime of a service in this incident."
 NO_OTHER_OUTAGE = "These logs record no other downtime in this incident."
@@ -144,6 +137,13 @@ def _describe_finding(claim: observed.Found) -> str:
     return _date_title(claim, finding.title) + likewise
 
 
+def state_finding(claim: observed.Found) -> str:
+    """Return the sentence on a finding, without the message that it quotes if another claim has that message."""
+    if claim.omits_quote and claim.finding.lead:
+        return _date_title(claim, claim.finding.lead)
+    return _describe_finding(claim)
+
+
 def _date_title(claim: observed.Found, title: str) -> str:
     """Return the sentence of a rule, behind its date if that is another than the incident's."""
     at = claim.finding.at
@@ -195,153 +195,6 @@ def _describe_reason(reason: Reason) -> str:
     """Return the text of a reason with the id of its element in the CIB."""
     is_named = not reason.ids or reason.ids[0] in reason.text or reason.kind in (*FAILED, "no-promotion-score")
     return reason.text if is_named else f"{reason.text} (id {reason.ids[0]})"
-
-
-# ---------------------------------------------------------------------- with node and time
-
-
-class Sentence(NamedTuple):
-    """Our words, and the text of a log that they introduce."""
-
-    text: str
-    quote: str = ""
-
-
-def state_claim(claim: AnyClaim) -> str:
-    """Return a claim as a sentence that begins with its node and time, for a paragraph."""
-    if isinstance(claim, observed.Found):
-        return describe_claim(claim)
-    has_node = isinstance(claim, observed.RuleStates) and claim.node in claim.named
-    if isinstance(claim, concluded.Conclusion) or (has_node and claim.at is None):
-        return full_stop(capitalize_clause(describe_claim(claim)))
-    place = f"{'' if has_node else _name_node(claim)} {'' if claim.at is None else f'at {clock(claim.at)}'}".strip()
-    return full_stop(f"{capitalize_clause(place)}, {describe_claim(claim)}" if place else describe_claim(claim))
-
-
-def introduce_claim(claim: AnyClaim, line: Evidence | None = None, lead: str = "") -> Sentence:
-    """Return a claim as an entry of a post-mortem, above its `line`."""
-    time, text = "" if claim.at is None else clock(claim.at), describe_claim(claim)
-    if isinstance(claim, observed.Found):
-        short = claim.omits_quote and claim.finding.lead
-        return Sentence(f"{lead}{_date_title(claim, short) if short else text}")
-    if isinstance(claim, concluded.Conclusion):
-        return Sentence(capitalize_clause(f"{lead}{full_stop(describe_conclusion(claim))}"))
-    if claim.role is None:
-        return Sentence(full_stop(capitalize_clause(text)))
-    if claim.role == "worse":
-        text = ": ".join(filter(None, (text, _name_error(claim))))
-    elif isinstance(claim, observed.ProgramLogged):
-        return _introduce_line(claim, time, line, lead)
-    elif (
-        isinstance(claim, observed.CommandRun)
-        or getattr(claim, "tool", "") in TOOLS
-        or (claim.role != "cause" and not isinstance(claim, observed.NoPlace | observed.RuleStates))
-    ):
-        return _introduce_event(claim, time, line, lead)
-    doubt = lead if claim.role == "candidate" and isinstance(claim, observed.RuleStates) else ""
-    return Sentence(capitalize_clause(doubt + _append_place(text, claim, time)))  # a state of affairs
-
-
-def _introduce_line(claim: observed.ProgramLogged, time: str, line: Evidence | None, lead: str) -> Sentence:
-    program, quote = split_quote(claim, line)
-    program, where = "systemd" if UNIT_CHILD.fullmatch(program) else program, _name_node(claim)
-    who = f"{program} {where}".strip() if program else claim.node if where else "the node"
-    return Sentence(capitalize_clause(f"{lead}{_name_failure(claim)}{who} logged{time and f' at {time}'}:"), quote)
-
-
-def _introduce_event(claim: AnyClaim, time: str, line: Evidence | None, lead: str) -> Sentence:
-    has_node = isinstance(claim, observed.ShutdownRequested | observed.PacemakerStarted)
-    place = " ".join(filter(None, (time and f"at {time}", "" if has_node else _name_node(claim))))
-    opening, text = f"{lead}{place if lead else capitalize_clause(place)}{', ' * bool(place)}", describe_claim(claim)
-    if not isinstance(claim, observed.CommandRun):
-        return Sentence(capitalize_clause(f"{opening}{full_stop(text)}"))
-    if line is not None and claim.quote in " ".join(line.text.split()):
-        return Sentence(f"{opening}{claim.user} {choose_run_verb(claim.tool)}:", claim.quote)
-    return Sentence(f"{opening}{text}")
-
-
-def introduce_causes(
-    entries: Iterable[tuple[AnyClaim, Evidence | None]], reason: str | None, *, is_nearby: bool
-) -> Iterator[Sentence]:
-    """Yield the claims of a cause, each worded by how well it is known; `reason` is the class of the cause.
-
-    Of several lines that one program logged in the same second, only the first has an introduction.
-    """
-    entries = [*entries]
-    goes_deeper = any(concluded.goes_deeper(claim) and claim.role == "cause" for claim, _ in entries)
-    clause = "" if goes_deeper else find_reason_lesson(reason, "cause")
-    opening, previous, has_clue = clause and f"{clause[0].upper()}{clause[1:]}.", None, False
-    candidates = [claim for claim, _ in entries if claim.role == "candidate"]
-    for claim, line in entries:
-        if isinstance(claim, observed.Found):
-            is_doubtful = claim.basis == "same time" and not is_nearby
-            yield introduce_claim(claim, line, "Not shown to have led to it: " * is_doubtful)
-        elif isinstance(claim, observed.NothingStandsOut):
-            yield Sentence(f"The logs do not show why: {describe_claim(claim)}.")
-        elif isinstance(claim, concluded.KnownProblem):
-            yield _introduce_problem(claim, candidates)
-        elif claim.role == "cause":
-            text, quote = introduce_claim(claim, line)
-            is_classed = isinstance(claim, observed.ProgramLogged)
-            yield Sentence("" if quote and text == previous else f"{opening * is_classed} {text}".strip(), quote)
-            opening, previous = "" if is_classed else opening, text
-        elif claim.role == "candidate":
-            first = "Not proven. Either " if len(candidates) > 1 else "A candidate, not proven: "
-            yield introduce_claim(claim, line, first if claim is candidates[0] else "Or ")
-        elif claim.role == "before":
-            yield introduce_claim(claim, line, "Earlier: ")
-        elif goes_deeper and isinstance(claim, observed.ProgramLogged):  # beside a cause it is the failure
-            yield introduce_claim(claim, line)
-        else:
-            yield introduce_claim(claim, line, "Another clue: " if has_clue else CLUE)
-            has_clue = True
-
-
-def introduce_suspect(claim: AnyClaim, line: Evidence | None) -> Sentence:
-    """Return a claim for a list whose heading says that it is not proven."""
-    if isinstance(claim, concluded.KnownProblem):
-        return Sentence(f"A known problem: {describe_claim(claim)}. [{claim.match.problem.id}]")
-    return introduce_claim(claim, line)
-
-
-def _introduce_problem(claim: concluded.KnownProblem, candidates: Sequence[AnyClaim]) -> Sentence:
-    """Return a known problem with its id; what it is has room only beside few others."""
-    if claim.role == "cause":
-        lead = "This is a known problem: "
-    elif len(candidates) == 1:
-        lead = "Not proven, but a known problem matches: "
-    else:
-        lead = "Not proven. Either " if claim is candidates[0] else "Or "
-    problem = claim.match.problem
-    what = f" {problem.what}" if len(candidates) <= MAX_DESCRIBED else ""
-    return Sentence(f"{lead}{describe_claim(claim)}.{what} [{problem.id}]")
-
-
-def _name_node(claim: AnyClaim) -> str:
-    return f"on {claim.node}" if claim.node and claim.node != NOBODY else ""
-
-
-def _append_place(text: str, claim: AnyClaim, time: str) -> str:
-    place = ", ".join(filter(None, (claim.node if claim.node != NOBODY else None, time)))
-    return f"{text.rstrip('.')} ({place})." if place else full_stop(text)
-
-
-def _name_error(claim: AnyClaim) -> str:
-    """Return the error of what has to be repaired, from the finding that reports the same as a claim."""
-    finding = claim.finding
-    if finding is None or not find_lesson(finding, "repair"):
-        return ""
-    return finding.quote or finding.extra.get("reason", "")
-
-
-def split_quote(claim: observed.ProgramLogged, line: Evidence | None) -> tuple[str, str]:
-    """Return program and message; where the line has both in one piece, as a message without a program.
-
-    What looks like a program may be the word by which a secret behind it is recognised later.
-    """
-    whole = f"{claim.program}: {claim.quote}"
-    is_one_piece = claim.program and line is not None and " ".join(whole.split()) in " ".join(line.text.split())
-    return ("", whole) if is_one_piece else (claim.program, claim.quote)
 
 
 # ---------------------------------------------------------------------- services and nodes

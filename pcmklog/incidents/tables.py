@@ -43,15 +43,22 @@ create table change (
 """
 
 
+def has_finding_tables(store: Store, findings: Sequence[Finding], incidents: Sequence[Incident]) -> bool:
+    """Return whether the store already has these findings and incidents, as it does from a saved database."""
+    return load_saved_findings(store) == findings and len(incidents) == len(store.rows("select id from incident"))
+
+
 def write_finding_tables(
-    store: Store, findings: Sequence[Finding], incidents: Sequence[Incident], clusters: Sequence[str] = ()
+    store: Store,
+    findings: Sequence[Finding],
+    incidents: Sequence[Incident],
+    titles: Mapping[str, str],
+    clusters: Sequence[str] = (),
 ) -> None:
     """Replace the tables `finding` and `incident`, and fill `change` if it is not there.
 
-    `clusters` are the names of several, if there are.  What a kept database has of the same findings stays.
+    `titles` are those of the incidents by id.  `clusters` are the names of several, if there are.
     """
-    if load_saved_findings(store) == findings and len(incidents) == len(store.rows("select id from incident")):
-        return
     changed = "change" not in store.relations
     store.drop("finding")
     store.drop("incident")
@@ -68,7 +75,6 @@ def write_finding_tables(
         for n, finding in enumerate(findings)
     ]
     _insert(store, "finding", rows)
-    titles = {finding.id: finding.title for finding in findings}
     _insert(store, "incident", [_incident(incident, titles) for incident in incidents])
     if changed:
         _insert(store, "change", [_change(change) for change in read_changes(store)])
@@ -98,7 +104,7 @@ def _incident(incident: Incident, titles: Mapping[str, str]) -> dict[str, Any]:
         "severity": incident.severity,
         "began": incident.began,
         "ended": incident.ended,
-        "title": titles[incident.headline],
+        "title": titles[incident.id],
         "headline": incident.headline,
         "root": incident.root,
         "nodes": sorted(incident.nodes, key=natural),

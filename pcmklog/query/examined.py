@@ -14,7 +14,6 @@ from pcmklog.incidents.diagnosis_table import has_diagnoses, write_diagnoses
 from pcmklog.incidents.explain import explain_incidents
 from pcmklog.incidents.findings import baseline
 from pcmklog.incidents.findings.clusters import Cluster
-from pcmklog.incidents.findings.saved import load_saved_findings
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.story.choose import Story, build_story
@@ -57,14 +56,26 @@ class Examined(NamedTuple):
         Returns the same analysis with the reports that were made for that.
         """
         with shown_in(self.store.zone):
-            is_saved = has_diagnoses(self.store) and load_saved_findings(self.store) == self.findings
-            tables.write_finding_tables(self.store, self.findings, self.incidents, [part.name for part in self.parts])
             write_timeline_table(self.store, [part.store for part in self.parts])
-            if is_saved:
+            if has_diagnoses(self.store) and tables.has_finding_tables(self.store, self.findings, self.incidents):
                 return self
             reports = explain_incidents(self.store, self.incidents, self.findings, self.parts)
+            titles = {report.incident.id: self.write_title(report) for report in reports}
+            clusters = [part.name for part in self.parts]
+            tables.write_finding_tables(self.store, self.findings, self.incidents, titles, clusters)
             write_diagnoses(self.store, reports)
             return self._replace(reports=reports)
+
+    def write_title(self, report: IncidentReport) -> str:
+        """Return the title that every output gives an incident, in the bound time zone."""
+        from pcmklog.report.narrative.context import IncidentContext  # noqa: PLC0415 - only an incident needs it
+        from pcmklog.report.narrative.title import write_plain_title  # noqa: PLC0415
+
+        return write_plain_title(IncidentContext(self.find_store(report), report))
+
+    def find_store(self, report: IncidentReport) -> Store:
+        """Return the tables of the cluster that an incident belongs to."""
+        return next((part.store for part in self.parts if part.name == report.cluster), self.store)
 
     def build_story(self, report: IncidentReport, *, application_lines: bool = True) -> Story:
         """Return the timeline of an incident; without `application_lines`, only those that its report cites."""

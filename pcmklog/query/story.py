@@ -7,7 +7,6 @@ from typing import TypedDict
 
 from pcmklog.incidents.explain import explain_incidents
 from pcmklog.incidents.grouping import Incident
-from pcmklog.incidents.sentences import describe_claim
 from pcmklog.model import PcmklogError
 from pcmklog.query.examined import Examined
 from pcmklog.query.incident_names import find_incident
@@ -46,7 +45,7 @@ def tell_incident(done: Examined, name: str | None) -> IncidentStory:
     story = done.build_story(report)
     return {
         "id": incident.id,
-        "title": describe_claim(report.headline),
+        "title": done.write_title(report),
         "date": "" if incident.began is None else day(incident.began),
         "timeline": write_timeline(story),
         "timeline_left_out": story.left_out,

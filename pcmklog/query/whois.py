@@ -11,7 +11,6 @@ from typing import Any, NamedTuple
 
 from pcmklog.incidents.downtime import measure_downtime
 from pcmklog.incidents.explain import explain_incidents
-from pcmklog.incidents.headline import write_headline
 from pcmklog.incidents.outage_sentences import describe_length, format_downtime
 from pcmklog.ingest.time.raw_lines import RawLine, find_first_and_last
 from pcmklog.model import Finding, Line, PcmklogError
@@ -105,14 +104,12 @@ def shorten_advice(done: Examined, name: str) -> list[Finding]:
 
 def build_incident_profile(done: Examined, name: str) -> Profile:
     """Return the headline, time, outages, findings and steps of an incident; raise PcmklogError if there is none."""
-    from pcmklog.report.postmortem.incident import write_incident  # noqa: PLC0415 - only this name needs it
-
     incident, zone = find_incident(done.incidents, name), done.store.zone
     ordered = sorted(done.incidents, key=lambda other: other is not incident)
     with shown_in(zone):
         report = explain_incidents(done.store, ordered, done.findings, done.parts, 1)[0]
         facts = {
-            "What": write_incident(report, write_headline(report), 1, None, is_alone=True)["title"]["text"],
+            "What": done.write_title(report),
             "Began": format_time(incident.began, zone),
             "Recovered": "not in these logs" if incident.recovered is None else format_time(incident.recovered, zone),
             "Nodes": ", ".join(incident.nodes),

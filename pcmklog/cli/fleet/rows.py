@@ -95,8 +95,14 @@ def _incident(incident: Mapping[str, Any], codes: Mapping[str, str], marks: Sequ
         "root": codes[incident["root"]],
         "downtime": max((service["seconds"] or 0.0 for service in incident["services"]), default=None),
         "messages": sorted(kinds),
-        "reason": (incident.get("diagnosis") or {}).get("reason"),
+        "reason": _get_class_of_cause(incident.get("diagnosis") or {}),
     }
+
+
+def _get_class_of_cause(diagnosis: Mapping[str, Any]) -> str | None:
+    """Return the class of the diagnosed error, unless the report presents that error only as a failure."""
+    has_cause = any(statement.get("grade") == "cause" for statement in diagnosis.get("statements", ()))
+    return diagnosis.get("reason") if has_cause else None
 
 
 def _finding(finding: Mapping[str, Any], codes: Mapping[str, str], incident: str | None) -> Row:

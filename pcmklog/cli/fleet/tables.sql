@@ -36,7 +36,7 @@ create table incidents (
 );
 comment on table incidents is 'Findings that belong together in time and cause';
 comment on column incidents.id is 'i1, i2 ...: the gravest incident of the bundle first';
-comment on column incidents.title is 'The headline; up to pcmklog 0.7.0, the finding that matters most';
+comment on column incidents.title is 'The date and the title, in the words of the pcmklog version that added the bundle';
 comment on column incidents.headline is 'The code of the finding that matters most';
 comment on column incidents.root is 'The code of the finding that it began with';
 comment on column incidents.downtime is 'How long a resource was unavailable, the longest time in seconds';

@@ -15,7 +15,6 @@ import tarfile
 import tempfile
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
-from dataclasses import replace
 from multiprocessing.connection import Connection
 from pathlib import Path
 from time import time
@@ -26,16 +25,17 @@ from pcmklog.analyze import Examined, Options
 from pcmklog.bundle.entries import Entry
 from pcmklog.bundle.machine import read_hostname, read_machine_config
 from pcmklog.cli.watch.losses import SHIFT_S, STAGES, LossStage, NodeLoss, find_losses
-from pcmklog.database.internal_errors import list_failed_parts
+from pcmklog.database.internal_errors import contain_errors, list_failed_parts
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.grouping import Incident
-from pcmklog.incidents.headline import write_headline
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.verdict import narrate_incident
 from pcmklog.ingest.files.workers import can_fork, count_threads
 from pcmklog.model import SEVERITIES, Finding, Line, PcmklogError
 from pcmklog.report.data.incidents import build_incident_row
-from pcmklog.store import Store
+from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.plain import PlainNarrative
+from pcmklog.report.narrative.title import list_stated_findings
+from pcmklog.report.narrative.types import WORDING
 from pcmklog.words import format_iso, listing, natural, shown_in
 
 Details = dict[str, Any]
@@ -198,37 +198,31 @@ def _collect_incidents(done: Examined, *, secrets: bool) -> list[DetectedInciden
     for report in pipeline.explain(done, len(done.incidents)).reports or ():
         incident, findings = report.incident, report.findings
         away = _find_absent_nodes(incident)
-        details = describe_incident(report) | {"away": sorted(away, key=natural), "read": "recent lines"}
+        case = IncidentContext(done.find_store(report), report)
+        details = describe_incident(case) | {"away": sorted(away, key=natural), "read": "recent lines"}
         lasts = bool(away) or any(outage.ended is None for outage in incident.outages)
         marks = tuple(mark_finding(finding) for finding in findings if finding.severity != "info")
         due = max(((mark.at or 0.0) + GRACE_S * (mark.code in EXPECTED) for mark in marks), default=0.0)
         if any(mark.code not in EXPECTED for mark in marks):
             due = 0.0
-        store, _ = done.find_cluster(incident.root)
-        losses = tuple(_describe_losses(store, report))
+        losses = tuple(_describe_losses(case))
         detected = DetectedIncident(details, marks, lasts, due, _identify_kind(report), losses)
         found.append(clean(detected) if clean else detected)
     return found
 
 
-def describe_incident(report: IncidentReport) -> Details:
+def describe_incident(case: IncidentContext) -> Details:
     """Return what an event says about an incident."""
-    row, headline = build_incident_row(report), report.headline.finding
-    title, brief = row["sentence"], row["brief"]
-    own, is_loss = write_headline(report), headline.code in STAGES or headline.code in IMPLY_LOSS
-    if report.headline.omits_quote and report.headline in own.events:  # no row below a title has that
-        title = write_headline(replace(report, headline=replace(report.headline, omits_quote=False))).text
-    if is_loss and report.headline not in own.events:
-        title = f"{title} {row['event']}"  # a title names each fencing and lost node
-        brief = narrate_incident(report, own._replace(events=[report.headline]), with_effects=False)
+    report = case.report
+    row, headline = build_incident_row(PlainNarrative(case)), report.headline.finding
     return {
         "severity": row["severity"],
         "began": row["began"],
         "ended": row["ended"],
         "nodes": row["nodes"],
-        "title": title,
+        "title": row["sentence"],
         "sentences": row["sentences"],
-        "brief": brief,
+        "brief": row["brief"],
         "diagnosis": row["diagnosis"],
         "grade": report.grade,
         "open_question": report.open_question,
@@ -264,14 +258,25 @@ def _quote_lines(report: IncidentReport, proofs: Iterable[int | Line]) -> list[D
     return [{key: row[key] for key in ("node", "file", "text")} for row in rows]
 
 
-def _describe_losses(store: Store, report: IncidentReport) -> Iterator[DetectedLoss]:
-    headline = report.headline.finding
-    for loss, finding in find_losses(store, report.findings).items():
-        is_headline = finding.id == headline.id
-        if loss.stage <= LossStage.LOST and headline.code in IMPLY_LOSS and loss.node in ("", headline.node):
-            is_headline |= headline.at is not None and abs(headline.at - loss.at) <= SHIFT_S
+def _describe_losses(case: IncidentContext) -> Iterator[DetectedLoss]:
+    report = case.report
+    for loss, finding in find_losses(case.store, report.findings).items():
         details = {"title": finding.title, "severity": finding.severity, "log": _quote_lines(report, finding.evidence)}
-        yield DetectedLoss(loss, details, is_headline)
+        yield DetectedLoss(loss, details, is_in_title(case, loss))
+
+
+def is_in_title(case: IncidentContext, loss: NodeLoss) -> bool:
+    """Return whether the event of the whole incident reports a loss: its title states it, and its lines show it."""
+    headline = case.report.headline.finding
+    if headline.at is None or not loss.at - SHIFT_S <= headline.at <= loss.until + SHIFT_S:
+        return False
+    is_implied = loss.stage <= LossStage.LOST and headline.code in IMPLY_LOSS
+    if not (is_implied or STAGES.get(headline.code, -1) >= loss.stage) or loss.node not in ("", headline.node):
+        return False
+    with contain_errors(case.store, WORDING), case.report.bind_day():
+        stated = [one for one in list_stated_findings(case) if one is headline or one.node == loss.node]
+        return any(one is headline or STAGES.get(one.code, -1) >= loss.stage for one in stated)
+    return False
 
 
 def _identify_kind(report: IncidentReport) -> str:

@@ -6,7 +6,6 @@ The recent lines show that something has failed.  Its cause may be in any other 
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from math import inf
 from pathlib import Path
 
 from pcmklog import analyze, pipeline
@@ -18,15 +17,16 @@ from pcmklog.cli.watch.analysis import (
     LogExcerpt,
     describe_incident,
     examine_files,
+    is_in_title,
     mark_finding,
 )
 from pcmklog.cli.watch.history import UPDATE, IncidentEvent, is_near
-from pcmklog.cli.watch.losses import SHIFT_S, STAGES
 from pcmklog.database.internal_errors import list_failed_parts
 from pcmklog.incidents.explain import explain_incident
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.model import Finding
+from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.words import shown_in
 
 MAX_MACHINE_BYTES = 64 << 20
@@ -46,13 +46,14 @@ def diagnose_events(
     done = examine_files([] if is_complete else [log for log in logs if log.name not in names], files, options, root)
     clean = analyze.make_redactor(done, secrets=options.get("secrets", False), redact=None)
     diagnosed = []
-    reports: dict[str, IncidentReport] = {}  # an incident has an event for each of its fencings
+    cases: dict[str, IncidentContext] = {}  # an incident has an event for each of its fencings
     with shown_in(done.store.zone):
         for event in events:
             if incident := _match_incident(event, done):
-                if incident.id not in reports:
-                    reports[incident.id] = _explain(incident, done)
-                details = _select_details(event, reports[incident.id])
+                if incident.id not in cases:
+                    report = _explain(incident, done)
+                    cases[incident.id] = IncidentContext(done.find_store(report), report)
+                details = _select_details(event, cases[incident.id])
                 details["read"] = "all files" if is_complete else "newest files"
                 diagnosed.append(event._replace(details=event.details | (clean(details) if clean else details)))
             else:
@@ -81,13 +82,9 @@ def _explain(incident: Incident, done: Examined) -> IncidentReport:
     return explain_incident(done.store, incident, done.incidents, done.findings)
 
 
-def _select_details(event: IncidentEvent, report: IncidentReport) -> Details:
+def _select_details(event: IncidentEvent, case: IncidentContext) -> Details:
     """Return the report's diagnosis, and its headline unless the event is about another loss or moment."""
-    details, headline = describe_incident(report), mark_finding(report.headline.finding)
-    finding = report.headline.finding
-    is_own = all(
-        finding.code in STAGES and loss.node == (finding.node or "") and abs(loss.at - (finding.at or inf)) <= SHIFT_S
-        for loss in event.losses
-    )
+    details, headline = describe_incident(case), mark_finding(case.report.headline.finding)
+    is_own = all(is_in_title(case, loss) for loss in event.losses)
     has_headline = event.what != UPDATE and is_own and any(is_near(headline, own) for own in event.marks)
     return {key: details[key] for key in (*DIAGNOSIS_KEYS, *(HEADLINE_KEYS if has_headline else ()))}

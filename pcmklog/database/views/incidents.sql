@@ -10,7 +10,7 @@ comment on column incidents.severity is 'That of its gravest finding';
 comment on column incidents.began is 'When it began';
 comment on column incidents.ended is 'When the last of it was over';
 comment on column incidents.seconds is 'How long it took';
-comment on column incidents.title is 'The finding that matters most, in one sentence';
+comment on column incidents.title is 'The title that the reports give the incident';
 comment on column incidents.headline is 'The id of that finding';
 comment on column incidents.root is 'The finding that it began with';
 comment on column incidents.nodes is 'The nodes that it concerns';

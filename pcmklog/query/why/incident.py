@@ -9,13 +9,14 @@ from pcmklog.database.internal_errors import contain_errors
 from pcmklog.incidents.explain import explain_incident
 from pcmklog.incidents.findings.saved import FINDINGS, INCIDENTS
 from pcmklog.incidents.grouping import Incident, find_incidents
-from pcmklog.incidents.headline import write_headline
 from pcmklog.ingest.identity.cluster_stores import list_clusters
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.query.why.chains import Json
 from pcmklog.report.narrative.build import write_narrative
 from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.plain import PlainNarrative
+from pcmklog.report.narrative.types import WORDING
 from pcmklog.report.postmortem.incident import write_incident
 from pcmklog.store import Store
 from pcmklog.words import shown_in
@@ -52,11 +53,12 @@ def describe_incident(
         return None
     with shown_in(store.zone):
         report = explain_incident(store, incident, incidents, findings)
-        written = write_incident(report, write_headline(report), 1, None, is_alone=True)
+        case = IncidentContext(store, report, has_links=False)
+        written = write_incident(report, PlainNarrative(case), 1, None)
     head = {"id": written["id"], "finding": report.headline.finding.id, "title": written["title"]["text"]}
     chain: Json = {**head, **{key: value for key, value in written.items() if key in (*PARTS, *STEPS)}}
-    with contain_errors(store, "the wording of an incident"), shown_in(store.zone), report.bind_day():
-        chain["narrative"] = write_narrative(IncidentContext(store, report, has_links=False))
+    with contain_errors(store, WORDING), shown_in(store.zone), report.bind_day():
+        chain["narrative"] = write_narrative(case)
     return chain
 
 

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from functools import partial
 from math import inf
 from pathlib import PurePosixPath
-from typing import cast
+from typing import TYPE_CHECKING, cast
 
 from pcmklog import __version__
 from pcmklog.database.internal_errors import contain_errors
@@ -79,6 +79,9 @@ from pcmklog.state.unexplained import list_left_down
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import IN_UTC, display_zone, format_iso, in_utc, listing, natural
 
+if TYPE_CHECKING:
+    from pcmklog.report.narrative.plain import PlainNarrative
+
 OPTION = {"plugin-v0": 1, "plugin-v1": 2, "cman": 3, "corosync": 4}
 SPEAKERS = {"messaging": "Corosync or CMAN", "mcp": "pacemakerd", "": "the system"}
 
@@ -126,6 +129,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     answers = (answer for case in doings["questions"] for answer in case["answers"])
     asked = expand_requests(store, lacking, answers, [node["name"] for node in nodes])
     faults = map_faults(list_sequences(store), findings)
+    narratives = _map_narratives(_map_stores(store, parts), incidents)
     result: Section = {
         "schema": "pcmklog.report/1",
         "generator": {"name": "pcmklog", "version": __version__},
@@ -137,7 +141,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "nodes": nodes,
         "sequences": build_sequence_rows(store, faults, told),
         "missing_sequences": build_missing_rows(store, stores, findings),
-        "incidents": [*map(build_incident_row, incidents)],
+        "incidents": [*map(build_incident_row, narratives.values())],
         **describe_impact(store, incidents, left_down),
         "findings": told,
         "open_lines": _open_lines(store, unexplained[:MAX_LISTED_TEXTS]),
@@ -198,12 +202,19 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             verdict if parts else complete_verdict(verdict, result, outcome, work), outcome
         )
         postmortem = build_postmortem(
-            readable, outcome, incidents, planned, build_story, build_waterfall, lines=lines, noted=noted
+            readable,
+            outcome,
+            incidents,
+            narratives,
+            planned,
+            build_story=build_story,
+            build_waterfall=build_waterfall,
+            lines=lines,
+            noted=noted,
         )
         add_diagnosed_faults(result["sequences"], findings, postmortem)
         add_planned_work(readable, postmortem, work, verdict.next_step)
-        down = [service for own in stores for service in list_down_services(own)]
-        postmortem["summary"][:0] = describe_down_services(down, incidents)
+        postmortem["summary"][:0] = _describe_down(stores, incidents)
         _add_meanings(postmortem, meanings, incidents, paste)
         _add_omissions(store, readable, postmortem["not_covered"])
         postmortem |= {
@@ -213,14 +224,27 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             "expected": [] if incidents else _list_expected(store, stores, findings, window),
             "span": build_span(stops, incidents, window),
         }
-        narrated = _narrate(
-            postmortem,
-            {part.name: part.store for part in parts} or {None: store},
-            incidents,
-            stops,
-            has_charts=build_story is not None,
-        )
+        narrated = _narrate(postmortem, _map_stores(store, parts), incidents, stops, has_charts=build_story is not None)
         return reword_unnamed_node(result | {"postmortem": narrated})
+
+
+def _map_stores(store: Store, parts: Sequence[Cluster]) -> dict[str | None, Store]:
+    return {part.name: part.store for part in parts} or {None: store}
+
+
+def _describe_down(stores: Sequence[Store], incidents: Sequence[IncidentReport]) -> list[Entry]:
+    down = [service for store in stores for service in list_down_services(store)]
+    return [*describe_down_services(down, incidents)]
+
+
+def _map_narratives(
+    stores: Mapping[str | None, Store], incidents: Sequence[IncidentReport]
+) -> dict[str, PlainNarrative]:
+    if not incidents:
+        return {}
+    from pcmklog.report.narrative.plain import map_narratives  # noqa: PLC0415 - only an incident needs it
+
+    return map_narratives(stores, incidents)
 
 
 def _narrate(

@@ -2,26 +2,28 @@
 
 from __future__ import annotations
 
-from typing import cast
+from typing import TYPE_CHECKING, cast
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.concluded import UnitStartedLate
 from pcmklog.incidents.claims.observed import PrimaryLost
 from pcmklog.incidents.findings.evidence import build_evidence_row
-from pcmklog.incidents.headline import write_headline
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import describe_claim
-from pcmklog.incidents.verdict import date_headline, narrate_incident
+from pcmklog.incidents.verdict import date_sentence
 from pcmklog.report.data.services import list_incident_outages
 from pcmklog.report.data.types import DiagnosisRow, EvidenceRow, IncidentRow, OperationSpanRow, OutageRow, TakeoverRow
 from pcmklog.state.spans import OperationSpan
 from pcmklog.words import format_iso, natural
 
+if TYPE_CHECKING:
+    from pcmklog.report.narrative.plain import PlainNarrative
 
-def build_incident_row(report: IncidentReport) -> IncidentRow:
-    """Convert the report of one incident to an element of the key `incidents`."""
+
+def build_incident_row(narrative: PlainNarrative) -> IncidentRow:
+    """Convert one incident to an element of the key `incidents`."""
+    report = narrative.case.report
     incident = report.incident
-    title = write_headline(report)
     with report.bind_day():
         diagnosis = _describe_diagnosis(report)
     return {
@@ -32,11 +34,11 @@ def build_incident_row(report: IncidentReport) -> IncidentRow:
         "recovered": format_iso(incident.recovered),
         "open": incident.is_open,
         "nodes": sorted(incident.nodes, key=natural),
-        "title": date_headline(report, title),
-        "sentence": title.text,
+        "title": date_sentence(report.headline.finding, narrative.title),
+        "sentence": narrative.title,
         "event": describe_claim(report.headline),
-        "sentences": narrate_incident(report, title),
-        "brief": narrate_incident(report, title, with_effects=False),
+        "sentences": [*narrative.sentences],
+        "brief": [*narrative.brief],
         "headline": incident.headline,
         "root": incident.root,
         "findings": list(incident.findings),

@@ -6,24 +6,34 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from pcmklog.incidents.verdict import Verdict
-from pcmklog.model import Section
+from pcmklog.model import GRAVE, Section
 from pcmklog.report import facts, wording
 from pcmklog.report.data.result import Result, list_leading_traps
 from pcmklog.report.facts import Row
 from pcmklog.words import full_stop, list_first, listing
 
-MAX_SERVICES, MAX_REMARKS = 4, 2
+MAX_SERVICES, MAX_REMARKS, MAX_OTHER_INCIDENTS = 4, 2, 2
 
 
 def complete_verdict(verdict: Verdict, report: Row, result: Result, work: Sequence[Row] = ()) -> Verdict:
-    """Begin a verdict with what could not be read.  Without an incident, add the result and the work that is left."""
+    """Add what could not be read, and the first incident.  Without one, add the result and the work that is left."""
     sentences, step = verdict.sentences, verdict.next_step
-    if not facts.get_rows(report, "incidents"):
+    if incidents := facts.get_rows(report, "incidents"):
+        sentences = (incidents[0]["title"], *incidents[0]["sentences"], *_name_other_incidents(incidents[1:]))
+    else:
         sentences = (f"{result.text}.", *(sentences or _list_particulars(report, result)))
         step = next((action for entry in work for action in entry["actions"]), step)
     if unread := facts.describe_incompleteness(report):
         sentences = (unread, *sentences)
     return replace(verdict, sentences=sentences, next_step=step)
+
+
+def _name_other_incidents(incidents: Sequence[Row]) -> Iterator[str]:
+    """Yield the titles of the next severe incidents, and count the rest."""
+    titles = [row["sentence"] for row in incidents if row["severity"] in GRAVE]
+    yield from (f"A separate incident: {title}" for title in titles[:MAX_OTHER_INCIDENTS])
+    if rest := titles[MAX_OTHER_INCIDENTS:]:
+        yield f"The report has {wording.format_count(len(rest), 'further severe incident')}."
 
 
 def _list_particulars(report: Row, result: Result) -> Iterator[str]:

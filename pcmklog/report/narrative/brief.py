@@ -54,7 +54,7 @@ def write_brief(case: IncidentContext) -> Brief:
         "outcome": outcome,
         "impact_heading": heading or drop_full_stop(verdict),
         "further_impact": join_sentences(_list_further_impact(case)),
-        "cause_heading": capitalize(_name_cause(case)),
+        "cause_heading": capitalize(name_cause_briefly(case)),
         "cause": cause,
         "line": locate(line) if line else None,
         "first_failure": _describe_first_failure(case),
@@ -151,7 +151,8 @@ def _name_recovery(case: IncidentContext) -> Prose:
     return compose("`<names>` recovered on `<node>`", names=names, node=str(nodes.pop()))
 
 
-def _name_cause(case: IncidentContext) -> Prose:
+def name_cause_briefly(case: IncidentContext) -> Prose:
+    """Return the root cause as a clause; nothing unless one cause explains all of the impact."""
     if case.cause is None or has_several_harms(case.report):
         return []
     if isinstance(case.cause, Found):

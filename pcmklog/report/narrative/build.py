@@ -39,7 +39,7 @@ from pcmklog.report.narrative.outages import list_interruptions, list_outage_lin
 from pcmklog.report.narrative.prose import join_sentences, say
 from pcmklog.report.narrative.timeline import list_event_lines, list_sequence_begin
 from pcmklog.report.narrative.title import write_title
-from pcmklog.report.narrative.types import ClusterNarrative, Fencing, Narrative
+from pcmklog.report.narrative.types import WORDING, ClusterNarrative, Fencing, Narrative
 from pcmklog.report.postmortem.types import Postmortem, Waterfall
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.store import Store
@@ -56,7 +56,7 @@ def add_narratives(
     for place, incident in enumerate((*postmortem["incidents"], *postmortem["other_incidents"])):
         report = by_id[incident["id"]]
         case = IncidentContext(stores[report.cluster], report, has_links=place < MAX_DETAILED)
-        with contain_errors(case.store, "the wording of an incident"), report.bind_day():
+        with contain_errors(case.store, WORDING), report.bind_day():
             incident["narrative"] = write_narrative(case, incident["waterfall"])
     with contain_errors(stores[reports[0].cluster], "the wording of the final state"), reports[0].bind_day():
         postmortem["narrative"] = _write_cluster_narrative(stores, reports, stops)

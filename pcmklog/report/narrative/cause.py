@@ -164,21 +164,26 @@ def list_possible_causes(case: IncidentContext, listed: frozenset[tuple[str, int
     """Return the candidates for an open cause, without those whose lines are `listed` as changes."""
     report = case.report
     is_partly_open = report.open_trigger or report.open_failures or isinstance(case.cause, observed.Found)
-    suspects = sorted(report.select_graded("suspect"), key=_rank_suspect)
+    suspects = report.select_graded("suspect")
     if case.cause is not None and not is_partly_open:  # a limit that was reached leaves open who used it up
         suspects = [claim for claim in suspects if claim.family == observed.CONSUMER_STARTED]
-    concluded_from = {claim.evidence for claim in suspects if claim.role != "before"}
-    suspects = [claim for claim in suspects if claim.role != "before" or claim.evidence not in concluded_from]
-    usual = sum(claim.family == concluded.NOT_RULED_OUT for claim in suspects)
     sentences = []
-    for claim in suspects[: max(MAX_SUSPECTS, usual)]:
+    for claim in list_suspects(suspects):
         line = report.find_line(claim)
         if line is None or (line.file, line.line) not in listed:
-            sentences.append(_word_suspect(claim, line))
+            sentences.append(word_suspect(claim, line))
     has_lead = sentences or listed or find_error(case)
     if case.cause is None and not (has_lead or case.is_excerpt):
         sentences += _list_usual_causes(case)
     return drop_repeats(sentences)
+
+
+def list_suspects(claims: Sequence[AnyClaim]) -> list[AnyClaim]:
+    """Return the best of some possible causes.  The usual reasons for one symptom count as one."""
+    concluded_from = {claim.evidence for claim in claims if claim.role != "before"}
+    suspects = [claim for claim in claims if claim.role != "before" or claim.evidence not in concluded_from]
+    usual = sum(claim.family == concluded.NOT_RULED_OUT for claim in suspects)
+    return sorted(suspects, key=_rank_suspect)[: max(MAX_SUSPECTS, usual)]
 
 
 def _rank_suspect(claim: AnyClaim) -> tuple[int, bool]:
@@ -186,7 +191,8 @@ def _rank_suspect(claim: AnyClaim) -> tuple[int, bool]:
     return SUSPECT_ROLES.index(claim.role or "clue"), is_weak
 
 
-def _word_suspect(claim: AnyClaim, line: Evidence | None) -> Prose:
+def word_suspect(claim: AnyClaim, line: Evidence | None) -> Prose:
+    """Return a possible cause, for a list whose heading says that it is not proven."""
     sentence = add_citation(word_claim(claim, line), None if claim.family == concluded.NOT_RULED_OUT else line)
     if isinstance(claim, concluded.EffectStands):
         return join_sentences([sentence, word_link(claim)])
@@ -213,7 +219,7 @@ def list_factors(case: IncidentContext) -> list[Prose]:
     in_chain += (one for one in report.worse if _repeats_failure(one, chained))
     messages = [claim for claim in report.worse if isinstance(claim, observed.ProgramLogged)]
     factors = [claim for claim in report.worse if claim not in (*in_chain, *messages[MAX_MESSAGES:])]
-    sentences = [_word_factor(claim, report.find_line(claim)) for claim in factors]
+    sentences = [word_factor(claim, report.find_line(claim)) for claim in factors]
     for told in report.decisions:
         if told.is_shown:
             proofs = (setting.proof for setting in told.decision.settings if setting.proof)
@@ -229,7 +235,8 @@ def _repeats_failure(claim: AnyClaim, chained: Sequence[Finding]) -> bool:
     return claim.finding is chained[0] or (is_obstacle and any(claim.finding is finding for finding in chained))
 
 
-def _word_factor(claim: AnyClaim, line: Evidence | None) -> Prose:
+def word_factor(claim: AnyClaim, line: Evidence | None) -> Prose:
+    """Return a contributing factor, with the error of what has to be repaired."""
     finding = claim.finding
     if isinstance(claim, observed.Found):
         return add_citation(word_claim(claim), line)

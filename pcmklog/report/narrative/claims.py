@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
 
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
@@ -9,7 +10,7 @@ from pcmklog.incidents.conclusions import collect_values, describe_mechanism
 from pcmklog.incidents.diagnosis.catalogue import Wording, expand_entry, fill_phrase, get_entry
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.main_cause import name_cause
-from pcmklog.incidents.sentences import UNIT_CHILD, describe_claim, split_quote
+from pcmklog.incidents.sentences import describe_claim
 from pcmklog.model import Evidence
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.lengths import spell_duration
@@ -32,6 +33,7 @@ from pcmklog.state.host.changes.as_activities import TOOLS
 from pcmklog.state.host.changes.change import LOGS_REQUESTS
 from pcmklog.words import NOBODY, PLACEHOLDER, clock, fill_placeholders, join_first
 
+UNIT_CHILD = re.compile(r"\([^()]+\)")  # until it executes the program of a unit; systemd: rename_process_from_path
 MAX_EDITS = 2
 REBOOT_TARGET = "--job-mode=replace-irreversibly reboot.target"
 ANONYMOUS = ("", "somebody")
@@ -128,7 +130,7 @@ def _add_node(clause: Prose, node: str | None) -> Prose:
 
 
 def _word_message(claim: observed.ProgramLogged, line: Evidence | None, node: str | None) -> Prose:
-    program, message = split_quote(claim, line)
+    program, message = _split_quote(claim, line)
     if program:
         writer = _add_node(compose("`<name>`", name="systemd" if UNIT_CHILD.fullmatch(program) else program), node)
     else:
@@ -246,3 +248,13 @@ def list_names(claim: AnyClaim) -> list[str]:
         return [claim.get_value(needed) for code in codes for needed in PLACEHOLDER.findall(code)]
     names = (getattr(claim, field, "") for field in NAME_FIELDS)
     return [own for own in names if isinstance(own, str) and " " not in own and own != own.capitalize()]
+
+
+def _split_quote(claim: observed.ProgramLogged, line: Evidence | None) -> tuple[str, str]:
+    """Return program and message; where the line has both in one piece, as a message without a program.
+
+    What looks like a program may be the word by which a secret behind it is recognised later.
+    """
+    whole = f"{claim.program}: {claim.quote}"
+    is_one_piece = claim.program and line is not None and " ".join(whole.split()) in " ".join(line.text.split())
+    return ("", whole) if is_one_piece else (claim.program, claim.quote)

@@ -211,6 +211,28 @@ def merge_text(parts: Iterable[str | Span]) -> Prose:
     return merged
 
 
+def spell(prose: Prose) -> str:
+    """Return prose as plain text without its citations.  A message is in quotation marks, and a command in backticks.
+
+    >>> spell(["User ", name("root"), " ran ", *command("reboot"), *cite(Evidence("n1", "secure", 7, "")), "."])
+    'User root ran `reboot`.'
+    """
+    text, follows_citation = "", False
+    for part in prose:
+        if isinstance(part, str):
+            text += part.removeprefix(")") if follows_citation else part
+        elif part["kind"] == "citation":
+            text = text.removesuffix(" (")
+        elif part["kind"] == "quote":
+            text += f'"{part["line"]["text"] if "line" in part else part["text"]}"'
+        elif part["kind"] == "command":
+            text += f"`{part['text']}`"
+        else:
+            text += part["text"]
+        follows_citation = not isinstance(part, str) and part["kind"] == "citation"
+    return text
+
+
 def _use_pronoun(first: Prose, second: Prose) -> Prose:
     """Return the second clause with "it" as its subject, if both clauses begin with the same single name."""
     subject = first[0] if first else ""

@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from pcmklog.database.internal_errors import contain_errors
 from pcmklog.incidents.claims import concluded
 from pcmklog.incidents.claims.observed import Found, NodeEndState
 from pcmklog.incidents.first_failure import is_restated
 from pcmklog.incidents.grades import is_symptom
-from pcmklog.incidents.headline import explains_events, has_stayed_out, is_fault_in_move, write_headline
+from pcmklog.incidents.headline import explains_headline, has_stayed_out, is_fault_in_move
 from pcmklog.incidents.main_cause import has_several_harms, name_main_cause
 from pcmklog.incidents.story.entry import load_story_table
 from pcmklog.model import Finding
@@ -16,33 +20,88 @@ from pcmklog.report.narrative.context import FENCING_RULES, IncidentContext
 from pcmklog.report.narrative.impact import name_condition
 from pcmklog.report.narrative.lengths import measure_outage, spell_outage, spell_range
 from pcmklog.report.narrative.outages import list_failures
-from pcmklog.report.narrative.prose import be, capitalize, compose, shorten_reason, unmarked
-from pcmklog.report.narrative.types import Prose
+from pcmklog.report.narrative.prose import be, capitalize, compose, shorten_reason, spell, unmarked
+from pcmklog.report.narrative.types import WORDING, Prose, Span
 from pcmklog.rules.engine.causes import load_graph
-from pcmklog.state.resources.tables import MOVES
-from pcmklog.words import times
+from pcmklog.state.resources.tables import MOVES, Outage
+from pcmklog.words import NOBODY, full_stop, name_this_node, times
 
 MAX_SEARCHED = 10  # outages, for the one that a failure belongs to
 BRIEF_S = 5.0  # a shorter outage matters less than the fencing operation that it accompanies
 
 
+class TitlePart(NamedTuple):
+    """A clause of a title, and the findings that it states."""
+
+    clause: Prose
+    findings: tuple[Finding, ...] = ()
+
+
+NOTHING = TitlePart([])
+
+
 def write_title(case: IncidentContext) -> tuple[Prose, Prose]:
     """Return the title, and the same without any cause."""
-    report, harm = case.report, _name_harm(case)
-    headline = report.headline.finding
-    effect = harm or _name_absence(case) or findings.name_event(headline)
-    reason = _name_cause(case, is_of_harm=effect != findings.name_event(headline))
-    word = "because"
-    if not harm and _is_obstacle(case):
-        reason, word = [], "after"
-    if not reason and (failure := _find_failure(case, has_harm=bool(harm))):
-        reason = findings.name_event(failure, has_node=not _is_named(failure.node, effect))
-        word = word if _is_linked(case, failure) else "after"
+    (effect, _), word, (reason, _) = _choose_parts(case)
     if not reason or reason == effect:
         return capitalize(effect), capitalize(effect)
     if not (case.fenced and case.main_outages):  # else the effect has two subjects
         reason = shorten_reason(effect, reason)
     return capitalize(compose("<effect> <word> <reason>", effect=effect, word=word, reason=reason)), capitalize(effect)
+
+
+def write_plain_title(case: IncidentContext) -> str:
+    """Return the title as a sentence of plain text.  After an internal error, it is that of the most severe finding."""
+    report = case.report
+    with contain_errors(case.store, WORDING), report.bind_day():
+        title = write_title(case)[0]
+        if NOBODY in report.incident.nodes:
+            title = [_name_this_node(part, is_first=not place) for place, part in enumerate(title)]
+        return full_stop(spell(title))
+    return report.headline.finding.title
+
+
+def _name_this_node(part: str | Span, *, is_first: bool) -> str | Span:
+    """Return a part of a title with "this node" where the text of a rule has the placeholder for an unnamed node."""
+    if isinstance(part, str) or part["kind"] != "unmarked":
+        return part
+    text = name_this_node(part["text"], only_as_place=True)
+    is_subject = part["text"].startswith(NOBODY) and text.startswith("This node")
+    return f"t{text[1:]}" if is_subject and not is_first else text
+
+
+def name_harm(case: IncidentContext) -> Prose:
+    """Return the first half of the title without a duration, so that it also holds for repeats of the incident."""
+    return capitalize(_name_effect(case, _name_harm(case, has_extent=False)).clause)
+
+
+def list_stated_findings(case: IncidentContext) -> list[Finding]:
+    """Return the findings that the title states."""
+    effect, _, reason = _choose_parts(case)
+    return [*effect.findings, *reason.findings]
+
+
+def _choose_parts(case: IncidentContext) -> tuple[TitlePart, str, TitlePart]:
+    """Return the effect, the conjunction, and the cause or the first failure."""
+    harm = _name_harm(case)
+    effect = _name_effect(case, harm)
+    cause = _name_cause(case, is_of_harm=effect.clause != findings.name_event(case.report.headline.finding))
+    is_obstacle = not harm.clause and _is_obstacle(case)
+    if cause and not is_obstacle:
+        return effect, "because", TitlePart(cause, (case.cause.finding,) if isinstance(case.cause, Found) else ())
+    if (failure := _find_failure(case, has_harm=bool(harm.clause))) is None:
+        return effect, "", NOTHING
+    event = findings.name_event(failure, has_node=not _is_named(failure.node, effect.clause))
+    return effect, "because" if _is_linked(case, failure) and not is_obstacle else "after", TitlePart(event, (failure,))
+
+
+def _name_effect(case: IncidentContext, harm: TitlePart) -> TitlePart:
+    if harm.clause:
+        return harm
+    if absence := _name_absence(case):
+        return TitlePart(absence)
+    headline = case.report.headline.finding
+    return TitlePart(findings.name_event(headline), (headline,))
 
 
 def _is_obstacle(case: IncidentContext) -> bool:
@@ -58,26 +117,34 @@ def _is_named(node: str | None, effect: Prose) -> bool:
     return [part["text"] for part in effect if not isinstance(part, str)] == [node]
 
 
-def _name_harm(case: IncidentContext) -> Prose:
+def _name_harm(case: IncidentContext, *, has_extent: bool = True) -> TitlePart:
     """Return the outage and the fencing operation; nothing if the most severe finding says more."""
     report = case.report
     if report.locked_out:
-        return compose("Pacemaker could not log in to `<name>` and treated it as failed", name=report.locked_out)
+        template = "Pacemaker could not log in to `<name>` and treated it as failed"
+        return TitlePart(compose(template, name=report.locked_out))
     if report.headline.finding.code in load_graph().of_data or (report.outages and is_fault_in_move(report)):
-        return []
+        return NOTHING
     cause = case.cause.finding if case.cause else None
-    outage = [] if cause and not case.fenced and _follows_moves(case, cause) else _name_outage(case)
+    if cause and not case.fenced and _follows_moves(case, cause):
+        return NOTHING
+    outage = _name_outage(case, has_extent=has_extent)
     if not case.fenced or (outage and _is_cause_about_fencing(case)):
-        return outage
+        return TitlePart(outage)
+    return _add_fencing(case, outage)
+
+
+def _add_fencing(case: IncidentContext, outage: Prose) -> TitlePart:
+    """Return the fencing operation, the outage or both, whichever matters more."""
     fencing = compose("`<nodes>` <was> fenced", nodes=case.fenced, was=be(case.fenced))
     rows = [claim.outage for claim in case.main_outages]
     is_brief = all(row.ended and (measure_outage(row)[1] or 0.0) < BRIEF_S for row in rows)
-    had_to_move = report.root.code in load_graph().of_stops and all(row.ended for row in rows)
+    had_to_move = case.report.root.code in load_graph().of_stops and all(row.ended for row in rows)
     if not outage or is_brief or had_to_move:
-        return fencing
+        return TitlePart(fencing, (*case.fencings,))
     if any(row.ended is None for row in rows):
-        return outage
-    return compose("<fencing> and <outage>", fencing=fencing, outage=outage)
+        return TitlePart(outage)
+    return TitlePart(compose("<fencing> and <outage>", fencing=fencing, outage=outage), (*case.fencings,))
 
 
 def _is_cause_about_fencing(case: IncidentContext) -> bool:
@@ -93,7 +160,7 @@ def _follows_moves(case: IncidentContext, fault: Finding) -> bool:
     return all(row.reason in MOVES and row.ended and row.began < (fault.at or 0.0) for row in rows)
 
 
-def _name_outage(case: IncidentContext) -> Prose:
+def _name_outage(case: IncidentContext, *, has_extent: bool = True) -> Prose:
     claims = [claim for claim in case.main_outages if not claim.outage.is_partial and claim.outage.sign != "silence"]
     lasting = [claim for claim in claims if case.is_still_down(claim.outage)]
     names = [*dict.fromkeys(claim.outage.resource for claim in lasting or claims)]
@@ -112,14 +179,18 @@ def _name_outage(case: IncidentContext) -> Prose:
         return compose("`<names>` <what>", names=names, what=what)
     main = next((claim for claim in claims if claim.outage.role == "started"), claims[0])
     condition = name_condition(main, is_plural=len(names) > 1)
-    if len(rows) > len(names):
-        extent = "repeatedly" if names[1:] else times(len(rows))
-    elif len(lengths := {*map(spell_outage, rows)}) == 1:
-        extent = f"for {length}" if (length := lengths.pop()) else ""
-    else:
-        longest = [measure_outage(row)[1] for row in rows]
-        extent = "" if None in longest else f"for {spell_range(0, max(filter(None, longest), default=0))}"
+    extent = _spell_extent(rows, names) if has_extent else ""
     return compose(f"`<names>` {condition} {extent}".rstrip(), names=names)
+
+
+def _spell_extent(rows: Sequence[Outage], names: Sequence[str]) -> str:
+    """Return how often or for how long some services were down."""
+    if len(rows) > len(names):
+        return "repeatedly" if names[1:] else times(len(rows))
+    if len(lengths := {*map(spell_outage, rows)}) == 1:
+        return f"for {length}" if (length := lengths.pop()) else ""
+    longest = [measure_outage(row)[1] for row in rows]
+    return "" if None in longest else f"for {spell_range(0, max(filter(None, longest), default=0))}"
 
 
 def _name_absence(case: IncidentContext) -> Prose:
@@ -138,16 +209,14 @@ def _name_cause(case: IncidentContext, *, is_of_harm: bool) -> Prose:
     report, cause = case.report, case.cause
     if cause is None or has_several_harms(report):
         return []
-    if not is_of_harm:
-        events = write_headline(report).events
-        if cause.finding is report.headline.finding and isinstance(cause, Found):
-            return []
-        if events and not (isinstance(cause, Found) or explains_events(report, events)):
-            return []
     if isinstance(cause, Found):
+        if not is_of_harm and cause.finding is report.headline.finding:
+            return []
         is_the_harm = cause.finding in case.fencings and not findings.word_lesson(cause.finding, "because")
         return [] if is_the_harm else word_because(cause)
-    return unmarked(name_main_cause(report), list_names(cause))
+    if is_of_harm or _name_outage(case) or explains_headline(report, cause):
+        return unmarked(name_main_cause(report), list_names(cause))
+    return []
 
 
 def _find_failure(case: IncidentContext, *, has_harm: bool) -> Finding | None:

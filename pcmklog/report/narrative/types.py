@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import Any, Literal, NotRequired, TypedDict
 
+WORDING = "the wording of an incident"  # the part of pcmklog that an internal error is attributed to
+
 Outcome = Literal["down", "open", "partial", "ended", "recovered", "unknown"]
 SpanKind = Literal["name", "command", "quote", "citation", "unmarked", "date"]
 

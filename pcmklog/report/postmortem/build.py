@@ -3,23 +3,19 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
+from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims.observed import NoPlace
 from pcmklog.incidents.explain import MAX_DIAGNOSED, select_detailed
-from pcmklog.incidents.headline import write_headline
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.outage_sentences import describe_harm
-from pcmklog.incidents.sentences import describe_claim
 from pcmklog.incidents.story.choose import Story
 from pcmklog.model import GRAVE
 from pcmklog.report import facts, order, wording
 from pcmklog.report.data.result import Result, list_leading_traps
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.anchors import resolve_heading
-from pcmklog.report.postmortem.effects import MAX_STATES, select_known_states
-from pcmklog.report.postmortem.incident import write_incident
 from pcmklog.report.postmortem.overview import build_overview
 from pcmklog.report.postmortem.picture import PictureBuilder
 from pcmklog.report.postmortem.scope import (
@@ -42,6 +38,9 @@ from pcmklog.report.postmortem.types import (
 from pcmklog.rules.engine.causes import restates_cause
 from pcmklog.words import day, full_stop, listing
 
+if TYPE_CHECKING:
+    from pcmklog.report.narrative.plain import PlainNarrative
+
 MAX_INCIDENTS = 10
 """So many incidents are told in full, if they are grave; each of the others is one sentence."""
 MAX_FURTHER, MAX_NOTES = 40, 12
@@ -53,29 +52,32 @@ GET_COMPLETE_COPY = "Get a complete copy of the files that could not be read, an
 BuildWaterfall = Callable[[IncidentReport], Waterfall | None]
 
 
-def build_postmortem(  # noqa: PLR0913 - all but three have a default
+def build_postmortem(  # noqa: PLR0913 - all but four have a default
     report: Report,
     result: Result,
     reports: Sequence[IncidentReport],
+    narratives: Mapping[str, PlainNarrative],
     planned: Sequence[Entry] = (),
+    *,
     build_story: BuildStory | None = None,
     build_waterfall: BuildWaterfall | None = None,
-    *,
     lines: Sequence[LineEntry] = (),
     noted: Sequence[str] = (),
 ) -> Postmortem:
     """Build the post-mortem from the report dictionary, the `reports` of its incidents, and what was planned.
 
+    `narratives` has the words for each incident by its id.
     Without `build_story` the incidents get no timeline, and without `build_waterfall` no waterfall.
     `lines` are the answers for single lines.  The incidents under whose headings something is `noted` are told in full,
-    and then each has all its states and steps, since it may be read alone.
+    and then each has all its steps, since it may be read alone.
     """
     ids = {resolve_heading(report, heading) for heading in noted}
     ids |= {
         one.incident.id for at, one in enumerate(reports[:MAX_INCIDENTS]) if not at or one.incident.severity in GRAVE
     }
     in_full = [one for one in reports if one.incident.id in ids]
-    incidents, others = [*_write_incidents(report, in_full, repeats=bool(noted))], [*_write_others(reports, in_full)]
+    incidents = [*_write_incidents(report, in_full, narratives, repeats=bool(noted))]
+    others = [*_write_others(reports, in_full, narratives)]
     _add_details(report, (*incidents, *others), (*in_full, *select_detailed(reports)), build_story, build_waterfall)
     entries = [entry for incident in incidents for entry in list_entries(incident)]
     claims = (claim for one in in_full for claim in (*one.cause, *one.nearby, *one.worse))
@@ -91,9 +93,9 @@ def build_postmortem(  # noqa: PLR0913 - all but three have a default
         "unread": facts.describe_incompleteness(report),
         "summary": [] if reports else _summarize(report),
         "actions": [] if reports else _list_actions(report, result),
-        "overview": build_overview(reports),
+        "overview": build_overview([*narratives.values()]),
         "incidents": incidents,
-        "further_incidents": _list_further(report, reports, {one["id"] for one in incidents}),
+        "further_incidents": _list_further(report, [*narratives.values()], {one["id"] for one in incidents}),
         "other_incidents": others,
         "planned": [*planned],
         "other_stops": [],
@@ -142,27 +144,31 @@ def add_planned_work(report: Report, postmortem: Postmortem, work: Sequence[Work
         postmortem["actions"] = [*dict.fromkeys(filter(None, (*left, next_step)))]
 
 
-def _write_incidents(report: Report, reports: Sequence[IncidentReport], *, repeats: bool) -> Iterator[Incident]:
-    """Yield the incidents; a state or a further step that an earlier one has named is not repeated."""
+def _write_incidents(
+    report: Report, reports: Sequence[IncidentReport], narratives: Mapping[str, PlainNarrative], *, repeats: bool
+) -> Iterator[Incident]:
+    """Yield the incidents; a further step that an earlier one has named is not repeated."""
     local_times = {finding["id"]: finding["local"] for finding in report["findings"]}
-    is_alone = len(report["incidents"]) == 1
     said: set[object] = set()
     numbers = {row["id"]: number for number, row in enumerate(report["incidents"], 1)}
     for whole in reports:
         number = numbers[whole.incident.id]
         new = replace(
             whole,
-            state=tuple(claim for claim in whole.state if claim not in said),
             plan=whole.plan.drop_told(said),
             prevention=tuple(lesson for lesson in whole.prevention if lesson not in said),
         )
-        said.update(() if repeats else (*select_known_states(new.state)[:MAX_STATES], *new.actions, *new.prevention))
-        incident = write_incident(
-            new, write_headline(whole), number, local_times[whole.headline.finding.id], is_alone=is_alone
-        )
+        said.update(() if repeats else (*new.actions, *new.prevention))
+        incident = _write_incident(new, narratives[whole.incident.id], number, local_times[whole.headline.finding.id])
         if whole is not reports[0] and whole.cluster == reports[0].cluster and reports[0].plan.covers(whole.plan):
             incident["same_steps_as"] = reports[0].incident.id
         yield incident
+
+
+def _write_incident(report: IncidentReport, narrative: PlainNarrative, number: int, local_time: str | None) -> Incident:
+    from pcmklog.report.postmortem.incident import write_incident  # noqa: PLC0415 - only an incident needs it
+
+    return write_incident(report, narrative, number, local_time)
 
 
 def _add_details(
@@ -188,12 +194,14 @@ def _add_details(
         incident["waterfall"] = build_waterfall(whole) if build_waterfall else None
 
 
-def _write_others(reports: Sequence[IncidentReport], in_full: Sequence[IncidentReport]) -> Iterator[Incident]:
+def _write_others(
+    reports: Sequence[IncidentReport], in_full: Sequence[IncidentReport], narratives: Mapping[str, PlainNarrative]
+) -> Iterator[Incident]:
     """Yield the incidents that are not told in full, each complete in itself."""
     told = {one.incident.id for one in in_full}
     for number, one in enumerate(reports[:MAX_DIAGNOSED], 1):
         if one.incident.id not in told:
-            yield write_incident(one, write_headline(one), number, None, is_alone=True)
+            yield _write_incident(one, narratives[one.incident.id], number, None)
 
 
 def _write_title(report: Report, incidents: Sequence[Incident]) -> str:
@@ -248,8 +256,9 @@ def suggest_reading(report: Report) -> str:
     return f"If a service failed anyway, check what changed and what was new at that time:\n{command}"
 
 
-def _list_further(report: Report, reports: Sequence[IncidentReport], in_full: Collection[str]) -> list[Note]:
+def _list_further(report: Report, narratives: Sequence[PlainNarrative], in_full: Collection[str]) -> list[Note]:
     """Return the incidents after those that are written in full; where they are many, those of one kind as one."""
+    reports = [narrative.case.report for narrative in narratives]
     groups: dict[object, list[tuple[int, IncidentReport]]] = {}
     for number, one in (pair for pair in enumerate(reports, 1) if pair[1].incident.id not in in_full):
         kind = one.incident.severity, one.headline.finding.code
@@ -258,10 +267,7 @@ def _list_further(report: Report, reports: Sequence[IncidentReport], in_full: Co
     for (number, one), *alike in groups.values():
         headline = one.headline.finding
         date = "" if headline.at is None or wording.find_single_date(report) else f"{day(headline.at)}: "
-        text = _count_alike(f"{date}{write_headline(one).text}", len(alike))
-        if not describe_harm(one.outages, one.state):  # else the headline has it
-            with one.bind_day():
-                text = " ".join((text, *map(describe_claim, one.outages[:1])))
+        text = _count_alike(f"{date}{narratives[number - 1].title}", len(alike))
         notes.append({"severity": one.incident.severity, "text": text, "finding": headline.id, "incident": number})
     return _limit(notes, MAX_FURTHER, "incident")
 

@@ -6,18 +6,12 @@ import re
 from collections.abc import Sequence
 from dataclasses import fields
 from math import inf
+from typing import TYPE_CHECKING
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.downtime import is_lasting, measure_downtime
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.story.wording import (
-    name_cause_briefly,
-    name_harm,
-    name_harm_and_length,
-    summarize_cause,
-    summarize_harm,
-)
 from pcmklog.model import SEVERITIES, Finding
 from pcmklog.report.postmortem.tables import select_urgent
 from pcmklog.report.postmortem.types import Downtime, OverviewRow
@@ -25,21 +19,24 @@ from pcmklog.state.resources.service_outages import MOMENT_S
 from pcmklog.store import Row
 from pcmklog.words import format_iso
 
+if TYPE_CHECKING:
+    from pcmklog.report.narrative.plain import PlainNarrative
+
 MAX_ROWS = 250
 NUMBER = re.compile(r"(?<![\w.-])\d+(?![\w-]|\.\d)")  # a time, count or pid; no part of a name or an address
 COMMON_FIELDS = frozenset(Claim.__annotations__)
 STATES = {"no": "open", "unknown": "unknown", "yes": "recovered"}  # by the recovery, the worst first
 
-Numbered = tuple[int, IncidentReport]
 
-
-def build_overview(reports: Sequence[IncidentReport]) -> list[OverviewRow]:
+def build_overview(narratives: Sequence[PlainNarrative]) -> list[OverviewRow]:
     """Return a row for each cause in order of time; of too many, those that are open or gravest."""
-    if len(reports) < 2:
+    if len(narratives) < 2:
         return []
-    repeats: dict[object, list[Numbered]] = {}
-    for number, report in sorted(enumerate(reports, 1), key=lambda one: one[1].incident.began or -inf):
-        repeats.setdefault(_identify(report), []).append((number, report))
+    repeats: dict[object, list[tuple[int, PlainNarrative]]] = {}
+    for number, narrative in sorted(
+        enumerate(narratives, 1), key=lambda one: one[1].case.report.incident.began or -inf
+    ):
+        repeats.setdefault(_identify(narrative.case.report), []).append((number, narrative))
     return select_urgent([*map(_write_row, repeats.values())], MAX_ROWS)
 
 
@@ -58,8 +55,9 @@ def sum_downtime(outages: Sequence[Row]) -> Downtime:
     }
 
 
-def _write_row(repeats: Sequence[Numbered]) -> OverviewRow:
-    reports = [report for _, report in repeats]
+def _write_row(repeats: Sequence[tuple[int, PlainNarrative]]) -> OverviewRow:
+    reports, first = [narrative.case.report for _, narrative in repeats], repeats[0][1]
+    cause = _name_open_cause(reports[0]) if first.case.cause is None else first.cause.removesuffix(".")
     answers = {report.incident.recovery.fact.answer for report in reports}
     return {
         "ids": [report.incident.id for report in reports],
@@ -68,14 +66,21 @@ def _write_row(repeats: Sequence[Numbered]) -> OverviewRow:
         "cluster": reports[0].cluster,
         "at": format_iso(reports[0].incident.began),
         "last_at": format_iso(reports[-1].incident.began),
-        "what": summarize_harm(*reports),
-        "harm": name_harm(*reports),
-        "brief": name_harm_and_length(*reports),
+        "what": first.harm if repeats[1:] else first.event,
+        "harm": first.harm,
+        "brief": f"{first.harm} ({len(reports)} incidents)" if repeats[1:] else first.event,
         **sum_downtime([claim.outage for report in reports for claim in report.outages]),
-        "cause": summarize_cause(reports[0]),
-        "brief_cause": name_cause_briefly(reports[0]),
+        "cause": cause,
+        "brief_cause": first.cause_heading or cause,
         "state": next(state for answer, state in STATES.items() if answer in answers),
     }
+
+
+def _name_open_cause(report: IncidentReport) -> str:
+    """Return why a row has no cause."""
+    if report.diagnosis is None:
+        return "not examined"
+    return "not in the logs" if report.diagnosis.nothing_found else "not determined"
 
 
 def _identify(report: IncidentReport) -> object:

@@ -69,11 +69,10 @@ class Entry(TypedDict):
     brief: NotRequired[str]  # its words on the first screen, where they differ; empty if it `is_omitted`
     is_omitted: NotRequired[bool]  # from short views, to which it adds no fact
     is_for_engineer: NotRequired[bool]  # it only refers to a command of pcmklog
-    is_origin: NotRequired[bool]  # an act or a standing condition, and no event that came of one
     is_exposure: NotRequired[bool]  # under `trigger`: it came after the first failure, and only brought it to light
-    needs_proof: NotRequired[bool]  # no summary shows this cause without its line
-    is_main_fact: NotRequired[bool]  # no summary leaves it out
-    is_minor: NotRequired[bool]  # a further outage without lost data, a line whose meaning is told, a usual setting
+    needs_proof: NotRequired[bool]  # under `key_lines`: the text means nothing without its line
+    is_main_fact: NotRequired[bool]  # under `failure`: a further failure of the cluster stack
+    is_minor: NotRequired[bool]  # under `reactions`: a usual setting
     message: NotRequired[str]  # the words of its line that an author quotes
     local_time: NotRequired[str]  # of `at` on its node, where that is not the time that is shown
     unverified: NotRequired[bool]  # a citation of the notes that failed its check
