@@ -340,7 +340,7 @@ def assemble_in_steps(
             window=done.window, accepted=[finding for finding, _ in done.accepted],
             build_story=partial(done.build_story, application_lines=application_lines) if stories else None,
             noted=[one.heading for one in done.notes if any(field.text for field in one.fields)], every_file=every_file,
-            application_lines=application_lines,
+            application_lines=application_lines, nearest_titles=done.map_nearest_titles(),
         )  # fmt: skip
         failed_before = list_failed_parts(done.store)
         result = build()

@@ -9,7 +9,7 @@ incident_report.py   all claims (`claims/`) on an incident, each in one part
 end_states.py        the state of services and nodes when the logs end; `stuck_nodes.py` says why a node is out
 next_step.py         what to do, from the sources in `steps/`
 sentences.py         claims -> words, with `conclusions.py` and `outage_sentences.py`
-headline.py          the headline of every view, with the claim that `main_cause.py` chooses
+headline.py          whether the claim that `main_cause.py` chooses explains the most severe finding
 story/               the timeline of an incident
 verdict.py           the paragraph on a whole cluster
 """

@@ -73,6 +73,14 @@ class Examined(NamedTuple):
 
         return write_plain_title(IncidentContext(self.find_store(report), report))
 
+    def map_nearest_titles(self) -> dict[str, str]:
+        """Return the titles of the incidents that are nearest to a time range without any, by their ids."""
+        whole, nearest = self.whole or self, self.window.nearest if self.window else ()
+        if not nearest:
+            return {}
+        reports = explain_incidents(self.store, nearest, whole.findings, whole.parts, among=whole.incidents)
+        return {report.incident.id: whole.write_title(report) for report in reports}
+
     def find_store(self, report: IncidentReport) -> Store:
         """Return the tables of the cluster that an incident belongs to."""
         return next((part.store for part in self.parts if part.name == report.cluster), self.store)

@@ -13,6 +13,8 @@ from pcmklog.incidents.verdict import write_verdict
 from pcmklog.report import facts, render, use_report_zone
 from pcmklog.report.data.result import ALL_CLEAR, TOO_FEW_LINES, WITHOUT_LOGS, decide_result
 from pcmklog.report.data.verdict import complete_verdict
+from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.plain import PlainNarrative
 from pcmklog.report.postmortem.overview import build_overview
 from tests.support.documents import fold, read_narrative
 from tests.support.paths import SAMPLES
@@ -40,9 +42,10 @@ def test_all_views_have_one_headline_and_cause(name):
     documents = read_views(report)
     views = {"verdict": documents.pop("verdict")}
     views |= {"json": report["incidents"][0]["title"], "fleet": tables["incidents"][0]["title"]}
+    case = IncidentContext(done.store, done.reports[0])
     with use_report_zone(report):
-        views["watch"] = describe_incident(done.reports[0])["title"]
-        (row,) = build_overview([done.reports[0]] * 2)
+        views["watch"] = describe_incident(case)["title"]
+        (row,) = build_overview([PlainNarrative(case)] * 2)
     assert [view for view, text in views.items() if headline.rstrip(".") not in text] == []
     title = fold(read_narrative(report, "title"))
     assert [view for view, text in documents.items() if title not in text] == []

@@ -14,9 +14,10 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import Found, NothingStandsOut
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.story.entry import LINKED_KINDS, ContextKind
-from pcmklog.incidents.story.wording import summarize_cause
 from pcmklog.pipeline import examine
 from pcmklog.report import render
+from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.plain import PlainNarrative
 from pcmklog.report.postmortem.overview import MAX_ROWS, build_overview
 from pcmklog.report.postmortem.tables import KINDS, format_timeline
 from pcmklog.report.privacy.identity.standins import StandIns
@@ -162,12 +163,16 @@ def test_the_table_of_incidents_is_in_order_of_time_with_repeats_in_one_row(repo
     assert sample_report(FENCED)["postmortem"]["overview"] == []
 
 
+def list_overview_rows(done, reports):
+    return build_overview([PlainNarrative(IncidentContext(done.store, report)) for report in reports])
+
+
 @pytest.mark.parametrize(
     ("changes", "what", "state"),
     [
-        ({}, "shop was down", "open"),
-        ({"role": "promoted"}, "shop was without a promoted instance", "open"),
-        ({"is_partial": True}, "shop was down on n2", "unknown"),
+        ({}, "shop is down", "open"),
+        ({"role": "promoted"}, "shop has no promoted instance", "open"),
+        ({"is_partial": True}, "shop failed to start on n2", "unknown"),
     ],
 )
 def test_the_table_does_not_call_a_service_down_of_which_instances_may_run(done, changes, what, state):
@@ -176,7 +181,7 @@ def test_the_table_does_not_call_a_service_down_of_which_instances_may_run(done,
     outage = whole.outage._replace(resource="shop", source="n2", ended=None, **changes)
     incident = replace(first.incident, recovery=Recovery(Fact.no() if state == "open" else UNKNOWN), absences=())
     changed = replace(first, incident=incident, impact=(replace(whole, outage=outage, is_earlier=False),))
-    (row,) = build_overview([changed] * 2)
+    (row,) = list_overview_rows(done, [changed] * 2)
     assert (row["what"], row["state"], row["is_down"]) == (what, state, state == "open")
 
 
@@ -185,14 +190,15 @@ def test_the_table_does_not_give_the_name_of_a_rule_as_a_cause():
     done = pipeline.explain(examine_once(ROOT / "sample_logs/outages/three-silent-outages.tar.xz"))
     finding = next(finding for finding in done.findings if finding.variant == "in-maintenance")
     cause = Found(role="cause", finding=finding, **cite("logged", None))
-    assert "maintenance mode" in summarize_cause(replace(done.reports[0], main_cause=cause))
+    (row,) = list_overview_rows(done, [replace(done.reports[0], main_cause=cause)] * 2)
+    assert "maintenance mode" in row["cause"]
 
 
 def test_only_a_cause_that_was_sought_in_vain_is_said_not_to_be_in_the_logs(done):
     failed = next(one for one in done.reports if one.root.operation == "monitor")
     searched = Diagnosis(nothing_found=NothingStandsOut(**cite("not in the logs", None)))
     words = [
-        summarize_cause(replace(failed, main_cause=None, grade="failure", diagnosis=one))
+        list_overview_rows(done, [replace(failed, main_cause=None, grade="failure", diagnosis=one)] * 2)[0]["cause"]
         for one in (searched, Diagnosis(), None)
     ]
     assert words == ["not in the logs", "not determined", "not examined"]
@@ -201,9 +207,9 @@ def test_only_a_cause_that_was_sought_in_vain_is_said_not_to_be_in_the_logs(done
 def test_of_300_incidents_the_table_has_the_gravest_and_counts_the_rest(done):
     first = done.reports[0]
     different = [replace(first, cluster=f"c{number}") for number in range(300)]
-    rows = build_overview(different)
+    rows = list_overview_rows(done, different)
     assert [row["numbers"] for row in rows] == [[number + 1] for number in range(MAX_ROWS)]
-    (repeats,) = build_overview([first] * 200)
+    (repeats,) = list_overview_rows(done, [first] * 200)
     assert len(repeats["ids"]) == 200
 
 

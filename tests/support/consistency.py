@@ -5,6 +5,7 @@ from collections import Counter
 from datetime import datetime
 
 from pcmklog.incidents.failures.reasons import classify_reason
+from pcmklog.report.narrative.impact import NO_OUTAGE
 from tests.support.chart_invariants import list_chart_faults
 from tests.support.down_invariants import list_untold_outages
 from tests.support.fact_invariants import list_untrue_statements
@@ -173,7 +174,7 @@ def _denied_downtime(report):
     ended = [row for service in report["services"] for row in service["outages"] if row["up"]]
     texts = {one["id"]: str(one["impact"]) for one in report.get("postmortem", {}).get("incidents", ())}
     for incident in report["incidents"]:
-        if not incident["began"] or "record no downtime" not in texts.get(incident["id"], ""):
+        if not incident["began"] or NO_OUTAGE not in texts.get(incident["id"], ""):
             continue
         for row in (one for one in (*told, *ended) if one["cause"] != "removed" and one["from"] in incident["nodes"]):
             has_begun = _is_after(incident["ended"], row["down"])

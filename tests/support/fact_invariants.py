@@ -4,7 +4,7 @@ import re
 from datetime import datetime
 from math import inf
 
-from pcmklog.incidents.sentences import NO_OUTAGE
+from pcmklog.report.narrative.impact import NO_OUTAGE
 from pcmklog.report.postmortem.types import list_entries
 from pcmklog.report.privacy.secrets.masking import HIDDEN
 from pcmklog.state.fencing.requests import DONE_OUTCOMES

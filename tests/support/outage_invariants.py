@@ -3,11 +3,11 @@
 import re
 from math import inf
 
-UNIT_SECONDS = {"s": 1, "min": 60, "h": 3600, "days": 86400}
-PART = re.compile(r"([\d.]+)(?: (s|min|h|days))?")
-TIME = r"[\d.]+ (?:days(?: \d+ h)?|h \d+ min|min \d+ s|s)\b"
+UNIT_SECONDS = {"second": 1, "minute": 60, "hour": 3600, "day": 86400}
+PART = re.compile(r"(\d+)(?: (second|minute|hour|day))?")
+TIME = r"\d+ (?:second|minute|hour|day)s?(?: \d+ (?:second|minute|hour)s?)?"
 LENGTH = re.compile(
-    r"for (?:(?P<instant>about a second or less|less than 0\.1 s)"
+    r"for (?:(?P<instant>less than a second)"
     rf"|(?P<least>{TIME}|\d+) to (?P<most>{TIME})|up to (?P<up_to>{TIME})|at least (?P<at_least>{TIME})"
     rf"|(?:about )?(?P<exact>{TIME}))"
 )
@@ -33,6 +33,8 @@ def _list_wrong_durations(report):
             for service in {row["service"] for row in own}:
                 if not any(_is_length_of(length, row) for row in own if row["service"] == service):
                     yield f"no outage of {service} in {incident} lasted {length[0]}: {title}"
+            if length["up_to"] and not any(_is_rounded(length["up_to"], row["max_s"]) for row in own):
+                yield f"no outage in {incident} can have lasted {length[0]}: {title}"
             if not own:
                 yield f"{incident} has no outage that lasted {length[0]}: {title}"
 
@@ -49,22 +51,24 @@ def list_stated_lengths(title):
 def _is_length_of(length, outage):
     if length["instant"]:
         return outage["seconds"] <= 1.5
+    if length["up_to"]:  # one bound can stand for several services
+        return (outage["max_s"] or 0) <= _read_seconds(length["up_to"]) or _is_rounded(length["up_to"], outage["max_s"])
     stated = {
         "seconds": length["exact"],
         "min_s": length["least"] or length["at_least"],
-        "max_s": length["most"] or length["up_to"],
+        "max_s": length["most"],
     }
-    if length["up_to"] and outage["min_s"] >= 1:
-        return False
     return all(_is_rounded(text, outage[key]) for key, text in stated.items() if text)
 
 
+def _read_seconds(text):
+    return sum(int(number) * UNIT_SECONDS[unit or "second"] for number, unit in PART.findall(text))
+
+
 def _is_rounded(text, seconds):
-    """Return whether a duration is a number of seconds, rounded to the last digit of the text."""
-    parts = [(number, UNIT_SECONDS[unit or "s"]) for number, unit in PART.findall(text)]
-    last_number, last_unit = parts[-1]
-    tolerance = 0.051 if "." in last_number else 0.501 if last_unit == 1 else last_unit
-    stated = sum(float(number) * unit for number, unit in parts)
+    """Return whether a duration is the difference between two printed times that lie some seconds apart."""
+    stated = _read_seconds(text)
+    tolerance = 1.001 if stated < 7200 else 61 if stated < 172800 else 3601  # a duration has at most two units
     return abs(stated - (inf if seconds is None else seconds)) <= tolerance
 
 

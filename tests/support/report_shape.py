@@ -6,8 +6,11 @@ from datetime import datetime
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import arrange_claims
 from pcmklog.incidents.next_step import add_actions
+from pcmklog.incidents.sentences import describe_claim
 from pcmklog.model import Evidence, Finding
 from pcmklog.report.data.result import decide_result
+from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.plain import PlainNarrative
 from pcmklog.report.postmortem.build import build_postmortem
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState
@@ -41,6 +44,20 @@ SHAPE = {
 LISTS = frozenset({"against", "caused_by", "steps", "host_steps", "deviations", "files"})
 
 
+class HandMadeNarrative(PlainNarrative):
+    """The words for an incident without a store: the title that the test gave its finding, and no final state."""
+
+    consequences = final_state = ()
+
+    @property
+    def title(self):
+        return self.case.report.headline.finding.title
+
+    @property
+    def impact(self):
+        return [*filter(None, map(describe_claim, self.case.report.impact))]
+
+
 def finish(report, diagnoses=None):
     """Return the report as the analysis would give it; `diagnoses` are by the id of their incident.
 
@@ -58,7 +75,8 @@ def finish(report, diagnoses=None):
         incident, diagnosis = Incident(row["id"], row["severity"], *times, *names), (diagnoses or {}).get(row["id"])
         claims = arrange_claims(incident, by_id, diagnosis, _same, are_services_logged=bool(whole.get("services")))
         reports.append(replace(add_actions(None, replace(claims, diagnosis=None), FinalState()), diagnosis=diagnosis))
-    return whole | {"postmortem": build_postmortem(whole, decide_result(whole), reports)}
+    narratives = {one.incident.id: HandMadeNarrative(IncidentContext(None, one)) for one in reports}
+    return whole | {"postmortem": build_postmortem(whole, decide_result(whole), reports, narratives)}
 
 
 def _same(line):

@@ -177,7 +177,7 @@ WARNED = {"findings": [{"code": "LOG001", "severity": "warning"}], "services.0.n
         ("!downtime", {"services.0.outages.0.up": at(3), "postmortem.planned": [{"text": "web moved at 10:01:00"}]}),
         ("!still-down", {"impact.0.up": None}),
         ("?open-outage", {"impact.0.up": None, **WARNED}),
-        ("?no-downtime", {"impact": [], "postmortem.result": "These logs record no downtime"}),
+        ("?no-downtime", {"impact": [], "postmortem.result": "The logs show no service outage"}),
         ("!place", {"impact.0.to": "ash"}),
         ("!place", {"present.services.0.nodes": ["ash", "elm"]}),
         ("!place", {"present.services.0.state": "down", "present.services.0.nodes": []}),

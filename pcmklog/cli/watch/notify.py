@@ -17,7 +17,6 @@ from pcmklog.cli.watch.history import REPEATED, RESOLVED, UPDATE, IncidentEvent
 from pcmklog.model import PcmklogError
 from pcmklog.report.diagnoses import list_rows
 from pcmklog.report.wording import (
-    describe_open_question,
     escape_json_controls,
     flatten_text,
     parse_display_time,
@@ -48,8 +47,6 @@ def format_text(event: IncidentEvent, *, colour: bool = False) -> str:
     lines += [INDENT + flatten_text(sentence) for sentence in details["brief"]]
     lines += [f"{INDENT}Not back yet: {flatten_text(listing(details['away']))}."] if details["away"] else []
     if event.what != RESOLVED:
-        if details["diagnosis"] and details["grade"] != "cause":
-            lines += [f"{INDENT}{describe_open_question(details.get('open_question'))}."]
         lines += [f"{INDENT}{row.label}: {flatten_text(row.text)}" for row in list_rows(details)]
         lines += [f"{INDENT}{flatten_text(line['file'])}: {flatten_text(line['text'])}" for line in details["log"][:1]]
         lines += [f"{INDENT}Next: {flatten_text(details['next'])}"] if details["next"] else []

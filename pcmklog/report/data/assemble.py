@@ -95,6 +95,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     incidents: Sequence[IncidentReport] = (),
     *,
     window: Window | None = None,
+    nearest_titles: Mapping[str, str] | None = None,
     accepted: Sequence[Finding] = (),
     build_story: BuildStory | None = None,
     noted: Sequence[str] = (),
@@ -104,6 +105,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     """Build the report dictionary, without the keys that only the HTML page uses.
 
     `parts` are the clusters of the bundle where it has several, `window` is the time range that it was narrowed to.
+    `nearest_titles` are the titles of the incidents next to that range, by id.
     `noted` are the headings under which an author has written.  For `every_file`, see `list_sources`.
     Without `application_lines`, the changes since the last success do not quote uncited lines of applications.
     """
@@ -134,7 +136,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "schema": "pcmklog.report/1",
         "generator": {"name": "pcmklog", "version": __version__},
         "display_timezone": IN_UTC.name if in_utc() else display_zone().name,
-        "window": _window(window, findings) if window else None,
+        "window": _window(window, nearest_titles or {}) if window else None,
         "bundle": _bundle(store, bundle),
         "cluster": _cluster(store, nodes) | ({"name": listing(part.name for part in parts)} if parts else {}),
         "clusters": [],
@@ -349,9 +351,8 @@ def map_origins(store: Store, findings: Sequence[Section]) -> dict[str, list[str
     }
 
 
-def _window(window: Window, findings: Sequence[Finding]) -> Section:
+def _window(window: Window, titles: Mapping[str, str]) -> Section:
     """The key `window`: the time range of the report, and how much lies outside of it."""
-    titles = {one.id: one.lead or one.title for one in (*findings, *window.outside)}
     return {
         "since": format_iso(window.since) if window.since > -inf else None,
         "until": format_iso(window.until) if window.until < inf else None,
@@ -359,7 +360,7 @@ def _window(window: Window, findings: Sequence[Finding]) -> Section:
         "incident": window.incident,
         "service": window.service,
         "nearest": [
-            {"id": one.id, "at": format_iso(one.began), "title": titles.get(one.headline, "")} for one in window.nearest
+            {"id": one.id, "at": format_iso(one.began), "title": titles.get(one.id, "")} for one in window.nearest
         ],
         "causes": sorted(window.causes),
         "outside": {"incidents": window.incidents_outside, "findings": len(window.outside)},

@@ -16,6 +16,8 @@ from pcmklog.cli.watch.loop import Watcher
 from pcmklog.cli.watch.notify import format_text
 from pcmklog.cli.watch.sources import open_sources
 from pcmklog.report.data.incidents import build_incident_row
+from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.plain import PlainNarrative
 from tests.support.paths import SAMPLES, unpack_sample
 
 
@@ -84,20 +86,21 @@ def test_watch_gives_the_diagnosis_of_analyze(
     if rotated_after:
         rotate_twice(root / "var/log/syslog", rotated_after)
     (event,) = watch_machine(root)
-    (report,) = pipeline.explain(pipeline.examine([root], jobs=1)).reports or ()
-    row, text = build_incident_row(report), format_text(event)
+    done = pipeline.explain(pipeline.examine([root], jobs=1))
+    (report,) = done.reports or ()
+    row, text = build_incident_row(PlainNarrative(IncidentContext(done.store, report))), format_text(event)
     assert row["diagnosis"]
     watched, analysed = (
         [(statement["grade"], statement["text"]) for statement in diagnosis["statements"]]
         for diagnosis in (event.details["diagnosis"], row["diagnosis"])
     )
     assert watched == analysed
-    assert event.details["title"].startswith(row["sentence"])
-    assert all(sentence in (*event.details["brief"], row["event"]) for sentence in row["brief"])
+    assert (event.details["title"], event.details["brief"]) == (row["sentence"], row["brief"])
     assert (event.details["sentences"], event.details["next"]) == (row["sentences"], row["diagnosis"]["fix"])
     assert (event.details["grade"], event.details["read"]) == (report.grade, "all files")
     assert named in text
-    assert ("Cause:" in text) == (report.grade == "cause") != ("The cause is not established." in text)
+    assert "Root cause:" in text
+    assert ("Root cause: Not established." in text) == (report.grade != "cause")
 
 
 def test_the_newest_files_that_fit_are_selected_without_a_gap(tmp_path: Path) -> None:

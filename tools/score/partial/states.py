@@ -15,8 +15,8 @@ def check_downtime(pair: Comparison) -> Iterator[Difference]:
     for stated in _list_outages(pair.part):
         if "may have been running" not in stated["text"]:
             yield from _check_outage(pair, stated)
-    if pair.whole["impact"] and not pair.part["impact"] and "record no downtime" in str(pair.part["postmortem"]):
-        yield Difference("no-downtime", "These logs record no downtime", is_contradiction=False)
+    if pair.whole["impact"] and not pair.part["impact"] and "show no service outage" in str(pair.part["postmortem"]):
+        yield Difference("no-downtime", "The logs show no service outage", is_contradiction=False)
 
 
 def check_services(pair: Comparison) -> Iterator[Difference]:

@@ -29,7 +29,7 @@ def list_statements(report: Json, incident: Json) -> list[Statement]:
         if section["id"] == incident["id"]:
             said += _read_section(section)
     findings = [one for one in report["findings"] if one["id"] in incident["findings"]]
-    chain = "".join(one for one in incident.get("sentences", ()) if one.startswith("Cause:"))
+    chain = _join_causes(postmortem, incident)
     said += [_make("cause" if one["title"].rstrip(".") in chain else "failure", one["title"], one) for one in findings]
     if not any(one.label == "cause" for one in said):
         # Where no overview names the cause, the headline may be one too.
@@ -37,6 +37,13 @@ def list_statements(report: Json, incident: Json) -> list[Statement]:
         roots = (one for one in findings if one["id"] in keys)
         said += [_make("cause", text, one) for one in roots for text in _read_root(postmortem, incident, one)]
     return said
+
+
+def _join_causes(postmortem: Json, incident: Json) -> str:
+    """Return the texts of the entries that are graded as causes of an incident, and linked to it."""
+    sections = (*postmortem.get("incidents", ()), *postmortem.get("other_incidents", ()))
+    entries = (entry for section in sections if section["id"] == incident["id"] for entry in section["cause"])
+    return " ".join(one["text"] for one in entries if one["grade"] == "cause" and one.get("basis") != "same time")
 
 
 def _read_root(postmortem: Json, incident: Json, root: Json) -> list[str]:
