@@ -48,10 +48,6 @@ NO_PLACE_EFFECTS = {
     "no failover": "no other node could take over: ",
 }
 OLDER_THAN_LOGS = "; that failure is older than the logs of that node, and no new start was tried"
-ONLY_ORDERLY = "During this incident, these logs record only orderly stops and moves of services."
-NO_OUTAGE = "These logs record no downtime of a service in this incident."
-NO_OTHER_OUTAGE = "These logs record no other downtime in this incident."
-NO_SERVICES = "These logs do not show whether a service was down."
 
 
 def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - one case for each kind
@@ -98,7 +94,7 @@ def describe_claim(claim: AnyClaim) -> str:  # noqa: C901, PLR0911, PLR0912 - on
         case observed.SecondaryMissing():
             return describe_lone_primary(claim)
         case observed.NodeReturned():
-            return next(describe_returns([claim]))
+            return _describe_return(claim)
         case observed.ServiceEndState() | observed.NodeEndState():
             return next(describe_end_states([claim]))
         case observed.NothingStandsOut(gap=(began, until)):
@@ -162,6 +158,7 @@ def _describe_open_stops(moves: Sequence[Move]) -> str:
 
 
 def _describe_no_outage(claim: observed.NoOutage) -> str:
+    """Return which services did not run although the incident has no outage; nothing if all of them ran."""
     if names := claim.unplaced:
         who = f"{list_first(names, MAX_MEMBERS)} {'were' if len(names) > 1 else 'was'}"
         return f"{who} left with no node to run on; these logs do not show when this began."
@@ -170,14 +167,8 @@ def _describe_no_outage(claim: observed.NoOutage) -> str:
         return f"{who} had been stopped cleanly, starting at {clock(claim.stopped_at)}, and stayed down."
     if names := claim.down_meanwhile:
         who = f"{list_first(names, MAX_NODES)} {'were' if len(names) > 1 else 'was'}"
-        if claim.owners:
-            owners = list_first(claim.owners, MAX_NODES)
-            return f"A separate outage of {list_first(names, MAX_NODES)} belongs to incident {owners}."
-        unrelated = f"{who} down during that time, but the logs do not show that this incident was the reason."
-        return ONLY_ORDERLY if claim.is_orderly else unrelated
-    if claim.is_vacuous or claim.has_moves:
-        return NO_OTHER_OUTAGE if claim.are_services_logged and not claim.is_vacuous else ""
-    return NO_OUTAGE if claim.are_services_logged else NO_SERVICES
+        return f"{who} down during that time, but the logs do not show that this incident was the reason."
+    return ""
 
 
 def _name_failure(claim: observed.ProgramLogged) -> str:
@@ -200,16 +191,10 @@ def _describe_reason(reason: Reason) -> str:
 # ---------------------------------------------------------------------- services and nodes
 
 
-def describe_returns(returns: Iterable[observed.NodeReturned]) -> Iterator[str]:
-    """Yield when nodes booted and rejoined; those that did so in the same seconds share a sentence."""
-    alike: dict[tuple[int | None, ...], list[observed.NodeReturned]] = {}
-    for claim in returns:
-        times = _in_seconds(claim.absence.booted, claim.absence.rejoined)
-        alike.setdefault((*times, claim.lacks_pacemaker), []).append(claim)
-    for same in alike.values():
-        nodes = {claim.absence.node: None for claim in same}
-        lack = " with Corosync only: Pacemaker did not start" * same[0].lacks_pacemaker
-        yield f"{listing(nodes)} {describe_return(same[0].absence, is_plural=len(nodes) > 1)}{lack}."
+def _describe_return(claim: observed.NodeReturned) -> str:
+    """Return when a node booted and rejoined."""
+    lack = " with Corosync only: Pacemaker did not start" if claim.lacks_pacemaker else ""
+    return f"{claim.absence.node} {describe_return(claim.absence)}{lack}."
 
 
 def describe_end_states(states: Iterable[EndState]) -> Iterator[str]:

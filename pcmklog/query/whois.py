@@ -9,13 +9,13 @@ from difflib import get_close_matches
 from itertools import chain
 from typing import Any, NamedTuple
 
-from pcmklog.incidents.downtime import measure_downtime
 from pcmklog.incidents.explain import explain_incidents
-from pcmklog.incidents.outage_sentences import describe_length, format_downtime
 from pcmklog.ingest.time.raw_lines import RawLine, find_first_and_last
 from pcmklog.model import Finding, Line, PcmklogError
 from pcmklog.query.examined import Examined
 from pcmklog.query.incident_names import find_incident
+from pcmklog.report.narrative.impact import spell_begin
+from pcmklog.report.narrative.lengths import spell_outage, spell_total
 from pcmklog.rules.advice.render import print_steps
 from pcmklog.state.fencing.requests import DONE_OUTCOMES
 from pcmklog.state.nodes.absences import describe_return, find_absence
@@ -244,14 +244,13 @@ def _process(findings: Sequence[Finding], row: Row, store: Store) -> Profile:
 
 def _resource(store: Store, findings: Sequence[Finding], row: Row) -> Profile:
     kind = {"fencing": "a fence device", "connection": "the connection to a Pacemaker Remote node"}
-    length = measure_downtime(
-        one for one in list_outages(store) if (one.resource, one.role) == (row.resource, "started")
-    )
+    own = (one for one in list_outages(store) if (one.resource, one.role) == (row.resource, "started"))
+    finished = [outage for outage in own if outage.ended is not None and not outage.is_partial]
     facts = {
         "Part of": row.parent,
         "Runs in the end": "not in these logs" if row.nodes is None else ", ".join(row.nodes) or "nowhere",
         "Promoted on": ", ".join(row.promoted or ()),
-        "Down in all": format_downtime(*length) if length else "",
+        "Down in all": spell_total(finished) if finished else "",
     }
     chapters = {
         "Unavailable": [
@@ -329,11 +328,16 @@ def _fencing(store: Store, row: Row, name: str) -> str:
 
 
 def _outage(row: Row, zone: Zone) -> str:
+    """Return an outage with the same duration as the reports give it."""
     where = f" on {row.source}" if row.source else ""
     with shown_in(zone):
-        length = describe_length(row)
-    otherwise = "removed from the configuration" if row.is_removed else "no later start in these logs"
-    return f"down{where} ({row.cause}) {length}; {f'up on {row.target}' if row.target else otherwise}"
+        begin, end = spell_begin(row), clock(row.ended) if row.ended is not None else ""
+    if end:
+        length = f" after {spell_outage(row)}" if spell_outage(row) else ""
+        outcome = f"up on {row.target} {'at' if row.is_end_seen else 'by'} {end}{length}"
+    else:
+        outcome = "removed from the configuration" if row.is_removed else "no later start in these logs"
+    return f"down{where} ({row.cause}) {begin}; {outcome}"
 
 
 def format_time(ts: float | None, zone: Zone) -> str:

@@ -84,10 +84,12 @@ def test_every_output_has_the_title_and_the_downtime_of_the_narrative(bundle):
 
 
 @pytest.mark.slow
-def test_a_range_is_rounded_alike_in_the_title_and_the_impact():
+def test_a_range_is_rounded_alike_in_the_title_the_impact_and_whois():
     (row,) = sample_report(RESET)["incidents"]
-    lengths = [re.findall(r"down for ([\w ]+? seconds)", text) for text in (row["title"], row["sentences"][0])]
-    assert lengths[0] == lengths[1] != []
+    (length,) = re.findall(r"down for ([\w ]+? seconds)", row["title"])
+    assert f"down for {length}" in row["sentences"][0]
+    outages = build_incident_profile(examine_once(RESET), "i1").chapters["Unavailable"]
+    assert any(outage.text.endswith(f" after {length}") for outage in outages)
 
 
 @pytest.mark.slow

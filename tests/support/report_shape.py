@@ -6,10 +6,10 @@ from datetime import datetime
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import arrange_claims
 from pcmklog.incidents.next_step import add_actions
-from pcmklog.incidents.sentences import describe_claim
 from pcmklog.model import Evidence, Finding
 from pcmklog.report.data.result import decide_result
 from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.impact import NO_OUTAGE, OUTAGE_UNKNOWN
 from pcmklog.report.narrative.plain import PlainNarrative
 from pcmklog.report.postmortem.build import build_postmortem
 from pcmklog.rules.advice.environment import Environment
@@ -55,7 +55,7 @@ class HandMadeNarrative(PlainNarrative):
 
     @property
     def impact(self):
-        return [*filter(None, map(describe_claim, self.case.report.impact))]
+        return [NO_OUTAGE if self.case.report.impact[0].are_services_logged else OUTAGE_UNKNOWN]
 
 
 def finish(report, diagnoses=None):

@@ -6,6 +6,7 @@ import json
 import os
 import subprocess
 import sys
+from datetime import datetime
 
 import pytest
 
@@ -41,14 +42,14 @@ def lose(second):
 
 @pytest.fixture
 def watch(run, tmp_path):
-    """Return the titles that a watch reports of a log; all watches of a test share their state."""
+    """Return the events that a watch reports of a log; all watches of a test share their state."""
 
-    def list_titles(log):
+    def list_events(log):
         done = run("watch", "-", "-f", "json", "--display-tz", "utc", "--state", tmp_path / "state.json", input=log)
         assert done.returncode == 0, done.stderr
-        return [event["title"] for event in map(json.loads, done.stdout.splitlines()) if event["event"] != "resolved"]
+        return [event for event in map(json.loads, done.stdout.splitlines()) if event["event"] != "resolved"]
 
-    return list_titles
+    return list_events
 
 
 @pytest.mark.slow
@@ -56,15 +57,30 @@ def watch(run, tmp_path):
 def test_each_loss_is_reported_once_whether_in_one_incident_or_in_several(watch, episode):
     minutes = (1, 3, 5, 15, 25, 35, 45)
     logs = ["".join(sorted(episode(60 * minute).splitlines(keepends=True))) for minute in minutes]
-    titles = watch("".join(logs[:2])) + watch("".join(logs))
-    assert [sum(f" at 10:{minute:02}:00" in title for title in titles) for minute in minutes] == [1] * 7, titles
+    events = watch("".join(logs[:2])) + watch("".join(logs))
+    cited = [datetime.fromisoformat(event["log"][0]["text"].split()[0]) for event in events]
+    assert sorted(round(at.minute + at.second / 60) for at in cited) == [*minutes], events
+    assert all("n2" in event["title"] for event in events)
 
 
 @pytest.mark.slow
 def test_the_result_of_a_fencing_is_reported_after_its_beginning(watch):
     log = fence(60) + fence(65, "n3")
     assert len(watch(log.splitlines(keepends=True)[0])) == 1
-    assert [title.partition(" (")[0] for title in watch(log)] == ["n2 was fenced", "n3 was fenced"]
+    assert [event["title"].partition(" (")[0] for event in watch(log)] == ["n2 was fenced", "n3 was fenced"]
+
+
+def test_an_incident_is_not_reported_again_because_its_title_has_changed(tmp_path):
+    def detect(title):
+        mark = FindingSignature("FEN601", ("n2",), 100.0, 3, "n2 was fenced at 10:01:40.")
+        loss = DetectedLoss(NodeLoss(100.0, 101.0, LossStage.FENCED, "n2"), {"title": mark.title}, title == mark.title)
+        details = {"severity": "critical", "began": "100", "title": title}
+        return [DetectedIncident(details, (mark,), lasts=True, due=0.0, losses=(loss,))]
+
+    earlier = IncidentHistory(tmp_path / "state.json")
+    assert len(earlier.enter(detect("n2 was fenced at 10:01:40."))) == 1
+    earlier.save(200.0)
+    assert IncidentHistory(tmp_path / "state.json").enter(detect("web is down because n2 crashed.")) == []
 
 
 @pytest.mark.slow

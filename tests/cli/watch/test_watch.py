@@ -201,7 +201,7 @@ def test_a_command_gets_the_incident_as_text_that_stays_text(tmp_path):
     details = json.loads((tmp_path / "input").read_text())
     assert details["title"] in done.stdout
     assert (tmp_path / "title").read_text() == f"error {details['title']}\n"
-    assert "$(touch" in details["title"]
+    assert "$(touch" in " ".join(details["brief"])
     assert not (tmp_path / "bad").exists()
 
 
