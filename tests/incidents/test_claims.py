@@ -39,7 +39,7 @@ def list_claims(report):
     """Return all that the post-mortem and the verdict conclude, without the words of findings."""
     postmortem = report["postmortem"]
     entries = [
-        (part, entry | {"text": None} if entry["finding"] else entry)
+        (part, entry | {"text": None} if entry["finding"] or part == "impact" else entry)
         for incident in postmortem["incidents"]
         for part in ("title", *LABELS)
         for entry in ([incident[part]] if part == "title" else incident.get(part, ()))
@@ -70,10 +70,11 @@ def test_other_titles_and_printed_advice_change_no_claim(bundle):
     assert after["verdict"]["next"] == before["verdict"]["next"]
     for incident in after["incidents"][:1]:
         title = titles[incident["headline"]].removesuffix(".")
-        assert title in after["verdict"]["summary"]
+        assert title in incident["event"]
         assert title in read_view(after, "md")
         # These views prefer the rule's own sentence for an event, but a title that they print must be whole.
         views = {fmt: read_view(after, fmt) for fmt in ("text", "postmortem", "html")}
+        views["verdict"] = after["verdict"]["summary"]
         opening = title.partition(":")[0]
         assert [fmt for fmt, text in views.items() if len(re.findall(rf"{opening}\b", text)) != text.count(title)] == []
 
@@ -156,7 +157,7 @@ def test_every_view_has_the_whole_quotations(log):
     done = examine([log])
     report = build_report(done, page=False)
     (incident,) = report["postmortem"]["incidents"]
-    assert incident["title"]["text"] == "shop could not be started on n2 at 10:33:25."
+    assert incident["title"]["text"] == "shop went down because access was denied on n2."
     assert [entry["quote"] for entry in (*incident["trigger"], *incident["cause"])] == [COMMAND, REASON]
     assert report["findings"][0]["quote"] == AWKWARD
     views = {fmt: read_view(report, fmt) for fmt in ("text", "postmortem", "md", "html")}

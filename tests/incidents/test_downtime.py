@@ -49,7 +49,8 @@ def test_a_quiet_node_died_when_the_token_stopped_and_its_group_is_back_with_its
     lost = title(report, "ORD109")
     assert lost.startswith("Node n1 stopped responding at about 10:05:00 (last log line: 10:00:13)")
     assert all(words in lost for words in ("fenced", "may have crashed", "only Corosync"))
-    assert "n1 booted at 10:05:40 and rejoined the cluster at 10:05:50." in report["incidents"][0]["sentences"]
+    assert "Node n1 was out of the cluster from 10:05:22 to 10:05:50." in report["incidents"][0]["sentences"]
+    assert report["present"]["nodes"][0]["booted"][11:19] == "10:05:40"
     assert report["present"]["sentences"] == ["shop runs on n2.", "n1 is a member again."]
     runs = next(row["runs"] for row in report["services"] if row["resource"] == "vip")
     assert [(run["node"], run["ending"]) for run in runs] == [("n1", "node lost"), ("n2", None)]

@@ -83,7 +83,7 @@ def test_an_older_fault_that_the_failure_only_exposed_is_the_cause(tmp_path):
 )
 def test_a_line_without_content_is_not_quoted(tmp_path, empty):
     report = tell(tmp_path, *move("mysql(db)[901]: ERROR: state check of the site gave 3", f"mysql(db)[901]: {empty}"))
-    assert first(report)["title"]["text"].endswith("state check of the site gave 3.")
+    assert "state check of the site gave 3" in report["incidents"][0]["brief"][-1]
     assert "no line of" not in read_screen(report)
 
 
@@ -218,7 +218,7 @@ def test_the_boot_of_the_machine_that_the_error_names_is_asked(tmp_path, started
 def test_an_outage_that_nobody_asked_for_is_an_incident(tmp_path, more, severity):
     report = tell(tmp_path, made.EARLIER_WORK, *made.plan_stop(450, "due to node availability"), *more)
     assert [one["severity"] for one in report["incidents"]] == [severity]
-    assert "no failure, command or change in the 5 minutes before" in first(report)["title"]["text"]
+    assert "no failure, command or change in the 5 minutes before" in first(report)["failure"][0]["text"]
 
 
 @pytest.mark.parametrize("commands", [[], [made.EARLIER_WORK, sudo(448, "n2", "pcs resource disable shop")]])

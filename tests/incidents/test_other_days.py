@@ -24,5 +24,4 @@ def test_the_end_of_an_outage_on_the_next_day_has_its_date(tmp_path):
     more = {"n1/syslog": f"2026-11-03T09:00:00.000+00:00 n1 {result(0, 'n1', 'start', 'db')[2]}\n"}
     report = analyze_shop(tmp_path, result(100, "n1", "monitor", "db", 7), *stop(101, "n1", "db"), more=more)
     sentence = report["incidents"][0]["sentences"][0]
-    assert "2026-11-03 09:00:00" in sentence
-    assert "2026-11-02" not in sentence
+    assert sentence.endswith(" on 2026-11-02, until 2026-11-03 09:00:00 UTC.")

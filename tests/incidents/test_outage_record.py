@@ -135,8 +135,8 @@ def test_the_cause_of_a_failure_does_not_explain_the_failback(tmp_path):
     lines = *failover, *stop_shop(352, "n2"), *start_shop(363, "n1")
     report = analyze_shop(tmp_path, *lines, more={"n2/cib.xml": CIB.replace("<constraints/>", location)})
     assert [(row["incident"], row["reason"]) for row in report["impact"]] == [("i1", "failure"), ("i1", "failback")]
-    assert [length["exact"] for _, length in list_stated_lengths(report["incidents"][0]["sentence"])] == ["28 s"]
-    assert "failback" in report["postmortem"]["incidents"][0]["impact"][0]["brief"]
+    assert [length["exact"] for _, length in list_stated_lengths(report["incidents"][0]["sentence"])] == ["28 seconds"]
+    assert "Later, the move back to n1 interrupted shop" in report["postmortem"]["incidents"][0]["impact"][0]["text"]
 
 
 @pytest.mark.parametrize(

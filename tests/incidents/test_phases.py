@@ -45,4 +45,4 @@ def test_each_wait_has_its_times_its_subject_and_its_line(tmp_path):
         ("operation", "index", "07:30"),
     ]
     assert all(wait["evidence"] for wait in waits)
-    assert "index" in report["postmortem"]["incidents"][0]["impact"][0]["brief"]
+    assert "index" in report["postmortem"]["incidents"][0]["impact"][1]["text"]

@@ -35,7 +35,7 @@ def told_of(name):
 @pytest.mark.parametrize(
     ("name", "opening"),
     [
-        ("corosync3-killed-and-fenced", r"corosync\[\d+\] on pcmk-3 terminated .* was fenced"),
+        ("corosync3-killed-and-fenced", "pcmk-3 was fenced because Corosync exited unexpectedly"),
         ("corosync3-exec-failed", "Pacemaker failed on pcmk-3 because pacemaker-attrd .* process limit"),
         ("killed-and-no-forks", ".* was killed .* could not create a process"),
         ("daemon-frozen", "pacemaker-based on beaver did not respond"),
@@ -46,7 +46,7 @@ def told_of(name):
         ("stop-refused-quorum-ignored", "Corosync on web1 refused to stop"),
     ],
 )
-def test_the_headline_opens_with_the_first_failure(name, opening):
+def test_the_title_has_the_first_failure(name, opening):
     assert re.match(opening, told_of(name)["title"]["text"])
 
 

@@ -3,8 +3,10 @@
 from pcmklog.incidents.grouping import group_findings
 from pcmklog.incidents.incident_report import arrange_claims
 from pcmklog.incidents.next_step import add_actions
-from pcmklog.incidents.verdict import write_verdict
+from pcmklog.incidents.verdict import date_sentence, write_verdict
 from pcmklog.model import AdviceStep
+from pcmklog.report.data.result import decide_result
+from pcmklog.report.data.verdict import complete_verdict
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.tables import packaged_tables
@@ -23,53 +25,30 @@ def test_a_bundle_without_faults_has_no_root():
     assert (found.root_causes, found.sentences) == ((), ())
 
 
-def test_it_begins_with_the_headline_and_its_day_then_tells_what_began_it():
-    found = judged(
-        finding("FRK203", title="corosync on node1 crashed at 12:00:00."),
-        finding("ORD101", 0.5, title="Pacemaker on node1 lost Corosync at 12:00:00."),
-        finding("FEN601", at=5.0, until=NOON + 8.0, title="node1 was fenced at 12:00:08."),
-    )
-    assert found.sentences[:2] == (
-        "2026-11-22: corosync on node1 crashed at 12:00:00. node1 was fenced at 12:00:08.",
-        "Failure: corosync on node1 crashed at 12:00:00.",
-    )
+def test_the_root_cause_is_the_first_failure():
+    found = judged(finding("FRK203"), finding("ORD101", 0.5), finding("FEN601", at=5.0, until=NOON + 8.0))
     assert found.root_causes == ("f1",)
 
 
-def test_what_befell_several_nodes_at_once_is_one_sentence():
-    split = finding("MEM402", title="Network partition at 12:00:00.")
-    lost = [finding("QRM501", node=node, title=f"{node} lost quorum at 12:00:00.") for node in ("node2", "node10")]
-    found = judged(split, *lost)
-    assert found.sentences[0] == "2026-11-22: Network partition at 12:00:00. node2 and node10 lost quorum at 12:00:00."
-    assert " ".join(found.sentences).count("lost quorum") == 1
+def test_a_title_has_the_day_of_its_finding_if_that_has_a_time():
+    assert date_sentence(finding("FRK203"), "It crashed.") == "2026-11-22: It crashed."
+    assert date_sentence(finding("CFG704", at=None), "The files differ.") == "The files differ."
 
 
-def test_a_fault_without_a_time_has_no_day():
-    assert judged(finding("CFG704", at=None, node=None, title="The files differ.")).summary == "The files differ."
-
-
-def test_consequences_are_told_in_order_of_time():
-    found = judged(
-        finding("ORD101"),
-        finding("FEN601", at=5.0, until=NOON + 8.0),
-        finding("MEM407", at=4.0),
-        finding("FRK204", at=0.5),
+def test_it_has_the_first_incident_and_then_the_titles_of_other_severe_ones():
+    severities = ("critical", "error", "warning", "error", "critical", "error")
+    rows = [
+        {"severity": severity, "title": f"Day: {number}.", "sentence": f"{number}.", "sentences": ["It was down."]}
+        for number, severity in enumerate(severities, 1)
+    ]
+    report = {"incidents": rows}
+    assert complete_verdict(judged(finding("ORD101")), report, decide_result(report)).sentences == (
+        "Day: 1.",
+        "It was down.",
+        "A separate incident: 2.",
+        "A separate incident: 4.",
+        "The report has 2 further severe incidents.",
     )
-    said = found.summary.split("This also happened: ")[1]
-    assert said.index("exited with an error at 12:00:00") < said.index("node1 dropped out of the cluster at 12:00:04")
-
-
-def test_the_same_consequence_on_several_nodes_is_told_once():
-    found = judged(
-        finding("MEM402", node=None, nodes=("node1", "node2")), finding("SYS953"), finding("SYS953", 0.1, "node2")
-    )
-    assert "node1 and node2" in found.summary.split("This also happened: ")[1]
-
-
-def test_another_incident_is_told_separately():
-    full = finding("SYS953", at=9000.0, node="node3", title="The disk is full: 0 bytes.", lead="The disk is full.")
-    found = judged(finding("ORD101"), full)
-    assert "Separately: The disk is full." in found.summary
 
 
 def test_it_says_what_it_does_not_know():

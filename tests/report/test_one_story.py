@@ -182,9 +182,7 @@ def test_the_overview_has_whole_causes_and_the_figures_of_the_headlines(whole):
     timed = [row for row in postmortem["overview"] if not row["ids"][1:] and " down " in titles[row["ids"][0]][:30]]
     assert len(timed) > 5
     for row in timed:
-        title = titles[row["ids"][0]]
-        is_of_stack = title.startswith("Node ")  # then the first failure leads, and the harm is the last sentence
-        assert title.endswith(f". {row['brief']}.") if is_of_stack else title.startswith(row["brief"])
+        assert titles[row["ids"][0]].startswith(row["brief"])
 
 
 @pytest.mark.parametrize("cause", ["was in maintenance mode", "password"])

@@ -52,10 +52,10 @@ def test_the_demo_has_impact_trigger_cause_fix_and_prevention():
     (incident,) = postmortem["incidents"]
     assert incident["title"]["text"] == "shop is down because /etc/ssl/shop/shop-2027.pem was missing on web2."
     assert incident["failure"][0]["text"] == "shop-web could not be started on web2 at 19:23:05."
-    assert "unavailable" in incident["impact"][0]["text"]
+    assert incident["impact"][0]["text"].startswith("Resource group shop went down on 2026-12-25 at 19:22:58 UTC")
     assert incident["trigger"][0]["quote"] == "crm node standby web1"
     (cause,) = incident["cause"]
-    assert cause["text"] == "A file or directory was missing. nginx on web2 logged at 19:23:02:"
+    assert cause["text"] == "At 19:23:02, nginx on web2 logged this message:"
     assert "shop-2027.pem" in cause["quote"]
     way_back, _, repair = "\n".join(incident["actions"]).partition("`crm node online web1`\n")
     assert way_back.startswith("The quickest way to recover is to let shop return to web1")
@@ -86,7 +86,7 @@ def test_the_markdown_report_has_its_details_below_the_incidents():
 
 def test_a_node_that_has_not_rejoined_gets_a_state_and_an_action():
     (incident,) = sample_report(FENCED)["postmortem"]["incidents"]
-    assert any("pcmk-3" in said and "has not rejoined" in said for said in texts(incident["state"]))
+    assert any("pcmk-3" in said and "had not rejoined" in said for said in texts(incident["state"]))
     assert incident["now"][-1].startswith("Start the cluster on pcmk-3")
     assert incident["now"][-1].endswith("`systemctl start corosync pacemaker`")
 
@@ -116,7 +116,7 @@ def test_a_statement_and_a_finding_with_the_same_line_are_one_entry():
         role="worse", text="7 attempts failed", **cite("logged", Evidence(**failed["evidence"][0]), AT + 3)
     )
     incident = build_postmortem(report, i1=(claim,))["incidents"][0]
-    assert texts(incident["worse"]) == ["7 attempts failed: Unable to connect (06:46:40)."]
+    assert texts(incident["worse"]) == ['7 attempts failed. The error was "Unable to connect".']
     assert "f9" not in [entry["finding"] for entry in incident["related"]]
 
 
@@ -199,10 +199,10 @@ def test_without_an_outage_the_impact_claims_none():
     """The explanation of a rule says what such a fault usually does, not what this one did."""
     report = rich()
     impact = [texts(incident["impact"]) for incident in build_postmortem(report)["incidents"]]
-    assert impact[1] == ["These logs record no downtime of a service in this incident."]
+    assert impact[1] == ["The logs show no service outage from this fault."]
     report["services"] = []
     assert texts(build_postmortem(report)["incidents"][1]["impact"]) == [
-        "These logs do not show whether a service was down."
+        "The logs do not show whether a service was down."
     ]
 
 
@@ -236,7 +236,10 @@ def test_a_quote_keeps_the_word_by_which_a_secret_is_recognised():
     support = cite("inferred", line, AT, "pcmk-2")
     cause = ProgramLogged(role="cause", program="password", quote="Winter25 was refused", **support)
     (entry,) = build_postmortem(report, i2=(cause,))["incidents"][1]["cause"]
-    assert (entry["text"], entry["quote"]) == ("pcmk-2 logged at 06:46:37:", "password: Winter25 was refused")
+    assert (entry["text"], entry["quote"]) == (
+        "At 06:46:37, pcmk-2 logged this message:",
+        "password: Winter25 was refused",
+    )
 
 
 @pytest.mark.slow
@@ -247,7 +250,8 @@ def test_an_outage_that_was_over_before_the_fault_is_not_told_as_its_impact():
     earlier = first._replace(**{key: getattr(first, key) - 60 for key in ("began", "earliest", "latest", "ended")})
     report = build_report(done._replace(incidents=[replace(whole, outages=(earlier, *others))]), page=False)
     (incident,) = report["postmortem"]["incidents"]
-    assert [text.startswith("Before this fault, ") for text in texts(incident["impact"])] == [False, True]
+    main, _, earlier = incident["impact"][0]["text"].partition("Before this fault, ")
+    assert (first.resource in main, earlier.startswith(f"{first.resource} was also down")) == (False, True)
 
 
 def test_a_startup_that_the_log_does_not_finish_is_not_without_problems():

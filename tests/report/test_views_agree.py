@@ -7,6 +7,7 @@ import pytest
 from pcmklog.analyze import analyze, why
 from pcmklog.report.html import page
 from tests.support.diagnosis import BOUND, line, report_of, start
+from tests.support.documents import read_narrative
 from tests.support.reports import analyze_briefly
 
 pytestmark = pytest.mark.slow
@@ -43,10 +44,10 @@ def test_in_a_log_without_hosts_only_our_own_words_lose_the_stand_in(tmp_path, s
     assert "localhost" not in finding["title"].replace(reason, "")
 
 
-def test_the_headline_of_two_failures_with_different_reasons_is_a_whole_sentence(tmp_path):
+def test_the_entry_for_two_failures_with_different_reasons_is_a_whole_sentence(tmp_path):
     lines = [*start(2000, "error (no config)", BOUND), line(2005, fail_start("db", "no data"))]
     (incident,) = report_of(tmp_path, *lines)["postmortem"]["incidents"]
-    assert incident["title"]["text"] == "shop and db could not be started on n2 at 10:33:25."
+    assert incident["failure"][0]["text"] == "shop and db could not be started on n2 at 10:33:25."
 
 
 def test_where_the_logs_do_not_tell_no_view_says_that_a_service_runs_nowhere(tmp_path):
@@ -64,7 +65,8 @@ def test_where_the_logs_do_not_tell_no_view_says_that_a_service_runs_nowhere(tmp
 def test_the_summary_has_the_cause_of_the_post_mortem(tmp_path):
     report = report_of(tmp_path, *start(2000, "error", BOUND))
     for text in (report["verdict"]["summary"], " ".join(report["incidents"][0]["sentences"])):
-        assert "Cause: On n2 at 10:33:22, widgetd: listener 3: Address already in use for 0.0.0.0:8443." in text
+        assert f"Root cause: {read_narrative(report, 'cause')}" in text
+        assert "listener 3: Address already in use for 0.0.0.0:8443" in text
 
 
 def test_a_watch_has_one_line_for_the_failure_and_calls_it_no_cause(run):

@@ -64,7 +64,7 @@ def test_the_recovery_of_a_declared_failure_is_its_outage(tmp_path):
     logs = [started(30, "node1"), failed(100, task="asyncmon", result="Error occurred (Simulated failure)")]
     logs += [daemon(101, "controld", "Requesting local execution of stop operation for vip on node1")]
     found = report(tmp_path, [*logs, started(102, "node1", "stop"), started(105, "node1")])
-    assert "vip was unavailable for 4.0 s" in found["incidents"][0]["sentences"][0]
+    assert "vip was unavailable for 4.0 s" in found["impact"][0]["text"]
 
 
 RECOVERED = [started(30, "node1"), failed(100), started(100.2, "node1", "stop"), started(101, "node1")]
@@ -80,8 +80,8 @@ DELETIONS = {
 @pytest.mark.parametrize("later", [[started(700, "node2")], []], ids=["created again", "gone"])
 def test_a_deleted_resource_is_not_unavailable(tmp_path, deletion, later):
     found = report(tmp_path, [*RECOVERED, *deletion, started(103.1, "node1", "stop"), *later])
-    (outage,) = (text for text in found["incidents"][0]["sentences"] if "unavailable" in text)
-    assert "recovered on node1" in outage
+    (outage,) = found["impact"]
+    assert "recovered on node1" in outage["text"]
 
 
 @pytest.mark.slow
@@ -96,21 +96,21 @@ def test_the_page_does_not_list_a_deleted_resource_as_unavailable(tmp_path):
 @pytest.mark.slow
 def test_the_outage_of_a_failed_resource_ends_with_its_deletion(tmp_path):
     logs = [*RECOVERED[:3], *diff(200, 5, f"-- {RESOURCES}/primitive[@id='vip']"), started(900, "node2")]
-    sentence = report(tmp_path, logs)["incidents"][0]["sentences"][0]
+    sentence = report(tmp_path, logs)["impact"][0]["text"]
     assert sentence.endswith("to 10:03:20; later removed from the configuration.")
 
 
 def test_a_resource_that_was_put_into_a_group_was_not_deleted(tmp_path):
     edits = [f"-- {RESOURCES}/primitive[@id='vip']", f'++ {RESOURCES}:  <group id="g"/>', '++    <primitive id="vip"/>']
     logs = [*RECOVERED[:3], *diff(200, 5, *edits), started(900, "node2")]
-    assert "recovered on node2" in report(tmp_path, logs)["incidents"][0]["sentences"][0]
+    assert "recovered on node2" in report(tmp_path, logs)["impact"][0]["text"]
 
 
 @pytest.mark.slow
 def test_a_resource_that_fails_to_start_when_it_is_created_again_is_down(tmp_path):
     logs = [started(30, "node1"), *DELETIONS["diff"], started(103.1, "node1", "stop")]
     found = report(tmp_path, [*logs, failed(700, task="start", result="error")])
-    assert "vip went down at 10:11:40" in found["incidents"][0]["sentences"][0]
+    assert "vip went down at 10:11:40" in found["impact"][0]["text"]
 
 
 @pytest.mark.slow

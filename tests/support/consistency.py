@@ -6,6 +6,7 @@ from datetime import datetime
 
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.report.narrative.impact import NO_OUTAGE
+from pcmklog.state.resources.tables import FAULTS
 from tests.support.chart_invariants import list_chart_faults
 from tests.support.down_invariants import list_untold_outages
 from tests.support.fact_invariants import list_untrue_statements
@@ -172,6 +173,7 @@ def _repetitions(report):
 def _denied_downtime(report):
     told = [row for incident in report["incidents"] for row in incident["services"]]
     ended = [row for service in report["services"] for row in service["outages"] if row["up"]]
+    ended = [row for row in ended if row["reason"] in FAULTS]  # the sentence does not deny an orderly stop
     texts = {one["id"]: str(one["impact"]) for one in report.get("postmortem", {}).get("incidents", ())}
     for incident in report["incidents"]:
         if not incident["began"] or NO_OUTAGE not in texts.get(incident["id"], ""):
@@ -215,7 +217,7 @@ def _open_causes_beside_reasons(report):
         has_cause = any(one["grade"] == "cause" for one in told["cause"])
         if told["not_established"] and (has_cause or any(map(_gives_reason, said))):
             yield f"{told['id']} says that its cause is not established, beside a reason"
-        stated = (one["title"] for one in findings if one["title"] in told["title"]["text"])
+        stated = (one["title"] for one in findings if one["id"] == row["headline"] and one["title"] == row.get("event"))
         if told.get("open_question") == "cause" and any(" because " in text or _quotes_reason(text) for text in stated):
             yield f"{told['id']} leaves its whole cause open, below a headline with a reason"
 

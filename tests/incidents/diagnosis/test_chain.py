@@ -11,7 +11,7 @@ from pcmklog.incidents.diagnosis.questions import WhyFenced
 from pcmklog.report.text import summary
 from pcmklog.state.fencing.requests import FencingRow
 from tests.support.diagnosis import BOUND, line, report_of, said, start
-from tests.support.documents import cut_section
+from tests.support.documents import cut_section, read_narrative
 
 CONTROLLER = "pacemaker-controld[117]:  notice: "
 FAILED_MONITOR = f"{CONTROLLER}Result of monitor operation for shop on n2: not running"
@@ -39,9 +39,9 @@ def test_the_loss_of_a_node_is_only_the_trigger_of_a_start_that_fails_elsewhere(
 def test_a_failed_monitor_heads_its_failed_restart_and_is_not_its_cause(tmp_path):
     report = report_of(tmp_path, *start(100, "ok"), line(1995, FAILED_MONITOR), *start(2000, "error"))
     (incident,) = report["postmortem"]["incidents"]
-    assert "shop failed on n2" in incident["title"]["text"]
+    assert "shop failed on n2" in incident["failure"][0]["text"]
     assert "could not be started" in texts(incident, "worse")
-    assert texts(incident, "cause").startswith("The logs do not show why")
+    assert texts(incident, "cause").startswith("No reason was found in the logs of n2")
 
 
 @pytest.mark.slow
@@ -69,8 +69,9 @@ def test_summary_why_and_the_sentences_of_watch_have_the_same_chain(tmp_path):
         assert texts(answer, part) == texts(incident, part) != ""
     assert answer["now"] == incident["now"]
     brief = report["incidents"][0]["brief"]
-    assert [sentence.partition(":")[0] for sentence in brief if ":" in sentence[:9]] == ["Trigger", "Cause"]
-    assert said(report, "cause")[0] in " ".join(brief)
+    assert brief[1] == read_narrative(report, "chain")
+    assert brief[2].startswith(f"Root cause: {read_narrative(report, 'cause')}")
+    assert incident["cause"][0]["quote"] in brief[2]
 
 
 def test_an_error_that_gives_its_reason_needs_no_grounds(tmp_path):

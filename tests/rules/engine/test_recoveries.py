@@ -38,5 +38,5 @@ def test_a_title_ends_with_the_recovery_that_the_log_shows(tmp_path, lines, endi
     log = tmp_path / "messages"
     log.write_text("".join(f"Nov  2 10:{at // 60:02}:{at % 60:02} n1 {line}\n" for at, line in lines.items()))
     report = analyze_briefly([log], jobs=1)
-    assert report["incidents"][0]["title"].endswith(ending)
+    assert report["incidents"][0]["event"].endswith(ending)
     assert report["present"]["nodes"] == []

@@ -61,7 +61,9 @@ def test_two_causes_of_one_line_are_candidates_with_their_checks(site):
     report = run_on(site, SYMPTOM)
     (incident,) = report["postmortem"]["incidents"]
     assert list_named(report) == {"full": False, "sealed": False}
-    assert [entry["text"].split(" the ledger")[0] for entry in incident["cause"]] == ["Not proven. Either", "Or"]
+    assert [entry["text"].partition(". ")[0] for entry in incident["cause"]] == [
+        "The following is only a possible cause"
+    ] * 2
     assert incident["now"][0].splitlines() == [
         "Check whether vault-7 is full. Run this command on alpha:",
         "`ls /srv/vault-7`",
