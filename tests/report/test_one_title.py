@@ -55,7 +55,6 @@ def test_every_output_has_the_title_and_the_downtime_of_the_narrative(bundle):
         with use_report_zone(report):
             watched = describe_incident(IncidentContext(done.store, own))
             why = explain_with_why(done.store, done.findings, done.incidents, own.incident)
-            story = tell_incident(done, row["id"])
         titles = {
             "incidents": row["sentence"],
             "dated": row["title"].removeprefix(f"{section['date']}: "),
@@ -65,7 +64,6 @@ def test_every_output_has_the_title_and_the_downtime_of_the_narrative(bundle):
             "watch": watched["title"],
             "whois": build_incident_profile(done, row["id"]).facts["What"],
             "why": why["title"],
-            "story": story["title"],
         }
         assert titles == dict.fromkeys(titles, f"{title}.")
         impacts = {

@@ -53,7 +53,7 @@ def describe_incident(
         return None
     with shown_in(store.zone):
         report = explain_incident(store, incident, incidents, findings)
-        case = IncidentContext(store, report, has_links=False)
+        case = IncidentContext(store, report, has_timeline=False)
         written = write_incident(report, PlainNarrative(case), 1, None)
     head = {"id": written["id"], "finding": report.headline.finding.id, "title": written["title"]["text"]}
     chain: Json = {**head, **{key: value for key, value in written.items() if key in (*PARTS, *STEPS)}}

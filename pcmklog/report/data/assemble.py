@@ -55,7 +55,8 @@ from pcmklog.report.data.snapshots import list_hana_secondaries, list_snapshots
 from pcmklog.report.data.types import Report
 from pcmklog.report.data.unnamed_node import reword_unnamed_node
 from pcmklog.report.data.verdict import complete_verdict, serialize_verdict
-from pcmklog.report.postmortem.build import BuildStory, add_planned_work, build_postmortem
+from pcmklog.report.narrative.other_events import list_other_events
+from pcmklog.report.postmortem.build import FindLeads, add_planned_work, build_postmortem
 from pcmklog.report.postmortem.lines import list_known_problems, write_line_entries
 from pcmklog.report.postmortem.scope import list_log_limits
 from pcmklog.report.postmortem.span import build_span
@@ -97,7 +98,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     window: Window | None = None,
     nearest_titles: Mapping[str, str] | None = None,
     accepted: Sequence[Finding] = (),
-    build_story: BuildStory | None = None,
+    find_leads: FindLeads | None = None,
     noted: Sequence[str] = (),
     every_file: bool = True,
     application_lines: bool = True,
@@ -209,7 +210,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             incidents,
             narratives,
             planned,
-            build_story=build_story,
+            find_leads=find_leads,
             build_waterfall=build_waterfall,
             lines=lines,
             noted=noted,
@@ -226,7 +227,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             "expected": [] if incidents else _list_expected(store, stores, findings, window),
             "span": build_span(stops, incidents, window),
         }
-        narrated = _narrate(postmortem, _map_stores(store, parts), incidents, stops, has_charts=build_story is not None)
+        narrated = _narrate(postmortem, _map_stores(store, parts), incidents, stops, window, has_charts=find_leads is not None)
         return reword_unnamed_node(result | {"postmortem": narrated})
 
 
@@ -254,10 +255,13 @@ def _narrate(
     stores: Mapping[str | None, Store],
     incidents: Sequence[IncidentReport],
     stops: Sequence[Stops],
+    window: Window | None,
     *,
     has_charts: bool,
 ) -> Postmortem:
-    """Return the post-mortem with the narratives and the charts of its incidents."""
+    """Return the post-mortem with the narratives and the charts of its incidents, and the other events."""
+    with contain_errors(next(iter(stores.values())), "the timeline"):
+        postmortem["other_events"] = list_other_events(stores, incidents, window)
     if incidents:
         from pcmklog.report.narrative.build import add_narratives  # noqa: PLC0415 - only an incident needs it
 

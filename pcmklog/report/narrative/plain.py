@@ -102,7 +102,7 @@ def map_narratives(stores: Mapping[str | None, Store], reports: Sequence[Inciden
     """Return the narrative of each incident by its id.  `stores` are those of the clusters by name."""
     return {
         report.incident.id: PlainNarrative(
-            IncidentContext(stores[report.cluster], report, has_links=place < MAX_DETAILED)
+            IncidentContext(stores[report.cluster], report, has_timeline=place < MAX_DETAILED)
         )
         for place, report in enumerate(reports)
     }
