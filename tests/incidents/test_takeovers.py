@@ -266,5 +266,5 @@ def test_a_standby_that_never_followed_explains_the_score_with_which_it_began(re
         "requested WAL segment 000000020000000000000004 has already been removed",
     )
     incidents = report_of(log, PGSQL)["postmortem"]["incidents"]
-    (outage,) = (one for one in incidents if "without a promoted" in one["title"]["text"])
+    (outage,) = (one for one in incidents if "no promoted instance" in one["title"]["text"])
     assert "no longer has the WAL" in str(outage["cause"])

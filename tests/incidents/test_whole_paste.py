@@ -20,8 +20,9 @@ def test_the_reason_of_a_fencing_is_quoted_and_not_fetched(tmp_path):
         "n2 cluster-dlm[5116]: fence_node_time: Node 1084751371/n1 was last shot 'now'",
     )
     assert "web failed there" in told["cause"][0]["text"]
-    assert [entry["text"] for entry in told["impact"]] == ["A fenced node cannot run services until it rejoins."]
-    assert told["state"] == []
+    assert told["impact"][0]["text"].endswith(", n1 was fenced.")
+    assert len(told["impact"]) == 1
+    assert [entry["text"] for entry in told["state"]] == ["The problem is not resolved."]
     [step] = told["actions"]
     assert "/var/log/messages" in step
     assert "will be fenced" not in step
@@ -35,7 +36,7 @@ def test_the_frames_of_a_traceback_are_no_reason(tmp_path):
         "n2 crmd[52]:  error: Result of start operation for fence1 on n2: Error",
         "n1 crmd[53]:  notice: State transition S_IDLE -> S_POLICY_ENGINE",
     )
-    assert "ImportError" in told["title"]["text"]
+    assert "ImportError" in told["failure"][0]["text"]
     assert "clock" not in [row["kind"] for row in report["lacks"]]
 
 

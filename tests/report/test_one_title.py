@@ -10,7 +10,6 @@ from pcmklog.cli.fleet.rows import extract_rows
 from pcmklog.cli.serve.tools import Tools
 from pcmklog.cli.watch.analysis import describe_incident
 from pcmklog.model import Evidence
-from pcmklog.query.story import tell_incident
 from pcmklog.query.whois import build_incident_profile
 from pcmklog.query.why.incident import describe_incident as explain_with_why
 from pcmklog.report import use_report_zone

@@ -85,7 +85,7 @@ def test_a_fencing_is_dated_by_the_device_that_did_it(tmp_path):
     assert "learned of it 43 s later" in fenced["explanation"]
     assert (row["device"], row["ended"][11:19], row["notified"][11:19]) == ("pdu", "10:01:04", "10:01:47")
     assert answers(found, "Did fencing succeed?")[0].startswith("Yes, at 10:01:04")
-    assert "between 10:01:00 and 10:01:04" in " ".join(found["incidents"][0]["sentences"])
+    assert "between 10:01:00 and 10:01:04" in found["impact"][0]["text"]
 
 
 def test_one_device_of_a_level_does_not_date_the_fencing_if_another_was_still_asked(tmp_path):

@@ -227,7 +227,9 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             "expected": [] if incidents else _list_expected(store, stores, findings, window),
             "span": build_span(stops, incidents, window),
         }
-        narrated = _narrate(postmortem, _map_stores(store, parts), incidents, stops, window, has_charts=find_leads is not None)
+        narrated = _narrate(
+            postmortem, _map_stores(store, parts), incidents, stops, window, has_charts=find_leads is not None
+        )
         return reword_unnamed_node(result | {"postmortem": narrated})
 
 
