@@ -381,7 +381,7 @@ def test_a_denial_to_the_cluster_is_checked_before_anything_is_installed(paste, 
     denial += f"scontext=system_u:system_r:{domain}:s0 tclass=file permissive={mode}\n"
     report = paste(f"{STATUS.format('Stopped')}{failed}\n{denial}")
     assert ("`getenforce`" in list_steps(report)[0]) == is_first
-    title = report["incidents"][0]["title"]
+    title = report["incidents"][0]["event"]
     assert ("SELinux" in title, "not installed" not in title) == (is_first, is_first)
 
 
@@ -392,7 +392,7 @@ def test_a_program_that_was_denied_is_not_said_to_be_missing(paste):
     report = paste(log((0, denial), (0, missed), (0, RESULT.format("start", "not installed"))))
     assert "`getenforce`" in list_steps(report)[0]
     assert "is not installed" not in str(report["postmortem"]["incidents"][0]["cause"])
-    assert "SELinux" in report["incidents"][0]["title"]
+    assert "SELinux" in report["incidents"][0]["event"]
 
 
 def test_the_words_of_an_agent_are_not_asked_for_if_they_are_pasted(paste):
