@@ -15,22 +15,29 @@ WORD = compile_lazily(
     r"(?:[#\\]0(?:40|1[12])|\\+[nt]|\\+s[*+]?|\\ )|(?P<word>(?:(?![#\\]0(?:40|1[12])|\\{1,4}[nst ])\S)+)"
 )
 """Blanks may be escaped, as syslog, printf and sed have them."""
+SHORT_WORD = r"(?:I[dnps]|D[bn]|U[pi]|To|O[fns]|By|A[st]|No|M[bs]|Ca|Fs|I[DP]s|CPUs|UR[IL]s)(?![a-z])"
+"""Words in a name such as `clientId`.  Any other capital with a single small letter suggests a password."""
 NAME = (
-    r"(?>[a-z]{2,}[246][a-z]{2,}|(?>(?:[A-Z]{0,7}+[a-z]{2,}+(?:11)?){1,8})[A-Z]{0,7}+"
+    rf"(?>[a-z]{{2,}}[246][a-z]{{2,}}|(?>(?:[A-Z]{{0,7}}+[a-z]{{2,}}+(?:11)?(?:{SHORT_WORD})?){{1,8}})[A-Z]{{0,7}}+"
     r"|[A-Za-z][a-z]+(?:[A-Z][a-z]+)*|[A-Z]+|[a-z])"
     r"(?:\d?[_.-][A-Za-z]+)*"
 )
 DIRECTIVE = compile_lazily(rf"{NAME}:?")
-SECTION = compile_lazily(rf"\s*+(?:(?:- )?{NAME}\d{{0,2}}:|</{NAME}>|\[{NAME}[/ :]{NAME}\])\s*+")
-"""A key of YAML whose values follow on the next lines, a closing tag of XML, or a heading such as `[domain/shop]`."""
+TITLE_WORD = rf"(?:{NAME}\d{{0,2}}|v?\d{{1,3}})"
+TITLE = rf"""{NAME}\d{{0,2}}(?:[/ :._-]"?{TITLE_WORD}"?){{0,4}}"""
+SECTION = compile_lazily(
+    rf"\s*+(?:(?:- )?{NAME}\d{{0,2}}:|</?{NAME}(?::{NAME})? ?/?>|\[\[?{TITLE}\]\]?"
+    r"""|<\?xml(?: (?:version|encoding|standalone)=["'][\w.-]{1,12}["']){1,3} ?\?>)\s*+"""
+)
+"""A key of YAML whose values follow on the next lines, a tag of XML, or a heading such as `[domain/shop]`."""
 ATTRIBUTE = compile_lazily(rf'{NAME}="[^"\\]*"')
 """A setting with its whole value, so that the next word begins another setting."""
 KEY_WORD = r"(?>[A-Za-z]+(?:\d{1,3}[a-z]?)?)"
 KEY = rf"{KEY_WORD}(?>(?:[_.-](?:{KEY_WORD}|\d{{1,3}})|\[\d{{1,3}}\])+)"
 """A name with numbers, such as `auth_mechanisms.1`.  Only an operator behind it tells it from a password."""
 NUMBERED_KEY = compile_lazily(rf"(?:{KEY}|[A-Za-z]++\d{{1,2}})(?=\s++=\s|:\s)")
-SPACED_NAME = compile_lazily(r"\s*+([a-z]++(?: [a-z]++){1,4})(?=\s++=\s)")
-"""A name of several words, as Samba has them."""
+SPACED_NAME = compile_lazily(r"\s*+([A-Za-z]++(?: [A-Za-z][a-z]*+){1,4})(?=\s++=\s)")
+"""A name of several words, as Samba and Bacula have them."""
 ASSIGNED = compile_lazily(rf"""-{{0,2}}({NAME}|(?![A-Z][a-z])(?:{KEY}|[A-Z]++\d)(?=..[^=]))(?:=(?!=)|":)["']?""")
 ELEMENT = compile_lazily(rf"<({NAME})>(?=[^<>]{{1,{MAX_VALUE_CHARS}}}</\1>)")
 CALL = compile_lazily(r"""[a-z_]{2,40}\((?=["'])""")
@@ -40,7 +47,11 @@ LIST_ITEM = compile_lazily(rf"\s*+- (?={NAME}:\s)")
 """The dash before the first key of an item in YAML."""
 OPENING, CLOSING = "\\\"'^#$(<{", "\\\"'$;,)>}"
 LIST_BEGINS = compile_lazily(r"""^\[(?=["'])""")
-LIST_ENDS = compile_lazily(rf"""(?<=["'])(?:\]|/>)$|(?<=[^>])</{NAME}>$""")
+BARE_LIST = compile_lazily(r"(?<=[:=] )\[([\w.-]++(?:, [\w.-]++){1,40})\](?=\s*+$)")
+"""A list without quotes, as YAML has it."""
+END_OF_TAG = compile_lazily(r'^(\s*+<[\w:-]++(?: [\w:-]++="[^"<>]*+"){1,20})>(?=[^\s<])')
+"""The bracket between the last attribute of an XML element and its text."""
+LIST_ENDS = compile_lazily(rf"""(?<=["'])(?:\],?|/>)$|(?<=[^>])</{NAME}>$""")
 OPERATORS = ("=", ":", "=>", ":=", "to", "TO")
 SPACED_OPERATOR = compile_lazily(r"""["']?(?::|\s++(?:=>?|:=?))\s""")
 QUOTED = compile_lazily(rf"""(["'])[^"']{{1,{MAX_VALUE_CHARS}}}\1""")
@@ -68,6 +79,7 @@ def split_values(line: str, name: str = "", *, is_first: bool = True) -> list[Va
     >>> [[value.whole for value in split_values(line)] for line in ("engine turbo;", "engine v8 turbo")]
     [['turbo'], ['', '']]
     """
+    line = END_OF_TAG.sub(r"\1 ", BARE_LIST.sub(r" \1 ", line))
     words = _read_words(line, name, is_first=is_first)
     settings = [[*values] for _, values in groupby(words, lambda value: value.name_end)]
     is_alone = sum(bool(values[0].name) for values in settings) == 1
@@ -101,35 +113,60 @@ def _locate_whole_value(line: str, values: list[Value], *, is_alone: bool) -> Sp
 
 
 def _read_words(line: str, name: str, *, is_first: bool) -> Iterator[Value]:
-    prefix = (DEFINITION.match(line) or LIST_ITEM.match(line)) if is_first else None
-    start, name_end = prefix.end() if prefix else 0, 0
-    spaced = SPACED_NAME.match(line) if is_first else None
-    if spaced and not any(map(_names_secret, spaced[1].split())):
-        name, start, name_end, is_first = spaced[1], spaced.end(), spaced.end(), False
+    start, spaced_name = _read_beginning(line) if is_first else (0, "")
+    name_end = 0
+    if spaced_name:
+        name, name_end, is_first = spaced_name, start, False
     words = [found for found in WORD.finditer(line, start) if found["word"]]
-    secret_name, is_first_value = name if _names_secret(name) else "", True
+    secret_name, is_first_value = _keep_secret_name(name), True
     for found in words:
         begin, word = _strip_syntax(found, is_first=is_first)
         if found[0].startswith("#") and not is_first:  # a comment belongs to no setting
             name, name_end = "", found.start()
         if not word:
             continue
-        label = _read_label(found, word, is_first=is_first) if found is not words[-1] and not secret_name else ""
-        if not secret_name and (assigned := _read_assignment(found, begin, word, is_first=is_first)):
-            label, length = assigned
-            name_end = line.index(label, begin) + len(label)
-            begin, word = begin + length, word[length:]
-        elif label:
-            name_end, word = line.index(label, begin) + len(label), ""
+        label, length = "", 0
+        if not secret_name:
+            label, length = _read_name(found, begin, word, is_first=is_first, is_last=found is words[-1])
         if label:
-            name, is_first_value = label, True
-            secret_name = label if _names_secret(label) else ""
-        if word:
-            yield Value((begin, begin + len(word)), name, secret_name, is_first_value, name_end)
-            is_first_value = is_first_value and (word in OPERATORS or found[0].endswith(('",', "',")))
-        if label and ATTRIBUTE.fullmatch(found[0]) and line.lstrip().startswith("<"):
+            name, secret_name, is_first_value = label, _keep_secret_name(label), True
+            name_end = line.index(label, begin) + len(label)
+        if value := word[length:]:
+            yield Value((begin + length, begin + len(word)), name, secret_name, is_first_value, name_end)
+            is_first_value = is_first_value and _precedes_first_value(found, value)
+        if label and _is_xml_attribute(found):
             name, secret_name, name_end = "", "", found.end()
         is_first = False
+
+
+def _read_beginning(line: str) -> tuple[int, str]:
+    """Return where the words of a line begin, and the name of its setting if that name has several words."""
+    spaced = SPACED_NAME.match(line)
+    if spaced and not any(map(_names_secret, spaced[1].split())):
+        return spaced.end(), spaced[1]
+    prefix = DEFINITION.match(line) or LIST_ITEM.match(line)
+    return prefix.end() if prefix else 0, ""
+
+
+def _read_name(found: re.Match[str], begin: int, word: str, *, is_first: bool, is_last: bool) -> tuple[str, int]:
+    """Return the name with which a word begins, if any, and how many of its characters are not part of a value."""
+    if assigned := _read_assignment(found, begin, word, is_first=is_first):
+        return assigned
+    label = "" if is_last else _read_label(found, word, is_first=is_first)
+    return label, len(word) if label else 0
+
+
+def _keep_secret_name(name: str) -> str:
+    return name if _names_secret(name) else ""
+
+
+def _precedes_first_value(found: re.Match[str], value: str) -> bool:
+    """Return whether the next word still counts as the first value: this one is an operator or an item of a list."""
+    return value in OPERATORS or found[0].endswith(('",', "',"))
+
+
+def _is_xml_attribute(found: re.Match[str]) -> bool:
+    return ATTRIBUTE.fullmatch(found[0]) is not None and found.string.lstrip().startswith("<")
 
 
 def _strip_syntax(found: re.Match[str], *, is_first: bool) -> tuple[int, str]:
