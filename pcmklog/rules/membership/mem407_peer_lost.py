@@ -195,11 +195,13 @@ def _finding(store: Store, group: list[MemberLoss]) -> Finding:
 
 
 def _describe_loss(store: Store, group: list[MemberLoss], at: float | None) -> dict[str, str]:
-    """Return the value for the post-mortem, if the logs show that a member was lost unexpectedly at that time."""
+    """Return the values for the post-mortem, if the logs show that a member was lost unexpectedly at that time."""
     is_late = all(event in _afterwards(store) for loss in group for event in loss.events)
     if at is None or is_late or not any(loss.unexpected for loss in group):
         return {}
-    return {} if was_never_seen(store, group[0].observer, group[0].peer, at) else {"outcome": "dropped out"}
+    if was_never_seen(store, group[0].observer, group[0].peer, at):
+        return {"outcome": "stayed out"}
+    return {"outcome": "dropped out", "manner": "without a clean shutdown"}
 
 
 def _as_in_shutdown(store: Store, peer: str, proofs: list[int], ts: float) -> bool:
