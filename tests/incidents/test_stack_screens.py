@@ -36,14 +36,17 @@ def told_of(name):
     ("name", "opening"),
     [
         ("corosync3-killed-and-fenced", "pcmk-3 was fenced because Corosync exited unexpectedly"),
-        ("corosync3-exec-failed", "Pacemaker failed on pcmk-3 because pacemaker-attrd .* process limit"),
-        ("killed-and-no-forks", ".* was killed .* could not create a process"),
-        ("daemon-frozen", "pacemaker-based on beaver did not respond"),
-        ("old-release-refused", r"fs-old \(feature set 3.16.1\) was refused .* at 20:30:04\. "),
+        ("corosync3-exec-failed", "pacemaker-attrd exited .* on pcmk-3 because .* process limit"),
+        ("killed-and-no-forks", "p1 and vip were down because pacemaker-execd was killed on pcmk-2"),
+        ("daemon-frozen", "p1 was down .* because pacemaker-based stopped responding on beaver"),
+        ("old-release-refused", "pacemaker-controld exited .* because the Pacemaker feature set of fs-old"),
         ("plugin-v0-with-v1", "node2 could not join"),
-        ("unit-without-corosync", "Pacemaker on spool2, .* found no running Corosync and gave up after 15 s"),
-        ("corosync-emptied", "Corosync failed to start on enc3 because systemd could not execute /usr/sbin/corosync"),
-        ("stop-refused-quorum-ignored", "Corosync on web1 refused to stop"),
+        ("unit-without-corosync", "pacemakerd .* on spool2 because Pacemaker was started while Corosync"),
+        (
+            "corosync-emptied",
+            "Corosync did not complete .* on enc3 because systemd could not execute /usr/sbin/corosync",
+        ),
+        ("stop-refused-quorum-ignored", "Pacemaker blocked an attempt to stop Corosync on web1"),
     ],
 )
 def test_the_title_has_the_first_failure(name, opening):

@@ -142,8 +142,8 @@ def list_overview_rows(done, reports):
 @pytest.mark.parametrize(
     ("changes", "what", "state"),
     [
-        ({}, "shop is down", "open"),
-        ({"role": "promoted"}, "shop has no promoted instance", "open"),
+        ({}, "shop went down", "open"),
+        ({"role": "promoted"}, "shop stopped running in the promoted role", "open"),
         ({"is_partial": True}, "shop failed to start on n2", "unknown"),
     ],
 )
