@@ -19,7 +19,10 @@ def list_incidents(name):
 
 def test_a_ver_that_does_not_exist_and_the_difference_that_it_makes_are_one_incident():
     (incident,) = list_incidents("unknown-ver")
-    assert "ver: 2, which does not exist" in incident["title"]["text"]
+    assert incident["title"]["text"] == "Corosync could not load the Pacemaker plugin on node2."
+    assert "ver: 2, which does not exist" in str(
+        [entry["text"] for entry in (*incident["failure"], *incident["cause"])]
+    )
 
 
 def test_a_difference_of_files_gets_no_cause_from_an_unrelated_line():
@@ -34,14 +37,16 @@ def test_a_node_id_in_status_output_is_no_further_node():
 
 def test_the_fault_of_a_node_comes_before_the_loss_of_quorum_when_it_is_shut_down():
     (fault,) = list_incidents("pacemaker-not-started")
-    (loss,) = load_report("pacemaker-not-started")["postmortem"]["further_incidents"]  # the policy is ignore
+    (loss,) = load_report("pacemaker-not-started")["postmortem"]["other_incidents"]  # the policy is ignore
     assert fault["title"]["text"].startswith("Pacemaker was not started on node1")
-    assert loss["text"].endswith("when node1 was shut down.")
+    assert loss["failure"][0]["text"].endswith("when node1 was shut down.")
 
 
 def test_a_headline_with_a_mismatch_is_a_sentence_that_names_it():
-    assert list_incidents("beside-cman")[0]["title"]["text"].startswith("beta could not join the cluster, because")
-    assert "Pacemaker's plugin" in list_incidents("no-service-block")[0]["title"]["text"]
+    effect, _, cause = list_incidents("beside-cman")[0]["title"]["text"].partition(" because ")
+    assert "beta" in effect
+    assert "plugin" in cause or "CMAN" in cause, cause
+    assert "because the nodes use different plugin settings" in list_incidents("no-service-block")[0]["title"]["text"]
 
 
 def test_a_refused_pacemakerd_does_not_undo_the_startup_by_the_plugin():

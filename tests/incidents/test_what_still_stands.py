@@ -31,7 +31,7 @@ def test_a_change_that_fails_the_start_keeps_its_repair_beside_a_misstep():
 
 def test_the_screen_has_what_keeps_a_node_out_that_came_back_too_early():
     incident, screen = read_case("back-before-fencing")
-    fact = incident["worse"][0]["text"].partition(" (")[0]
+    fact = incident["worse"][0]["text"].removesuffix(".")
     assert "its own fencing" in fact
     assert f"{fact} (node2/syslog:314)" in screen  # "We were allegedly just fenced"
     assert "not rejoined" not in str(incident)

@@ -74,13 +74,13 @@ def test_a_refusal_after_which_the_node_was_upgraded_asks_for_no_upgrade(tmp_pat
         "n2", pacemaker("2.1.5"), refused, "pacemakerd[9]:  notice: Shutdown complete", pacemaker("3.0.0")
     )
     told = read_report(analyze_files(tmp_path, files))
-    assert "only some of the nodes" in told.cause
+    assert "Only some of the nodes" in told.cause
     assert "Upgrade Pacemaker" not in told.steps
 
 
 def test_a_rejected_digest_alone_has_candidates(tmp_path: Path) -> None:
     told = read_report(analyze_files(tmp_path, log("n1", DIGEST, DIGEST)))
-    assert re.match(r"Not proven\. Either [^.]*authkeys", told.cause)
+    assert re.match(r"The following is only a possible cause\. [^.]*authkeys", told.cause)
     assert "Corosync versions" in told.cause
     assert "corosync -v" in told.steps
     assert "authkey" not in told.titles
@@ -106,7 +106,7 @@ def test_two_major_releases_of_corosync_have_no_rolling_upgrade(tmp_path: Path) 
     files = log("n1", corosync("1.4.7"), DIGEST, DIGEST) | log("n2", corosync("2.4.5"), DIGEST, DIGEST)
     told = read_report(analyze_files(tmp_path, files))
     assert "cannot run together (Corosync 1.4.7 on n1, 2.4.5 on n2)" in told.cause
-    assert "Not proven" not in told.cause
+    assert "only a possible cause" not in told.cause
     assert "no rolling upgrade from Corosync 1.4.7 to 2.4.5" in told.steps
 
 
@@ -128,7 +128,7 @@ def test_packets_that_may_be_knets_do_not_prove_another_release(tmp_path: Path) 
     )
     told = read_report(analyze_files(tmp_path, log("n1", rejected, rejected)))
     assert "different version" not in told.titles
-    assert "Or the transport" in told.cause
+    assert "only a possible cause. The transport" in told.cause
 
 
 def test_pacemaker_1_and_3_need_a_release_between_them(tmp_path: Path) -> None:
@@ -175,5 +175,5 @@ def test_the_node_that_does_not_know_a_schema_is_too_old(tmp_path: Path, schema:
 def test_a_status_without_a_dc_and_without_online_nodes_has_candidates(tmp_path: Path, nodes: str) -> None:
     told = read_report(analyze_files(tmp_path, {"status.txt": STATUS + nodes}))
     assert "has not joined" in told.titles
-    assert re.search(r"Not proven\. Either [^.]*incompatible Pacemaker versions", told.cause)
+    assert re.search(r"only a possible cause\. [^.]*incompatible Pacemaker versions", told.cause)
     assert "pacemakerd --features" in told.steps
