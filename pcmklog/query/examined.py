@@ -22,6 +22,7 @@ from pcmklog.incidents.window import Window, find_with_causes, narrow_to_window
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Bundle, Finding
 from pcmklog.query.chronicle.table import write_timeline_table
+from pcmklog.query.outage_tables import write_outage_tables
 from pcmklog.report.data.lines.applications import is_of_application
 from pcmklog.rule import Rule
 from pcmklog.store import Store
@@ -66,6 +67,7 @@ class Examined(NamedTuple):
             clusters = [part.name for part in self.parts]
             tables.write_finding_tables(self.store, self.findings, self.incidents, titles, clusters)
             write_diagnoses(self.store, reports)
+            write_outage_tables(self.store, reports, [part.store for part in self.parts])
             return self._replace(reports=reports)
 
     def write_title(self, report: IncidentReport) -> str:
