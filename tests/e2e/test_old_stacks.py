@@ -45,7 +45,7 @@ def test_the_fault_of_a_node_comes_before_the_loss_of_quorum_when_it_is_shut_dow
 def test_a_headline_with_a_mismatch_is_a_sentence_that_names_it():
     effect, _, cause = list_incidents("beside-cman")[0]["title"]["text"].partition(" because ")
     assert "beta" in effect
-    assert "plugin" in cause or "CMAN" in cause, cause
+    assert cause == "the nodes were running different cluster stacks."
     assert "because the nodes use different plugin settings" in list_incidents("no-service-block")[0]["title"]["text"]
 
 
