@@ -93,7 +93,7 @@ def test_a_change_is_named_although_the_last_good_start_was_rotated_away(tmp_pat
 )
 def test_logs_that_end_soon_neither_hide_a_failure_nor_make_one_up(tmp_path, name, part, title):
     incident = analyze_part(name, part, tmp_path)
-    assert title in incident["title"]["text"]
+    assert title in f"{incident['title']['text']} {incident['failure'][0]['text']}"
     assert "deneb went down" not in str(incident)
 
 

@@ -85,7 +85,8 @@ def test_watch_gives_the_diagnosis_of_analyze(
     root = unpack_machine(case, node, tmp_path)
     if rotated_after:
         rotate_twice(root / "var/log/syslog", rotated_after)
-    (event,) = watch_machine(root)
+    event, *updates = watch_machine(root)
+    assert all(update.what == "update" and update.losses for update in updates)  # a fencing that the title omits
     done = pipeline.explain(pipeline.examine([root], jobs=1))
     (report,) = done.reports or ()
     row, text = build_incident_row(PlainNarrative(IncidentContext(done.store, report))), format_text(event)
