@@ -14,7 +14,6 @@ from pcmklog.incidents.diagnosis_table import has_diagnoses, write_diagnoses
 from pcmklog.incidents.explain import explain_incidents
 from pcmklog.incidents.findings import baseline
 from pcmklog.incidents.findings.clusters import Cluster
-from pcmklog.incidents.findings.saved import load_saved_findings
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.leads.best import BestLeads, select_best_leads
@@ -60,15 +59,35 @@ class Examined(NamedTuple):
         Returns the same analysis with the reports that were made for that.
         """
         with shown_in(self.store.zone):
-            is_saved = has_diagnoses(self.store) and load_saved_findings(self.store) == self.findings
-            tables.write_finding_tables(self.store, self.findings, self.incidents, [part.name for part in self.parts])
             write_timeline_table(self.store, [part.store for part in self.parts])
-            if is_saved:
+            if has_diagnoses(self.store) and tables.has_finding_tables(self.store, self.findings, self.incidents):
                 return self
             reports = explain_incidents(self.store, self.incidents, self.findings, self.parts)
+            titles = {report.incident.id: self.write_title(report) for report in reports}
+            clusters = [part.name for part in self.parts]
+            tables.write_finding_tables(self.store, self.findings, self.incidents, titles, clusters)
             write_diagnoses(self.store, reports)
             write_outage_tables(self.store, reports, [part.store for part in self.parts])
             return self._replace(reports=reports)
+
+    def write_title(self, report: IncidentReport) -> str:
+        """Return the title that every output gives an incident, in the bound time zone."""
+        from pcmklog.report.narrative.context import IncidentContext  # noqa: PLC0415 - only an incident needs it
+        from pcmklog.report.narrative.title import write_plain_title  # noqa: PLC0415
+
+        return write_plain_title(IncidentContext(self.find_store(report), report))
+
+    def map_nearest_titles(self) -> dict[str, str]:
+        """Return the titles of the incidents that are nearest to a time range without any, by their ids."""
+        whole, nearest = self.whole or self, self.window.nearest if self.window else ()
+        if not nearest:
+            return {}
+        reports = explain_incidents(self.store, nearest, whole.findings, whole.parts, among=whole.incidents)
+        return {report.incident.id: whole.write_title(report) for report in reports}
+
+    def find_store(self, report: IncidentReport) -> Store:
+        """Return the tables of the cluster that an incident belongs to."""
+        return next((part.store for part in self.parts if part.name == report.cluster), self.store)
 
     def find_best_leads(self, report: IncidentReport, *, application_lines: bool = True) -> BestLeads:
         """Return the best leads of an incident; without `application_lines`, only those that quote no application."""

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from functools import partial
 from math import inf
 from pathlib import PurePosixPath
-from typing import cast
+from typing import TYPE_CHECKING, cast
 
 from pcmklog import __version__
 from pcmklog.database.internal_errors import contain_errors
@@ -80,6 +80,9 @@ from pcmklog.state.unexplained import list_left_down
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import IN_UTC, display_zone, format_iso, in_utc, listing, natural
 
+if TYPE_CHECKING:
+    from pcmklog.report.narrative.plain import PlainNarrative
+
 OPTION = {"plugin-v0": 1, "plugin-v1": 2, "cman": 3, "corosync": 4}
 SPEAKERS = {"messaging": "Corosync or CMAN", "mcp": "pacemakerd", "": "the system"}
 
@@ -93,6 +96,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     incidents: Sequence[IncidentReport] = (),
     *,
     window: Window | None = None,
+    nearest_titles: Mapping[str, str] | None = None,
     accepted: Sequence[Finding] = (),
     find_leads: FindLeads | None = None,
     noted: Sequence[str] = (),
@@ -102,6 +106,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     """Build the report dictionary, without the keys that only the HTML page uses.
 
     `parts` are the clusters of the bundle where it has several, `window` is the time range that it was narrowed to.
+    `nearest_titles` are the titles of the incidents next to that range, by id.
     `noted` are the headings under which an author has written.  For `every_file`, see `list_sources`.
     Without `application_lines`, the changes since the last success do not quote uncited lines of applications.
     """
@@ -127,18 +132,19 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     answers = (answer for case in doings["questions"] for answer in case["answers"])
     asked = expand_requests(store, lacking, answers, [node["name"] for node in nodes])
     faults = map_faults(list_sequences(store), findings)
+    narratives = _map_narratives(_map_stores(store, parts), incidents)
     result: Section = {
         "schema": "pcmklog.report/1",
         "generator": {"name": "pcmklog", "version": __version__},
         "display_timezone": IN_UTC.name if in_utc() else display_zone().name,
-        "window": _window(window, findings) if window else None,
+        "window": _window(window, nearest_titles or {}) if window else None,
         "bundle": _bundle(store, bundle),
         "cluster": _cluster(store, nodes) | ({"name": listing(part.name for part in parts)} if parts else {}),
         "clusters": [],
         "nodes": nodes,
         "sequences": build_sequence_rows(store, faults, told),
         "missing_sequences": build_missing_rows(store, stores, findings),
-        "incidents": [*map(build_incident_row, incidents)],
+        "incidents": [*map(build_incident_row, narratives.values())],
         **describe_impact(store, incidents, left_down),
         "findings": told,
         "open_lines": _open_lines(store, unexplained[:MAX_LISTED_TEXTS]),
@@ -199,12 +205,19 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             verdict if parts else complete_verdict(verdict, result, outcome, work), outcome
         )
         postmortem = build_postmortem(
-            readable, outcome, incidents, planned, find_leads, build_waterfall, lines=lines, noted=noted
+            readable,
+            outcome,
+            incidents,
+            narratives,
+            planned,
+            find_leads=find_leads,
+            build_waterfall=build_waterfall,
+            lines=lines,
+            noted=noted,
         )
         add_diagnosed_faults(result["sequences"], findings, postmortem)
         add_planned_work(readable, postmortem, work, verdict.next_step)
-        down = [service for own in stores for service in list_down_services(own)]
-        postmortem["summary"][:0] = describe_down_services(down, incidents)
+        postmortem["summary"][:0] = _describe_down(stores, incidents)
         _add_meanings(postmortem, meanings, incidents, paste)
         _add_omissions(store, readable, postmortem["not_covered"])
         postmortem |= {
@@ -215,14 +228,28 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             "span": build_span(stops, incidents, window),
         }
         narrated = _narrate(
-            postmortem,
-            {part.name: part.store for part in parts} or {None: store},
-            incidents,
-            stops,
-            window,
-            has_charts=find_leads is not None,
+            postmortem, _map_stores(store, parts), incidents, stops, window, has_charts=find_leads is not None
         )
         return reword_unnamed_node(result | {"postmortem": narrated})
+
+
+def _map_stores(store: Store, parts: Sequence[Cluster]) -> dict[str | None, Store]:
+    return {part.name: part.store for part in parts} or {None: store}
+
+
+def _describe_down(stores: Sequence[Store], incidents: Sequence[IncidentReport]) -> list[Entry]:
+    down = [service for store in stores for service in list_down_services(store)]
+    return [*describe_down_services(down, incidents)]
+
+
+def _map_narratives(
+    stores: Mapping[str | None, Store], incidents: Sequence[IncidentReport]
+) -> dict[str, PlainNarrative]:
+    if not incidents:
+        return {}
+    from pcmklog.report.narrative.plain import map_narratives  # noqa: PLC0415 - only an incident needs it
+
+    return map_narratives(stores, incidents)
 
 
 def _narrate(
@@ -330,9 +357,8 @@ def map_origins(store: Store, findings: Sequence[Section]) -> dict[str, list[str
     }
 
 
-def _window(window: Window, findings: Sequence[Finding]) -> Section:
+def _window(window: Window, titles: Mapping[str, str]) -> Section:
     """The key `window`: the time range of the report, and how much lies outside of it."""
-    titles = {one.id: one.lead or one.title for one in (*findings, *window.outside)}
     return {
         "since": format_iso(window.since) if window.since > -inf else None,
         "until": format_iso(window.until) if window.until < inf else None,
@@ -340,7 +366,7 @@ def _window(window: Window, findings: Sequence[Finding]) -> Section:
         "incident": window.incident,
         "service": window.service,
         "nearest": [
-            {"id": one.id, "at": format_iso(one.began), "title": titles.get(one.headline, "")} for one in window.nearest
+            {"id": one.id, "at": format_iso(one.began), "title": titles.get(one.id, "")} for one in window.nearest
         ],
         "causes": sorted(window.causes),
         "outside": {"incidents": window.incidents_outside, "findings": len(window.outside)},

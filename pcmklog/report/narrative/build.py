@@ -38,7 +38,7 @@ from pcmklog.report.narrative.totals import (
     summarize_incidents,
     summarize_other_outages,
 )
-from pcmklog.report.narrative.types import ClusterNarrative, Fencing, Narrative
+from pcmklog.report.narrative.types import WORDING, ClusterNarrative, Fencing, Narrative
 from pcmklog.report.postmortem.timeline import add_timeline
 from pcmklog.report.postmortem.types import Postmortem, Waterfall
 from pcmklog.rules.advice.final_state import read_final_state
@@ -56,7 +56,7 @@ def add_narratives(
     for place, incident in enumerate((*postmortem["incidents"], *postmortem["other_incidents"])):
         report = by_id[incident["id"]]
         case = IncidentContext(stores[report.cluster], report, has_timeline=place < MAX_DETAILED)
-        with contain_errors(case.store, "the wording of an incident"), report.bind_day():
+        with contain_errors(case.store, WORDING), report.bind_day():
             incident["narrative"] = write_narrative(case, incident["waterfall"])
             add_timeline(incident)
     with contain_errors(stores[reports[0].cluster], "the wording of the final state"), reports[0].bind_day():
