@@ -165,7 +165,7 @@ FORMS: dict[str, Form] = {
         opening=WORDS, actor=WORDS, change=WORDS, link=WORDS, closing=WORDS, step=WORDS
     ),
     "incidents/since_success/subsystems.toml": Keys("harmless minor incidental deferred", subsystem=RECORD),
-    "incidents/story/story.toml": Keys(
+    "incidents/finding_roles.toml": Keys(
         "consequences milestones responses obstacles inferred unexplained fencing_causes",
         reactions=Names(Keys("links unless text needs_outage")),
     ),

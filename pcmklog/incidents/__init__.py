@@ -10,6 +10,6 @@ end_states.py        the state of services and nodes when the logs end; `stuck_n
 next_step.py         what to do, from the sources in `steps/`
 sentences.py         claims -> words, with `conclusions.py` and `outage_sentences.py`
 headline.py          whether the claim that `main_cause.py` chooses explains the most severe finding
-story/               the timeline of an incident
+period.py            the entries of the timeline that an incident covers; `shown_events.py` adds what its cause cites
 verdict.py           the paragraph on a whole cluster
 """

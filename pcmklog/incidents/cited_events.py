@@ -6,13 +6,15 @@ from collections.abc import Iterator
 from typing import Literal, NamedTuple
 
 from pcmklog.incidents.claims import AnyClaim
+from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import NOT_RULED_OUT, EffectStands, ParameterChanged
 from pcmklog.incidents.claims.observed import CommandRun, Found, PacemakerStarted, ShutdownRequested
+from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS
+from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.since_success.value import RankedChange
-from pcmklog.incidents.story.entry import load_story_table
-from pcmklog.incidents.story.links import cite_finding
+from pcmklog.model import Finding
 from pcmklog.rules.engine.causes import is_setting, list_ancestors
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.timeline.entry import Entry, Proof, load_kinds
@@ -74,7 +76,7 @@ def _list_claims(report: IncidentReport) -> Iterator[tuple[Role, AnyClaim]]:
     yield from (("repair", claim) for claim in report.repairs)
     headline = report.headline.finding
     ancestors = list_ancestors(headline, {finding.id: finding for finding in report.findings})
-    milestones = [finding for finding in report.findings if finding.code in load_story_table()["milestones"]]
+    milestones = [finding for finding in report.findings if finding.code in load_finding_roles()["milestones"]]
     main_findings = (
         report.root,
         *ancestors,
@@ -85,6 +87,12 @@ def _list_claims(report: IncidentReport) -> Iterator[tuple[Role, AnyClaim]]:
     )
     for finding in {finding.id: finding for finding in main_findings if finding}.values():
         yield "fault", cite_finding(finding)
+
+
+def cite_finding(finding: Finding) -> Found:
+    """Return the claim of a finding, for one that no part of the report has."""
+    proof = next(iter(finding.evidence), None)
+    return Found(finding=finding, **cite("logged", proof, get_time_of_effect(finding), finding.node))
 
 
 def _is_linked(claim: AnyClaim) -> bool:

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import assert_never
 
-from pcmklog import packaged
 from pcmklog.incidents.claims import concluded
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.claims.concluded import Conclusion
 from pcmklog.incidents.diagnosis.catalogue import fill_entry, fill_phrase, get_entry
+from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.model import Finding
 from pcmklog.rules.known.words import describe_match
 from pcmklog.state.config.values import HIDDEN, ValueChange
@@ -154,7 +154,7 @@ def describe_reactions(findings: Sequence[Finding], decisions: set[str], *, has_
     links = {f"{codes.get(cause)} {one.code}" for one in findings for cause in one.caused_by}
     links |= {*codes.values(), *(f"{one.code}:{one.variant}" for one in findings)}
     links |= {f"{one.code}:{detail}" for one in findings for detail in (one.operation, one.daemon)}
-    reactions = packaged.table("pcmklog.incidents.story", "story.toml")["reactions"]
+    reactions = load_finding_roles()["reactions"]
     fitting = (one for one in reactions.values() if links.intersection(one["links"]))
     fitting = (one for one in fitting if has_outage or not one.get("needs_outage"))
     return [one["text"] for one in fitting if (links | decisions).isdisjoint(one.get("unless", ()))]

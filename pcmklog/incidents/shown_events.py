@@ -5,11 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
-from pcmklog.incidents.cited_events import SAME_ACT_S, CitedEvent, is_same_event, list_cited_events
+from pcmklog.incidents.cited_events import SAME_ACT_S, CitedEvent, cite_finding, is_same_event, list_cited_events
 from pcmklog.incidents.claims.observed import Found
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.period import SAME_EVENT_S, find_places, is_fault, select_entries
-from pcmklog.incidents.story.links import cite_finding
 from pcmklog.model import Finding
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.store import Store

@@ -46,7 +46,7 @@ ADDING_PASSES = [
     "incidents.explain.list_orderly_moves",
     "incidents.explain.list_database_claims",
     "incidents.decisions.select_decisions",
-    "query.examined.build_story",
+    "query.examined.select_best_leads",
     "report.postmortem.waterfall.build_waterfall",
     "report.data.assemble.answer_lines",
     "report.data.assemble.describe_work",

@@ -14,7 +14,7 @@ from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
 from pcmklog.report.markdown.document import render_document as render_markdown
 from pcmklog.report.narrative.entries import spell_prose
-from pcmklog.report.narrative.types import EntryLine
+from pcmklog.report.narrative.types import EventLine
 from pcmklog.report.text.document import render_document as render_text
 from pcmklog.report.wording import escape_csv_cell, escape_json_controls, get_zone_name
 from pcmklog.words import format_iso, local, shown_in
@@ -47,7 +47,7 @@ def serialize_chronicle(chronicle: Chronicle) -> dict[str, Any]:
     }
 
 
-def _serialize_row(row: EntryLine) -> dict[str, Any]:
+def _serialize_row(row: EventLine) -> dict[str, Any]:
     return {
         "at": row["at"],
         "is_coarse": row["is_coarse"],

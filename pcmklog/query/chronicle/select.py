@@ -12,7 +12,7 @@ from pcmklog.model import Finding, PcmklogError
 from pcmklog.query.timeline.entries import resolve_time_range, take_incident_as_time
 from pcmklog.query.timeline.fields import make_name_pattern
 from pcmklog.report.narrative.entries import spell_prose, word_entry, write_entry_lines
-from pcmklog.report.narrative.types import EntryLine
+from pcmklog.report.narrative.types import EventLine
 from pcmklog.report.paths import list_cited_files, list_short_paths
 from pcmklog.report.postmortem.types import ShortPath
 from pcmklog.store import Store
@@ -33,7 +33,7 @@ class Chronicle(NamedTuple):
     nodes: Sequence[str]
     since: float
     until: float
-    rows: list[EntryLine]
+    rows: list[EventLine]
     short_paths: list[ShortPath]
     names: Sequence[str]  # that the rows were selected by
     zone: Zone
@@ -61,7 +61,7 @@ def select_chronicle(analysis: Analysis, wanted: Wanted, *, folds_repeats: bool 
     nodes = _resolve_nodes(store, wanted.nodes)
     # An estimate or a change of a package can lie outside the times of the cluster's own lines.
     period = (since if wanted.since or wanted.around else -inf), (until if wanted.until or wanted.around else inf)
-    rows: list[EntryLine] = []
+    rows: list[EventLine] = []
     for cluster in analysis.clusters or [store]:
         entries = select_period(read_timeline(cluster), *period)
         if wanted.nodes:

@@ -13,7 +13,7 @@ from pcmklog.report.document.events import EVENT_COLUMN, write_event_table
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
 from pcmklog.report.html.document import format_text
-from pcmklog.report.narrative.types import EntryLine
+from pcmklog.report.narrative.types import EventLine
 
 MAX_CARDS = 48
 MAX_OUTAGES = 500  # rows of one tab
@@ -22,7 +22,7 @@ MAX_OUTAGES = 500  # rows of one tab
 class EventRow(NamedTuple):
     """An entry of the timeline with its sentence."""
 
-    entry: EntryLine
+    entry: EventLine
     text: Markup
 
 

@@ -7,11 +7,11 @@ from math import inf
 
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims.observed import Found, ProgramLogged, RuleStates, SecondaryMissing
+from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import is_symptom
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.main_cause import has_several_harms, name_main_cause
 from pcmklog.incidents.sentences import describe_claim
-from pcmklog.incidents.story.entry import load_story_table
 from pcmklog.model import GRAVE, Evidence, Finding
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.cause import word_cause, write_cause
@@ -137,7 +137,7 @@ def _find_begin_of_harm(case: IncidentContext) -> float:
 
 def _is_moment(finding: Finding) -> bool:
     """Return whether a finding is an event.  A wait is dated by its beginning, at which nothing had failed yet."""
-    return not is_setting(finding) and finding.code not in (*load_graph().lasting, *load_story_table()["obstacles"])
+    return not is_setting(finding) and finding.code not in (*load_graph().lasting, *load_finding_roles()["obstacles"])
 
 
 def _name_recovery(case: IncidentContext) -> Prose:

@@ -9,11 +9,11 @@ from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.conclusions import describe_grounds
 from pcmklog.incidents.decision_sentences import describe_decision
 from pcmklog.incidents.diagnosis.ruled_out import list_kernel_sources
+from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS, is_symptom
 from pcmklog.incidents.lessons import find_lesson
 from pcmklog.incidents.main_cause import has_several_harms, name_cause
 from pcmklog.incidents.sentences import describe_claim
-from pcmklog.incidents.story.entry import load_story_table
 from pcmklog.model import Evidence, Finding
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.chain import list_acts, list_chained_failures, select_barriers, select_later_errors
@@ -231,7 +231,7 @@ def list_factors(case: IncidentContext) -> list[Prose]:
 
 def _repeats_failure(claim: AnyClaim, chained: Sequence[Finding]) -> bool:
     """Return whether a factor says no more than the chain, whose findings are given with the headline first."""
-    is_obstacle = isinstance(claim, observed.Found) and claim.finding.code in load_story_table()["obstacles"]
+    is_obstacle = isinstance(claim, observed.Found) and claim.finding.code in load_finding_roles()["obstacles"]
     return claim.finding is chained[0] or (is_obstacle and any(claim.finding is finding for finding in chained))
 
 

@@ -10,11 +10,11 @@ from typing import NamedTuple
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.conclusions import describe_reactions
+from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.first_failure import is_restated
 from pcmklog.incidents.grades import ACTS, is_symptom
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.period import select_entries
-from pcmklog.incidents.story.entry import load_story_table
 from pcmklog.model import SAYS_WHY, Finding
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.claims import name_claim, word_because, word_claim, word_command, word_mechanism
@@ -135,7 +135,7 @@ def _is_echo(first: Finding, second: Finding) -> bool:
 
 def _led_to(case: IncidentContext, cause: Finding, effect: Finding) -> bool:
     """Return whether one failure brought about another, and did not just expose it."""
-    if effect.code in load_story_table()["obstacles"] or is_mismatch(effect):
+    if effect.code in load_finding_roles()["obstacles"] or is_mismatch(effect):
         return False
     if effect.operation in ("start", "promote") and cause.operation:  # it was only tried because of the first failure
         return False
@@ -261,7 +261,7 @@ def list_chained_failures(case: IncidentContext) -> list[Finding]:
         more += [finding for finding in case.consequences if findings.word_lesson(finding, "event")][:1]
     chosen: list[Finding] = []
     for finding in (*_trim_path(case), *more):
-        is_response = finding.code in (*graph.fencings, *load_story_table()["responses"])
+        is_response = finding.code in (*graph.fencings, *load_finding_roles()["responses"])
         is_repeat = any(_identify(finding) == _identify(other) or is_restated(other, finding) for other in chosen)
         if not is_repeat and not (is_response and (chosen or finding in case.fencings)):
             chosen.append(finding)
@@ -294,7 +294,7 @@ def _link_failures(case: IncidentContext) -> list[_Link]:
             earlier = (link for link in links if link in causes or (is_later_fault and link.finding in case.path))
             at = max(at, *(link.at for link in earlier))
         sentence = findings.word_event(finding)
-        if finding is case.report.prolonging or finding.code in load_story_table()["obstacles"]:
+        if finding is case.report.prolonging or finding.code in load_finding_roles()["obstacles"]:
             sentence = make_sentence(findings.word_lesson(finding, "cause")) or sentence
         if SAYS_WHY in finding.extra:  # its title has the reason, which the short event lacks
             sentence = findings.word_title(finding, has_quote=False)

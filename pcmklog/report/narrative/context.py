@@ -7,15 +7,15 @@ from functools import cached_property
 from math import inf
 
 from pcmklog.database.rows import coalesce
+from pcmklog.incidents.cited_events import cite_finding
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import Found, ServiceDown, ServiceEndState
+from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import is_symptom, reports_reason
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import carries
 from pcmklog.incidents.period import select_entries
-from pcmklog.incidents.story.entry import load_story_table
-from pcmklog.incidents.story.links import cite_finding
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, Evidence, Finding
 from pcmklog.rules.engine.causes import is_mismatch, list_ancestors, load_graph
@@ -104,7 +104,7 @@ class IncidentContext:
     @cached_property
     def consequences(self) -> list[Finding]:
         """The errors that followed the most severe finding, without those that any such fault brings with it."""
-        headline, routine = self.report.headline.finding, load_story_table()["consequences"]
+        headline, routine = self.report.headline.finding, load_finding_roles()["consequences"]
         since, codes = coalesce(headline.at, inf), {finding.code for finding in self.path}
         following = (finding for finding in self.report.findings if headline.id in finding.caused_by)
         later = (finding for finding in following if since <= coalesce(finding.at, -inf) and not is_mismatch(finding))
@@ -139,7 +139,7 @@ class IncidentContext:
     @property
     def is_caused_by_fencing(self) -> bool:
         """Whether the root cause is a fencing operation, such as two nodes that fenced each other."""
-        return self.cause is not None and self.cause.family in load_story_table()["fencing_causes"]
+        return self.cause is not None and self.cause.family in load_finding_roles()["fencing_causes"]
 
     @cached_property
     def cause(self) -> AnyClaim | None:
@@ -150,7 +150,7 @@ class IncidentContext:
             gives_no_reason = is_symptom(report.root) and not reports_reason(report.root)
             root = None if gives_no_reason else cite_finding(report.root)
             cause = next(iter(report.select_graded("cause")), root)
-        is_unexplained = isinstance(cause, Found) and cause.finding.variant in load_story_table()["unexplained"]
+        is_unexplained = isinstance(cause, Found) and cause.finding.variant in load_finding_roles()["unexplained"]
         return None if is_unexplained else cause
 
 

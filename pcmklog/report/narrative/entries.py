@@ -9,7 +9,7 @@ from typing import TypeVar
 from pcmklog.model import Evidence
 from pcmklog.report.narrative.lengths import spell_duration
 from pcmklog.report.narrative.prose import Value, command, list_prose, locate, quote, say, unmarked
-from pcmklog.report.narrative.types import EntryLine, Prose
+from pcmklog.report.narrative.types import EventLine, Prose
 from pcmklog.store import Store
 from pcmklog.timeline.entry import Details, Entry, Proof, load_kinds
 from pcmklog.timeline.selection import FoldedEntry
@@ -62,7 +62,7 @@ def limit_rows(rows: Sequence[_Row]) -> Sequence[_Row]:
     return rows if len(rows) <= MAX_ROWS else [*rows[: MAX_ROWS // 2], *rows[-MAX_ROWS // 2 :]]
 
 
-def write_report_rows(store: Store, entries: Sequence[FoldedEntry]) -> list[EntryLine]:
+def write_report_rows(store: Store, entries: Sequence[FoldedEntry]) -> list[EventLine]:
     """Return the rows that `limit_rows` keeps, without the typed details, which no document needs."""
     rows = write_entry_lines(store, limit_rows(entries))
     for row in rows:
@@ -72,14 +72,14 @@ def write_report_rows(store: Store, entries: Sequence[FoldedEntry]) -> list[Entr
     return rows
 
 
-def write_entry_lines(store: Store, entries: Sequence[FoldedEntry]) -> list[EntryLine]:
+def write_entry_lines(store: Store, entries: Sequence[FoldedEntry]) -> list[EventLine]:
     """Return the rows for some entries."""
     proofs = [*{proof for folded in entries for proof in folded.entry.proofs}]
     lines = dict(zip(proofs, store.locate_lines(proofs), strict=True))
     return [_write_line(folded, lines) for folded in entries]
 
 
-def _write_line(folded: FoldedEntry, lines: Mapping[Proof, Evidence | None]) -> EntryLine:
+def _write_line(folded: FoldedEntry, lines: Mapping[Proof, Evidence | None]) -> EventLine:
     entry, kind = folded.entry, load_kinds()[folded.entry.kind]
     places = [locate(line) for proof in entry.proofs if (line := lines[proof])]
     return {

@@ -9,11 +9,11 @@ from typing import NamedTuple
 
 from pcmklog.incidents.cited_events import SAME_ACT_S, CitedEvent
 from pcmklog.incidents.claims import concluded, observed
+from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.period import find_period, find_places
 from pcmklog.incidents.shown_events import ShownEntry, list_shown_events
 from pcmklog.incidents.since_success.value import FileModified, RankedChange
-from pcmklog.incidents.story.entry import load_story_table
 from pcmklog.model import Evidence, Finding
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.changes import word_change
@@ -56,7 +56,7 @@ def _count_skipped_events(case: IncidentContext, lines: Sequence[EventLine]) -> 
     """Note how many events lie between the period and a cited change that was made much earlier or later."""
     period, timeline = find_period(case.store, case.report), read_timeline(case.store)
     for earlier, later in pairwise(lines):
-        since = datetime.fromisoformat(str(earlier.get("last") or earlier["at"])).timestamp()
+        since = datetime.fromisoformat(earlier.get("last") or earlier["at"]).timestamp()
         until = datetime.fromisoformat(later["at"]).timestamp()
         if period and (since < period.since - 1 or until > period.until + 1):
             between = find_places(timeline, since + SAME_ACT_S + 1, until - SAME_ACT_S - 1)
@@ -141,7 +141,7 @@ def _word_finding(case: IncidentContext, finding: Finding, event: CitedEvent) ->
     at, line = case.locate_event(finding)
     if at is None or line is None:
         return event.at, None, []
-    is_about_absence = finding.code in load_story_table()["inferred"] and not finding.is_of_line
+    is_about_absence = finding.code in load_finding_roles()["inferred"] and not finding.is_of_line
     if not is_about_absence and abs(at - event.at) <= SAME_ACT_S:
         return at, line, findings.word_row(finding, finding.node)
     proof = next(proof for proof in finding.evidence if case.report.read_line(proof) == line)

@@ -7,11 +7,11 @@ from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import PurePosixPath
 
+from pcmklog.incidents.cited_events import cite_finding
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.conclusions import describe_grounds
 from pcmklog.incidents.grades import ACTS, is_symptom
 from pcmklog.incidents.main_cause import name_cause
-from pcmklog.incidents.story.links import cite_finding
 from pcmklog.model import Evidence, Line
 from pcmklog.report import wording
 from pcmklog.report.narrative import findings

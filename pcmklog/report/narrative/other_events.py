@@ -8,7 +8,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.period import find_period, find_places
 from pcmklog.incidents.window import Window
 from pcmklog.report.narrative.entries import write_report_rows
-from pcmklog.report.narrative.types import EntryLine
+from pcmklog.report.narrative.types import EventLine
 from pcmklog.store import Store
 from pcmklog.timeline.build import read_timeline
 from pcmklog.timeline.entry import Entry
@@ -19,12 +19,12 @@ EPISODE_GAP_S = 120.0  # a longer pause separates two pieces of work
 
 def list_other_events(
     stores: Mapping[str | None, Store], reports: Sequence[IncidentReport], window: Window | None
-) -> list[EntryLine]:
+) -> list[EventLine]:
     """Return all events of a bundle without an incident, or else the other episodes in which a node was fenced.
 
     `stores` are those of the clusters by name.
     """
-    rows: list[EntryLine] = []
+    rows: list[EventLine] = []
     for name, store in stores.items():
         entries = [entry for entry in read_timeline(store) if not entry.is_routine]
         if window:

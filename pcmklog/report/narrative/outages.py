@@ -9,8 +9,8 @@ from math import inf
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import CommandRun, ConfigurationChanged, NoPlace, ServiceDown
+from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.outage_sentences import carries, group_alike
-from pcmklog.incidents.story.entry import load_story_table
 from pcmklog.model import Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.report.data.planned import Stops
@@ -124,7 +124,7 @@ def _find_order(case: IncidentContext, row: Outage) -> AnyClaim | None:
 
 def has_fault_between(case: IncidentContext, since: float, until: float) -> bool:
     """Return whether something else happened between a trigger and a stop, such as a loss of quorum."""
-    faults = (one for one in case.report.findings if one.code in load_story_table()["milestones"])
+    faults = (one for one in case.report.findings if one.code in load_finding_roles()["milestones"])
     return any(since < (finding.at or 0.0) <= until + 1 and not finding.operation for finding in faults)
 
 

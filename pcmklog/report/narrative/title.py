@@ -8,11 +8,11 @@ from typing import NamedTuple
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.incidents.claims import concluded
 from pcmklog.incidents.claims.observed import Found, NodeEndState
+from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.first_failure import is_restated
 from pcmklog.incidents.grades import is_symptom
 from pcmklog.incidents.headline import explains_headline, has_stayed_out, is_fault_in_move
 from pcmklog.incidents.main_cause import has_several_harms, name_main_cause
-from pcmklog.incidents.story.entry import load_story_table
 from pcmklog.model import Finding
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.claims import list_names, word_because
@@ -109,7 +109,7 @@ def _is_obstacle(case: IncidentContext) -> bool:
     headline = case.report.headline.finding
     is_explained = headline is case.report.prolonging or (case.cause is not None and case.cause.finding is headline)
     follows_failure = any(is_symptom(finding) or finding.daemon for finding in case.path[:-1])
-    return headline.code in load_story_table()["obstacles"] and follows_failure and not is_explained
+    return headline.code in load_finding_roles()["obstacles"] and follows_failure and not is_explained
 
 
 def _is_named(node: str | None, effect: Prose) -> bool:

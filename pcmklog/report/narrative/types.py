@@ -48,7 +48,12 @@ class InterruptionRow(TypedDict):
 
 
 class EventLine(TypedDict):
-    """A row of the timeline.  An outage, a fencing operation and a recovery are `is_milestone`."""
+    """A row of a timeline.  An outage, a fencing operation and a recovery are `is_milestone`.
+
+    Only a row for an entry of the bundle's timeline has a `kind` and the keys after it.  The time of its estimate lies
+    between `earliest`, if the logs give such a bound, and `latest`.  It stands for `count` entries, of which the last
+    one happened at `last`, and `further_lines` show its details.
+    """
 
     at: str
     node: str | None
@@ -65,25 +70,16 @@ class EventLine(TypedDict):
     is_noted: NotRequired[bool]  # an author has added it
     is_hidden: NotRequired[bool]  # an author has taken it out of the timeline
     noted_text: NotRequired[str]  # an author's words, which replace `text`; backticks mark code
-
-
-class EntryLine(EventLine):
-    """A row that shows an entry of the bundle's timeline.
-
-    The time of an estimate lies between `earliest`, if the logs give such a bound, and `latest`.  The row stands for
-    `count` entries, of which the last one happened at `last`.  `further_lines` show its details.
-    """
-
-    kind: str
-    subject: str
-    is_routine: bool
-    is_coarse: bool
-    earliest: str | None
-    latest: str | None
-    count: int
-    last: str | None
+    kind: NotRequired[str]
+    subject: NotRequired[str]
+    is_routine: NotRequired[bool]
+    is_coarse: NotRequired[bool]
+    earliest: NotRequired[str | None]
+    latest: NotRequired[str | None]
+    count: NotRequired[int]
+    last: NotRequired[str | None]
     details: NotRequired[dict[str, Any]]
-    further_lines: list[Place]
+    further_lines: NotRequired[list[Place]]
 
 
 class ChangeList(TypedDict):

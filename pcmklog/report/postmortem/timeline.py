@@ -47,7 +47,7 @@ def count_left_out(events: Sequence[EventLine]) -> int:
 
 
 def _choose_kind(event: EventLine) -> str:
-    name = str(event.get("kind", ""))
+    name = event.get("kind")
     if not name:
         return event.get("role", "fault")
     kind = load_kinds()[name]

@@ -8,10 +8,9 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterator, Sequence
-from typing import cast
 
 from pcmklog.report import facts
-from pcmklog.report.narrative.types import EntryLine, EventLine, Place, Prose
+from pcmklog.report.narrative.types import EventLine, Place, Prose
 from pcmklog.report.postmortem.note_types import CheckedCitation, Conclusion
 from pcmklog.report.postmortem.types import Incident
 
@@ -34,7 +33,7 @@ def list_event_keys(events: Sequence[EventLine]) -> list[str]:
 def _choose_key_line(event: EventLine) -> Place | None:
     """Return the citation of an event.  A crash shares its first line with the outages, and is known by its last."""
     if event.get("kind") in SUDDEN_ENDS:
-        return [event["line"], *cast("EntryLine", event)["further_lines"]][-1]
+        return [event["line"], *event["further_lines"]][-1]
     return event["line"]
 
 

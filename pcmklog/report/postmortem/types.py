@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any, Literal, NotRequired, TypedDict
 
 from pcmklog.report.chart.types import Chart
-from pcmklog.report.narrative.types import ClusterNarrative, EntryLine, EventLine, Narrative, Prose
+from pcmklog.report.narrative.types import ClusterNarrative, EventLine, Narrative, Prose
 from pcmklog.report.postmortem.plan_parts import KeyStep, PlanStep
 
 Part = Literal[
@@ -453,7 +453,7 @@ class Postmortem(TypedDict):
     span: NotRequired[Span | None]
     planned_work: NotRequired[list[WorkEntry]]
     planned: list[Entry]  # interruptions that somebody asked for, and that are over
-    other_events: NotRequired[list[EntryLine]]  # the timeline outside the incidents
+    other_events: NotRequired[list[EventLine]]  # the timeline outside the incidents
     other_stops: list[Entry]  # in no incident, and not planned: not back, without a request, or followed by a fault
     expected: NotRequired[list[Entry]]  # without an incident: alarming messages that a shutdown or startup explains
     reactions: NotRequired[list[Entry]]  # in no incident, and decided by a setting that may surprise

@@ -232,7 +232,7 @@ def test_only_rules_and_the_graph_of_causes_name_a_code(code):
         path.relative_to(ROOT / "pcmklog") for path in sources(ROOT / "pcmklog") if code in path.read_text("utf-8")
     }
     is_of_rule = re.compile(r"rules/\w+/[a-z]{3}\d{3}_\w+\.(py|toml)").fullmatch
-    tables = {"rules/engine/causes.toml", "incidents/story/story.toml"}  # the second lists mere consequences
+    tables = {"rules/engine/causes.toml", "incidents/finding_roles.toml"}  # the second lists mere consequences
     assert {str(path) for path in naming if not is_of_rule(str(path))} <= tables
 
 

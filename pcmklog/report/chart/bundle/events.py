@@ -9,7 +9,7 @@ from pcmklog.report.chart.content.tracks import label
 from pcmklog.report.chart.types import Bar, RowKind
 from pcmklog.report.narrative.entries import write_entry_lines
 from pcmklog.report.narrative.prose import compose, drop_full_stop
-from pcmklog.report.narrative.types import EntryLine
+from pcmklog.report.narrative.types import EventLine
 from pcmklog.store import Store
 from pcmklog.timeline.entry import Entry, load_kinds
 from pcmklog.timeline.selection import FoldedEntry
@@ -103,7 +103,7 @@ def _drop_reason(entry: Entry) -> Entry:
     return entry._replace(details=entry.details._replace(reason=""))
 
 
-def _draw_tick(line: EntryLine) -> Bar:
+def _draw_tick(line: EventLine) -> Bar:
     kind, sentence = line["kind"], drop_full_stop(line["text"])
     is_in_other_lane = line["subject"] == "service" or kind in FENCING_REQUESTS
     if is_in_other_lane and line["node"] not in (None, NOBODY):

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from pcmklog.report.data.tabs.types import EventSelection
 from pcmklog.report.narrative.entries import write_entry_lines
-from pcmklog.report.narrative.types import EntryLine
+from pcmklog.report.narrative.types import EventLine
 from pcmklog.store import Store
 from pcmklog.timeline.build import read_timeline
 from pcmklog.timeline.entry import Entry, load_kinds
@@ -58,9 +58,9 @@ def _rank(entry: Entry) -> int:
     return 1 if is_of_membership(entry) or is_of_fencing(entry) else 2
 
 
-def write_rows(stores: Sequence[Store], events: Sequence[ClusterEvent]) -> list[EntryLine]:
+def write_rows(stores: Sequence[Store], events: Sequence[ClusterEvent]) -> list[EventLine]:
     """Return the rows of the events that have a number, in that order."""
-    rows: dict[int | None, EntryLine] = {}
+    rows: dict[int | None, EventLine] = {}
     for store in stores:
         shown = [event for event in events if event.store is store and event.number is not None]
         for event, row in zip(shown, write_entry_lines(store, [event.folded for event in shown]), strict=True):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Literal, TypedDict
 
-from pcmklog.report.narrative.types import EntryLine, Prose
+from pcmklog.report.narrative.types import EventLine, Prose
 
 Mood = Literal["ok", "bad", "quiet"]
 
@@ -66,7 +66,7 @@ class ServiceTab(TypedDict):
 class Tabs(TypedDict):
     """The content of the three tabs.  `fencing` and `membership` belong to the tab Cluster."""
 
-    events: list[EntryLine]
+    events: list[EventLine]
     fencing: EventSelection
     membership: EventSelection
     nodes: list[NodeTab]

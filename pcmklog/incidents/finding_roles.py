@@ -1,0 +1,14 @@
+"""Load the table that says which part the findings of each rule have in the account of an incident."""
+
+from __future__ import annotations
+
+from functools import cache
+from typing import Any
+
+from pcmklog import packaged
+
+
+@cache
+def load_finding_roles() -> dict[str, Any]:
+    """Return `finding_roles.toml`."""
+    return packaged.table(__package__, "finding_roles.toml")
