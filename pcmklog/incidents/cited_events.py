@@ -86,7 +86,8 @@ def _list_claims(report: IncidentReport) -> Iterator[tuple[Role, AnyClaim]]:
         *milestones[:MAX_MILESTONES],
     )
     for finding in {finding.id: finding for finding in main_findings if finding}.values():
-        yield "fault", cite_finding(finding)
+        is_cause = finding is report.root and report.grade == "cause" and report.main_cause is None
+        yield "cause" if is_cause else "fault", cite_finding(finding)
 
 
 def cite_finding(finding: Finding) -> Found:
@@ -119,6 +120,8 @@ def is_same_event(event: CitedEvent, entry: Entry) -> bool:
     shares_line = not set(event.proofs).isdisjoint(entry.proofs)
     is_same_moment = abs(entry.ts - event.at) <= SAME_ACT_S
     is_on_node = event.node in (None, entry.node, entry.details.peer, *entry.details.nodes)
+    if isinstance(subject, Found) and (event.role == "cause" or subject.finding.daemon):
+        return False  # it says more than the failure of that moment, for example that a daemon could not be executed
     if isinstance(subject, Found):
         # The finding that a service ran twice cites the loss of a node, but is another event.
         is_same_subject = bool(subject.finding.resources) == (kind.subject == "service")

@@ -41,6 +41,7 @@ if TYPE_CHECKING:
     from pcmklog.incidents.unrelated import Ties
 
 FATAL = "fatal"  # that of a failed start which status output still shows, and which bars all nodes
+LOST_COROSYNC = "lost-corosync"  # the variant of daemons that exit because Corosync has gone
 PEER_STOPPED = ("peer-stopped", "policy-ignore")  # the variants of a loss of quorum by a clean shutdown
 
 
@@ -233,12 +234,23 @@ class _Draft:
         ends: list[float | None] = [row.ended for row in incident.outages if row.ended is not None]
         ends += (None if row.unseen_on else inf for row in incident.outages if is_lasting(row))
         ends += (one.rejoined or inf for one in incident.absences if one.rejoined or not one.is_planned)
+        if self._has_lost_node_for_good():
+            ends.append(None)
         for fault in () if incident.outages else self.owner.faults:
             if fault.id == incident.headline and fault.operation == "start":  # a clone may lack that instance
                 span, names = (self._last, self.owner.over), map(strip_instance, fault.resources)
                 ends += (judge_restart(self._history.load_services(), name, span, node=fault.node).at for name in names)
         mended = [self._history.disruptions.date_mending(fault.evidence) for fault in self.owner.faults]
         return [*ends, *mended] if all(mended) else ends
+
+    def _has_lost_node_for_good(self) -> bool:
+        """Return whether Corosync was stopped under Pacemaker, which looks like an orderly leave, and is not back."""
+        for fault in self.owner.faults:
+            if fault.variant == LOST_COROSYNC and fault.node and fault.at is not None:
+                absences = self._history.list_absences([fault.node], fault.at - BEFORE, fault.at + BEFORE)
+                if any(absence.rejoined is None for absence in absences):
+                    return True
+        return False
 
 
 def _date_last_harm(fault: Finding) -> float:

@@ -51,9 +51,10 @@ def find_period(store: Store, report: IncidentReport) -> Period | None:
     cited_times = [event.at for event in list_cited_events(report)]
     since = _find_beginning(timeline, began, cited_times)
     until = max([ended, *(at for at in cited_times if at <= ended + MAX_TAIL_S)]) + SAME_MOMENT_S
-    if report.incident.recovered is None:
-        later_faults = filter(is_fault, _select_between(timeline, until + 1, until + MAX_TAIL_S))
-        until = next((entry.ts - COMMAND_S for entry in later_faults), until + MAX_TAIL_S)
+    if report.incident.is_open:  # the attempts to repair it belong to it, but not the next fault or outage
+        later = _select_between(timeline, until + 1, until + MAX_TAIL_S)
+        others = (entry for entry in later if is_fault(entry) or load_kinds()[entry.kind].milestone == "down")
+        until = next((entry.ts - COMMAND_S for entry in others), until + MAX_TAIL_S)
     return Period(since, max(until, ended + SAME_MOMENT_S), began)
 
 

@@ -10,7 +10,7 @@ from pcmklog.timeline.administration import list_administration_entries
 from pcmklog.timeline.entry import Entry
 from pcmklog.timeline.fencing import list_fencing_entries
 from pcmklog.timeline.hosts import list_host_entries
-from pcmklog.timeline.membership import list_membership_entries
+from pcmklog.timeline.membership import list_membership_entries, qualify_joins
 from pcmklog.timeline.order import order_entries
 from pcmklog.timeline.services import list_service_entries
 from pcmklog.timeline.software import list_software_entries
@@ -28,4 +28,5 @@ SUBJECTS: tuple[Callable[[Store], Iterable[Entry]], ...] = (
 @once_per_bundle
 def read_timeline(store: Store) -> tuple[Entry, ...]:
     """Return all entries of a cluster in the order in which they happened."""
-    return tuple(order_entries(store, [entry for list_entries in SUBJECTS for entry in list_entries(store)]))
+    entries = [entry for list_entries in SUBJECTS for entry in list_entries(store)]
+    return tuple(qualify_joins([*order_entries(store, entries)]))

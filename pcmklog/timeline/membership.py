@@ -21,6 +21,8 @@ from pcmklog.timeline.links import list_link_entries
 
 SLACK_S = 2.0  # within which the nodes log the same change
 SAME_REFUSAL_S = 10.0
+FAILED_JOINS = ("start-stalled", "start-failed", "node-refused")
+JOIN_S = 60.0  # in which Pacemaker follows Corosync into the cluster
 
 
 def list_membership_entries(store: Store) -> Iterator[Entry]:
@@ -198,3 +200,16 @@ def _list_dc_changes(store: Store) -> Iterator[Entry]:
             if dc is not None or first_starts.get(view.value, inf) <= view.since:
                 yield Entry(view.since, "dc-changed", view.value, (view.proof,), is_routine=True)
             dc = view.value
+
+
+def qualify_joins(entries: list[Entry]) -> list[Entry]:
+    """Return ordered entries in which a node has only joined Corosync if its Pacemaker then failed to join."""
+    last_joins: dict[str | None, int] = {}
+    for place, entry in enumerate(entries):
+        if entry.kind in ("node-joined", "node-rejoined"):
+            last_joins[entry.node] = place
+        elif entry.kind in FAILED_JOINS and (joined := last_joins.pop(entry.node, None)) is not None:
+            join = entries[joined]
+            if entry.ts - join.ts <= JOIN_S:
+                entries[joined] = join._replace(details=join.details._replace(program="Corosync"))
+    return entries

@@ -95,3 +95,26 @@ def test_a_healthy_bundle_has_its_timeline_in_the_post_mortem():
 def test_of_very_many_rows_the_first_and_the_last_are_kept():
     kept = limit_rows(range(MAX_ROWS * 3))
     assert (len(kept), kept[0], kept[-1]) == (MAX_ROWS, 0, MAX_ROWS * 3 - 1)
+
+
+def read_post_mortem(name):
+    return render(sample_report(next((ROOT / "sample_logs/bundles").glob(f"{name}.tar*"))), "postmortem")
+
+
+def test_the_failure_of_a_daemon_is_not_taken_for_another_of_the_same_second():
+    assert (
+        "`pacemaker-attrd` could not be executed"
+        in read_post_mortem("corosync3-exec-failed").partition("## Timeline")[2]
+    )
+
+
+def test_a_node_whose_pacemaker_stalls_has_only_joined_corosync():
+    assert "| `node2` | The node joined the Corosync membership. |" in read_post_mortem("plugin-v0-with-v1")
+
+
+def test_a_later_orderly_shutdown_is_not_part_of_an_incident():
+    assert "went down" not in read_post_mortem("plugin-v0-child-killed").partition("## Timeline")[2]
+
+
+def test_a_node_that_lost_its_corosync_and_stays_away_is_no_recovery():
+    assert "had recovered" not in read_post_mortem("corosync2-stopped-under-pacemaker")

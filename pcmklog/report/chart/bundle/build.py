@@ -60,7 +60,8 @@ def build_bundle_chart(
     numbers = count(1)
     for row in (row for lane in lanes for row in list_rows(lane["rows"])):
         row["key"] = f"r{next(numbers)}"
-    return charts[0] | {"lanes": lanes}
+    merged: Chart = {**charts[0], "lanes": lanes}
+    return merged
 
 
 def list_rows(rows: Sequence[Row]) -> Iterator[Row]:
