@@ -47,14 +47,14 @@ LOGS = {
 SUBJECTS = ["cluster command", "power loss", "outage", "fencing", "boot"]
 
 
-def compare(folder, rows, logs=LOGS, command=COMMAND):
+def compare(folder, rows, logs=LOGS, command=COMMAND, next_boot=2):
     """ash loses its power at 100, is fenced at 130, and boots at 160.  web is down until 140."""
     for node, lines in logs.items():
         (folder / node).mkdir()
         (folder / node / "syslog").write_text("".join(f"{iso(at)} {node} {text}\n" for at, text in lines))
     act = {"role": "advice", "way": "sudo", "nodes": ["elm"], "command": command, "at": T0 + 50, "until": T0 + 51}
     fault = {"kind": "reset", "group": "shop", "at": T0 + 100, "names": ["reset"], "acts": [act]}
-    states = [(0, 1, "ash"), (100, None, None), (140, None, "elm"), (160, 2, "elm")]
+    states = [(0, 1, "ash"), (100, None, None), (140, None, "elm"), (160, next_boot, "elm")]
     truth = {
         "until": T0 + 300,
         "groups": {"shop": ["web"]},
@@ -104,6 +104,12 @@ def test_a_row_at_another_time_is_false(tmp_path, subject):
 def test_a_second_row_for_one_event_is_false(tmp_path, subject):
     rows = [*ROWS.values(), ROWS[subject]]
     assert list_problems(compare(tmp_path, rows)) == [(subject, Verdict.FALSE)]
+
+
+@pytest.mark.parametrize(("next_boot", "verdict"), [(2, Verdict.FALSE), (3, Verdict.UNDECIDED)])
+def test_a_boot_between_two_samples_is_false_unless_the_record_counted_it(tmp_path, next_boot, verdict):
+    rows = [*ROWS.values(), make_row(131, "booted", "ash")]
+    assert list_problems(compare(tmp_path, rows, next_boot=next_boot)) == [("boot", verdict)]
 
 
 def test_a_wrong_executor_is_false(tmp_path):

@@ -31,7 +31,10 @@ def check_boots(case: TimelineComparison) -> Iterator[Outcome]:
         is_logged = has_row or case.has_line([node], BOOT_LINE, Span(at - record.slack_s, _find_end(record, node, at)))
         yield judge_event(Subject.BOOT, at, f"{node} booted", has_row=has_row, is_logged=is_logged)
     for row, objection in _pair_rows(case, rows, boots):
-        yield judge_row(Subject.BOOT, row, objection)
+        if objection and _may_be_unsampled_boot(record, row):
+            yield judge_row(Subject.BOOT, row, "the record counted a boot, but has no time for it", Verdict.UNDECIDED)
+        else:
+            yield judge_row(Subject.BOOT, row, objection)
 
 
 def check_shutdowns(case: TimelineComparison) -> Iterator[Outcome]:
@@ -106,6 +109,12 @@ def _list_boots(record: Record) -> list[tuple[float, str]]:
             if state and state["boot"] != (before["nodes"][node] or {}).get("boot"):
                 boots.append((after["at"], node))
     return boots
+
+
+def _may_be_unsampled_boot(record: Record, row: Row) -> bool:
+    """Return whether the node's count of boots rose by more than one between the two samples around a row."""
+    counts = [(sample["at"], state["boot"]) for sample in record.states if (state := sample["nodes"].get(row.node))]
+    return any(since < row.at < until and later > count + 1 for (since, count), (until, later) in pairwise(counts))
 
 
 def _find_boot(record: Record, node: str, until: float) -> float:
