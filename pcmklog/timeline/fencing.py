@@ -14,7 +14,7 @@ from pcmklog.state.fencing.requests import (
     read_fencings,
 )
 from pcmklog.state.onset import read_timeout
-from pcmklog.store import Store
+from pcmklog.store import Store, once
 from pcmklog.timeline.commands import follows_command
 from pcmklog.timeline.entry import Details, Entry
 from pcmklog.timeline.quotes import cite_reason
@@ -28,11 +28,19 @@ def list_fencing_entries(store: Store) -> Iterator[Entry]:
     events = store.known({event for fencing in fencings for event in fencing.events})
     for fencing in fencings:
         yield from _list_request(store, fencing, events)
-        yield from _list_result(fencing, events)
+    yield from list_fencing_results(store)
     for event in store.events("fencing.delayed"):
         if event.ts is not None and (target := event.fields.get("target")):
             details = Details(peer=target, seconds=read_timeout(event.fields.get("delay")))
             yield Entry(event.ts, "fencing-delayed", event.node, (event.id,), details)
+
+
+@once
+def list_fencing_results(store: Store) -> list[Entry]:
+    """Return the entries of the requests that have succeeded or failed."""
+    fencings = read_fencings(store)
+    events = store.known({event for fencing in fencings for event in fencing.events})
+    return [entry for fencing in fencings for entry in _list_result(fencing, events)]
 
 
 def _list_request(store: Store, fencing: FencingRow, events: Mapping[int, Event]) -> Iterator[Entry]:
@@ -62,7 +70,9 @@ def _list_result(fencing: FencingRow, events: Mapping[int, Event]) -> Iterator[E
     at_end = [number for number in fencing.events if number in events and events[number].ts == fencing.ended]
     evidence = [*dict.fromkeys((*at_end[:1], *fencing.events))]
     if fencing.outcome == "succeeded":
-        proofs, device = cite_reason(evidence, events, [fencing.device])
+        # Another node may have tried the same device in vain.
+        successes = [number for number in evidence[1:] if number in events and not _is_failure(events[number])]
+        proofs, device = cite_reason([evidence[0], *reversed(successes)], events, [fencing.device])
         is_executor_shown = any(events[number].node == fencing.executor for number in proofs if number in events)
         further, executor = (
             ((), fencing.executor) if is_executor_shown else cite_reason(evidence, events, [fencing.executor])
@@ -74,3 +84,8 @@ def _list_result(fencing: FencingRow, events: Mapping[int, Event]) -> Iterator[E
     elif fencing.outcome == "failed":
         proofs, reason = cite_reason(evidence, events, [fencing.said])
         yield Entry(fencing.ended, "fencing-failed", fencing.target, proofs, Details(reason=reason))
+
+
+def _is_failure(event: Event) -> bool:
+    has_error_status = event.kind == "fencing.device_result" and event.fields.get("rc", "0") != "0"
+    return has_error_status or event.kind in (*FAILURE_KINDS, "fencing.device_failed")

@@ -15,12 +15,13 @@ from pcmklog.state.nodes.departures import TRAIL_S
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
 from pcmklog.state.nodes.run_index import group_runs
 from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRunRow, read_runs
-from pcmklog.store import Store, once
+from pcmklog.store import Row, Store, once
 from pcmklog.timeline.entry import Details, Entry
 from pcmklog.timeline.links import list_link_entries
 
 SLACK_S = 2.0  # within which the nodes log the same change
 SAME_REFUSAL_S = 10.0
+ELECTION_S = 5.0
 FAILED_JOINS = ("start-stalled", "start-failed", "node-refused")
 JOIN_S = 60.0  # in which Pacemaker follows Corosync into the cluster
 
@@ -192,14 +193,25 @@ def _list_dc_changes(store: Store) -> Iterator[Entry]:
     """Yield each new DC once: by its own log or, if the bundle lacks that, by the log of a peer."""
     views = group_intervals(store, "dc")
     reports = [view for own in views.values() for view in own if view.value not in NO_VALUE and view.proof is not None]
-    dc, with_logs = None, {view.node for view in reports}
+    with_logs = {view.node for view in reports}
+    best_reports = [view for view in reports if view.node == view.value or view.value not in with_logs]
+    yield from _list_takeovers(store, sorted(best_reports, key=lambda view: view.since))
+
+
+def _list_takeovers(store: Store, reports: Sequence[Row]) -> Iterator[Entry]:
     first_starts = {run.node: run.began for run in reversed(read_runs(store)) if run.began is not None}
-    for view in sorted(reports, key=lambda view: view.since):
-        if view.value != dc and (view.node == view.value or view.value not in with_logs):
-            # When the logs begin, a node may have been the DC for long.
-            if dc is not None or first_starts.get(view.value, inf) <= view.since:
-                yield Entry(view.since, "dc-changed", view.value, (view.proof,), is_routine=True)
-            dc = view.value
+    dc = None
+    was_dc_until: dict[str, float] = {}
+    for view in reports:
+        # When the logs begin, a node may have been the DC for long.
+        is_new = view.value != dc and (dc is not None or first_starts.get(view.value, inf) <= view.since)
+        # After a split, the DC that stays announces itself again, although the other side had its own DC meanwhile.
+        has_stayed = view.since - was_dc_until.get(view.value, -inf) <= ELECTION_S
+        if is_new and not has_stayed:
+            yield Entry(view.since, "dc-changed", view.value, (view.proof,), is_routine=True)
+        dc = view.value
+        if view.node == view.value:
+            was_dc_until[view.node] = view.until
 
 
 def qualify_joins(entries: list[Entry]) -> list[Entry]:

@@ -21,6 +21,7 @@ from pcmklog.state.resources.tables import (
 from pcmklog.state.resources.transitions import list_transitions
 from pcmklog.store import Row, Store
 from pcmklog.timeline.entry import Bounds, Details, Entry, Proof
+from pcmklog.timeline.fencing import list_fencing_results
 from pcmklog.timeline.quotes import cite_reason
 from pcmklog.timeline.sudden_ends import list_sudden_ends
 
@@ -37,8 +38,12 @@ def list_service_entries(store: Store) -> Iterator[Entry]:
     moves = _index_planned_moves(store) if outages else TimeIndex(())
     merged = merge_outages(outages)
     host_ends = {(entry.node, entry.ts): entry.proofs[:2] for entry in list_sudden_ends(store)}
+    fencings = {(entry.node, entry.ts): entry.proofs[0] for entry in list_fencing_results(store) if entry.is_fencing}
     for outage in merged:
-        yield from _list_outage(outage, moves, _cite_beginning(outage, host_ends))
+        proofs = _cite_beginning(outage, host_ends)
+        if proofs and outage.sign == "fencing" and (result := fencings.get((outage.source, outage.fenced or 0.0))):
+            proofs = tuple(dict.fromkeys((*proofs, result)))  # it ran, but may have been cut off, until the fencing
+        yield from _list_outage(outage, moves, proofs)
     yield from _list_first_starts(store, outages)
     yield from _list_role_changes(store, merged)
     failures = [failure for failure in find_failures(store) if failure.ts is not None and failure.events]

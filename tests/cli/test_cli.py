@@ -168,7 +168,8 @@ def test_colour_is_for_terminals_that_want_it(fork_server, wish, more, coloured)
 def test_a_pipe_has_colours_only_when_they_are_asked_for(run):
     plain, coloured = run(*SUMMARY).stdout, run(*SUMMARY, "--color", "always").stdout
     assert "\x1b" not in plain
-    assert re.sub("\x1b\\[[0-9;]*m", "", coloured).split() == plain.replace("`", "").split()  # colour marks the names
+    # Colour marks the names instead of backticks, so the cells of a table wrap at other words.
+    assert sorted(re.sub("\x1b\\[[0-9;]*m", "", coloured).split()) == sorted(plain.replace("`", "").split())
 
 
 @pytest.mark.slow

@@ -56,7 +56,6 @@ def test_the_title_has_the_first_failure(name, opening):
 @pytest.mark.parametrize(
     ("name", "fact"),
     [
-        *(("plugin-v0-child-killed", f"node2 {daemon} was killed") for daemon in CHILDREN_117),
         ("fail-fast", "PCMK_fail_fast is set"),
         ("agent-fork-fails", "pacemakerd could not create a process and aborted on kvm-2"),
         ("stop-refused-then-forced", "a second copy may run there"),
@@ -66,6 +65,11 @@ def test_the_title_has_the_first_failure(name, opening):
 )
 def test_a_main_fact_is_on_the_screen(name, fact):
     assert fact in screen_of(name)
+
+
+@pytest.mark.parametrize("daemon", CHILDREN_117)
+def test_each_kill_of_a_series_is_on_the_screen(daemon):
+    assert re.search(rf"node2 {daemon} \(PID \d+\) was killed", screen_of("plugin-v0-child-killed"))
 
 
 @pytest.mark.parametrize(

@@ -84,7 +84,7 @@ def test_a_node_that_boots_alone_waits_for_a_peer_whose_log_has_ended(tmp_path, 
         (log,) = (path for path in (tmp_path / "n2").iterdir() if path.suffix != ".xml")
         log.write_text("".join(log.read_text().splitlines(keepends=True)[:-1]))
     report = analyze_briefly([tmp_path])
-    assert ("it has not seen n2" in str(report["postmortem"])) == is_peer_silent
+    assert ("had not seen n2" in str(report["postmortem"])) == is_peer_silent
     assert any("without quorum" in text for text in report["present"]["sentences"]) == is_peer_silent
 
 

@@ -214,3 +214,24 @@ def test_a_result_alone_shows_no_request(tmp_path):
 def test_a_manual_confirmation_is_not_called_a_fencing_operation(tmp_path):
     entries = read(tmp_path, *LOST[:4], fencer(400, "Received manual confirmation that n1 has been fenced"))
     assert list_rows(entries, *FENCING) == [(400, "n1", "The fencing of this node was confirmed manually.")]
+
+
+def test_a_dc_that_announces_itself_again_after_a_split_is_no_new_dc(tmp_path):
+    lines = [
+        *(controller(5, node, "Set DC to n1 (3.16.2)") for node in ("n1", "n2")),
+        controller(100, "n2", "Set DC to n2 (3.16.2)"),
+        controller(200, "n1", "Unset DC (was n1)"),
+        *(controller(200.5, node, "Set DC to n1 (3.16.2)") for node in ("n1", "n2")),
+    ]
+    assert list_rows(read(tmp_path, *lines), "dc-changed") == [(100, "n2", "The node became the DC.")]
+
+
+def test_a_failed_attempt_does_not_prove_the_device_of_a_fencing_operation(tmp_path):
+    failed = fencer(322.9, "Operation 'reboot' [77] targeting n1 using pdu returned 5")
+    assert list_rows(read(tmp_path, *LOST, failed), "fenced") == [(324, "n1", "The node was fenced by n2.")]
+
+
+def test_a_service_that_ran_until_its_node_was_fenced_cites_the_fencing(tmp_path):
+    alive = [(at, "n1", "shopd[70]: order accepted") for at in (318, 323)]
+    entries = {entry.kind: entry for entry in read(tmp_path, *alive, *LOST)}
+    assert entries["fenced"].proofs[0] in entries["service-down"].proofs

@@ -81,7 +81,7 @@ def write_entry_lines(store: Store, entries: Sequence[FoldedEntry]) -> list[Even
 
 def _write_line(folded: FoldedEntry, lines: Mapping[Proof, Evidence | None]) -> EventLine:
     entry, kind = folded.entry, load_kinds()[folded.entry.kind]
-    places = [locate(line) for proof in entry.proofs if (line := lines[proof])]
+    places = [*map(locate, dict.fromkeys(filter(None, (lines[proof] for proof in entry.proofs))))]
     return {
         "at": format_iso(entry.ts) or "",
         "node": None if entry.node == NOBODY else entry.node,

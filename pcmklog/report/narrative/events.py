@@ -89,12 +89,14 @@ def _list_evidence_rows(
 ) -> Iterator[IncidentRow]:
     """Yield a row for each cited event that no other row shows.  A command stands for its effects."""
     cited = {proof for row in entry_rows for proof in row.cited}
+    places = [place for row in entry_rows for place in (row.line["line"], *row.line["further_lines"])]
     acts: list[CitedEvent] = []
     for event in sorted(events, key=lambda event: not isinstance(event.subject, observed.CommandRun)):
         is_known_act = event.is_act and any(_is_same_act(event, act) for act in acts)
         if is_known_act or not cited.isdisjoint(event.proofs[:1]):
             continue
-        if line := _write_evidence(case, event):
+        line = _write_evidence(case, event)
+        if line and not (line["line"] and line["line"] in places):
             cited.update(event.proofs[:1])
             if event.is_act:
                 acts.append(event)
@@ -142,11 +144,11 @@ def _word_finding(case: IncidentContext, finding: Finding, event: CitedEvent) ->
     if at is None or line is None:
         return event.at, None, []
     is_about_absence = finding.code in load_finding_roles()["inferred"] and not finding.is_of_line
-    if not is_about_absence and abs(at - event.at) <= SAME_ACT_S:
-        return at, line, findings.word_row(finding, finding.node)
+    is_stated = not is_about_absence and abs(at - event.at) <= SAME_ACT_S
     proof = next(proof for proof in finding.evidence if case.report.read_line(proof) == line)
-    if (logged := _find_logged_time(case, proof)) is None:
-        return at, None, []
+    logged = None if is_stated else _find_logged_time(case, proof)
+    if logged is None:  # status output has one time for all its lines
+        return at, line, findings.word_row(finding, finding.node)
     return logged, line, _quote(line)
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.internal_errors import contain_errors
@@ -12,6 +13,7 @@ from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.first_failure import is_restated
 from pcmklog.incidents.grades import is_symptom
 from pcmklog.incidents.headline import explains_headline, has_stayed_out, is_fault_in_move
+from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.main_cause import has_several_harms, name_main_cause
 from pcmklog.model import Finding
 from pcmklog.report.narrative import findings
@@ -88,11 +90,20 @@ def _choose_parts(case: IncidentContext) -> tuple[TitlePart, str, TitlePart]:
     cause = _name_cause(case, is_of_harm=effect.clause != findings.name_event(case.report.headline.finding))
     is_obstacle = not harm.clause and _is_obstacle(case)
     if cause and not is_obstacle:
-        return effect, "because", TitlePart(cause, (case.cause.finding,) if isinstance(case.cause, Found) else ())
+        word = "before" if _follows_fencing(case) else "because"
+        return effect, word, TitlePart(cause, (case.cause.finding,) if isinstance(case.cause, Found) else ())
     if (failure := _find_failure(case, has_harm=bool(harm.clause))) is None:
         return effect, "", NOTHING
     event = findings.name_event(failure, has_node=not _is_named(failure.node, effect.clause))
     return effect, "because" if _is_linked(case, failure) and not is_obstacle else "after", TitlePart(event, (failure,))
+
+
+def _follows_fencing(case: IncidentContext) -> bool:
+    """Return whether the only harm is a fencing operation, and the cause is a later fault of another node."""
+    cause = case.cause
+    if case.main_outages or not case.fencings or cause is None or cause.at is None or cause.node in case.fenced:
+        return False
+    return all(cause.at > (get_time_of_effect(fencing) or inf) + BRIEF_S for fencing in case.fencings)
 
 
 def _name_effect(case: IncidentContext, harm: TitlePart) -> TitlePart:

@@ -133,6 +133,8 @@ def _list_unknown(store: Store, node: str, resource: str, frame: Frame) -> Itera
         if outage.source != node or outage.earliest is None or outage.cause == NO_WRITES:
             continue
         proof = coalesce(outage.began_proof, outage.ended_proof)
+        if proof is None:
+            continue
         if outage.cause == "paused":
             ended = coalesce(outage.ended, outage.latest)
             yield Period("silent", outage.earliest, ended, label("Paused with its node", "Paused"), proof, node)
