@@ -120,7 +120,11 @@ def is_same_event(event: CitedEvent, entry: Entry) -> bool:
     shares_line = not set(event.proofs).isdisjoint(entry.proofs)
     is_same_moment = abs(entry.ts - event.at) <= SAME_ACT_S
     is_on_node = event.node in (None, entry.node, entry.details.peer, *entry.details.nodes)
-    if isinstance(subject, Found) and (event.role == "cause" or subject.finding.daemon):
+    if (
+        isinstance(subject, Found)
+        and not subject.finding.operation
+        and (event.role == "cause" or subject.finding.daemon)
+    ):
         return False  # it says more than the failure of that moment, for example that a daemon could not be executed
     if isinstance(subject, Found):
         # The finding that a service ran twice cites the loss of a node, but is another event.

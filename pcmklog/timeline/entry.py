@@ -76,6 +76,7 @@ class Kind(NamedTuple):
     sentence: str
     milestone: Literal["", "down", "up", "fenced"] = ""
     is_fault: bool = False
+    is_inferred: bool = False
 
 
 @cache

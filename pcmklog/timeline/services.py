@@ -41,8 +41,9 @@ def list_service_entries(store: Store) -> Iterator[Entry]:
     fencings = {(entry.node, entry.ts): entry.proofs[0] for entry in list_fencing_results(store) if entry.is_fencing}
     for outage in merged:
         proofs = _cite_beginning(outage, host_ends)
-        if proofs and outage.sign == "fencing" and (result := fencings.get((outage.source, outage.fenced or 0.0))):
-            proofs = tuple(dict.fromkeys((*proofs, result)))  # it ran, but may have been cut off, until the fencing
+        is_ended_by_fencing = outage.sign == "fencing" or (outage.sign == "last line" and len(proofs) == 1)
+        if proofs and is_ended_by_fencing and (result := fencings.get((outage.source, outage.fenced or 0.0))):
+            proofs = tuple(dict.fromkeys((*proofs, result)))  # only the fencing shows that it ran no longer
         yield from _list_outage(outage, moves, proofs)
     yield from _list_first_starts(store, outages)
     yield from _list_role_changes(store, merged)
@@ -86,13 +87,21 @@ def _list_outage(outage: Outage, moves: TimeIndex, proofs: tuple[Proof, ...]) ->
         is_exact = outage.earliest is not None and outage.latest - outage.earliest <= MOMENT_S
         bounds = None if is_exact else Bounds(outage.earliest, outage.latest)
         down = Entry(outage.began, down_kind, outage.source, proofs, details, bounds=bounds)
+        if down_kind == "service-down" and _is_only_request(outage):
+            down = down._replace(details=details._replace(operation="stop"))
         if down_kind == "service-down" and (planned := _find_move(outage, moves)):
             down = down._replace(
-                proofs=(*down.proofs, planned.id), details=details._replace(peer=planned.move.target or "")
+                proofs=(*down.proofs, planned.id), details=down.details._replace(peer=planned.move.target or "")
             )
         yield down
     if outage.ended is not None and outage.ended_proof is not None:
         yield Entry(outage.ended, up_kind, outage.target, (outage.ended_proof,), details)
+
+
+def _is_only_request(outage: Outage) -> bool:
+    """Return whether nothing but the request for a stop shows the beginning, and that stop did not succeed."""
+    first = outage.members[0]
+    return first.sign == "operation" and first.cause != "failed" and first.stopped is None and first.began_line is None
 
 
 def _choose_kinds(outage: Outage) -> tuple[str, str]:

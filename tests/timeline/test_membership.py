@@ -69,6 +69,12 @@ def test_a_link_that_both_ends_report_has_one_entry_for_each_change(tmp_path):
     assert list_routine(entries, "link-down", "link-up") == [False, False]
 
 
+def test_a_link_does_not_come_up_while_corosync_closes_it(tmp_path):
+    closing = corosync(102.5, "n1", "[KNET  ] link: Resetting MTU for link 0 because host 2 joined")
+    entries = read(tmp_path, link(90, "n2", "down"), *stop_cluster(100), closing)
+    assert list_rows(entries, "link-down", "link-up") == [(90, "n2", "Link 0 to n1 went down.")]
+
+
 @pytest.mark.parametrize("nodes", [("n1", "n2"), ("n2",)])
 def test_the_link_to_a_node_that_left_is_routine(tmp_path, nodes):
     shutdown = corosync(101.9, "n2", "[CFG   ] Node 1 was shut down by sysadmin")

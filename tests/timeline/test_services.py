@@ -1,6 +1,6 @@
 """The entries about outages, roles, failed operations and their consequences."""
 
-from tests.support.shop import CIB, FAILED, controller, result, start_shop, stop
+from tests.support.shop import CIB, FAILED, LOST, controller, result, start_shop, stop
 from tests.support.timelines import list_rows, read_entries
 
 OUTAGE = ("service-down", "service-doubtful", "service-up", "service-found")
@@ -33,6 +33,13 @@ def test_a_move_is_one_outage_of_the_group(tmp_path):
         ("n1", "shop went down for the move to n2."),
         ("n2", "shop was running again."),
     ]
+
+
+def test_a_stop_without_a_result_is_reported_as_begun(tmp_path):
+    entries = read_entries(
+        tmp_path, stop(290, "n1", "vip")[0], controller(300, "n1", "x"), *LOST, *start_shop(330, "n2")
+    )
+    assert list_sentences(entries, "service-down") == [("n1", "Pacemaker began to stop shop.")]
 
 
 def test_a_failed_health_check_lies_within_its_outage(tmp_path):

@@ -94,6 +94,7 @@ def _write_line(folded: FoldedEntry, lines: Mapping[Proof, Evidence | None]) -> 
         "is_milestone": bool(kind.milestone) or entry.is_fencing,
         "is_cause": False,
         "is_fault": kind.is_fault and not entry.is_routine,
+        "is_inferred": kind.is_inferred,
         "is_routine": entry.is_routine,
         "is_coarse": entry.is_coarse,
         "is_estimate": entry.bounds is not None,

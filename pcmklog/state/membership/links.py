@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event
 from pcmklog.state.membership.members import map_member_names
 from pcmklog.state.nodes.absences import read_absences
@@ -14,7 +15,9 @@ from pcmklog.store import Store, once
 
 OF_GUESTS = ("veth", "tap", "fw", "vnet", "docker", "virbr")  # how the names of their interfaces begin
 DOWN = "knet.link_down"
-UP = ("knet.link_up", "knet.mtu_reset")  # a link that joins may log only the second
+MTU_RESET = "knet.mtu_reset"
+UP = ("knet.link_up", MTU_RESET)  # a link that joins may log only the second
+TEARDOWN_S = 10.0  # from the unloading of Corosync's engines to the closing of its links
 CONFIGURED = ("knet.link_configured", "totem.link_configured")
 STANDING_S = 15.0  # links that fall within less time fall together
 Pair = frozenset[str]
@@ -117,9 +120,17 @@ def _read_in_order(store: Store, *kinds: str) -> Iterator[Event]:
 @once
 def _read_histories(store: Store) -> Mapping[Pair, Mapping[str, list[Event]]]:
     found: dict[Pair, dict[str, list[Event]]] = defaultdict(lambda: defaultdict(list))
+    phases = TimeIndex(store.events("corosync.unloading", "corosync.started"))
     for event in _read_in_order(store, DOWN, *UP):
-        found[_name_ends(store, event)][event.fields["link"]].append(event)
+        if not _is_of_teardown(event, phases):
+            found[_name_ends(store, event)][event.fields["link"]].append(event)
     return found
+
+
+def _is_of_teardown(event: Event, phases: TimeIndex) -> bool:
+    """Return whether knet logged that a host joined only because Corosync was closing its links to exit."""
+    phase = phases.last(event.node or "", _at(event)) if event.kind == MTU_RESET else None
+    return phase is not None and phase.kind == "corosync.unloading" and _at(event) - phase.ts <= TEARDOWN_S
 
 
 @once
