@@ -167,7 +167,7 @@ FORMS: dict[str, Form] = {
     "incidents/since_success/subsystems.toml": Keys("harmless minor incidental deferred", subsystem=RECORD),
     "incidents/finding_roles.toml": Keys(
         "consequences milestones responses obstacles inferred unexplained fencing_causes",
-        reactions=Names(Keys("links unless text needs_outage")),
+        reactions=Names(Keys("links unless text needs_outage needs_fencing is_general")),
     ),
     "ingest/catalog/meanings.toml": Keys(subjects=WORDS, wordings=WORDS, kinds=Names(WORDS)),
     "ingest/time/sync/pairs.toml": Keys(pair=RECORD),

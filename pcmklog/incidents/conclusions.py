@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from typing import assert_never
+from collections.abc import Mapping, Sequence
+from typing import Any, assert_never
 
 from pcmklog.incidents.claims import concluded
 from pcmklog.incidents.claims.base import Claim
@@ -150,6 +150,11 @@ def describe_mechanism(claim: Claim) -> str:
 
 def describe_reactions(findings: Sequence[Finding], decisions: set[str], *, has_outage: bool) -> list[str]:
     """Return why the cluster answers these faults as it did, for a reader who does not know Pacemaker."""
+    return [reaction["text"] for reaction in select_reactions(findings, decisions, has_outage=has_outage)]
+
+
+def select_reactions(findings: Sequence[Finding], decisions: set[str], *, has_outage: bool) -> list[Mapping[str, Any]]:
+    """Return the entries of the table of reactions that apply to these faults."""
     codes = {one.id: one.code for one in findings}
     links = {f"{codes.get(cause)} {one.code}" for one in findings for cause in one.caused_by}
     links |= {*codes.values(), *(f"{one.code}:{one.variant}" for one in findings)}
@@ -157,7 +162,7 @@ def describe_reactions(findings: Sequence[Finding], decisions: set[str], *, has_
     reactions = load_finding_roles()["reactions"]
     fitting = (one for one in reactions.values() if links.intersection(one["links"]))
     fitting = (one for one in fitting if has_outage or not one.get("needs_outage"))
-    return [one["text"] for one in fitting if (links | decisions).isdisjoint(one.get("unless", ()))]
+    return [one for one in fitting if (links | decisions).isdisjoint(one.get("unless", ()))]
 
 
 def describe_grounds(claim: Claim) -> str:

@@ -12,6 +12,7 @@ from pcmklog.query.incident_names import find_incident
 from pcmklog.report.document.account import Account, list_accounts
 from pcmklog.report.document.events import write_event_table
 from pcmklog.report.document.model import Document, end_sentence, make_paragraphs, make_section, plain
+from pcmklog.report.document.parts import write_cause
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report, format_location
 from pcmklog.report.narrative.prose import quote, unmarked
@@ -60,13 +61,13 @@ def choose_incident(done: Examined, name: str | None) -> Incident:
 
 
 def build_story_document(report: Report, incident_id: str) -> Document:
-    """Return the title, the chain and the timeline of an incident, and then the leads of that time."""
+    """Return the title, the cause and the timeline of an incident, and then the leads of that time."""
     writer = Writer(report, "engineer")
     account = next(own for own in list_accounts(writer) if own.incident["id"] == incident_id)
     date, events = account.incident["date"], account.list_events()
     when = f" on {date}" if date else ""
     blocks = make_paragraphs(plain(f"This is incident {incident_id}{when}. Times are in {get_zone_name()}."))
-    blocks += make_section("Explanation", make_paragraphs(account.chain))
+    blocks += write_cause(account)
     blocks += make_section("Timeline", [write_event_table(writer, events, date)] if events else [])
     if others := sorted(_list_other_events(account, events), key=lambda event: event["at"]):
         table = write_event_table(writer, others, date)

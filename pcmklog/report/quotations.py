@@ -31,6 +31,15 @@ def condense_line(line: str) -> str:
     return ROUTINE_LEVEL.sub(r"\1", message)
 
 
+def shorten_header(line: str) -> str:
+    """Return the program and the verbatim message of a log line, with `...` in the place of details for developers.
+
+    >>> shorten_header("2026-01-02T03:04:05+01:00 n1 pacemaker-controld[7]:  notice: Stopping | id=4")
+    'pacemaker-controld: notice: Stopping ...'
+    """
+    return format_message(DETAIL.sub(" ...", BOOKKEEPING.sub(" ...", line)))
+
+
 def format_message(line: str | None) -> str:
     """Return a log line as its program and message.
 

@@ -58,26 +58,50 @@ def _make_sentence(section: str, key: str, **values: str) -> Sentence:
     return Sentence(load_sentences()[section][key], values)
 
 
-def describe_opening(since: SinceSuccess, *, is_established: bool = False) -> Iterator[Statement]:
+def describe_opening(since: SinceSuccess) -> Iterator[Statement]:
     """Yield when the failed thing last worked, and the errors that lead back from the failure."""
-    failed, success = since.failed, since.success
-    daemon = load_footprints()["daemon"].get(failed.resource, {}).get("title", "")
-    names = {"resource": failed.resource, "daemon": daemon}
-    if failed.operation != PLACEMENT and (success is None or since.is_success_on_peer):
+    yield from _describe_missing_success(since)
+    if success := since.success:
+        key = "start" if success.operation == "start" else since.failed.kind
+        values = {"node": success.node, "time": clock(success.at), "operation": success.operation}
+        yield Statement((_make_sentence("opening", key, **values, **_name_failed(since)),), success.proof, success.at)
+    yield from describe_errors(since)
+    if since.changes:
+        yield Statement((_make_sentence("opening", "unproven"),))
+
+
+def _name_failed(since: SinceSuccess) -> dict[str, str]:
+    resource = since.failed.resource
+    return {"resource": resource, "daemon": load_footprints()["daemon"].get(resource, {}).get("title", "")}
+
+
+def _describe_missing_success(since: SinceSuccess) -> Iterator[Statement]:
+    failed = since.failed
+    if failed.operation != PLACEMENT and (since.success is None or since.is_success_on_peer):
         key = "no-fencing" if failed.operation == "fencing" else f"no-{failed.kind}"
         operation = "start" if failed.operation in ("monitor", "probe") else failed.operation
-        yield Statement((_make_sentence("opening", key, node=failed.node, operation=operation, **names),))
-    if success:
-        key = "start" if success.operation == "start" else failed.kind
-        values = {"node": success.node, "time": clock(success.at), "operation": success.operation, **names}
-        yield Statement((_make_sentence("opening", key, **values),), success.proof, success.at)
+        yield Statement((_make_sentence("opening", key, node=failed.node, operation=operation, **_name_failed(since)),))
+
+
+def describe_missing_history(since: SinceSuccess) -> Iterator[Statement]:
+    """Yield that the logs lack an earlier success of a failed operation, and which package logs are missing."""
+    if since.failed.kind == "operation" and since.failed.operation != "fencing":
+        yield from _describe_missing_success(since)
+    yield from _describe_missing_package_logs(since)
+
+
+def _describe_missing_package_logs(since: SinceSuccess) -> Iterator[Statement]:
+    if nodes := since.nodes_without_package_log:
+        yield Statement((_make_sentence("closing", "no-package-log", nodes=listing(nodes)),))
+
+
+def describe_errors(since: SinceSuccess) -> Iterator[Statement]:
+    """Yield the errors that lead back from the failure."""
     for key, error in (("earlier-error", since.earlier_error), ("collected-error", since.collected_error)):
         if error:
             values = {"program": error.program, "message": error.message, "node": error.node or UNKNOWN_NODE}
             sentence = _make_sentence("opening", key, count=f"{error.times:,}", time=clock(error.at), **values)
             yield Statement((sentence,), error.proof, error.at)
-    if since.changes:
-        yield Statement((_make_sentence("opening", "behind-cause" if is_established else "unproven"),))
 
 
 def describe_change(since: SinceSuccess, change: RankedChange) -> Statement:
@@ -148,14 +172,18 @@ def describe_link(since: SinceSuccess, change: RankedChange) -> Sentence:
     return _make_sentence("link", key, resource=since.failed.resource, **values)
 
 
-def describe_closing(since: SinceSuccess) -> Iterator[Statement]:
-    """Yield the differences between the nodes, and what the list lacks."""
+def describe_differences(since: SinceSuccess) -> Iterator[Statement]:
+    """Yield the differences between the nodes that share an object with the failure."""
     for difference in since.differences:
         key = "difference" if difference.name == difference.shared.name else "difference-object"
         sentence = _make_sentence("closing", key, name=difference.name, shared=difference.shared.name)
         yield Statement((sentence,), difference.proof)
-    if nodes := since.nodes_without_package_log:
-        yield Statement((_make_sentence("closing", "no-package-log", nodes=listing(nodes)),))
+
+
+def describe_closing(since: SinceSuccess) -> Iterator[Statement]:
+    """Yield the differences between the nodes, and what the list lacks."""
+    yield from describe_differences(since)
+    yield from _describe_missing_package_logs(since)
     if since.has_withheld_lines:
         yield Statement((_make_sentence("closing", "withheld"),))
     if since.left_out:

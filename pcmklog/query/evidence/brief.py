@@ -30,7 +30,9 @@ def add_brief_summary(found: EvidenceLists, report: Report, size: int, files: Se
     blocks = build_brief(report)
     has_cause = has_established_cause(report)
     share = SHARE_WITH_CAUSE if has_cause else SHARE_WITHOUT_CAUSE
-    room = int(size * share) - _measure([block for block in blocks if not isinstance(block, Section)])
+    room = int(size * share) - _measure(
+        [block for block in blocks if not isinstance(block, Section) or block.is_inline]
+    )
     actions = [block for block in blocks if isinstance(block, Section) and spell_plainly(block.heading) == ACTIONS]
     if (for_actions := _measure(actions)) <= room:  # a reader who lacks them has to call again
         room -= for_actions
@@ -39,7 +41,7 @@ def add_brief_summary(found: EvidenceLists, report: Report, size: int, files: Se
     kept: list[Block] = []
     omitted: list[str] = []
     for block in blocks:
-        if isinstance(block, Section) and block not in actions:
+        if isinstance(block, Section) and not block.is_inline and block not in actions:
             if (needed := _measure([block])) > room:
                 omitted.append(spell_plainly(block.heading))
                 continue

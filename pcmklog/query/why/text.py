@@ -12,8 +12,8 @@ from pcmklog.report.document.actions import HEADING
 from pcmklog.report.document.events import write_event_table
 from pcmklog.report.document.model import (
     Block,
-    Fields,
     Items,
+    Listing,
     Piece,
     Text,
     end_sentence,
@@ -21,10 +21,11 @@ from pcmklog.report.document.model import (
     list_texts,
     make_list,
     make_paragraphs,
+    make_part,
     make_section,
     plain,
 )
-from pcmklog.report.postmortem.plan_parts import PREVENT, RESTORE
+from pcmklog.report.document.parts import CAUSE, EVIDENCE, IMPACT
 from pcmklog.report.wording import BEFORE_CHANGES, escape_json_controls, flatten_text
 from pcmklog.words import NODE_TIME, full_stop, listing, shown_in
 
@@ -148,25 +149,20 @@ class _Writer(AnswerWriter):
         title, blocks = self.mark(incident["title"]), []
         if narrative := incident.get("narrative"):
             title, blocks = self.resolve(narrative["title"]), self._write_narrative(narrative)
-        now = [step for step in incident["now"] if step not in precautions]
-        later = [step for step in (*incident["fix"], *incident["prevention"]) if step not in (*precautions, *now)]
-        restoring = make_section(RESTORE, self.number_steps(now))
-        preventing = make_section(PREVENT, self.number_steps(later, len(set(now)) + 1))
+        steps = (*incident["now"], *incident["fix"], *incident["prevention"])
+        actions = self.number_steps([step for step in steps if step not in precautions])
         heading = [Piece(f"Incident {incident['id']}: "), *title]
-        return make_section(heading, [*blocks, *make_section(HEADING, [*restoring, *preventing])])
+        return make_section(heading, [*blocks, *make_section(HEADING, actions)])
 
     def _write_narrative(self, narrative: Json) -> list[Block]:
-        doubt = plain("" if narrative["is_established"] else "Not established.")
-        fields = {
-            "Impact": self.resolve(narrative["impact"]),
-            "Root cause": join_texts(doubt, self.resolve(narrative["cause"])),
-        }
-        explanation = make_paragraphs(self.resolve(narrative["chain"]), self.resolve(narrative["explanation"]))
+        lines = [self.list_line(part["line"]) for text in narrative["evidence"] for part in text]
+        possible = (*narrative["possible_causes"], *narrative["usual_causes"])
         return [
-            Fields([(label, text) for label, text in fields.items() if text]),
-            *make_section("Explanation", explanation),
-            *make_section("Evidence", list_texts(map(self.resolve, narrative["evidence"]))),
-            *make_section("Possible causes", list_texts(map(self.resolve, narrative["possible_causes"]))),
+            *make_part(CAUSE, make_paragraphs(join_texts(*map(self.resolve, narrative["cause_sentences"])))),
+            *make_part(IMPACT, make_paragraphs(self.resolve(narrative["impact"]))),
+            *make_section("Explanation", make_paragraphs(self.resolve(narrative["explanation"]))),
+            *make_section(EVIDENCE, [Listing(lines)] if lines else []),
+            *make_section("Possible causes", list_texts(map(self.resolve, possible))),
         ]
 
     def write_event(self, event: Json) -> list[Block]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from contextlib import nullcontext
 from functools import partial
 from math import inf
 from pathlib import PurePosixPath
@@ -55,6 +56,7 @@ from pcmklog.report.data.snapshots import list_hana_secondaries, list_snapshots
 from pcmklog.report.data.types import Report
 from pcmklog.report.data.unnamed_node import reword_unnamed_node
 from pcmklog.report.data.verdict import complete_verdict, serialize_verdict
+from pcmklog.report.narrative.cluster import write_cluster_narrative
 from pcmklog.report.narrative.other_events import list_other_events
 from pcmklog.report.postmortem.build import FindLeads, add_planned_work, build_postmortem
 from pcmklog.report.postmortem.lines import list_known_problems, write_line_entries
@@ -228,7 +230,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             "span": build_span(stops, incidents, window),
         }
         narrated = _narrate(
-            postmortem, _map_stores(store, parts), incidents, stops, window, has_charts=find_leads is not None
+            postmortem, _map_stores(store, parts), narratives, stops, window, has_charts=bool(find_leads)
         )
         return reword_unnamed_node(result | {"postmortem": narrated})
 
@@ -255,19 +257,23 @@ def _map_narratives(
 def _narrate(
     postmortem: Postmortem,
     stores: Mapping[str | None, Store],
-    incidents: Sequence[IncidentReport],
+    narratives: Mapping[str, PlainNarrative],
     stops: Sequence[Stops],
     window: Window | None,
     *,
     has_charts: bool,
 ) -> Postmortem:
     """Return the post-mortem with the narratives and the charts of its incidents, and the other events."""
-    with contain_errors(next(iter(stores.values())), "the timeline"):
+    cases = {name: narrative.case for name, narrative in narratives.items()}
+    store, incidents = next(iter(stores.values())), [case.report for case in cases.values()]
+    with contain_errors(store, "the timeline"):
         postmortem["other_events"] = list_other_events(stores, incidents, window)
+    with contain_errors(store, "the wording of the final state"), incidents[0].bind_day() if cases else nullcontext():
+        postmortem["narrative"] = write_cluster_narrative(stores, [*cases.values()], stops, window)
     if incidents:
         from pcmklog.report.narrative.build import add_narratives  # noqa: PLC0415 - only an incident needs it
 
-        add_narratives(postmortem, stores, incidents, stops)
+        add_narratives(postmortem, cases)
     if incidents and has_charts:
         from pcmklog.report.chart.content.build import add_charts  # noqa: PLC0415 - a summary has no chart
 

@@ -10,6 +10,7 @@ from typing import NamedTuple
 from pcmklog.report import facts, wording
 from pcmklog.report.document.model import (
     Block,
+    ListedLine,
     Text,
     drop_full_stop,
     end_sentence,
@@ -20,12 +21,11 @@ from pcmklog.report.document.model import (
 )
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Row
-from pcmklog.report.narrative.types import EventLine, Narrative, Prose
+from pcmklog.report.narrative.types import NOT_FOUND, EventLine, Narrative, Prose
 from pcmklog.report.postmortem.restatements import EntryTraces, is_edited, trace_entry
-from pcmklog.report.postmortem.timeline_edits import QUOTATION_OPENING, list_event_keys
-from pcmklog.report.postmortem.types import NOTES, Entry, Incident, TimelineEntry, is_concluded, select_entries
+from pcmklog.report.postmortem.timeline_edits import list_event_keys
+from pcmklog.report.postmortem.types import NOTES, Entry, Incident, is_concluded, select_entries
 
-NOTED_KINDS = ("noted", "cited")
 NO_DETAILS = "This report does not give the details of the cause."
 SMALL_OUTAGE_S = 60.0
 MAX_SMALL_OUTAGES = 3  # more incidents with an outage need a table
@@ -107,17 +107,12 @@ class Account:
         return any(entry.get("basis") == NOTES for entry in self.incident["impact"])
 
     @property
-    def chain(self) -> Text:
-        """How each event led to the next.  It rests on our cause, so an author's cause withdraws it."""
-        has_cause = self.is_established or self.narrative["is_established"]
-        return [] if self.is_overruled and has_cause else self.writer.resolve(self.narrative["chain"])
-
-    @property
     def cause(self) -> list[Block]:
-        """The cause sentence, or else the first failure."""
+        """The paragraphs of the part "Cause"."""
         if not self.is_overruled:
-            text = join_texts(*map(self.writer.resolve, (self.narrative["cause"], self.narrative["error"])))
-            return make_paragraphs(self.plain_cause if self.is_withdrawn(text) else text)
+            first, *others = map(self.writer.resolve, self.narrative["cause_sentences"] or [[]])
+            kept = (text for text in others if not self.is_withdrawn(text))
+            return make_paragraphs(join_texts(self.plain_cause if self.is_withdrawn(first) else first, *kept))
         if not self.is_concluded:
             return make_paragraphs(plain(self.incident["not_established"]))
         texts = (entry for entry in self.incident["cause"] if not _is_citation(entry))
@@ -127,7 +122,7 @@ class Account:
     def plain_cause(self) -> Text:
         """What replaces our cause if that restates an edited entry.  It restates no entry itself."""
         if not self.narrative["is_established"]:
-            return plain("Not established.")
+            return plain(NOT_FOUND)
         brief = self.narrative.get("brief")
         heading = end_sentence(self.writer.resolve(brief["cause_heading"])) if brief else []
         entries = [*map(trace_entry, self.narrative["timeline"])]
@@ -148,17 +143,21 @@ class Account:
         is_rejected = any(entry.get("basis") == NOTES for entry in self.incident["ruled_out"])
         return self.is_overruled and (is_rejected or not self.is_established)
 
-    @property
-    def explanation(self) -> Text:
-        """The general rule behind the cause."""
-        return [] if self.is_overruled else self.writer.resolve(self.narrative["explanation"])
+    def list_evidence_lines(self) -> list[ListedLine]:
+        """Return the lines that prove our cause, unless an author has replaced it."""
+        quotations = () if self.is_overruled else self.narrative["evidence"]
+        return [
+            self.writer.list_line(part["line"]) for text in quotations for part in text if not isinstance(part, str)
+        ]
 
-    def list_evidence(self) -> Iterator[list[Block]]:
-        """Yield the cited facts, ours before an author's."""
-        if not self.is_overruled:
-            yield from (make_paragraphs(self.writer.resolve(fact)) for fact in self.narrative["evidence"])
+    def list_noted_evidence(self) -> Iterator[list[Block]]:
+        """Yield the citations of an author."""
         noted = (entry for entry in (*self.incident["cause"], *self.incident["evidence"]) if _is_citation(entry))
         yield from map(self.writer.write_entry, noted)
+
+    def list_nearby_faults(self) -> list[Entry]:
+        """Return a first fault that is not known to have led to the incident, with its own cause."""
+        return [] if self.is_overruled else [one for one in self.incident["nearby"] if one["text"] or one["quote"]]
 
     def list_noted_blocks(self) -> list[Block]:
         """Return the cause, the evidence and the rejection that an author has written."""
@@ -180,14 +179,8 @@ class Account:
         if self._drops_cause:
             rows = [row for row in rows if not row.event["is_cause"]]
         cited = {_locate(row.event) for row in rows} - {""}
-        added = (KeyedEvent(_locate(event), event) for event in self._list_noted_events())
+        added = (KeyedEvent(_locate(event), event) for event in self.incident.get("noted_events", ()))
         return sorted((*rows, *(row for row in added if row.key not in cited)), key=lambda row: row.event["at"])
-
-    def _list_noted_events(self) -> list[EventLine]:
-        if "noted_events" in self.incident:
-            return self.incident["noted_events"]
-        stored = (row for row in self.incident["timeline"] if row["kind"] in NOTED_KINDS and row["at"])
-        return [_read_row(row) | {"is_noted": True} for row in stored]  # by an earlier version
 
 
 def apply_wording(event: EventLine) -> EventLine:
@@ -217,64 +210,27 @@ def _is_citation(entry: Entry) -> bool:
     return entry.get("basis") == NOTES and bool(entry["lines"] or entry.get("unverified"))
 
 
-def _read_row(row: TimelineEntry) -> EventLine:
-    file, _, number = (row["source"] or "").rpartition(":")
-    text: Prose = [{"kind": "unmarked", "text": row.get("for_customer", row["text"])}]
-    if row["kind"] == "cited":
-        text = [QUOTATION_OPENING, {"kind": "quote", "text": row["text"]}, "."]
-    return {
-        "at": row["at"] or "",
-        "node": row["node"],
-        "text": text,
-        "line": {"node": row["node"], "file": file, "line": int(number), "text": ""} if number.isdigit() else None,
-        "is_milestone": row["kind"] in ("down", "up"),
-        "is_cause": row["kind"] in ("cause", "repair") and not row["findings"],
-        "is_estimate": row.get("is_estimate", False),
-    }
-
-
 def _read_entries(incident: Incident) -> Narrative:
-    """Return a narrative made of the entries, for a report that an earlier version has stored."""
+    """Return a narrative made of the plain entries, for an incident whose wording had an internal error."""
     automatic: Incident = {**incident, **incident.get("automatic", {})}  # type: ignore[typeddict-item]
     causes = select_entries(automatic, "cause")
     is_established = bool(causes) and not automatic.get("not_established")
-    failures = [*incident["trigger"], *incident.get("failure", ())]
-    proofs = (line for entry in (*causes, *failures, *incident["evidence"]) for line in entry["lines"])
-    rows = (row for row in automatic.get("timeline", ()) if row["at"] and row["linked"] and not row.get("is_detail"))
     title = _join_entries([automatic["title"]])
+    cause = _join_entries(causes) if is_established else title
     return {
-        "title": title,
-        "event": title,
-        "impact": _join_entries(automatic["impact"]),
-        "consequences": [],
-        "chain": _join_entries(failures),
-        "outages": [],
-        "downtime": [],
-        "longest_outage_s": None,
-        "fenced": [],
-        "is_established": is_established,
-        "cause": _join_entries(causes) if is_established else title,
-        "explanation": _join_entries(incident.get("grounds", ())),
-        "error": [],
-        "leading_change": [],
-        "changes": None,
-        "evidence": [_quote_line(line) for line in proofs],
-        "possible_causes": [_join_entries([entry]) for entry in automatic.get("suspects", ())],
-        "factors": [_join_entries([entry]) for entry in (*incident["worse"], *incident.get("reactions", ()))],
-        "began_with_failback": False,
-        "timeline": [*map(_read_row, rows)],
+        "title": title, "event": title, "impact": _join_entries(automatic["impact"]), "consequences": [],
+        "outages": [], "downtime": [], "longest_outage_s": None, "fenced": [], "is_established": is_established,
+        "cause_sentences": [cause], "cause": cause, "error": [], "deciding_error": [], "leading_change": [],
+        "factors": [], "explanation": [], "usual_causes": [], "evidence": [], "possible_causes": [], "doubts": [],
+        "risks": [], "violations": [], "began_with_failback": False, "timeline": [],
         "final_state": _join_entries(incident["state"]),
-    }
+    }  # fmt: skip
 
 
 def _join_entries(entries: Sequence[Entry]) -> Prose:
     texts = (wording.flatten_text(f"{entry['text']} {entry.get('quote', '')}") for entry in entries)
     joined = " ".join(filter(None, texts))
     return [{"kind": "unmarked", "text": joined}] if joined else []
-
-
-def _quote_line(line: dict[str, object]) -> Prose:
-    return [{"kind": "quote", "text": "", "line": line}, " (", {"kind": "citation", "text": "", "line": line}, ")."]
 
 
 def list_accounts(writer: Writer) -> list[Account]:

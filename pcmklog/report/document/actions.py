@@ -1,4 +1,4 @@
-"""Write the recommended actions: one numbered list in the parts "Restore the service" and "Prevent a recurrence"."""
+"""Write the part "What to do": one numbered list, which begins with the steps that restore the service."""
 
 from __future__ import annotations
 
@@ -9,13 +9,10 @@ from pcmklog.report import facts
 from pcmklog.report.document.account import Account
 from pcmklog.report.document.model import Block, Items, make_paragraphs, make_section, plain
 from pcmklog.report.document.writer import Writer
-from pcmklog.report.postmortem.plan_parts import PREVENT, RESTORE
 from pcmklog.report.postmortem.types import has_own_steps, list_closing_checks
 from pcmklog.words import COMMAND, join_in_order
 
-HEADING = "Recommended actions"
-NO_ACTION = "No action is needed."
-CAN_RECUR = "The failure can recur until its cause is found."
+HEADING = "What to do"
 READ_EVIDENCE = "Look for the cause among the changes and unusual log messages from that period:"
 OPEN_WORK = "Finish the planned work:"
 MAX_OPEN_WORK = 3
@@ -24,13 +21,18 @@ MAX_OPEN_WORK = 3
 class _Plan:
     """Numbers the steps of a document, and lists each of them once."""
 
-    def __init__(self, writer: Writer) -> None:
-        self._writer = writer
+    def __init__(self, writer: Writer, labels: Mapping[str, str]) -> None:
+        self._writer, self._labels = writer, labels
         self._numbers: dict[str, int] = {}
         self._count = 0
+        self._lead = ""
+        self.has_introductions = False
 
-    def add(self, steps: Sequence[str], lead: str = "", *, is_sequence: bool = False) -> list[Block]:
-        """Return the steps that are new.  In a sequence, a step that was listed before becomes a reference to it."""
+    def add(self, steps: Sequence[str], subject: Account | str = "", *, is_sequence: bool = False) -> list[Block]:
+        """Return the steps that are new, after an introduction or the name of their incident.
+
+        In a sequence, a step that was listed before becomes a reference to it.
+        """
         steps = [*dict.fromkeys(steps)]
         if all(step in self._numbers for step in steps):
             return []
@@ -46,48 +48,65 @@ class _Plan:
                 reference = f"Take step{'s' if own[1:] else ''} {numbers}, if you have not done so yet."
                 items.append(make_paragraphs(plain(reference)))
         self._count = first + len(items) - 1
-        return [*make_paragraphs(plain(lead)), Items(items, first)]
+        return [*make_paragraphs(plain(self._introduce(subject))), Items(items, first)]
+
+    def _introduce(self, subject: Account | str) -> str:
+        lead = subject if isinstance(subject, str) else self._name_incident(subject)
+        is_continued, self._lead = lead == self._lead, lead
+        self.has_introductions |= bool(lead)
+        return "" if is_continued else lead
+
+    def _name_incident(self, account: Account) -> str:
+        label = self._labels.get(account.incident["id"], "the main incident" if self.has_introductions else "")
+        return f"For {label}:" if label else ""
 
 
 def write_actions(writer: Writer, accounts: Sequence[Account], labels: Mapping[str, str] | None = None) -> list[Block]:
-    """Return the steps of some incidents, the most urgent first.  `labels` name the incidents by their ids."""
-    plan = _Plan(writer)
+    """Return the steps of some incidents, the most urgent first.  `labels` name the incidents by their ids.
+
+    Steps of an incident without a label get an introduction only if they follow those of another incident.
+    """
+    restoring, preventing = split_actions(writer, accounts, labels)
+    remarks = (account.incident.get("steps_remark", "") for account in accounts if _has_our_steps(account))
+    closing = make_paragraphs(plain(next(filter(None, remarks), "")), tone="quiet")
+    steps = _join_lists([*restoring, *preventing])
+    return make_section(HEADING, [*steps, *closing] if steps else [])
+
+
+def split_actions(
+    writer: Writer, accounts: Sequence[Account], labels: Mapping[str, str] | None = None
+) -> tuple[list[Block], list[Block]]:
+    """Return the steps that restore the service, and those that remove the cause or prevent a recurrence."""
+    plan = _Plan(writer, labels or {})
     restoring: list[Block] = []
     for account in accounts:
-        restoring += plan.add(account.incident["now"], _introduce(account, labels), is_sequence=True)
+        restoring += plan.add(account.incident["now"], account, is_sequence=True)
     open_work = _list_open_work(writer, accounts)
     if not any(account.incident["fix"] for account in accounts):  # else the work could repeat the fault on a good node
         restoring += plan.add(open_work, OPEN_WORK)
     checks = [check for account in accounts for check in list_closing_checks(account.incident)][:1]
-    is_restored = writer.postmortem.get("narrative", {}).get("is_restored", False)
     if restoring:
-        restoring = _append_steps(restoring, plan.add(checks), is_merged=labels is None)
+        restoring += plan.add(checks, "Finally:" if plan.has_introductions else "")
+    if restoring or writer.postmortem.get("narrative", {}).get("is_restored", False):
         checks = []
-    elif is_restored and not any(one.has_noted_advice or one.incident.get("precautions") for one in accounts):
-        restoring, checks = make_paragraphs(plain(NO_ACTION)), []
     preventing: list[Block] = []
     for account in accounts:
         steps = [*account.incident["fix"], *_list_tests(account), *checks, *account.incident["prevention"]]
-        lead = _introduce(account, labels) or ("" if account.is_established or account.is_overruled else CAN_RECUR)
-        preventing += plan.add(
-            steps if steps != checks else (), lead, is_sequence=bool(account.incident.get("precautions"))
-        )
+        is_sequence = bool(account.incident.get("precautions"))
+        preventing += plan.add(steps if steps != checks else (), account, is_sequence=is_sequence)
     preventing += plan.add(open_work, f"Only after the steps above, {OPEN_WORK.lower()}")
-    remarks = (account.incident.get("steps_remark", "") for account in accounts if _has_our_steps(account))
-    closing = make_paragraphs(plain(next(filter(None, remarks), "")), tone="quiet")
-    (preventing or restoring).extend(closing if preventing or restoring else ())
-    return make_section(HEADING, [*make_section(RESTORE, restoring), *make_section(PREVENT, preventing)])
+    return restoring, preventing
 
 
-def _introduce(account: Account, labels: Mapping[str, str] | None) -> str:
-    return f"For {labels[account.incident['id']]}:" if labels and account.incident["id"] in labels else ""
-
-
-def _append_steps(blocks: list[Block], more: list[Block], *, is_merged: bool) -> list[Block]:
-    last = blocks[-1]
-    if more and is_merged and isinstance(last, Items) and isinstance(more[0], Items):
-        return [*blocks[:-1], last._replace(items=[*last.items, *more[0].items])]
-    return [*blocks, *make_paragraphs(plain("Finally:" if more else "")), *more]
+def _join_lists(blocks: Sequence[Block]) -> list[Block]:
+    """Return the blocks with lists that directly follow each other as one."""
+    joined: list[Block] = []
+    for block in blocks:
+        if joined and isinstance(last := joined[-1], Items) and isinstance(block, Items):
+            joined[-1] = last._replace(items=[*last.items, *block.items])
+        else:
+            joined.append(block)
+    return joined
 
 
 def _has_our_steps(account: Account) -> bool:
@@ -123,4 +142,4 @@ def write_review_actions(writer: Writer, steps: Sequence[str]) -> list[Block]:
     """Return the steps of a report without an incident."""
     if len(steps) == 1:
         return make_section(HEADING, writer.write_step(steps[0]))
-    return make_section(HEADING, _Plan(writer).add(steps))
+    return make_section(HEADING, _Plan(writer, {}).add(steps))

@@ -60,6 +60,11 @@ def write_work(writer: Writer, work: Sequence[WorkEntry], *, has_steps: bool = F
     return make_section("Planned work", [*make_list(items), *make_paragraphs(plain(more))])
 
 
+def select_unfinished(work: Sequence[WorkEntry]) -> list[WorkEntry]:
+    """Return the planned work that an account of an incident shows."""
+    return [entry for entry in work if entry["outcome"] == "unfinished" and not entry["is_minor"]]
+
+
 def write_stops(writer: Writer) -> Iterator[Block]:
     """Yield the stops that are neither an incident nor part of planned work."""
     for heading, entries in list_stop_sections(writer.postmortem):
@@ -131,13 +136,19 @@ def mention_risks(writer: Writer) -> list[Block]:
 
 
 def write_needed(writer: Writer) -> list[Block]:
+    """Return the section on what the customer still has to send."""
+    return make_section("Still needed", list_needed(writer))
+
+
+def list_needed(writer: Writer, introduction: str = "") -> list[Block]:
     """Return what the customer still has to send, and the commands that collect it."""
     needed = writer.postmortem["needed"]
-    blocks = list_texts(end_sentence(writer.mark(facts.capitalize_sentence(what))) for what in needed)
+    blocks = make_paragraphs(plain(introduction if needed else ""))
+    blocks += list_texts(end_sentence(writer.mark(facts.capitalize_sentence(what))) for what in needed)
     for request in writer.postmortem["requests"] if needed else ():
         blocks += [*make_paragraphs(writer.mark(request["text"])), writer.write_commands(request["commands"])]
         blocks += make_paragraphs(plain(describe_command_zone(writer.report, request["commands"])), tone="quiet")
-    return make_section("Still needed", blocks)
+    return blocks
 
 
 def write_checked(writer: Writer) -> list[Block]:

@@ -4,22 +4,21 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from pcmklog.report.document import background, environment, overview, review, sections
+from pcmklog.report import facts
+from pcmklog.report.document import background, environment, overview, parts, review
 from pcmklog.report.document.account import Account, list_accounts
 from pcmklog.report.document.actions import write_actions
 from pcmklog.report.document.excerpt import write_excerpt
 from pcmklog.report.document.model import (
     Block,
-    Fields,
     Items,
+    Listing,
     Paragraph,
     Section,
-    join_texts,
     make_paragraphs,
     make_section,
     plain,
 )
-from pcmklog.report.document.postmortem import describe_final_state, summarize_interruptions
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
 from pcmklog.report.postmortem.scope import list_log_limits
@@ -34,6 +33,7 @@ def build_brief(report: Report) -> list[Block]:
         body = [*_write_incidents(writer, accounts)]
     else:
         body = [*make_paragraphs(writer.mark(f"{writer.postmortem['result']}.")), *review.write_opening(writer)]
+        body += review.write_answer(writer)
         body += review.write_review(writer, is_complete=False)
     return [*head, *body, *environment.write_time_remarks(writer, has_zones=True)]
 
@@ -48,6 +48,8 @@ def list_quoted_lines(blocks: Iterable[Block]) -> Iterator[str]:
     for block in blocks:
         if isinstance(block, Section):
             yield from list_quoted_lines(block.blocks)
+        elif isinstance(block, Listing):
+            yield from (facts.format_location(line.citation.line or {}) for line in block.lines)
         elif isinstance(block, Items):
             yield from list_quoted_lines(part for item in block.items for part in item)
         elif isinstance(block, Paragraph):
@@ -60,24 +62,21 @@ def list_quoted_lines(blocks: Iterable[Block]) -> Iterator[str]:
 def _write_incidents(writer: Writer, accounts: Sequence[Account]) -> Iterator[Block]:
     first, has_several = accounts[0], len(accounts) > 1
     if has_several:
-        remark = plain(f"This is {first.incident['id']}, the most urgent incident.")
-    else:
-        remark = summarize_interruptions(first)
-    fields = {
-        "Impact": join_texts(first.impact, remark),
-        "Root cause": overview.describe_cause_briefly(first),
-        "Final state": describe_final_state(writer, accounts),
-    }
-    yield Fields([(label, text) for label, text in fields.items() if text])
+        yield from make_paragraphs(plain(f"This is {first.incident['id']}, the most urgent incident."))
+    yield from parts.write_cause(first)
+    yield from parts.write_impact(first)
+    yield from parts.write_final_state(writer, parts.describe_final_state(writer, accounts))
+    yield from parts.write_risks(writer, [first])
     actions = write_actions(writer, accounts, overview.label_incidents(accounts) if has_several else None)
     has_hazard = any(account.incident.get("precautions") for account in accounts)
     if has_hazard:  # a reader who misses these warnings could advise a step that loses data
         yield from actions
-    yield from sections.write_findings(first, has_nearby=bool(first.incident["nearby"]))
+    yield from parts.write_evidence(first)
+    yield from parts.write_doubts(first)
     if has_several:
         yield from make_section("All incidents", overview.write_incident_table(writer, accounts))
-    consequences = join_texts(*map(writer.resolve, first.narrative["consequences"]))
-    yield from make_section("Explanation", make_paragraphs(join_texts(first.chain, consequences)))
+    else:
+        yield from parts.write_other_incidents(first, [])
     yield from write_excerpt(writer)
     yield from background.write_limits(writer, [*map(make_entry, list_log_limits(writer.report))])
     if not has_hazard:

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from pcmklog.report import facts, wording
-from pcmklog.report.document.model import Block, Fields, Piece, Text, join_texts, make_paragraphs, make_section, plain
+from pcmklog.report.document.model import Block, Piece, Text, end_sentence, join_texts, make_paragraphs, plain
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
-from pcmklog.words import NOBODY, NODE_TIME, listing, natural
+from pcmklog.words import IN_UTC, NOBODY, NODE_TIME, listing, natural
 
 PRODUCTS = ("pacemaker", "corosync", "cman")
 MAX_NODES = 16
@@ -94,43 +94,46 @@ def describe_zones(report: Report) -> str:
     return f"Times are given in {wording.get_zone_name()}, but the nodes use {zones}." if zones else ""
 
 
-def write_environment(writer: Writer) -> list[Block]:
-    """Return the section of a post-mortem."""
+def write_context(writer: Writer) -> list[Block]:
+    """Return the line below the title of a post-mortem, and the warnings that apply to all of it."""
     report = writer.report
+    case = facts.get_section(report, "case_notes").get("case", "")
+    sentences = [
+        _describe_cluster(report),
+        plain(_describe_times(report)),
+        plain(f"This is case {case}." if case else ""),
+    ]
+    members = [node for node in facts.list_members(report) if node["name"] != NOBODY]
+    unlogged = [node["name"] for node in members if not any(node.get("span") or ())]
+    if unlogged and len(unlogged) < len(members):
+        sentences.append([*plain("There are no logs from "), *list_names(unlogged), Piece(".")])
+    remarks = write_time_remarks(writer, has_zones=True)
+    return [*make_paragraphs(join_texts(*sentences)), *write_warnings(writer), *remarks]
+
+
+def _describe_cluster(report: Report) -> Text:
+    """Return the name of the cluster, its nodes and its software."""
     nodes = [str(node["name"]) for node in facts.list_members(report) if node["name"] != NOBODY]
-    members = [*plain("nodes " if nodes[1:] else "node "), *list_names(nodes)] if nodes else []
-    cluster = name_cluster(report)[1:]
-    notes = facts.get_section(report, "case_notes")
-    period = describe_period(report)
-    unlogged = [node["name"] for node in facts.list_members(report) if not any(node.get("span") or ())]
-    missing = [*plain("There are no logs from "), *list_names(unlogged), Piece(".")] if unlogged and period else []
-    remarks = join_texts(plain(describe_zones(report)), missing)
-    fields = {
-        "Case": plain(notes.get("case", "")),
-        "Author": plain(notes.get("author", "")),
-        "Cluster": join_texts(cluster, members, separator=", with "),
-        "Software": plain(describe_software(report)),
-        "Fencing": _describe_fencing(writer),
-        "Logs": join_texts(plain(period), remarks, separator=". "),
-        "Input": [Piece(name, "name")] if (name := facts.get_section(report, "bundle").get("name")) else [],
-    }
-    return make_section("Environment", [Fields([(label, text) for label, text in fields.items() if text])])
+    if subject := name_cluster(report):
+        subject = [Piece(subject[0].text.capitalize()), *subject[1:]]
+        subject += [Piece(" ("), *list_names(nodes), Piece(")")] if nodes else []
+    elif nodes:
+        subject = [*plain("Nodes " if nodes[1:] else "Node "), *list_names(nodes)]
+    return end_sentence(join_texts(subject, plain(describe_software(report)), separator=", "))
 
 
-def _describe_fencing(writer: Writer) -> Text:
-    fencing = writer.postmortem["narrative"]["fencing"] if "narrative" in writer.postmortem else None
-    if fencing is None or fencing["is_enabled"] is None:
-        return []
-    if not fencing["is_enabled"]:
-        return plain("disabled at the end of the logs" if _was_fencing_switched(writer.report) else "disabled")
-    if devices := fencing["devices"]:
-        return [*plain(f"enabled, with device{'s' if devices[1:] else ''} "), *list_names(devices)]
-    return plain("enabled, but the CIB has no fence device")
-
-
-def _was_fencing_switched(report: Report) -> bool:
-    edits = (edit for change in facts.get_rows(report, "changes") for edit in change.get("edits") or ())
-    return any(option in str(edit) for edit in edits for option in ("stonith-enabled", "fencing-enabled"))
+def _describe_times(report: Report) -> str:
+    """Return the time zone, with the date if the logs have only one."""
+    zone = wording.get_zone_name()
+    opening = f"Times are in {zone}"
+    if zone == NODE_TIME.name:
+        opening = "Times are given as the nodes logged them"
+    elif zone != IN_UTC.name and not wording.format_other_zones(report):
+        opening = f"Times are the nodes' local time ({zone})"
+    if date := wording.find_single_date(report):
+        return f"{opening} on {date}."
+    period = describe_period(report).removesuffix(f" {zone}")
+    return f"{opening}. The logs cover {period}." if period else ""
 
 
 def write_header(writer: Writer) -> list[Block]:

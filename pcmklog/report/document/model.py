@@ -34,6 +34,20 @@ class Code(NamedTuple):
     are_commands: bool = True
 
 
+class ListedLine(NamedTuple):
+    """A line of the bundle: its citation, its time if it has one, and its verbatim text."""
+
+    citation: Piece
+    time: str
+    text: str
+
+
+class Listing(NamedTuple):
+    """Lines of the bundle that are quoted as a block."""
+
+    lines: Sequence[ListedLine]
+
+
 class Items(NamedTuple):
     """A list whose items have one or more blocks.  It is numbered if it has a `first_number`."""
 
@@ -64,13 +78,14 @@ class Fields(NamedTuple):
 
 
 class Section(NamedTuple):
-    """Blocks below a heading."""
+    """Blocks below a heading.  If it `is_inline`, the heading is a label that opens the first paragraph."""
 
     heading: Text
     blocks: Sequence[Block]
+    is_inline: bool = False
 
 
-Block = Paragraph | Code | Items | Table | Fields | Section
+Block = Paragraph | Code | Listing | Items | Table | Fields | Section
 
 
 class Document(NamedTuple):
@@ -132,3 +147,15 @@ def make_section(heading: str | Text, blocks: Iterable[Block]) -> list[Block]:
     """Return a section; nothing if it would be empty."""
     content = [*blocks]
     return [Section(plain(heading) if isinstance(heading, str) else heading, content)] if content else []
+
+
+def make_part(label: str, blocks: Iterable[Block]) -> list[Block]:
+    """Return a section whose heading opens its first paragraph; nothing if it would be empty."""
+    content = [*blocks]
+    return [Section(plain(label), content, is_inline=True)] if content else []
+
+
+def split_opening(section: Section) -> tuple[Text, Sequence[Block]]:
+    """Return the paragraph that shares its line with an inline heading, which may be empty, and the other blocks."""
+    first, *others = section.blocks
+    return (first.text, others) if isinstance(first, Paragraph) and not first.tone else ([], section.blocks)

@@ -15,12 +15,13 @@ from pcmklog.report.document.model import (
     Table,
     TableRow,
     Text,
+    end_sentence,
     join_texts,
     make_paragraphs,
     plain,
     spell_plainly,
 )
-from pcmklog.report.document.sections import write_outage_table
+from pcmklog.report.document.parts import write_outage_table
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.narrative.types import InterruptionRow
 from pcmklog.words import join_in_order, natural, times
@@ -45,6 +46,11 @@ def name_incidents(writer: Writer) -> Text:
     return join_texts(count, name_cluster(writer.report), separator=" in ")
 
 
+def name_outage_list(writer: Writer) -> Text:
+    """Return the title of the list of outages."""
+    return join_texts(plain("Outages"), name_cluster(writer.report), separator=" in ")
+
+
 def summarize_incidents(writer: Writer, accounts: Sequence[Account]) -> Text:
     """Return how many incidents there were, for how long each service was down, and which nodes were fenced."""
     rows = facts.get_rows(writer.report, "incidents")
@@ -52,8 +58,8 @@ def summarize_incidents(writer: Writer, accounts: Sequence[Account]) -> Text:
     period = f" that began {_describe_period(began[0], began[-1])} {wording.get_zone_name()}" if began else ""
     narrative = writer.postmortem.get("narrative")
     totals = writer.resolve(narrative["totals"]) if narrative else []
-    opening = plain(f"The logs show {len(rows):,} incidents{period}.")
-    fencings = _describe_fencings(accounts, is_all=len(rows) == len(accounts))
+    opening = plain(f"The logs show {wording.format_count(len(rows), 'incident')}{period}.")
+    fencings = _describe_fencings(accounts)
     planned = writer.resolve(narrative.get("interruption_totals", [])) if narrative else []
     return join_texts(opening, totals, *fencings, planned)
 
@@ -65,24 +71,22 @@ def _describe_period(first: str, last: str) -> str:
     return f"on {day} at {time}" if time == last_time else f"on {day} between {time} and {last_time}"
 
 
-def _describe_fencings(accounts: Sequence[Account], *, is_all: bool) -> Iterator[Text]:
+def _describe_fencings(accounts: Sequence[Account]) -> Iterator[Text]:
     counts = Counter(node for account in accounts for node in account.narrative["fenced"])
     for node in sorted(counts, key=natural):
         yield [Piece("Node "), Piece(node, "name"), Piece(f" was fenced {times(counts[node])}.")]
-    report = accounts[0].writer.report
-    has_fencing = facts.get_rows(report, "fencing") or any(map(facts.is_fencing, facts.get_rows(report, "findings")))
-    if is_all and not (counts or has_fencing or facts.is_excerpt(report) or facts.has_no_logs(report)):
-        yield plain("The cluster did not fence any node.")
 
 
 def count_causes(accounts: Sequence[Account]) -> Text:
     """Return for which incidents the root cause is established."""
     unknown = [account.incident["id"] for account in sort_by_time(accounts) if not account.is_established]
     known = len(accounts) - len(unknown)
+    if len(accounts) == 1:
+        return []
     if not unknown:
         return plain(f"The root cause is established for {'both' if known == 2 else 'all'} incidents.")
     if not known:
-        return plain("The root cause is not established for any of the incidents.")
+        return plain("The cause was not found for any of the incidents.")
     others = f"incident{'s' if unknown[1:] else ''} {join_in_order(unknown)}"
     others = others if len(unknown) <= MAX_LABELS else f"the other {len(unknown)}"
     which = f"{known} incidents"
@@ -160,10 +164,14 @@ def _write_row(writer: Writer, group: Sequence[Account]) -> TableRow:
     return TableRow([plain(first.incident["id"]), plain(when), downtime or plain("none"), fenced, cause])
 
 
-def describe_cause_briefly(account: Account, *, has_error: bool = True) -> Text:
-    """Return the first paragraph of the root cause; if that is not established, with words that say so."""
-    text = next((block.text for block in account.cause if isinstance(block, Paragraph)), [])
-    if not (has_error or account.is_overruled):
-        text = account.writer.resolve(account.narrative["cause"])
+def describe_cause_briefly(account: Account) -> Text:
+    """Return the root cause for a table; if it is not established, the first failure after words that say so."""
+    text = account.writer.resolve(account.narrative["cause"])
+    if account.is_overruled:
+        text = next((block.text for block in account.cause if isinstance(block, Paragraph)), [])
+    elif account.is_withdrawn(text):
+        text = account.plain_cause if account.is_established else []
+    elif account.is_established and (heading := account.narrative.get("brief", {}).get("cause_heading")):
+        text = end_sentence(account.writer.resolve(heading))
     is_said = spell_plainly(text).startswith("Not established")
     return text if account.is_established or is_said else join_texts(plain("Not established."), text)

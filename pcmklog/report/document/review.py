@@ -5,11 +5,20 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pcmklog.report import facts
-from pcmklog.report.document import background
+from pcmklog.report.document import background, environment, parts
 from pcmklog.report.document.actions import write_review_actions
 from pcmklog.report.document.excerpt import describe_events, write_excerpt
-from pcmklog.report.document.model import Block, make_paragraphs, make_section, plain
-from pcmklog.report.document.sections import write_other_events
+from pcmklog.report.document.model import (
+    Block,
+    Document,
+    Text,
+    join_texts,
+    make_paragraphs,
+    make_part,
+    make_section,
+    plain,
+)
+from pcmklog.report.document.parts import write_other_events
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.postmortem.build import suggest_reading
 from pcmklog.report.postmortem.scope import list_usual_limits
@@ -17,6 +26,60 @@ from pcmklog.report.postmortem.scope import list_usual_limits
 MAX_ROWS_IN_SUMMARY = 40
 LONG_TIMELINE = "The logs have too many events for this summary. To list them, run `pcmklog timeline`."
 IF_FAILED_ANYWAY = "If a service failed anyway, run `pcmklog evidence`."
+
+
+def build_review(writer: Writer) -> Document:
+    """Return the post-mortem of a report without an incident."""
+    postmortem, report = writer.postmortem, writer.report
+    statements = [*background.write_statements(writer)]
+    context = environment.write_context(writer)
+    title = plain(facts.format_cluster_name(report)) if statements else name_result(writer)
+    if statements and writer.reader == "customer" and not facts.is_excerpt(report):
+        return Document(title, [*context, *statements])
+    result = make_paragraphs(writer.mark(f"{postmortem['result']}."), tone="strong") if statements else []
+    opening = [*result, *write_opening(writer), *write_answer(writer)]
+    blocks = [*context, *statements, *(make_section("What pcmklog found", opening) if statements else opening)]
+    if writer.reader == "engineer" or facts.is_excerpt(report) or facts.has_no_logs(report):
+        return Document(title, [*blocks, *write_review(writer, is_complete=True)])
+    return Document(title, [*blocks, *_write_for_customer(writer)])
+
+
+def name_result(writer: Writer) -> Text:
+    """Return that nothing failed if the timeline shows that, or else the result."""
+    postmortem, report = writer.postmortem, writer.report
+    title = postmortem["narrative"]["title"] if "narrative" in postmortem else []
+    has_doubt = facts.is_excerpt(report) or facts.get_rows(report, "open_lines") or postmortem["summary"]
+    if title and postmortem["mood"] == "healthy" and not has_doubt:
+        return writer.resolve(title)
+    return writer.mark(postmortem["result"])
+
+
+def write_answer(writer: Writer) -> Iterator[Block]:
+    """Yield the parts "What happened", "Impact", "State at the end of the logs" and "Still at risk"."""
+    narrative = writer.postmortem.get("narrative")
+    if not narrative or facts.is_excerpt(writer.report) or facts.has_no_logs(writer.report):
+        return
+    yield from make_part(parts.WHAT_HAPPENED, make_paragraphs(join_texts(*map(writer.resolve, narrative["requests"]))))
+    yield from make_part(
+        parts.IMPACT, parts.write_interruptions(writer, *map(writer.resolve, narrative["other_impact"]))
+    )
+    yield from parts.write_final_state(writer, writer.resolve(narrative["final_state"]))
+    yield from parts.write_risks(writer, [])
+
+
+def _write_for_customer(writer: Writer) -> Iterator[Block]:
+    """Yield the timeline, and what the customer has to know or to do.  Nothing here is about the analysis itself."""
+    postmortem = writer.postmortem
+    yield from background.write_notes(
+        writer, "Findings", [one for one in postmortem["notes"] if one["severity"] != "info"]
+    )
+    yield from write_other_events(writer)
+    yield from background.write_work(writer, [one for one in postmortem.get("planned_work", ()) if one["deviations"]])
+    yield from write_review_actions(writer, postmortem["actions"])
+    usual = list_usual_limits(writer.report)
+    yield from background.write_limits(writer, [one for one in postmortem["not_covered"] if one["text"] not in usual])
+    if any(row["kind"] == "logs" for row in facts.get_rows(writer.report, "lacks")):
+        yield from background.write_needed(writer)
 
 
 def write_opening(writer: Writer) -> Iterator[Block]:
@@ -39,7 +102,7 @@ def write_review(writer: Writer, *, is_complete: bool) -> Iterator[Block]:
     yield from write_excerpt(writer)
     yield from background.write_line_meanings(writer)
     yield from background.write_work(writer, postmortem.get("planned_work", []), has_steps=is_complete)
-    yield from background.write_stops(writer)
+    yield from background.write_stops(writer) if facts.is_excerpt(report) or is_complete else ()
     yield from () if is_excerpt else _write_timeline(writer, is_complete=is_complete)
     yield from background.write_expected(writer)
     yield from background.write_responses(writer)

@@ -1,18 +1,17 @@
-"""Arrange the summary for a terminal.  Its first lines say what was down, for how long, why, and whether it is over."""
+"""Arrange the summary for a terminal.  It has the parts of the post-mortem in the same order."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
 from pcmklog.report import facts
-from pcmklog.report.document import background, environment, overview, review, sections
+from pcmklog.report.document import background, environment, overview, parts, review
 from pcmklog.report.document.account import Account, list_accounts, split_accounts
 from pcmklog.report.document.actions import write_actions
 from pcmklog.report.document.excerpt import drop_explained, write_excerpt
 from pcmklog.report.document.model import (
     Block,
     Document,
-    Fields,
     Text,
     Tone,
     end_sentence,
@@ -21,7 +20,6 @@ from pcmklog.report.document.model import (
     make_section,
     plain,
 )
-from pcmklog.report.document.postmortem import describe_final_state, list_interruptions, summarize_interruptions
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
 from pcmklog.report.postmortem.scope import list_log_limits
@@ -45,7 +43,12 @@ def build_summary(report: Report, *, details: bool = False) -> Document:
     head = [*environment.write_header(writer), *environment.write_warnings(writer)]
     if not accounts:
         title = writer.mark(f"{postmortem['result']}.")
-        blocks = [*head, *review.write_opening(writer), *background.write_statements(writer)]
+        blocks = [
+            *head,
+            *review.write_opening(writer),
+            *review.write_answer(writer),
+            *background.write_statements(writer),
+        ]
         blocks += review.write_review(writer, is_complete=details)
         blocks += environment.write_time_remarks(writer, has_zones=True)
         return Document(title, [*blocks, *_repeat_result(title)], tone)
@@ -64,100 +67,87 @@ def _repeat_result(result: Text) -> list[Block]:
     return make_paragraphs([*plain("Result: "), *result], tone="strong")
 
 
-def _write_answers(account: Account, impact: Text, final_state: Text) -> Iterator[Block]:
-    """Yield the three short answers, and the rest of an author's cause."""
-    narrative = account.narrative
-    change = account.list_unless_overruled([narrative["leading_change"]])
-    cause = join_texts(overview.describe_cause_briefly(account, has_error=not _postpones_error(account)), *change)
-    fields = {"Impact": [] if impact == cause else impact, "Root cause": cause, "Final state": final_state}
-    yield Fields([(label, text) for label, text in fields.items() if text])
-    yield from account.cause[1:]
-    yield from make_paragraphs(plain(account.incident.get("attribution", "")), tone="quiet")
-
-
-def _postpones_error(account: Account) -> bool:
-    """Return whether the error follows under "Explanation", because a change is the better short answer."""
-    return bool(account.narrative["leading_change"]) and not account.is_overruled
+def _write_answer(account: Account) -> Iterator[Block]:
+    yield from parts.write_cause(account)
+    yield from parts.write_impact(account)
 
 
 def _write_single(account: Account, small: Sequence[Account], *, details: bool) -> Iterator[Block]:
     writer = account.writer
-    impact = join_texts(account.impact, summarize_interruptions(account))
-    yield from _write_answers(account, impact, describe_final_state(writer, [account]))
+    yield from _write_answer(account)
+    yield from parts.write_final_state(writer, parts.describe_final_state(writer, [account]))
+    yield from parts.write_risks(writer, [account])
+    yield from parts.write_attribution(account)
     yield from background.write_statements(writer)
-    yield from _explain(account, details=details)
-    outages = [] if account.has_noted_impact else [*account.narrative["outages"], *list_interruptions(writer)]
-    if outages[1:] or not account.narrative["outages"]:
-        yield from make_section("Outages", sections.write_outage_table(writer, outages))
-    if not (details or "paste" in writer.postmortem):
-        yield from sections.write_timeline(account)
+    yield from _write_proof(account, has_timeline=not details)
     yield from write_excerpt(writer)
     yield from _write_related(account, details=details)
-    yield from make_section("Other incidents", sections.list_small_incidents(small))
-    yield from () if details else sections.write_other_events(writer)
-    labels = {own.incident["id"]: f"incident {own.incident['id']}" for own in (account, *small)}
-    has_other_steps = any(own.incident["actions"] or own.incident["prevention"] for own in small)
-    yield from write_actions(writer, [account, *small], labels if has_other_steps else None)
-    yield from sections.write_notes_on(account)
+    yield from write_actions(writer, [account, *small], overview.label_incidents(small))
+    yield from parts.write_notes_on(account)
+    yield from parts.write_doubts(account)
+    yield from parts.write_ruled_out(account, has_ours=details)
+    yield from parts.write_other_incidents(account, small)
+    yield from () if details else parts.write_other_events(writer)
 
 
-def _explain(account: Account, *, details: bool) -> Iterator[Block]:
-    """Yield the chain, the general rule, and the sections that support the cause."""
+def _write_proof(account: Account, *, has_timeline: bool) -> Iterator[Block]:
+    """Yield the timeline, the evidence, and the comparison of a failed startup or shutdown with a good one."""
     writer = account.writer
-    consequences = [] if account.has_noted_impact else map(writer.resolve, account.narrative["consequences"])
-    error = writer.resolve(account.narrative["error"]) if _postpones_error(account) else []
-    deciding = account.list_unless_overruled([account.narrative.get("deciding_error", [])])
-    rule = account.explanation if account.is_established else []  # else the leads matter more, and come first
-    texts = account.chain, join_texts(error, *deciding), rule, join_texts(*consequences)
-    yield from make_section("Explanation", make_paragraphs(*texts))
+    if has_timeline and "paste" not in writer.postmortem:  # the lines of an excerpt are explained one by one
+        yield from parts.write_timeline(account)
+    yield from parts.write_evidence(account)
     waterfall = account.incident.get("waterfall")
     if waterfall and waterfall.get("is_first_fault") and not facts.is_excerpt(writer.report):
         from pcmklog.report.document.comparison import write_comparison  # noqa: PLC0415 - few incidents have one
 
-        comparison = write_comparison(writer.report, waterfall)
-    else:
-        comparison = []
-    has_nearby = not details or bool(account.incident["nearby"])
-    yield from sections.write_findings(account, has_nearby=has_nearby, has_rare_lines=False, quoted=deciding)
-    yield from make_section("Background", make_paragraphs([] if rule else account.explanation))
-    yield from comparison
-    yield from sections.write_checked_causes(account) if details else ()
+        yield from write_comparison(writer.report, waterfall)
 
 
 def _write_related(account: Account, *, details: bool) -> list[Block]:
     if not (details or facts.is_excerpt(account.writer.report)):  # somebody chose each line of an excerpt
         return []
-    return sections.write_related(account, drop_explained(account.writer, account.incident["related"]))
+    return parts.write_related(account, drop_explained(account.writer, account.incident["related"]))
 
 
 def _write_several(writer: Writer, accounts: Sequence[Account], *, details: bool) -> Iterator[Block]:
     first = accounts[0]
     count = len(facts.get_rows(writer.report, "incidents"))
-    impact = join_texts(first.impact, plain(f"This is the most urgent of {count:,} incidents."))
-    yield from _write_answers(first, impact, describe_final_state(writer, accounts))
+    yield from make_paragraphs(plain(f"This is incident {first.incident['id']}, the most urgent of {count:,}."))
+    yield from _write_answer(first)
+    yield from parts.write_final_state(writer, parts.describe_final_state(writer, accounts))
+    yield from parts.write_risks(writer, [first])
+    yield from parts.write_attribution(first)
     yield from background.write_statements(writer)
     totals = make_paragraphs(overview.summarize_incidents(writer, accounts))
     yield from make_section("All incidents", [*totals, *overview.write_incident_table(writer, accounts)])
     others = [own for own in accounts[1:] if own.has_notes or own.row.get("open") or count <= MAX_EXPLAINED]
     others.sort(key=lambda account: not account.has_notes)
     for account in (first, *others[: max(MAX_EXPLAINED - 1, sum(own.has_notes for own in others))]):
-        blocks = [] if account is first else [*_write_answers(account, account.impact, [])]
-        blocks += _explain(account, details=details)
-        if account is first:
-            blocks += () if details or "paste" in writer.postmortem else sections.write_timeline(account)
-            blocks += _write_related(account, details=details)
         heading = [*plain(f"Incident {account.incident['id']}: "), *account.title]
-        yield from make_section(heading, [*blocks, *sections.write_notes_on(account)])
+        yield from make_section(heading, _write_one_of_several(account, is_first=account is first, details=details))
     yield from make_section("Other interruptions", overview.write_folded_interruptions(writer))
-    yield from () if details else sections.write_other_events(writer)
+    yield from () if details else parts.write_other_events(writer)
     yield from write_excerpt(writer)
     yield from write_actions(writer, accounts, overview.label_incidents(accounts))
 
 
+def _write_one_of_several(account: Account, *, is_first: bool, details: bool) -> Iterator[Block]:
+    """Yield the section of an incident.  The summary opens with the short answers of the first one."""
+    if not is_first:
+        yield from _write_answer(account)
+        yield from parts.write_risks(account.writer, [account], has_cluster=False)
+        yield from parts.write_attribution(account)
+    yield from _write_proof(account, has_timeline=is_first and not details)
+    yield from _write_related(account, details=details) if is_first else ()
+    yield from parts.write_doubts(account)
+    yield from parts.write_ruled_out(account, has_ours=details)
+    yield from parts.write_notes_on(account)
+
+
 def _write_background(writer: Writer, accounts: Sequence[Account], *, details: bool) -> Iterator[Block]:
     postmortem, report = writer.postmortem, writer.report
-    work = [entry for entry in postmortem.get("planned_work", ()) if details or not entry["is_minor"]]
-    yield from background.write_work(writer, work)
+    work = postmortem.get("planned_work", [])
+    yield from background.write_work(writer, work if details else background.select_unfinished(work))
     yield from () if accounts[0].narrative["began_with_failback"] else background.write_responses(writer)
     yield from background.write_line_meanings(writer)
     lacks_logs = any(row["kind"] == "logs" for row in facts.get_rows(report, "lacks"))
@@ -170,7 +160,7 @@ def _write_background(writer: Writer, accounts: Sequence[Account], *, details: b
     yield from background.write_limits(writer, limits)
     yield from background.write_node_remarks(writer) if details else ()
     yield from background.mention_risks(writer) if details else ()
-    yield from make_paragraphs(sections.explain_ranges(accounts), tone="quiet")
+    yield from make_paragraphs(parts.explain_ranges(accounts), tone="quiet")
     yield from environment.write_time_remarks(writer, has_zones=True)
 
 

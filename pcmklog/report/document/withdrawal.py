@@ -12,12 +12,13 @@ from pcmklog.report.document.account import Account, list_places
 from pcmklog.report.document.model import (
     Block,
     Items,
+    ListedLine,
+    Listing,
     Paragraph,
     Section,
     Table,
     Text,
     make_list,
-    make_section,
     plain,
     spell_plainly,
 )
@@ -57,17 +58,27 @@ def _list_texts(blocks: Sequence[Block]) -> Iterator[Text]:
             yield block.text
         elif isinstance(block, Section):
             yield from _list_texts(block.blocks)
+        elif isinstance(block, Listing):
+            yield from map(_spell_line, block.lines)
         elif isinstance(block, Items):
             yield from (text for item in block.items for text in _list_texts(item))
         elif isinstance(block, Table) and not block.is_obvious:
             yield from (row.cells[block.main_column] for row in block.rows)
 
 
+def _spell_line(line: ListedLine) -> Text:
+    return [line.citation, *plain(f" {line.text}")]
+
+
 def _omit_texts(blocks: Sequence[Block], is_omitted: Callable[[Text], bool]) -> list[Block]:
     kept: list[Block] = []
     for block in blocks:
         if isinstance(block, Section):
-            kept += make_section(block.heading, _omit_texts(block.blocks, is_omitted))
+            blocks = _omit_texts(block.blocks, is_omitted)
+            kept += [block._replace(blocks=blocks)] if blocks else []
+        elif isinstance(block, Listing):
+            lines = [line for line in block.lines if not is_omitted(_spell_line(line))]
+            kept += [Listing(lines)] if lines else []
         elif isinstance(block, Items) and block.first_number is None:
             kept += make_list(_omit_texts(item, is_omitted) for item in block.items)
         elif isinstance(block, Table) and not block.is_obvious:

@@ -12,6 +12,7 @@ from pcmklog.report.code_blocks import split_code
 from pcmklog.report.document.model import (
     Block,
     Code,
+    ListedLine,
     Paragraph,
     Piece,
     Text,
@@ -24,7 +25,7 @@ from pcmklog.report.document.names import collect_names, mark_names
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.narrative.types import Prose, Span
 from pcmklog.report.postmortem.types import NOTES, Entry, Postmortem
-from pcmklog.report.quotations import condense_line, describe_command_zone, format_quote
+from pcmklog.report.quotations import condense_line, describe_command_zone, format_quote, shorten_header
 from pcmklog.words import COMMAND
 
 Reader = Literal["customer", "engineer"]
@@ -99,6 +100,13 @@ class Writer:
     def quote_line(self, line: Row) -> Piece:
         """Return the program and the message of a line."""
         return _make_quote(condense_line(line.get("text") or ""))
+
+    def list_line(self, line: Row) -> ListedLine:
+        """Return a line for a listing.  A line without a known time keeps its own header."""
+        text = line.get("text") or ""
+        if not line.get("at"):
+            return ListedLine(self.locate(line), "", wording.format_log_line(text))
+        return ListedLine(self.locate(line), wording.format_short_time(self.report, line["at"]), shorten_header(text))
 
     def refer(self, text: Text, finding: str | None) -> Text:
         """Return a sentence with the id and the code of its finding, which an engineer can look up."""

@@ -8,7 +8,19 @@ from typing import assert_never
 from markupsafe import Markup, escape
 
 from pcmklog.report import facts, wording
-from pcmklog.report.document.model import Block, Code, Fields, Items, Paragraph, Piece, Section, Table, TableRow, Text
+from pcmklog.report.document.model import (
+    Block,
+    Code,
+    Fields,
+    Items,
+    Listing,
+    Paragraph,
+    Piece,
+    Section,
+    Table,
+    TableRow,
+    Text,
+)
 from pcmklog.report.html.prose import format_citation, format_command
 
 DEEPEST_HEADING = 6
@@ -44,12 +56,14 @@ def format_blocks(blocks: Iterable[Block], level: int = 4, classes: Classes = ()
     return _join(_format_block(block, level, classes) for block in blocks)
 
 
-def _format_block(block: Block, level: int, classes: Classes) -> Markup:
+def _format_block(block: Block, level: int, classes: Classes) -> Markup:  # noqa: PLR0911 - one for each block
     match block:
         case Paragraph():
             return _make_element("p", format_text(block.text), block.tone, _find_class(block, classes))
         case Code():
             return _format_code(block)
+        case Listing():
+            return _format_listing(block)
         case Items():
             return _format_items(block, level, classes)
         case Table():
@@ -74,6 +88,13 @@ def _format_code(code: Code) -> Markup:
         return commands
     label = f"{len(code.lines)} commands" if code.lines[1:] else "the command"
     return Markup('<div class="commands" data-folded="{}"><div data-minor>{}</div></div>\n').format(label, commands)
+
+
+def _format_listing(listing: Listing) -> Markup:
+    frame = Markup('<div class="listed-line">{} <code>{}</code></div>\n')
+    texts = (wording.escape_controls(f"{line.time} {line.text}".lstrip()) for line in listing.lines)
+    lines = (frame.format(_format_piece(line.citation), text) for line, text in zip(listing.lines, texts, strict=True))
+    return _make_element("div", _join(lines), "listed-lines")
 
 
 def is_short_command(code: Code) -> bool:

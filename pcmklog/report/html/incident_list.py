@@ -11,7 +11,7 @@ from pcmklog.report import facts, wording
 from pcmklog.report.document import overview
 from pcmklog.report.document.account import Account
 from pcmklog.report.document.model import Text, end_sentence, join_texts, make_paragraphs, plain
-from pcmklog.report.document.postmortem import describe_final_state
+from pcmklog.report.document.parts import describe_final_state
 from pcmklog.report.html.accounts import PageAccounts
 from pcmklog.report.html.action_outline import outline_actions
 from pcmklog.report.html.answers import Answer, make_answer
@@ -75,7 +75,7 @@ def _split_title(account: Account) -> tuple[Text, Text]:
     if not account.is_established:
         event, cause = account.title, plain(NO_CAUSE)
     elif account.is_overruled or account.incident["title"].get("basis") == NOTES or not brief:
-        event, cause = account.title, overview.describe_cause_briefly(account, has_error=False)
+        event, cause = account.title, overview.describe_cause_briefly(account)
     else:
         event, cause = writer.resolve(narrative["event"]), writer.resolve(brief["cause_heading"] or brief["cause"])
     cluster = account.incident["cluster"]

@@ -8,7 +8,20 @@ from itertools import groupby
 from textwrap import indent
 from typing import assert_never
 
-from pcmklog.report.document.model import Block, Code, Document, Fields, Items, Paragraph, Piece, Section, Table, Text
+from pcmklog.report.document.model import (
+    Block,
+    Code,
+    Document,
+    Fields,
+    Items,
+    Listing,
+    Paragraph,
+    Piece,
+    Section,
+    Table,
+    Text,
+    split_opening,
+)
 from pcmklog.report.markdown.markup import escape_markdown, format_code_block, format_code_span, format_table
 
 DEEPEST_HEADING = 6
@@ -60,6 +73,8 @@ def _write_block(block: Block, level: int) -> Iterator[str]:
             yield f"{mark}{text}{mark}" if text else ""
         case Code():
             yield format_code_block(block.lines, "sh")
+        case Listing():
+            yield format_code_block(_align_lines(block))
         case Items():
             yield from _write_items(block, level)
         case Table():
@@ -67,10 +82,27 @@ def _write_block(block: Block, level: int) -> Iterator[str]:
         case Fields():
             yield "\n".join(f"- **{label}:** {format_text(text)}" for label, text in block.fields)
         case Section():
-            yield f"{'#' * min(level, DEEPEST_HEADING)} {format_text(block.heading)}"
-            yield from _write_blocks(block.blocks, level + 1)
+            yield from _write_section(block, level)
         case _:
             assert_never(block)
+
+
+def _write_section(section: Section, level: int) -> Iterator[str]:
+    if section.is_inline:
+        opening, blocks = split_opening(section)
+        yield f"**{format_text(section.heading)}:** {format_text(opening)}".rstrip()
+        yield from _write_blocks(blocks, level)
+    else:
+        yield f"{'#' * min(level, DEEPEST_HEADING)} {format_text(section.heading)}"
+        yield from _write_blocks(section.blocks, level + 1)
+
+
+def _align_lines(listing: Listing) -> Iterator[str]:
+    place_width = max(len(line.citation.text) for line in listing.lines)
+    time_width = max(len(line.time) for line in listing.lines)
+    for line in listing.lines:
+        time = f"{line.time:{time_width}} " if time_width else ""
+        yield f"{line.citation.text:{place_width}}  {time}{line.text}"
 
 
 def _write_items(items: Items, level: int) -> Iterator[str]:

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import os
+from itertools import takewhile
 from urllib.parse import quote
 
-from pcmklog.report.document.model import spell_plainly
+from pcmklog.report.document.model import Block, Section, spell_plainly
 from pcmklog.report.document.postmortem import build_postmortem
 from pcmklog.report.facts import Report
 from pcmklog.report.markdown.document import list_blocks, render_document
@@ -15,15 +16,20 @@ from pcmklog.report.markdown.markup import escape_markdown
 def render(report: Report, image: str | None = None) -> str:
     """Render the post-mortem as Markdown; logs without an incident get a review.
 
-    `image` is the name of a file with the report's main picture.  If that is a chart, it follows the summary.
+    `image` is the name of a file with the report's main picture.  If that is a chart, it follows the short answer.
     """
     document = build_postmortem(report)
     link = _link_chart(report, image) if image else None
     if link is None:
         return render_document(document)
     blocks = list_blocks(document)
-    blocks.insert(len(list_blocks(document._replace(blocks=document.blocks[:1]))), link)
+    opening = [*takewhile(_is_of_opening, document.blocks)]
+    blocks.insert(len(list_blocks(document._replace(blocks=opening))), link)
     return "\n\n".join(blocks) + "\n"
+
+
+def _is_of_opening(block: Block) -> bool:
+    return not isinstance(block, Section) or block.is_inline or spell_plainly(block.heading) == "Summary"
 
 
 def _link_chart(report: Report, image: str) -> str | None:

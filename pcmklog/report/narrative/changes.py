@@ -1,13 +1,16 @@
-"""Word the changes since a failed operation last worked, from the sentences of `incidents/since_success/`."""
+"""Word the changes that have a specific link to a failure, from the sentences of `incidents/since_success/`."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 
+from pcmklog.incidents.cited_events import find_linked_change
 from pcmklog.incidents.since_success import sentences
-from pcmklog.incidents.since_success.value import CommandRan, JobRan, NodeRebooted, RankedChange
+from pcmklog.incidents.since_success.value import CommandRan, JobRan, NodeRebooted, RankedChange, SinceSuccess
 from pcmklog.report.narrative.claims import word_command
 from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.laws import Precedes, Statement, list_quotations, settle
 from pcmklog.report.narrative.prose import (
     Value,
     add_citation,
@@ -19,51 +22,62 @@ from pcmklog.report.narrative.prose import (
     split_names,
     unmarked,
 )
-from pcmklog.report.narrative.types import ChangeList, Prose
+from pcmklog.report.narrative.types import Prose
 
 QUOTED = '"<message>"'
 COMMANDS = ("command", "job")  # the placeholders for whole command lines
 FOREIGN_TEXTS = ("edits", "needed")  # outside backticks, these still come from the input
+MAX_CHANGES = 2
 
 
-def write_changes(case: IncidentContext) -> ChangeList | None:
-    """Return the section; None if the incident has no list of changes."""
+def describe_linked_changes(case: IncidentContext) -> Iterator[Prose]:
+    """Yield the errors, changes and differences between the nodes that share an object with the failure."""
     since = case.report.since_success
     if since is None:
-        return None
-    has_lead = since.earlier_error or since.collected_error or any(change.is_linked for change in since.changes)
-    if case.cause is not None and not has_lead:
-        return None
-    is_established = case.cause is not None
-    changes = [change for change in since.changes if change.is_linked or not is_established]
-    opening = sentences.describe_opening(replace(since, changes=tuple(changes)), is_established=is_established)
-    return {
-        "opening": join_sentences(_word_statement(case, own) for own in opening),
-        "changes": [_word_statement(case, sentences.describe_change(since, change)) for change in changes],
-        "closing": join_sentences(_word_statement(case, own) for own in sentences.describe_closing(since)),
-    }
+        return
+    yield from (_word_statement(case, error) for error in sentences.describe_errors(since))
+    for change in _list_linked_changes(case):
+        yield _describe_change(case, since, change)
+    if case.cause is None:
+        yield from (_word_statement(case, difference) for difference in sentences.describe_differences(since))
+
+
+def _list_linked_changes(case: IncidentContext) -> list[RankedChange]:
+    """Return the changes with a strong link, or else the most relevant change if it has any specific link."""
+    since = case.report.since_success
+    changes = since.changes if since else ()
+    if case.cause is not None:
+        return [*filter(None, [find_linked_change(case.report)])]
+    strong = [change for change in changes if change.strength == "strong"]
+    return strong[:MAX_CHANGES] or [change for change in changes[:1] if change.is_linked]
+
+
+def _describe_change(case: IncidentContext, since: SinceSuccess, change: RankedChange) -> Prose:
+    statement = sentences.describe_change(since, replace(change, other_nodes=(), is_before_success=False))
+    text = _word_statement(case, statement)
+    assertions = [Precedes(change.at, case.harm_ended), *list_quotations(text, [change.proof])]
+    return settle(case, Statement(text, assertions))
 
 
 def list_change_lines(case: IncidentContext) -> frozenset[tuple[str, int]]:
-    """Return the places of the lines that the listed changes cite."""
-    since = case.report.since_success
-    lines = (case.report.read_line(change.proof) for change in (since.changes if since else ()))
+    """Return the places of the lines that the linked changes cite."""
+    lines = (case.report.read_line(change.proof) for change in _list_linked_changes(case))
     return frozenset((line.file, line.line) for line in lines if line)
 
 
-def find_leading_change(case: IncidentContext) -> RankedChange | None:
-    """Return the most relevant change, if its link to the failure is strong."""
+def describe_leading_change(case: IncidentContext) -> Prose:
+    """Return the most relevant change if its link to the failure is strong, for a view that has room for only one."""
     since = case.report.since_success
-    return since.changes[0] if since and since.changes and since.changes[0].strength == "strong" else None
-
-
-def describe_leading_change(case: IncidentContext, *, has_link: bool) -> Prose:
-    """Return that change as a fact that is not proven to be the cause; nothing if there is none."""
-    since, change = case.report.since_success, find_leading_change(case)
-    if since is None or change is None:
+    if since is None or not since.changes or since.changes[0].strength != "strong":
         return []
-    link = _word_sentence(sentences.describe_link(since, change)) if has_link else []
-    return join_sentences([["An earlier change may be related."], _word_sentence(sentences.describe_act(change)), link])
+    return _describe_change(case, since, since.changes[0])
+
+
+def describe_missing_history(case: IncidentContext) -> Iterator[Prose]:
+    """Yield what the bundle lacks to decide whether a linked change is the cause."""
+    since = case.report.since_success
+    if since is not None and _list_linked_changes(case):
+        yield from (_word_statement(case, statement) for statement in sentences.describe_missing_history(since))
 
 
 def word_change(change: RankedChange) -> Prose:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cached_property
 from math import inf
 
@@ -11,14 +11,16 @@ from pcmklog.incidents.cited_events import cite_finding
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import Found, ServiceDown, ServiceEndState
 from pcmklog.incidents.finding_roles import load_finding_roles
-from pcmklog.incidents.grades import is_symptom, reports_reason
+from pcmklog.incidents.grades import is_symptom, quotes_program, reports_reason
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import carries
 from pcmklog.incidents.period import select_entries
+from pcmklog.incidents.shown_events import ShownEvents, list_shown_events
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.model import GRAVE, Evidence, Finding
-from pcmklog.rules.engine.causes import is_mismatch, list_ancestors, load_graph
+from pcmklog.model import Evidence, Finding
+from pcmklog.report.narrative.types import Violation
+from pcmklog.rules.engine.causes import list_ancestors, load_graph, says_why
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.state.resources.tables import Outage
 from pcmklog.state.sequences.coverage import find_coverage
@@ -29,6 +31,7 @@ from pcmklog.words import natural
 FENCING_RULES = "FEN"  # how their codes begin
 MOMENT_AFTER_S = 0.001  # puts a row below that of its cause
 SAME_TIME_S = 1.0
+SAME_EVENT_S = 2.0  # by which two witnesses can date one event apart
 LAST_LINES_S = 5.0  # by which the logs of the nodes of a bundle usually end apart
 NOT_DONE = ("pending", "lost-race")  # the variants of a fencing operation that is not known to have been carried out
 
@@ -40,6 +43,7 @@ class IncidentContext:
     store: Store
     report: IncidentReport
     has_timeline: bool = True  # it needs several queries, so very many incidents do without
+    violations: list[Violation] = field(default_factory=list, compare=False)  # `laws.py` adds them
 
     @cached_property
     def is_excerpt(self) -> bool:
@@ -74,13 +78,38 @@ class IncidentContext:
         return select_entries(self.store, self.report)
 
     @cached_property
-    def fencing_operations(self) -> list[str]:
-        """The node of each fencing among the entries.  The period can also hold the fencing of another incident."""
+    def shown_events(self) -> ShownEvents:
+        """The same entries, each with the findings and the cited events that it shows."""
+        return list_shown_events(self.store, self.report)
+
+    def date_finding(self, finding: Finding) -> float | None:
+        """Return the time of a finding as its row in the timeline has it."""
+        at = self.locate_event(finding)[0]
+        if at is None or not self.has_timeline:
+            return at
+        rows = (shown.folded.entry for shown in self.shown_events.entries if finding in shown.findings)
+        return next((entry.ts for entry in rows if abs(entry.ts - at) <= SAME_EVENT_S), at)
+
+    @cached_property
+    def harm_ended(self) -> float | None:
+        """When the last outage or failure of the incident was over; None if that is not known."""
+        incident = self.report.incident
+        ends = [claim.outage.ended for claim in self.report.outages]
+        if incident.is_open or None in ends:
+            return None
+        return max(filter(None, (*ends, incident.ended, incident.recovered)), default=None)
+
+    @cached_property
+    def fencing_entries(self) -> list[Entry]:
+        """The entries that show its fencing operations.  The period can also hold the fencing of another incident."""
         own = {finding.node for finding in self.fencings} | {away.node for away in self.report.incident.absences}
         own.update(row.source for row in self.report.incident.outages if row.sign == "fencing")
-        if not own:
-            return []
-        shown = [entry.node for entry in self.entries if entry.is_fencing and entry.node and entry.node in own]
+        return [entry for entry in self.entries if entry.is_fencing and entry.node in own] if own else []
+
+    @cached_property
+    def fencing_operations(self) -> list[str]:
+        """The node of each fencing operation."""
+        shown = [entry.node for entry in self.fencing_entries if entry.node]
         # Status output and lines without a timestamp can report a fencing too, but they give no entry.
         reported = (finding.node for finding in self.fencings if finding.variant not in NOT_DONE)
         return [*shown, *(node for node in reported if node and node not in shown)]
@@ -100,15 +129,6 @@ class IncidentContext:
         headline = self.report.headline.finding
         by_id = {finding.id: finding for finding in self.report.findings}
         return [*reversed([*list_ancestors(headline, by_id)]), headline]
-
-    @cached_property
-    def consequences(self) -> list[Finding]:
-        """The errors that followed the most severe finding, without those that any such fault brings with it."""
-        headline, routine = self.report.headline.finding, load_finding_roles()["consequences"]
-        since, codes = coalesce(headline.at, inf), {finding.code for finding in self.path}
-        following = (finding for finding in self.report.findings if headline.id in finding.caused_by)
-        later = (finding for finding in following if since <= coalesce(finding.at, -inf) and not is_mismatch(finding))
-        return [one for one in later if one.severity in GRAVE and one.code not in (*routine, *codes)]
 
     def locate_event(self, finding: Finding) -> tuple[float | None, Evidence | None]:
         """Return when a finding showed in the logs, and the line of that moment.
@@ -150,8 +170,13 @@ class IncidentContext:
             gives_no_reason = is_symptom(report.root) and not reports_reason(report.root)
             root = None if gives_no_reason else cite_finding(report.root)
             cause = next(iter(report.select_graded("cause")), root)
-        is_unexplained = isinstance(cause, Found) and cause.finding.variant in load_finding_roles()["unexplained"]
-        return None if is_unexplained else cause
+        return None if isinstance(cause, Found) and _only_names_failure(cause.finding) else cause
+
+
+def _only_names_failure(finding: Finding) -> bool:
+    """Return whether a finding is unexplained, or gives no reason but the result of an operation."""
+    is_result = bool(finding.operation) and is_symptom(finding) and not (quotes_program(finding) or says_why(finding))
+    return is_result or finding.variant in load_finding_roles()["unexplained"]
 
 
 def lasts_to_end(store: Store, finding: Finding) -> bool:

@@ -12,7 +12,7 @@ from pcmklog.incidents.claims import concluded, observed
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.period import find_period, find_places
-from pcmklog.incidents.shown_events import ShownEntry, list_shown_events
+from pcmklog.incidents.shown_events import ShownEntry
 from pcmklog.incidents.since_success.value import FileModified, RankedChange
 from pcmklog.model import Evidence, Finding
 from pcmklog.report.narrative import findings
@@ -41,7 +41,7 @@ class IncidentRow(NamedTuple):
 
 def list_incident_rows(case: IncidentContext) -> list[IncidentRow]:
     """Return the rows in order of time."""
-    shown = list_shown_events(case.store, case.report)
+    shown = case.shown_events
     lines = write_report_rows(case.store, [entry.folded for entry in shown.entries])
     rows = [_mark_entry(line, entry) for line, entry in zip(lines, limit_rows(shown.entries), strict=True)]
     for row in _list_evidence_rows(case, shown.unmatched, rows):

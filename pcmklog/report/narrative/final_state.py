@@ -1,4 +1,4 @@
-"""Write the final state: whether the outage is over, and then the services and nodes at the end of the logs."""
+"""Write the part "State at the end of the logs": what has not recovered, and then the services and the nodes."""
 
 from __future__ import annotations
 
@@ -9,17 +9,20 @@ from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims.observed import NodeEndState, SecondaryMissing, ServiceEndState
 from pcmklog.incidents.end_states import sort_end_states
 from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.leftovers import is_last_cib_current, list_leftovers
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE
 from pcmklog.report.narrative.context import lasts_to_end
 from pcmklog.report.narrative.outages import SECOND_COPY
-from pcmklog.report.narrative.prose import be, compose, join_sentences, list_names, list_prose, make_sentence, say
+from pcmklog.report.narrative.prose import compose, join_sentences, list_names, list_prose, make_sentence, say
+from pcmklog.report.narrative.risks import describe_leftovers, keeps_down, list_down_resources
 from pcmklog.report.narrative.types import Outcome, Prose
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.causes import is_setting, load_graph
 from pcmklog.state.nodes.roster import list_standby_nodes
 from pcmklog.state.resources.left_down import list_down_services
-from pcmklog.state.resources.tables import Outage
+from pcmklog.state.resources.places import Place
+from pcmklog.state.resources.tables import NO_SERVICES, Outage, index_services
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, clock
 
@@ -29,15 +32,15 @@ MAX_CLAUSES = 6  # on services, and as many on nodes
 MAX_NAMES = 12
 SAME_MOMENT_S = 1.0
 FATES = {
-    "down": "<was> not running",
-    "unpromoted": "had no promoted instance",
-    "stopped": "had been stopped cleanly",
-    "removed": "had been removed from the configuration",
+    "down": "<is> not running",
+    "unpromoted": "<has> no promoted instance",
+    "stopped": "<has> been stopped cleanly",
+    "removed": "<has> been removed from the configuration",
 }
 UNCONCERNED = {
-    "stopped": "<was> no longer running the cluster software",
-    "down": "<was> shut down",
-    "offline": "<was> offline",
+    "stopped": "<is> no longer running the cluster software",
+    "down": "<is> shut down",
+    "offline": "<is> offline",
 }
 
 
@@ -46,13 +49,19 @@ def write_final_state(store: Store, reports: Sequence[IncidentReport]) -> Prose:
     states = sort_end_states(dict.fromkeys(state for report in reports for state in (*report.state, *report.also_out)))
     services = [state for state in states if isinstance(state, ServiceEndState)]
     nodes = [state for state in states if isinstance(state, NodeEndState)]
+    outcome, verdict = judge_outcome(store, reports) if reports else ("recovered", [])
+    named = {part["text"] for part in verdict if not isinstance(part, str)} if outcome == "down" else set()
+    service_states = (
+        own for own in _list_service_states(store, services) if own[0] not in named or own[1] != FATES["down"]
+    )
     clauses = [
-        *_group_clauses(_list_service_states(store, services)),
+        *_group_clauses(service_states),
         *_group_clauses(_list_node_states(store, nodes)),
         *_describe_online(store, nodes, may_be_whole=all(map(_leaves_stack_working, reports))),
     ]
+    is_shown_by_states = bool(clauses) and outcome in ("recovered", "ended")
     return join_sentences(
-        [judge_outcome(store, reports)[1], *_join_clauses(clauses), *_list_remarks(store, reports, nodes)]
+        [[] if is_shown_by_states else verdict, *_join_clauses(clauses), *_list_remarks(store, nodes)]
     )
 
 
@@ -70,7 +79,7 @@ def _join_clauses(clauses: Sequence[Prose]) -> Iterator[Prose]:
     has_lists = any(" and " in part for clause in clauses[:2] for part in clause if isinstance(part, str))
     count = 1 if has_lists else 2
     if clauses:
-        yield say("At the end of the logs, <states>", states=list_prose(clauses[:count], ", and "))
+        yield make_sentence(list_prose(clauses[:count], ", and "))
     yield from map(make_sentence, clauses[count:])
 
 
@@ -132,6 +141,8 @@ def _judge_outages(store: Store, reports: Sequence[IncidentReport], rows: Sequen
     if lasting := [row.resource for row in unfinished if down.intersection(row.resources)]:
         if _are_only_blocked(services, down):
             return "open", ["The problem is not resolved."]
+        if all(row.role == "started" and not row.is_partial for row in unfinished if row.resource in lasting):
+            return "down", say("`<names>` <is> still down", _conjugate(lasting), names=lasting)
         return "down", say(f"{outage} is not over", names=lasting)
     if unknown := [row.resource for row in unfinished if not running.issuperset(row.resources)]:
         return "unknown", say(f"The logs do not show whether {outage} is over", names=unknown)
@@ -187,11 +198,15 @@ def _group_clauses(states: Iterable[Clause]) -> Iterator[Prose]:
     groups = [*alike.values()]
     for template, values, names in groups[:MAX_CLAUSES]:
         if names == [NOBODY]:
-            yield compose(f"this node {template}", values, was="was")
+            yield compose(f"this node {template}", values | _conjugate(names))
             continue
-        yield compose(f"<names> {template}", values, names=list_names(names, MAX_NAMES), was=be(names))
+        yield compose(f"<names> {template}", values | _conjugate(names), names=list_names(names, MAX_NAMES))
     if rest := [name for _, _, names in groups[MAX_CLAUSES:] for name in names]:
         yield compose("the JSON report has the state of `<names>`", names=rest)
+
+
+def _conjugate(names: Sequence[str]) -> dict[str, str]:
+    return {"is": "are", "has": "have"} if len(set(names)) > 1 else {"is": "is", "has": "has"}
 
 
 def _list_service_states(store: Store, states: Sequence[ServiceEndState]) -> Iterator[Clause]:
@@ -200,6 +215,26 @@ def _list_service_states(store: Store, states: Sequence[ServiceEndState]) -> Ite
         if service.fate in FATES and covered.isdisjoint(service.resources):
             yield service.name, FATES[service.fate], {}
     yield from _list_affected_services(states)
+    if not states and not is_excerpt(store):
+        yield from _list_running_services(store)
+
+
+def _list_running_services(store: Store) -> Iterator[Clause]:
+    """Yield where the services run, if they are few.  A group is listed only if all its members run together."""
+    members: dict[str, list[Place]] = {}
+    places = read_final_state(store).find_places()
+    for name, service in index_services(store).items():
+        if service.form not in NO_SERVICES and name in places:
+            members.setdefault(service.parent or name, []).append(places[name])
+    if len(members) > MAX_CLAUSES:
+        return
+    for name, (place, *others) in members.items():
+        if place.state != "running" or any(other[:3] != place[:3] for other in others):
+            continue
+        if place.promoted:
+            yield name, "<is> promoted on `<promoted>`", {"promoted": place.promoted}
+        else:
+            yield name, "<is> running on `<nodes>`", {"nodes": place.nodes}
 
 
 def _list_affected_services(states: Sequence[ServiceEndState]) -> Iterator[Clause]:
@@ -207,15 +242,15 @@ def _list_affected_services(states: Sequence[ServiceEndState]) -> Iterator[Claus
         place = state.place
         values: dict[str, str | Sequence[str]] = {"nodes": place.nodes, "promoted": place.promoted}
         if state.may_run_on:
-            yield state.name, "<was> blocked and possibly still running on `<node>`", {"node": state.may_run_on}
+            yield state.name, "<is> blocked and possibly still running on `<node>`", {"node": state.may_run_on}
         elif state.second_copy_on:
-            template = "<was> running on `<nodes>` and possibly also on `<node>`"
+            template = "<is> running on `<nodes>` and possibly also on `<node>`"
             yield state.name, template, values | {"node": state.second_copy_on}
         elif place.promoted:
-            yield state.name, "<was> promoted on `<promoted>`", {"promoted": place.promoted}
+            yield state.name, "<is> promoted on `<promoted>`", {"promoted": place.promoted}
         elif place.nodes:
             role = " without a promoted instance" if place.state == "unpromoted" else ""
-            yield state.name, f"<was> running on `<nodes>`{role}", values
+            yield state.name, f"<is> running on `<nodes>`{role}", values
         elif place.state in FATES:
             yield state.name, FATES[place.state], {}
 
@@ -230,7 +265,22 @@ def _list_node_states(store: Store, states: Sequence[NodeEndState]) -> Iterator[
         for node, state in final.nodes.items()
         if state in UNCONCERNED and node not in known
     )
-    yield from ((node, "<was> in standby mode", {}) for node in list_standby_nodes(store) if _is_member(node, states))
+    yield from ((node, "<is> in standby mode", {}) for node in list_standby_nodes(store) if _is_member(node, states))
+    yield from ((node, state, {}) for node, state in _map_unready_nodes(store).items() if _is_member(node, states))
+
+
+def _map_unready_nodes(store: Store) -> dict[str, str]:
+    """Return the predicates for pending members and for remote nodes that are not online, which only a CIB shows."""
+    final = read_final_state(store)
+    if final.placement is None or not is_last_cib_current(store):
+        return {}
+    unready = {}
+    for name, node in final.placement.nodes.items():
+        if node.is_pending and final.nodes.get(name) == "member":
+            unready[name] = "<is> still pending, and <has> not finished joining the cluster"
+        elif node.kind != "cluster" and not node.is_online and name not in final.nodes:
+            unready[name] = UNCONCERNED["offline"]
+    return unready
 
 
 def _list_affected_nodes(states: Sequence[NodeEndState]) -> Iterator[Clause]:
@@ -243,24 +293,24 @@ def _name_node_state(claim: NodeEndState) -> str:
     """Return the predicate for a node that an incident hit; nothing if it is an ordinary member again."""
     state = claim.state
     if state.state == "broken pacemaker":
-        return "<was> running without `<daemon>`" if state.lacks else "<was> running Corosync but no working Pacemaker"
+        return "<is> running without `<daemon>`" if state.lacks else "<is> running Corosync but no working Pacemaker"
     if state.state == "no corosync" or (claim.has_failed and state.state == "stopped"):
-        return "<was> not running Corosync"
+        return "<is> not running Corosync"
     if state.state == "no pacemaker":
-        return "<was> running Corosync but not Pacemaker"
+        return "<is> running Corosync but not Pacemaker"
     absence = state.absence
     if state.state == "booted" and absence and coalesce(absence.booted, inf) < coalesce(absence.fenced, -inf):
-        return "had booted before the fencing was confirmed, and <was> out of the cluster"
+        return "booted before the fencing was confirmed, and <is> out of the cluster"
     if state.is_waiting:
-        return "<was> waiting for the other nodes without quorum"
+        return "<is> waiting for the other nodes without quorum"
     return {
-        "member": "had rejoined with Corosync, although the logs do not show Pacemaker working there"
+        "member": "<has> rejoined with Corosync, although the logs do not show Pacemaker working there"
         if state.is_pacemaker_unseen
         else "",
-        "booted": "had booted but had not rejoined the cluster",
-        "separated": "<was> running but had not rejoined the other nodes",
+        "booted": "<has> booted but <has> not rejoined the cluster",
+        "separated": "<is> running but <has> not rejoined the other nodes",
         "stopped": UNCONCERNED["stopped"],
-        "down": "had not rejoined the cluster",
+        "down": "<has> not rejoined the cluster",
     }.get(state.state, "")
 
 
@@ -277,20 +327,20 @@ def _leaves_stack_working(report: IncidentReport) -> bool:
 def _describe_online(store: Store, states: Sequence[NodeEndState], *, may_be_whole: bool) -> Iterator[Prose]:
     """Yield that all nodes were online, or which of those that an incident hit were."""
     final = read_final_state(store)
-    standby = list_standby_nodes(store)
+    standby = [*list_standby_nodes(store), *_map_unready_nodes(store)]
     online = [node for node, state in final.nodes.items() if state == "member" and _is_member(node, states)]
     online = [node for node in online if node not in final.unconfirmed and node not in standby]
-    if len(online) == len(final.nodes) > 1 and may_be_whole and not is_excerpt(store):
-        yield ["both nodes were online" if len(online) == 2 else f"all {len(online)} nodes were online"]
+    if len(online) == len(final.nodes) > 1 and may_be_whole and not (is_excerpt(store) or standby):
+        yield ["both nodes are online" if len(online) == 2 else f"all {len(online)} nodes are online"]
     elif back := [claim.name for claim in states if _is_member(claim.name, states) and claim.name not in standby]:
-        yield compose("`<nodes>` had rejoined the cluster", nodes=back)
+        yield compose("`<nodes>` <has> rejoined the cluster", _conjugate(back), nodes=back)
 
 
-def _list_remarks(store: Store, reports: Sequence[IncidentReport], nodes: Sequence[NodeEndState]) -> Iterator[Prose]:
-    states = [state for report in reports for state in report.state]
+def _list_remarks(store: Store, nodes: Sequence[NodeEndState]) -> Iterator[Prose]:
+    down = list_down_resources(store)
+    bars = (leftover for leftover in list_leftovers(store) if keeps_down(leftover, down))
+    yield from describe_leftovers(bars) if down and not is_excerpt(store) else ()
     if unseen := [service.name for service in list_down_services(store) if service.fate == "unseen"]:
         yield say("<names> stopped, and the logs do not show a later start", names=list_names(unseen, MAX_NAMES))
     if joining := [claim.name for claim in nodes if claim.may_be_joining]:
         yield say("The logs end seconds after the boot of `<nodes>`, possibly before it could rejoin", nodes=joining)
-    if any(report.is_unrepaired for report in reports) and all(state.is_well for state in states):
-        yield ["The logs show no repair of the cause, so the fault can return."]

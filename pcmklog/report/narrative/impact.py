@@ -1,4 +1,4 @@
-"""Word the impact of an incident: what was down and for how long, and whether a node was fenced."""
+"""Write the part "Impact": what was down and for how long, and whether a node was fenced."""
 
 from __future__ import annotations
 
@@ -20,15 +20,16 @@ from pcmklog.incidents.sentences import describe_claim
 from pcmklog.report.data.waits import describe_main_wait
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.interruptions import describe_fencings
+from pcmklog.report.narrative.laws import Assertion, NodeCameBack, OutageHasRows, ServiceCameBack, Statement, settle
 from pcmklog.report.narrative.lengths import count_seconds, has_exact_begin, spell_duration, spell_outage, spell_total
 from pcmklog.report.narrative.prose import be, compose, date, drop_repeats, join_sentences, list_prose, say, unmarked
 from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.causes import load_graph
-from pcmklog.state.fencing.requests import read_fencings
-from pcmklog.state.resources.left_down import list_down_services
+from pcmklog.state.resources.operation_spans import list_operation_spans
 from pcmklog.state.resources.tables import NO_WRITES, Outage
-from pcmklog.state.resources.waits import select_main_waits
+from pcmklog.state.resources.waits import is_stop_unfinished, select_main_waits
 from pcmklog.words import clock, day, display_zone, is_other_day, times
 
 NO_OUTAGE = "The logs show no service outage from this fault."
@@ -38,12 +39,26 @@ MAX_SENTENCES = 3  # on outages; the table has all
 
 
 def write_impact(case: IncidentContext) -> Prose:
-    """Return the first paragraph of a post-mortem."""
+    """Return the paragraph on the outages and the fencing operations."""
     if not case.main_outages:
-        return join_sentences(
-            [_describe_nodes_out(case) or _date_event(case), *_describe_no_outage(case), *_describe_fencing(case)]
-        )
-    return join_sentences([*_describe_outages(case), *_describe_fencing(case), _describe_other_outages(case)])
+        return join_sentences([_describe_nodes_out(case), *_describe_fencing(case), *_describe_no_outage(case)])
+    sentences = [*_describe_outages(case), *_describe_fencing(case), *_describe_cut_operations(case)]
+    return join_sentences([*sentences, _describe_other_outages(case)])
+
+
+def _describe_cut_operations(case: IncidentContext) -> Iterator[Prose]:
+    """Yield for how long a stop had run when its node was fenced, and how long that stop took when it last worked."""
+    members = (member for claim in case.main_outages for member in claim.outage.members if is_stop_unfinished(member))
+    for outage in [*members][:1]:
+        spans = (span for span in list_operation_spans(case.store) if span.began is not None and span.task == "stop")
+        own = [span for span in spans if span.name == outage.resource and span.first <= (outage.fenced or 0.0)]
+        if not own or own[-1].ended is not None or own[-1].node != outage.source:
+            return
+        length = spell_duration(count_seconds(own[-1].first, outage.fenced or 0.0))
+        yield say("The fencing came <length> after the stop of `<name>` had begun", name=outage.resource, length=length)
+        if good := [span for span in own if span.outcome == "ok" and span.seconds >= 1]:
+            length = spell_duration(good[-1].seconds)
+            yield say("The last successful stop of `<name>` took <length>", name=outage.resource, length=length)
 
 
 def _describe_other_outages(case: IncidentContext) -> Prose:
@@ -90,10 +105,19 @@ def _describe_outages(case: IncidentContext) -> Iterator[Prose]:
     groups.sort(key=lambda group: all(claim.outage.ended is not None for claim in group[0]))
     for place, (claims, is_repeated) in enumerate(groups[:MAX_SENTENCES]):
         describe = _describe_repeats if is_repeated else _describe_outage
-        yield describe(case, claims, _Dating(claims[0].outage.began, is_first=not place))
+        sentence = describe(case, claims, _Dating(claims[0].outage.began, is_first=not place))
+        yield settle(case, _state_outages(sentence, [claim.outage for claim in claims]))
     if rest := [claim.outage for claims, _ in groups[MAX_SENTENCES:] for claim in claims]:
         names = [*{row.resource for row in rest}]
         yield say("<services> <were> affected too", services=name_services(rest), were=be(names))
+
+
+def _state_outages(sentence: Prose, rows: Sequence[Outage]) -> Statement:
+    """Return a sentence on some outages with its assertions.  The weaker one leaves the times to the timeline."""
+    assertions: list[Assertion] = [OutageHasRows(row) for row in (rows[0], rows[-1])]
+    last_outages = {row.resource: row for row in sorted(rows, key=lambda row: row.began)}
+    assertions += (ServiceCameBack(row) for row in last_outages.values() if row.ended is not None)
+    return Statement(sentence, assertions, Statement(say("<services> went down", services=name_services(rows))))
 
 
 def _join_simultaneous(claims: Sequence[ServiceDown]) -> list[list[ServiceDown]]:
@@ -272,16 +296,6 @@ def _describe_nodes_out(case: IncidentContext) -> Prose:
     return say(template, nodes=nodes, day=dating.day, time=clock(at), zone=dating.zone, length=length)
 
 
-def _date_event(case: IncidentContext) -> Prose:
-    """Return the most severe event with its day and time."""
-    finding = case.report.headline.finding
-    clause, at = findings.word_lesson(finding, "event"), case.report.headline.at
-    if at is None or not clause:
-        return findings.word_event(finding)
-    dating = _Dating(at, is_first=True)
-    return say("At <time><zone><day>, <event>", event=clause, day=dating.day, time=clock(at), zone=dating.zone)
-
-
 def _describe_no_outage(case: IncidentContext) -> Iterator[Prose]:
     for claim in case.report.impact:
         if not isinstance(claim, NoOutage):
@@ -303,12 +317,10 @@ def _describe_no_outage(case: IncidentContext) -> Iterator[Prose]:
 
 def _describe_fencing(case: IncidentContext) -> Iterator[Prose]:
     failed = [finding.node for finding in case.select_findings(load_graph().failed_fencings) if finding.node]
-    opening = [] if case.main_outages else [case.report.headline.finding]
     if case.fenced:
-        count = len(case.fencing_operations)
-        is_said = count == 1 and any(finding in case.fencings for finding in opening)
-        often = f" {times(count)}{' in all' if case.fenced[1:] else ''}" if count > len(case.fenced) else ""
-        yield [] if is_said else say(f"Node `<nodes>` <was> fenced{often}", nodes=case.fenced, was=be(case.fenced))
+        yield from describe_fencings(case.fencing_entries)
+        if undated := [*set(case.fenced).difference(entry.node for entry in case.fencing_entries)]:
+            yield say("Node `<nodes>` <was> fenced", nodes=undated, was=be(undated))
     elif pending := [*dict.fromkeys(finding.node for finding in case.fencings if finding.node)]:
         yield say(
             "Node `<nodes>` <was> due to be fenced, but the logs do not show the result",
@@ -316,16 +328,9 @@ def _describe_fencing(case: IncidentContext) -> Iterator[Prose]:
             was=be(pending),
         )
     elif failed:
-        is_said = any(finding.code in load_graph().failed_fencings for finding in opening)
-        yield [] if is_said else say("Pacemaker tried to fence `<nodes>`, but the fencing failed", nodes=failed)
+        yield say("Pacemaker tried to fence `<nodes>`, but the fencing failed", nodes=failed)
     elif resets := case.select_findings(load_graph().self_fencings):
-        yield [] if resets[0] in opening else findings.word_event(resets[0])
-    elif not case.is_excerpt and case.logs_end is not None:
-        yield [
-            "The cluster did not fence any node in this incident."
-            if read_fencings(case.store)
-            else "The cluster did not fence any node."
-        ]
+        yield findings.word_event(resets[0])
 
 
 def list_consequences(case: IncidentContext) -> list[Prose]:
@@ -341,7 +346,7 @@ def list_consequences(case: IncidentContext) -> list[Prose]:
         sentences.append(say(template, name=report.locked_out))
     for claim in case.main_outages[:1]:
         sentences += _explain_length(case, claim.outage)
-    return drop_repeats([*sentences, *_describe_absences(case)])
+    return drop_repeats([*sentences, *describe_returned_nodes(case)])
 
 
 def has_unexplained_range(case: IncidentContext) -> bool:
@@ -357,8 +362,7 @@ def _ran_while_cut_off(case: IncidentContext, row: Outage) -> bool:
 def _explain_length(case: IncidentContext, row: Outage) -> Iterator[Prose]:
     if _ran_while_cut_off(case, row):
         template = (
-            "`<name>` kept running on `<node>` until <time>. The longer duration applies only if the network fault"
-            " also kept clients from reaching that node"
+            "`<name>` kept running on `<node>` until <time>, and it is not known whether clients reached it there"
         )
         yield say(template, name=row.resource, node=row.source, time=clock(row.began))
     yield describe_delay(case)
@@ -381,22 +385,20 @@ def describe_returned_nodes(case: IncidentContext) -> Iterator[Prose]:
     earlier = (away for claim in case.report.impact if isinstance(claim, NoOutage) for away in claim.absences)
     absences = [one for one in dict.fromkeys((*earlier, *incident.absences)) if (one.rejoined or 0.0) > began]
     over = [one for one in absences if one.rejoined and one.rejoined > one.noticed and one not in bare]
-    for node, (first, *others) in [*group_rows(over, "node").items()][:MAX_SENTENCES]:
-        if not others:
-            since, until = clock(first.noticed), clock(first.rejoined)
-            yield say(
-                "Node `<node>` was out of the cluster from <since> to <until>", node=node, since=since, until=until
-            )
+    for node, (_, *others) in [*group_rows(over, "node").items()][:MAX_SENTENCES]:
+        if not others and (period := _find_absence_rows(case, node)):
+            since, until = period
+            values = {"node": node, "since": clock(since), "until": clock(until)}
+            sentence = say("Node `<node>` was out of the cluster from <since> to <until>", values)
+            weaker = Statement(say("Node `<node>` left the cluster at <since>", values))
+            yield settle(case, Statement(sentence, [NodeCameBack(node, until)], weaker))
 
 
-def _describe_absences(case: IncidentContext) -> Iterator[Prose]:
-    """Yield for how long nodes were out of the cluster, and what it means that some still are."""
-    yield from describe_returned_nodes(case)
-    incident = case.report.incident
-    failed = [state.name for state in case.report.state if isinstance(state, NodeEndState) and state.has_failed]
-    out = _drop_active(case, failed)
-    if active := [node for node in failed if node not in out]:
-        yield say("Services were still running on `<nodes>` at the end of the logs, despite this fault", nodes=active)
-    has_service_down = bool(case.main_outages) or bool(out and list_down_services(case.store))
-    if out and incident.is_open and not has_service_down and not case.is_excerpt:
-        yield say("The cluster has lost redundancy, because no service can fail over to `<nodes>`", nodes=out)
+def _find_absence_rows(case: IncidentContext, node: str) -> tuple[float, float] | None:
+    """Return when a node left and fully rejoined according to the timeline, if it has one row for each."""
+    own = [entry for entry in case.entries if entry.node == node] if case.has_timeline else []
+    departures = [entry.ts for entry in own if entry.kind in ("node-left", "node-lost")]
+    returns = [entry.ts for entry in own if entry.kind == "node-rejoined" and not entry.details.program]
+    if len(departures) == len(returns) == 1 and departures < returns:
+        return departures[0], returns[0]
+    return None

@@ -18,7 +18,14 @@ from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.claims import name_claim, word_act
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.impact import name_services, spell_begin
-from pcmklog.report.narrative.lengths import count_seconds, measure_outage, spell_duration, spell_outage, spell_range
+from pcmklog.report.narrative.lengths import (
+    count_seconds,
+    has_exact_begin,
+    measure_outage,
+    spell_duration,
+    spell_outage,
+    spell_range,
+)
 from pcmklog.report.narrative.prose import be, compose, join_sentences, list_names, make_sentence, say
 from pcmklog.report.narrative.types import OutageLine, Prose
 from pcmklog.rules.engine.causes import load_graph
@@ -29,16 +36,20 @@ from pcmklog.state.planned import Order
 from pcmklog.state.resources.outage_reasons import JOIN_S, find_return_before, was_asked_for
 from pcmklog.state.resources.service_outages import REACTION_S, merge_outages
 from pcmklog.state.resources.tables import MOVES, NO_WRITES, Outage
+from pcmklog.state.resources.waits import is_stop_unfinished
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
 MAX_ROWS = 40
 SECOND_COPY = "RSC806"  # a resource was active on several nodes
 NODE_EVENTS = {"paused": "was paused", "node lost": "dropped out of the cluster"}
-LAST_RESORTS = {
+ORDERLY_CAUSES = ("stopped", "removed")
+REASONS = {
+    "no quorum": "Pacemaker stopped the service because `<node>` had lost quorum",
     "failed": "The service failed on `<node>`",
     "recovery": "Pacemaker stopped the service on `<node>` as part of a recovery",
 }
+"""The sentence for a cause of an outage, where no failure or event of its node explains it.  There is no default."""
 FAILURE_S = 130.0  # by which the begin of a failed operation may precede the outage; above the usual timeouts
 
 
@@ -100,9 +111,9 @@ def _find_reason(case: IncidentContext, claims: Sequence[ServiceDown]) -> Prose:
         return join_sentences([*failures, occasion] if is_later else [occasion, *failures[:1]])
     if failures:
         return join_sentences(failures)
-    if row.cause in LAST_RESORTS:
-        return say(LAST_RESORTS[row.cause], node=row.source)
-    return describe_orderly(case.store, row, _find_order(case, row))
+    if row.cause in ORDERLY_CAUSES:
+        return describe_orderly(case.store, row, _find_order(case, row))
+    return say(REASONS[row.cause], node=row.source) if row.cause in REASONS else []
 
 
 def _word_failures(failures: Sequence[Finding]) -> list[Prose]:
@@ -133,6 +144,8 @@ def _explain_loss(row: Outage) -> Prose:
     if row.cause == NO_WRITES:
         why = "waited for its secondary" if row.sign == "secondary lost" else "could not store its data"
         return say("The primary on `<node>` <why>", node=row.source, why=why)
+    if is_stop_unfinished(row.members[0] if row.members else row):
+        return say("Pacemaker began to stop the service on `<node>`, and the stop did not finish", node=row.source)
     what = "was fenced" if row.sign == "fencing" else NODE_EVENTS.get(row.cause)
     lost = next((member for member in row.members if member.cause == row.cause), row)
     if what and lost.source != row.source:  # a part of the service had already moved on
@@ -183,6 +196,16 @@ def follows_return(store: Store, row: Outage, target: str | None) -> bool:
     return not was_asked_for(store, row.source, row.began, row.began)
 
 
+def began_with_failback(case: IncidentContext) -> bool:
+    """Return whether the outage began with an orderly stop for a move to a node that had just rejoined the cluster."""
+    for row in (claim.outage for claim in case.main_outages[:1]):
+        starts = (one.node for one in list_failures(case, case.main_outages[:1]) if one.operation == "start")
+        target = next(starts, row.destination if row.reason in MOVES else None)
+        if row.sign == "operation" and row.stopped is not None and target != row.source:
+            return follows_return(case.store, row, target)
+    return False
+
+
 def describe_orderly(store: Store, row: Outage, order: Order | AnyClaim | None) -> Prose:
     """Return why a service was stopped or moved in an orderly way."""
     values = {"source": row.source, "node": row.destination or ""}
@@ -215,8 +238,24 @@ def list_interruptions(stops: Sequence[Stops]) -> tuple[list[OutageLine], Prose]
         line = OutageLine(service=[], times=[clock(row.began) for row in rows], duration=duration, reason=reason)
         shared.setdefault(repr((line, rows[0].role)), (line, []))[1].append(rows[0])
     every = [row for _, rows in alike.values() for row in rows]
-    lines = [line | {"service": _name_rows(rows)} for line, rows in shared.values()]
+    lines = [_complete_line(line, rows) for line, rows in shared.values()]
     return lines, join_sentences([_summarize_lasting(every), _summarize_finished(every)])
+
+
+def _complete_line(line: OutageLine, rows: Sequence[Outage]) -> OutageLine:
+    """Return a row with its services, and with its sentence if it stands for one interruption."""
+    line = line | {"service": _name_rows(rows)}
+    if line["times"][1:]:
+        return line
+    row, was = rows[0], be([*{row.resource for row in rows}])
+    template = "<service> went down <begin>, and the logs do not show a later start"
+    if row.is_removed and row.ended is None:
+        template = "<service> went down <begin>"
+    elif row.ended is not None:
+        period = "from <began> to <ended>" if has_exact_begin(row) and row.is_end_seen else "until <ended>"
+        template = f"<service> {was} down for <length>, {period}"
+    values = {"begin": spell_begin(row), "began": clock(row.began), "ended": clock(row.ended)}
+    return line | {"sentence": say(template, values, service=line["service"], length=line["duration"])}
 
 
 def _summarize_lasting(rows: Sequence[Outage]) -> Prose:
@@ -238,9 +277,9 @@ def _summarize_finished(rows: Sequence[Outage]) -> Prose:
     often = times(max(counts)) if len(counts) == 1 else f"{times(len(over))} in total"
     values = {"names": [row.resource for row in over], "length": _spell_lengths(over), "times": often}
     if not over[1:]:
-        return say(f"Separately, an orderly {kind} interrupted `<names>` for <length>", values)
+        return say(f"An orderly {kind} also interrupted `<names>` for <length>", values)
     subject = "orderly moves" if kind == "move" else "orderly stops or moves"
-    return say(f"Separately, {subject} interrupted `<names>` <times>, for <length> each", values)
+    return say(f"{subject} also interrupted `<names>` <times>, for <length> each", values)
 
 
 def _list_stopped(stops: Sequence[Stops]) -> Iterator[tuple[Store, Outage, Order | None]]:

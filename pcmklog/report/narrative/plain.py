@@ -10,19 +10,17 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from pcmklog.database.internal_errors import contain_errors
-from pcmklog.incidents.claims.observed import ProgramLogged
 from pcmklog.incidents.explain import MAX_DETAILED
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.report.narrative.brief import name_cause_briefly
-from pcmklog.report.narrative.cause import MAX_MESSAGES, list_factors, write_cause, write_error
-from pcmklog.report.narrative.chain import write_chain
-from pcmklog.report.narrative.claims import word_claim
+from pcmklog.report.narrative.cause import list_cause_sentences, write_cause
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.final_state import write_final_state
 from pcmklog.report.narrative.impact import list_consequences, write_impact
 from pcmklog.report.narrative.prose import join_sentences, spell
+from pcmklog.report.narrative.risks import list_incident_risks
 from pcmklog.report.narrative.title import name_harm, write_plain_title, write_title
-from pcmklog.report.narrative.types import WORDING, Prose
+from pcmklog.report.narrative.types import STATE_HEADING, WORDING, Prose
 from pcmklog.store import Store
 
 
@@ -74,28 +72,20 @@ class PlainNarrative:
 
     @cached_property
     def brief(self) -> list[str]:
-        """The paragraphs on the impact, the chain of events and the root cause."""
-        chain = self._spell(lambda case: [write_chain(case)])
-        doubt = "Not established." if self.case.cause is None else ""
-        cause = " ".join(filter(None, ("Root cause:", doubt, self.cause, *self._spell(_list_errors))))
-        return [*dict.fromkeys((*self.impact, *chain, cause))]
+        """The paragraphs on the impact and the cause."""
+        cause = self._spell(lambda case: [join_sentences(list_cause_sentences(case))])
+        return [*self.impact, *(f"Cause: {text}" for text in cause)]
 
     @cached_property
     def sentences(self) -> list[str]:
-        """The same, followed by the contributing factors, the consequences and the final state."""
-        return [*dict.fromkeys((*self.brief, *self._spell(list_factors), *self.consequences, *self.final_state))]
+        """The same, followed by the consequences, the final state and the risk that the fault returns."""
+        state = (f"{STATE_HEADING}: {text}" for text in self.final_state)
+        return [*dict.fromkeys((*self.brief, *self.consequences, *state, *self._spell(list_incident_risks)))]
 
     def _spell(self, write: Callable[[IncidentContext], Iterable[Prose]]) -> list[str]:
         with contain_errors(self.case.store, WORDING), self.case.report.bind_day():
             return [spell(prose) for prose in write(self.case) if prose]
         return []
-
-
-def _list_errors(case: IncidentContext) -> list[Prose]:
-    """Return the messages that show the cause or the first failure.  The reports quote them as evidence."""
-    messages = [claim for claim in case.report.select_graded("cause") if isinstance(claim, ProgramLogged)]
-    quoted = (word_claim(claim, case.report.find_line(claim)) for claim in messages[:MAX_MESSAGES])
-    return [join_sentences([write_error(case), *quoted])]
 
 
 def map_narratives(stores: Mapping[str | None, Store], reports: Sequence[IncidentReport]) -> dict[str, PlainNarrative]:

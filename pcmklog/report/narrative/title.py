@@ -17,9 +17,11 @@ from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.main_cause import has_several_harms, name_main_cause
 from pcmklog.model import Finding
 from pcmklog.report.narrative import findings
+from pcmklog.report.narrative.cause import CHANGES
 from pcmklog.report.narrative.claims import list_names, word_because
 from pcmklog.report.narrative.context import FENCING_RULES, IncidentContext
 from pcmklog.report.narrative.impact import name_condition
+from pcmklog.report.narrative.laws import Precedes, holds
 from pcmklog.report.narrative.lengths import measure_outage, spell_outage, spell_range
 from pcmklog.report.narrative.outages import list_failures
 from pcmklog.report.narrative.prose import be, capitalize, compose, shorten_reason, spell, unmarked
@@ -89,13 +91,27 @@ def _choose_parts(case: IncidentContext) -> tuple[TitlePart, str, TitlePart]:
     effect = _name_effect(case, harm)
     cause = _name_cause(case, is_of_harm=effect.clause != findings.name_event(case.report.headline.finding))
     is_obstacle = not harm.clause and _is_obstacle(case)
-    if cause and not is_obstacle:
+    if cause and not is_obstacle and holds(case, Precedes(_date_change(case), case.harm_ended)):
         word = "before" if _follows_fencing(case) else "because"
         return effect, word, TitlePart(cause, (case.cause.finding,) if isinstance(case.cause, Found) else ())
     if (failure := _find_failure(case, has_harm=bool(harm.clause))) is None:
         return effect, "", NOTHING
+    if harm.clause and _is_late_detection(case, failure):
+        event = compose("`<resources>` failed on `<node>`", resources=failure.resources, node=failure.node or NOBODY)
+        return effect, "after", TitlePart(event, (failure,))
     event = findings.name_event(failure, has_node=not _is_named(failure.node, effect.clause))
     return effect, "because" if _is_linked(case, failure) and not is_obstacle else "after", TitlePart(event, (failure,))
+
+
+def _date_change(case: IncidentContext) -> float | None:
+    return case.cause.at if isinstance(case.cause, CHANGES) else None
+
+
+def _is_late_detection(case: IncidentContext, failure: Finding) -> bool:
+    """Return whether a health check only noticed an outage that had begun before it, and so is not its cause."""
+    began = min((claim.outage.latest for claim in case.main_outages), default=None)
+    is_check = failure.operation == "monitor" and bool(failure.resources)
+    return is_check and not holds(case, Precedes(case.date_finding(failure), began))
 
 
 def _follows_fencing(case: IncidentContext) -> bool:

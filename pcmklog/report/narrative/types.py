@@ -5,6 +5,8 @@ from __future__ import annotations
 from typing import Any, Literal, NotRequired, TypedDict
 
 WORDING = "the wording of an incident"  # the part of pcmklog that an internal error is attributed to
+NOT_FOUND = "The cause was not found."
+STATE_HEADING = "State at the end of the logs"
 
 Outcome = Literal["down", "open", "partial", "ended", "recovered", "unknown"]
 SpanKind = Literal["name", "command", "quote", "citation", "unmarked", "date"]
@@ -36,6 +38,9 @@ class OutageLine(TypedDict):
     times: list[str]
     duration: str
     reason: Prose
+    sentence: NotRequired[
+        Prose
+    ]  # of an outage outside the incidents: the same as a sentence, for a view without a table
 
 
 class InterruptionRow(TypedDict):
@@ -82,12 +87,11 @@ class EventLine(TypedDict):
     further_lines: NotRequired[list[Place]]
 
 
-class ChangeList(TypedDict):
-    """The changes since the failed operation last worked, between an introduction and closing remarks."""
+class Violation(TypedDict):
+    """A sentence failed the check of a law.  It `is_left_out` unless a weaker sentence took its place."""
 
-    opening: Prose
-    changes: list[Prose]
-    closing: Prose
+    law: str
+    is_left_out: bool
 
 
 class Brief(TypedDict):
@@ -110,21 +114,24 @@ class Narrative(TypedDict):
     impact: Prose
     consequences: list[Prose]  # for the data and the redundancy
     has_range: NotRequired[bool]  # the duration is a range, because the start of the outage was not logged
-    chain: Prose  # how each event led to the next
     outages: list[OutageLine]
     downtime: Prose  # for a table of incidents
     longest_outage_s: float | None  # null if an outage has no known end
     fenced: list[str]
     is_established: bool
+    cause_sentences: list[Prose]  # the whole part "Cause"; the next five keys repeat some of its sentences
     cause: Prose  # or else the first failure
-    deciding_error: NotRequired[Prose]  # the fact of the evidence that quotes the error of an established cause
     error: Prose  # of that failure
-    leading_change: Prose  # the first of `changes`, if its link to the failure is strong
-    explanation: Prose
-    changes: ChangeList | None
-    evidence: list[Prose]
-    possible_causes: list[Prose]
+    deciding_error: Prose  # of an established cause
+    leading_change: Prose  # the most relevant change, if its link to the failure is strong
     factors: list[Prose]
+    explanation: Prose  # the general rule; like the next key, it is only for `why`
+    usual_causes: list[Prose]
+    evidence: list[Prose]  # each is the quotation of a whole line, which also has its time `at`
+    possible_causes: list[Prose]
+    doubts: list[Prose]  # the other sentences of the part "Not established"
+    risks: list[Prose]  # whether the fault can return or spread
+    violations: list[Violation]
     began_with_failback: bool  # so the settings behind other failbacks contributed to it too
     timeline: list[EventLine]
     final_state: Prose
@@ -139,9 +146,13 @@ class Fencing(TypedDict):
 
 
 class ClusterNarrative(TypedDict):
-    """What is said once about all incidents of a report."""
+    """What is said once about the cluster, after all incidents of a report."""
 
     fencing: Fencing | None
+    title: Prose  # without an incident: that nothing failed, if the timeline shows that
+    requests: list[Prose]  # without an incident: the part "What happened"
+    other_impact: list[Prose]  # without an incident: the fencing operations, and the links that were down
+    risks: list[Prose]  # that the final state shows
     totals: Prose  # of the outages of each service
     interruptions: list[OutageLine]  # that belong to no incident
     interruptions_summary: Prose

@@ -12,8 +12,9 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sentences import state_finding
 from pcmklog.model import SEVERITIES, Evidence
 from pcmklog.report import wording
-from pcmklog.report.narrative.cause import list_suspects, word_factor, word_suspect
 from pcmklog.report.narrative.claims import word_claim
+from pcmklog.report.narrative.doubts import list_suspects, word_suspect
+from pcmklog.report.narrative.failures import word_factor
 from pcmklog.report.narrative.prose import capitalize, join_sentences, spell, unmarked
 from pcmklog.report.narrative.types import Prose
 from pcmklog.report.postmortem.types import Entry, make_entry

@@ -13,6 +13,7 @@ from pcmklog.report.document.model import (
     Document,
     Fields,
     Items,
+    Listing,
     Paragraph,
     Piece,
     Section,
@@ -21,6 +22,7 @@ from pcmklog.report.document.model import (
     Text,
     join_texts,
     plain,
+    split_opening,
 )
 from pcmklog.report.text.commands import wrap_shell_command
 from pcmklog.report.text.lines import Line, Run, measure_line, paint_line, split_words, wrap_words
@@ -62,13 +64,15 @@ class _Layout:
             yield from self._write_block(block, indent)
             previous = block
 
-    def _write_block(self, block: Block, indent: int) -> Iterable[Line]:
+    def _write_block(self, block: Block, indent: int) -> Iterable[Line]:  # noqa: PLR0911 - one for each block
         indent = min(indent, self._width // 3)
         match block:
             case Paragraph():
                 return self.wrap(block.text, indent, block.tone)
             case Code():
                 return self._write_code(block, indent + INDENT)
+            case Listing():
+                return self._write_listing(block, indent)
             case Items():
                 return self._write_items(block, indent)
             case Table():
@@ -76,9 +80,32 @@ class _Layout:
             case Fields():
                 return self._write_fields(block, indent)
             case Section():
-                return [*self.wrap(block.heading, indent, "strong"), *self.write_blocks(block.blocks, indent + INDENT)]
+                return self._write_section(block, indent)
             case _:
                 assert_never(block)
+
+    def _write_section(self, section: Section, indent: int) -> Iterator[Line]:
+        if not section.is_inline:
+            yield from self.wrap(section.heading, indent, "strong")
+            yield from self.write_blocks(section.blocks, indent + INDENT)
+            return
+        opening, blocks = split_opening(section)
+        label = split_words([*section.heading, Piece(":")], "strong", has_marks=self._has_marks)
+        words = split_words(opening, "", has_marks=self._has_marks) if opening else []
+        yield from self._hang([*label, *words], indent)
+        if blocks:
+            yield from [[]] if opening else ()
+            yield from self.write_blocks(blocks, indent + INDENT)
+
+    def _hang(self, words: list[Line], indent: int) -> Iterator[Line]:
+        """Yield words in lines of which all but the first are indented further."""
+        for place, line in enumerate(wrap_words(words, self._width - indent - INDENT)):
+            yield [Run(" " * (indent + INDENT if place else indent)), *line]
+
+    def _write_listing(self, listing: Listing, indent: int) -> Iterator[Line]:
+        for line in listing.lines:
+            text = join_texts([line.citation], plain(line.time), plain(line.text))
+            yield from self._hang(split_words(text, "", has_marks=False), indent)
 
     def _write_code(self, code: Code, indent: int) -> Iterator[Line]:
         """Yield code.  Several lines that are not commands get no indent, which would change a here-document."""
@@ -151,6 +178,8 @@ class _Layout:
 def _are_apart(previous: Block | None, block: Block) -> bool:
     if previous is None or isinstance(block, Code):
         return False
+    if isinstance(previous, Section) and isinstance(block, Section) and previous.is_inline and block.is_inline:
+        return len(previous.blocks) > 1  # the short answers fit on the first screen without empty lines
     return not (isinstance(previous, Paragraph) and isinstance(block, Items))
 
 

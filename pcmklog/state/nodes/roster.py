@@ -32,6 +32,12 @@ def load_last_placement(store: Store) -> Placement | None:
     return load_placement(store, newest.source) if newest else None
 
 
+def date_last_placement(store: Store) -> float:
+    """Return when the newest CIB was current.  One without a time was collected after the last event."""
+    newest = _find_last_input(store)
+    return inf if newest is None or newest.ts is None else newest.ts
+
+
 def is_last_cib_of_minority(store: Store) -> bool:
     """Return whether the only CIBs with a status come from nodes outside the partition that has quorum."""
     newest = _find_last_input(store)

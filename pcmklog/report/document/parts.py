@@ -1,0 +1,207 @@
+"""The parts of an account in the order of reading.  The post-mortem, the summary and the page all have these."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from pcmklog.report import facts, wording
+from pcmklog.report.document.account import Account
+from pcmklog.report.document.background import list_responses, write_withheld
+from pcmklog.report.document.events import write_event_table
+from pcmklog.report.document.model import (
+    Block,
+    Listing,
+    Table,
+    TableRow,
+    Text,
+    end_sentence,
+    join_texts,
+    list_texts,
+    make_list,
+    make_paragraphs,
+    make_part,
+    make_section,
+    plain,
+    spell_plainly,
+)
+from pcmklog.report.document.writer import Writer
+from pcmklog.report.narrative.types import STATE_HEADING, OutageLine
+from pcmklog.report.postmortem.types import NOTES, Entry
+from pcmklog.words import join_first
+
+CAUSE, WHAT_HAPPENED, IMPACT, RISKS = "Cause", "What happened", "Impact", "Still at risk"
+TIMELINE, EVIDENCE, NOT_ESTABLISHED, OTHER_INCIDENTS = "Timeline", "Evidence", "Not established", "Other incidents"
+
+MAX_TIMES = 4  # in one cell
+MIN_TABLE_ROWS = 3  # fewer outages are sentences
+RANGE_REMARK = "A duration is given as a range if the logs do not show exactly when the service went down."
+NO_FENCING_READ = "The readable part of the logs shows no fencing."
+UNPROVEN = ("This may be the cause, but it is not proven:", "These may be causes, but none of them is proven:")
+UNLINKED = "It is not known whether the following is related to the incident:"
+
+
+def write_cause(account: Account) -> list[Block]:
+    """Return the part "Cause"."""
+    blocks = account.cause
+    if account.narrative["began_with_failback"] and not (account.narrative["factors"] or account.is_overruled):
+        blocks += make_paragraphs(*list_responses(account.writer, has_times=False)[:1])
+    return make_part(CAUSE, blocks)
+
+
+def write_impact(account: Account) -> list[Block]:
+    """Return the part "Impact"."""
+    writer, narrative = account.writer, account.narrative
+    if account.has_noted_impact:
+        return make_part(IMPACT, make_paragraphs(account.impact))
+    is_partly_read = facts.has_unread_logs(writer.report) and not _mentions_fencing(writer)
+    consequences = map(writer.resolve, narrative["consequences"])
+    text = join_texts(account.impact, plain(NO_FENCING_READ if is_partly_read else ""), *consequences)
+    table = write_outage_table(writer, narrative["outages"]) if len(narrative["outages"]) >= MIN_TABLE_ROWS else []
+    return make_part(IMPACT, [*make_paragraphs(text), *table])
+
+
+def _mentions_fencing(writer: Writer) -> bool:
+    return bool(facts.get_rows(writer.report, "fencing")) or any(map(facts.is_fencing, writer.findings.values()))
+
+
+def write_outage_table(writer: Writer, lines: Sequence[OutageLine]) -> list[Block]:
+    """Return the table of outages."""
+    rows = [
+        TableRow(
+            [
+                writer.resolve(line["service"]),
+                plain(join_first(line["times"], MAX_TIMES)),
+                plain(line["duration"]),
+                writer.resolve(line["reason"]),
+            ]
+        )
+        for line in lines
+    ]
+    return [Table(("Service", "Down at", "Duration", "Reason"), rows, main_column=3)] if rows else []
+
+
+def write_interruptions(writer: Writer, *further: Text) -> list[Block]:
+    """Return the outages that belong to no incident as a paragraph with some `further` sentences, or as a table."""
+    lines = writer.postmortem["narrative"]["interruptions"] if "narrative" in writer.postmortem else []
+    if len(lines) >= MIN_TABLE_ROWS or not all("sentence" in line for line in lines):
+        return [*make_paragraphs(join_texts(*further)), *write_outage_table(writer, lines)]
+    sentences = (writer.resolve(prose) for line in lines for prose in (line["sentence"], line["reason"]))
+    return make_paragraphs(join_texts(*sentences, *further))
+
+
+def explain_ranges(accounts: Sequence[Account]) -> Text:
+    """Return why a duration is a range; nothing if none is."""
+    has_range = any(own.narrative.get("has_range") and not own.has_noted_impact for own in accounts)
+    return plain(RANGE_REMARK) if has_range else []
+
+
+def describe_final_state(writer: Writer, accounts: Sequence[Account]) -> Text:
+    """Return the state at the end of the logs, after all incidents."""
+    if narrative := writer.postmortem.get("narrative"):
+        return writer.resolve(narrative["final_state"])
+    down = (end_sentence(writer.mark(entry["text"])) for entry in writer.postmortem["summary"])
+    return join_texts(*(writer.resolve(account.narrative["final_state"]) for account in accounts[:1]), *down)
+
+
+def write_final_state(writer: Writer, state: Text) -> list[Block]:
+    """Return the part "State at the end of the logs"."""
+    end = (facts.get_section(writer.report, "bundle").get("span") or (None, None))[1]
+    when = f" ({wording.format_short_time(writer.report, end)})" if end else ""
+    return make_part(f"{STATE_HEADING}{when}", make_paragraphs(state))
+
+
+def write_risks(writer: Writer, accounts: Sequence[Account], *, has_cluster: bool = True) -> list[Block]:
+    """Return the part "Still at risk" for some incidents, and with `has_cluster` for the final state."""
+    sentences = [text for account in accounts for text in account.list_unless_overruled(account.narrative["risks"])]
+    if has_cluster and (narrative := writer.postmortem.get("narrative")):
+        sentences += map(writer.resolve, narrative["risks"])
+    return make_part(RISKS, make_paragraphs(join_texts(*sentences)))
+
+
+def write_timeline(account: Account) -> list[Block]:
+    """Return the timeline; nothing if no event has a time."""
+    events = account.list_events()
+    if not events:
+        return []
+    return make_section(TIMELINE, [write_event_table(account.writer, events, account.incident["date"])])
+
+
+def write_other_events(writer: Writer) -> list[Block]:
+    """Return the timeline of a bundle without an incident, or else the episodes of fencing outside the incidents."""
+    events = writer.postmortem.get("other_events")
+    if not events:
+        return []
+    heading = "Other fencing operations" if writer.postmortem["incidents"] else TIMELINE
+    return make_section(heading, [write_event_table(writer, events, wording.find_single_date(writer.report) or "")])
+
+
+def write_evidence(account: Account) -> list[Block]:
+    """Return the part "Evidence": our lines, and then an author's citations."""
+    lines = account.list_evidence_lines()
+    return make_section(EVIDENCE, [*([Listing(lines)] if lines else ()), *make_list(account.list_noted_evidence())])
+
+
+def write_doubts(account: Account, *further: Block) -> list[Block]:
+    """Return the part "Not established", which ends with some `further` blocks on what the bundle lacks."""
+    writer, narrative = account.writer, account.narrative
+    suspects = account.list_unless_overruled(narrative["possible_causes"])
+    blocks = [*make_paragraphs(plain(UNPROVEN[len(suspects) > 1])), *list_texts(suspects)] if suspects else []
+    if nearby := make_list(writer.write_entry(entry) for entry in account.list_nearby_faults()):
+        blocks += [*make_paragraphs(plain(UNLINKED)), *nearby]
+    blocks += make_paragraphs(join_texts(*account.list_unless_overruled(narrative["doubts"])))
+    return make_section(NOT_ESTABLISHED, [*blocks, *further])
+
+
+def write_notes_on(account: Account) -> list[Block]:
+    """Return what an author has recorded as done, and the author's remarks."""
+    writer, incident = account.writer, account.incident
+    done = make_list(map(writer.write_entry, incident.get("done", ())))
+    remarks = (block for entry in incident.get("remarks", ()) for block in writer.write_entry(entry))
+    withheld = write_withheld(writer, incident.get("withheld", ()))
+    return [*make_section("Actions taken", done), *make_section("Remarks", remarks), *withheld]
+
+
+def write_attribution(account: Account) -> list[Block]:
+    """Return the line that says who wrote the conclusion."""
+    return make_paragraphs(plain(account.incident.get("attribution", "")), tone="quiet")
+
+
+def write_related(account: Account, entries: Sequence[Entry]) -> list[Block]:
+    """Return the other findings of an incident, for an engineer."""
+    writer = account.writer
+    texts = (writer.refer(writer.mark(entry["text"]), entry["finding"]) for entry in entries)
+    return make_section("Related events", list_texts(texts))
+
+
+def write_ruled_out(account: Account, *, has_ours: bool = True) -> list[Block]:
+    """Return the causes that an author has rejected, and with `has_ours` those that pcmklog has ruled out."""
+    if account.writer.reader == "customer":
+        return []
+    entries = (entry for entry in account.incident["ruled_out"] if has_ours or entry.get("basis") == NOTES)
+    return make_section("Ruled out", make_list(map(account.writer.write_entry, entries)))
+
+
+def write_other_incidents(main: Account, small: Sequence[Account]) -> list[Block]:
+    """Return the small incidents and the outages outside all incidents.  Those with the same title share a line."""
+    alike: dict[str, list[Account]] = {}
+    for account in sorted(small, key=lambda own: own.incident["title"]["at"] or ""):
+        alike.setdefault(spell_plainly(account.title), []).append(account)
+    interruptions = [] if main.has_noted_impact else write_interruptions(main.writer)
+    return make_section(OTHER_INCIDENTS, [*interruptions, *make_paragraphs(*map(_describe_small, alike.values()))])
+
+
+def _describe_small(accounts: Sequence[Account]) -> Text:
+    first, writer = accounts[0], accounts[0].writer
+    times = [wording.format_short_time(writer.report, at) for own in accounts if (at := own.row.get("began"))]
+    remarks = [join_first(times, MAX_TIMES)] if times else []
+    if writer.reader == "engineer":
+        remarks.append(f"incident {join_first([own.incident['id'] for own in accounts], MAX_TIMES)}")
+    sentence = end_sentence(join_texts(first.title, plain(f"({'; '.join(remarks)})" if remarks else "")))
+    doubt = [] if first.is_established else plain("Its cause was not found.")
+    return join_texts(sentence, doubt, *([] if accounts[1:] else _list_lasting_effects(first)))
+
+
+def _list_lasting_effects(account: Account) -> Iterator[Text]:
+    yield from map(account.writer.resolve, account.narrative["consequences"])
+    if account.is_established:
+        yield from account.list_unless_overruled(account.narrative["risks"])

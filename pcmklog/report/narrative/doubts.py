@@ -1,0 +1,106 @@
+"""Write the part "Not established": the possible causes, what was only inferred, and what the bundle lacks."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from pcmklog.incidents.claims import AnyClaim, concluded, observed
+from pcmklog.incidents.conclusions import describe_grounds
+from pcmklog.incidents.sentences import describe_claim
+from pcmklog.model import Evidence
+from pcmklog.report.narrative import findings
+from pcmklog.report.narrative.changes import describe_missing_history, list_change_lines
+from pcmklog.report.narrative.claims import word_claim, word_link
+from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.laws import Statement, list_quotations, settle
+from pcmklog.report.narrative.prose import add_citation, drop_repeats, join_sentences, make_sentence, say, unmarked
+from pcmklog.report.narrative.types import Prose
+
+MAX_SUSPECTS, MAX_OPEN_FAILURES = 3, 2
+UNCERTAIN_TIMES = ("typed then", "undated")  # grounds of a cause
+SUSPECT_ROLES = ("cause", "candidate", "before", "clue")
+
+
+def list_doubts(case: IncidentContext) -> list[Prose]:
+    """Return the sentences on what remains open about an incident, apart from its possible causes."""
+    sentences = [*_describe_inference(case), *_describe_open_failures(case)]
+    if case.cause is None:
+        sentences += [*_describe_search(case), *describe_missing_history(case)]
+    return drop_repeats(sentences)
+
+
+def _describe_inference(case: IncidentContext) -> Iterator[Prose]:
+    """Yield what an established cause rests on, if no line states it."""
+    if case.cause is None:
+        return
+    kinds = {ground.kind for ground in case.cause.grounds}
+    if "only" in kinds:
+        yield ["The cause is inferred from the timing, and no other logged change explains the failure."]
+    if uncertain := tuple(ground for ground in case.cause.grounds if ground.kind in UNCERTAIN_TIMES):
+        yield unmarked(describe_grounds(replace(case.cause, grounds=uncertain)))
+
+
+def _describe_open_failures(case: IncidentContext) -> Iterator[Prose]:
+    """Yield the failures that an established cause does not explain."""
+    report = case.report
+    if case.cause is None:
+        return
+    failures = [*report.open_failures, *report.relapses][:MAX_OPEN_FAILURES]
+    if report.open_trigger:
+        failures.insert(0, report.open_trigger.finding)
+    for failure in failures:
+        yield say("It was not found why <event>", event=findings.name_event(failure))
+
+
+def _describe_search(case: IncidentContext) -> Iterator[Prose]:
+    """Yield why the cause was not found, if the analysis or the logs are incomplete."""
+    diagnosis = case.report.diagnosis
+    if diagnosis is None:
+        return
+    if diagnosis.is_incomplete:
+        yield ["The analysis is incomplete, so the logs may show a cause that was not found."]
+    elif (searched := diagnosis.nothing_found) and (searched.gap or not searched.has_logs):
+        yield make_sentence(unmarked(describe_claim(searched)))
+
+
+def list_possible_causes(case: IncidentContext) -> list[Prose]:
+    """Return the candidates that the logs support, without the changes that the part "Cause" has."""
+    report = case.report
+    is_partly_open = report.open_trigger or report.open_failures or isinstance(case.cause, observed.Found)
+    suspects = [claim for claim in report.select_graded("suspect") if claim.family != concluded.NOT_RULED_OUT]
+    if case.cause is not None and not is_partly_open:  # a limit that was reached leaves open who used it up
+        suspects = [claim for claim in suspects if claim.family == observed.CONSUMER_STARTED]
+    listed, sentences = list_change_lines(case), []
+    for claim in list_suspects([claim for claim in suspects if not _is_only_near(claim)]):
+        line = report.find_line(claim)
+        if line is None or (line.file, line.line) not in listed:
+            sentence = word_suspect(claim, line)
+            sentences.append(settle(case, Statement(sentence, list_quotations(sentence, claim.evidence))))
+    return drop_repeats(sentences)
+
+
+def _is_only_near(claim: AnyClaim) -> bool:
+    """Return whether nothing but its time links a message to the failure."""
+    return isinstance(claim, observed.ProgramLogged) and claim.basis == "same time"
+
+
+def list_suspects(claims: Sequence[AnyClaim]) -> list[AnyClaim]:
+    """Return the best of some possible causes.  The usual reasons for one symptom count as one."""
+    concluded_from = {claim.evidence for claim in claims if claim.role != "before"}
+    suspects = [claim for claim in claims if claim.role != "before" or claim.evidence not in concluded_from]
+    usual = sum(claim.family == concluded.NOT_RULED_OUT for claim in suspects)
+    return sorted(suspects, key=_rank_suspect)[: max(MAX_SUSPECTS, usual)]
+
+
+def _rank_suspect(claim: AnyClaim) -> tuple[int, bool]:
+    is_weak = claim.family == concluded.NOT_RULED_OUT or isinstance(claim, observed.HostRecorded)
+    return SUSPECT_ROLES.index(claim.role or "clue"), is_weak
+
+
+def word_suspect(claim: AnyClaim, line: Evidence | None) -> Prose:
+    """Return a possible cause, for a list whose introduction says that it is not proven."""
+    sentence = add_citation(word_claim(claim, line), None if claim.family == concluded.NOT_RULED_OUT else line)
+    if isinstance(claim, concluded.EffectStands):
+        return join_sentences([sentence, word_link(claim)])
+    return sentence

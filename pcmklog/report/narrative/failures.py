@@ -1,0 +1,132 @@
+"""Write the sentences of the part "Cause" on what failed, how the cluster reacted, and what made the incident worse."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from math import inf
+
+from pcmklog.database.rows import coalesce
+from pcmklog.incidents.claims import AnyClaim, concluded, observed
+from pcmklog.incidents.conclusions import select_reactions
+from pcmklog.incidents.decision_sentences import describe_decision
+from pcmklog.incidents.finding_roles import load_finding_roles
+from pcmklog.incidents.first_failure import is_restated
+from pcmklog.incidents.lessons import find_lesson
+from pcmklog.model import SAYS_WHY, Evidence, Finding
+from pcmklog.report.narrative import findings
+from pcmklog.report.narrative.claims import list_names, word_claim
+from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.laws import Statement, WasFenced, holds, list_quotations, settle
+from pcmklog.report.narrative.outages import SECOND_COPY
+from pcmklog.report.narrative.prose import (
+    add_citation,
+    drop_repeats,
+    join_sentences,
+    make_sentence,
+    quote,
+    say,
+    unmarked,
+)
+from pcmklog.report.narrative.types import Prose
+from pcmklog.rules.engine.causes import load_graph
+from pcmklog.words import clock
+
+MAX_FAILURES = 3
+MAX_MESSAGES = 2  # of programs, among the contributing factors
+
+
+def describe_failures(case: IncidentContext, stated: Sequence[Finding]) -> Iterator[Prose]:
+    """Yield a sentence for each main failure in order of time, without those that are `stated` elsewhere."""
+    failures = [failure for failure in list_main_failures(case) if not any(_is_same(failure, one) for one in stated)]
+    for failure in sorted(failures, key=lambda failure: coalesce(case.date_finding(failure), -inf)):
+        yield _describe_failure(case, failure)
+
+
+def list_main_failures(case: IncidentContext) -> list[Finding]:
+    """Return the first failure, a fault that it exposed, what prevented the recovery, and the most severe failure."""
+    report, graph = case.report, load_graph()
+    candidates = [
+        case.first_failure,
+        report.second_fault.finding if report.second_fault else None,
+        report.prolonging,
+        report.headline.finding,
+        *case.select_findings(graph.failed_fencings)[:1],
+        *case.select_findings([SECOND_COPY])[:1],
+    ]
+    chosen: list[Finding] = []
+    for finding in filter(None, candidates):
+        is_response = finding.code in (*graph.fencings, *load_finding_roles()["responses"])
+        if not (is_response and (chosen or case.fenced)) and not any(_is_same(finding, other) for other in chosen):
+            chosen.append(finding)
+    return chosen[:MAX_FAILURES]
+
+
+def _is_same(finding: Finding, other: Finding) -> bool:
+    """Return whether a finding is another one, or only repeats it."""
+
+    def identify(own: Finding) -> tuple[object, ...]:
+        return own.code, own.node, own.operation, own.daemon, own.resources
+
+    return identify(finding) == identify(other) or is_restated(other, finding)
+
+
+def _describe_failure(case: IncidentContext, failure: Finding) -> Prose:
+    if SAYS_WHY in failure.extra:  # its title has the reason, which the short event lacks
+        return findings.word_title(failure, has_quote=False)
+    is_obstacle = failure is case.report.prolonging or failure.code in load_finding_roles()["obstacles"]
+    if is_obstacle and (sentence := findings.word_lesson(failure, "cause")):
+        return make_sentence(sentence)
+    event, at = findings.word_lesson(failure, "event"), case.date_finding(failure)
+    if event and at is not None:
+        return say("<event> at <time>", event=event, time=clock(at))
+    return make_sentence(event) or findings.word_title(failure, has_quote=False)
+
+
+def list_reactions(case: IncidentContext) -> list[Prose]:
+    """Return why the cluster reacted as it did, and then the contributing factors."""
+    report = case.report
+    decided = {told.decision.entry for told in report.decisions if told.is_shown}
+    sentences: list[Prose] = []
+    for reaction in select_reactions(report.findings, decided, has_outage=bool(report.outages)):
+        if not reaction.get("is_general") and (not reaction.get("needs_fencing") or holds(case, WasFenced())):
+            sentences = [unmarked(reaction["text"])]  # the last one in the table is the most specific
+    return [*sentences, *list_factors(case)]
+
+
+def list_factors(case: IncidentContext) -> list[Prose]:
+    """Return what exposed or prolonged the fault, with the settings that decided how the cluster reacted."""
+    report, failures = case.report, list_main_failures(case)
+    messages = [claim for claim in report.worse if isinstance(claim, observed.ProgramLogged)]
+    sentences = []
+    for claim in report.worse:
+        if not (claim in messages[MAX_MESSAGES:] or _is_stated(claim, failures)):
+            sentence = word_factor(claim, report.find_line(claim))
+            proofs = (*claim.evidence, *(claim.finding.evidence if claim.finding else ()))
+            weaker = Statement(word_claim(claim)) if claim.finding and claim not in messages else None
+            sentences.append(settle(case, Statement(sentence, list_quotations(sentence, proofs), weaker)))
+    for told in report.decisions:
+        if told.is_shown:
+            settings = told.decision.settings
+            names = [getattr(setting, "name", "") or setting.element for setting in settings]
+            sentence = unmarked(describe_decision(told.decision, told.resources), names)
+            line = next((report.read_line(setting.proof) for setting in settings if setting.proof), None)
+            sentences.append(add_citation(sentence, line))
+    return drop_repeats(sentences)
+
+
+def _is_stated(claim: AnyClaim, failures: Sequence[Finding]) -> bool:
+    return isinstance(claim, observed.Found) and any(claim.finding is finding for finding in failures)
+
+
+def word_factor(claim: AnyClaim, line: Evidence | None) -> Prose:
+    """Return a contributing factor, with the error of what has to be repaired."""
+    finding = claim.finding
+    if isinstance(claim, observed.Found):
+        return add_citation(word_claim(claim), line)
+    if isinstance(claim, observed.RuleStates):
+        sentence = add_citation(unmarked(claim.text, list_names(claim)), line)
+    else:
+        sentence = add_citation(word_claim(claim, line), line)
+    error = finding.quote or finding.extra.get("reason", "") if finding and find_lesson(finding, "repair") else ""
+    is_quoted = isinstance(claim, concluded.RecoveryWaited) and bool(claim.quote)
+    return join_sentences([sentence, say("The error was <text>", text=quote(error)) if error and not is_quoted else []])
