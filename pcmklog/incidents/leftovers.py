@@ -1,4 +1,4 @@
-"""Find what failures and moves have left behind at the end of the logs: bars, fail counts and constraints."""
+"""Find what failures and moves have left behind at the end of the logs: bars, constraints and unready nodes."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Literal, NamedTuple
 
 from pcmklog.parsers.cib.values import INFINITY, STARTED, parse_score
 from pcmklog.state.host.commands.kinds import is_command_of_kind
-from pcmklog.state.nodes.roster import date_last_placement, load_last_placement
+from pcmklog.state.nodes.roster import date_last_placement, load_last_placement, map_last_states
 from pcmklog.store import Store, once
 from pcmklog.timeline.build import read_timeline
 from pcmklog.timeline.entry import Entry
@@ -26,12 +26,13 @@ DEPARTURES = ("node-left", "node-lost", "fenced", "booted")  # Pacemaker then fo
 class Leftover(NamedTuple):
     """Something that restricts where a resource can run.  A `node` of None stands for all nodes."""
 
-    kind: Literal["barred", "fail count", "ban", "move", "unmanaged"]
+    kind: Literal["barred", "fail count", "ban", "promotion ban", "move", "unmanaged"]
     resource: str
     node: str | None
     constraint: str = ""
     count: int = 0
     threshold: int = 0
+    members: tuple[str, ...] = ()  # of a group or a clone
 
 
 @once
@@ -49,13 +50,20 @@ def list_leftovers(store: Store) -> list[Leftover]:
     return [*dict.fromkeys((*found, *_list_logged_bars(later)))]
 
 
-def is_last_cib_current(store: Store) -> bool:
-    """Return whether the newest CIB has a status, and the timeline has no later event about a node or its software."""
-    placement = load_last_placement(store)
-    if placement is None or not placement.cib.has_status:
-        return False
+@once
+def map_unready_nodes(store: Store) -> dict[str, Literal["pending", "offline"]]:
+    """Return the pending members and the offline remote nodes of the newest CIB, unless the logs have later events."""
+    placement, states = load_last_placement(store), map_last_states(store)
     last_event = max((entry.ts for entry in read_timeline(store) if entry.kind != "command"), default=-inf)
-    return last_event <= date_last_placement(store) + SAME_MOMENT_S
+    if placement is None or not placement.cib.has_status or last_event > date_last_placement(store) + SAME_MOMENT_S:
+        return {}
+    unready: dict[str, Literal["pending", "offline"]] = {}
+    for name, node in placement.nodes.items():
+        if node.is_pending and states.get(name) == "member":
+            unready[name] = "pending"
+        elif node.kind != "cluster" and not node.is_online and name not in states:
+            unready[name] = "offline"
+    return unready
 
 
 def _list_settings(placement: Placement) -> Iterator[Leftover]:
@@ -68,7 +76,8 @@ def _list_settings(placement: Placement) -> Iterator[Leftover]:
         for reason in placement.reasons(name):
             if reason.kind in ("ban", "rule") and reason.ids and reason.ids[0].startswith(TEMPORARY_BANS):
                 owner = cib.elements[reason.ids[0]].get("rsc", name) if reason.ids[0] in cib.elements else name
-                yield Leftover("ban", owner, reason.node, reason.ids[0])
+                ban = Leftover("ban", owner, reason.node, reason.ids[0], members=tuple(cib.units(owner)))
+                yield ban if reason.role == STARTED else ban._replace(kind="promotion ban")
         resource = cib.resources[name]
         if resource.meta.flag("maintenance") or not resource.meta.flag("is-managed", default=True):
             yield Leftover("unmanaged", name, None)

@@ -138,11 +138,14 @@ def _select_starts(store: Store, runs: Sequence[DaemonRunRow]) -> Iterator[tuple
     """Yield each run whose start is logged, with the time and the event.  A respawned controller is no new start."""
     parents: set[int | None] = set()
     retries = {event.id for event in store.events("pacemakerd.no_messaging")}
+    respawns = TimeIndex(store.events("child.respawned"))
     for run in runs:
         is_respawn = run.role == CONTROLLER and run.parent is not None and run.parent in parents
         parents.add(run.parent if run.role == CONTROLLER else None)
         if run.began is None or run.began_event is None or run.how == "refused" or is_respawn:
             continue
+        if run.role == CONTROLLER and respawns.has(run.node, run.began - SLACK_S, run.began + SLACK_S):
+            continue  # the logs begin after the start of its parent
         is_only_error = run.began_event == run.ended_event or run.began_event in retries
         if not is_only_error:
             yield run, run.began, run.began_event

@@ -40,6 +40,7 @@ HIDDEN_IN_PROSE = re.compile(r"\b(?:is|are|was|were|been|not|the) \[hidden by pc
 def list_contradictions(report):
     """Return a sentence for each place where the report contradicts itself."""
     checks = (
+        list_broken_laws,
         _causes_after_effects,
         _returns_before_losses,
         _sequences_that_end_first,
@@ -55,6 +56,17 @@ def list_contradictions(report):
         list_muddled_answers,
     )
     return [text for check in checks for text in check(report)]
+
+
+def list_broken_laws(report):
+    """Return the checks that a sentence of the post-mortem has failed."""
+    postmortem = report.get("postmortem") or {}
+    incidents = (*postmortem.get("incidents", ()), *postmortem.get("other_incidents", ()))
+    return [
+        f"a sentence about {incident['id']} failed the check that {violation['law']}"
+        for incident in incidents
+        for violation in incident.get("narrative", {}).get("violations", ())
+    ]
 
 
 def require_consistent(report):

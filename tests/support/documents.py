@@ -25,7 +25,7 @@ def read_postmortem(report):
 
 def cut_section(printed, heading):
     """Return a folded section or short answer of a printed summary, without its heading; "" if there is none."""
-    found = re.search(rf"(?m)^( *){re.escape(heading)}(?:  +|$)(.*\n(?:\1 .*\n|\n)*)", printed + "\n")
+    found = re.search(rf"(?m)^( *){re.escape(heading)}(?:  +|(?: \([^)]*\))?:|$)(.*\n(?:\1 .*\n|\n)*)", printed + "\n")
     return fold(found[2]) if found else ""
 
 

@@ -86,7 +86,7 @@ def _ask_for_service(store: Store, fault: Finding) -> Iterator[MissingInput]:
     if lacking := [node for node in nodes if node not in map_collectors(store)]:
         collector = _choose_collector(store, lacking[0]) or "sosreport (on SUSE: supportconfig -l)"
         what = f"a {collector} of {listing(lacking)}, which shows the services' files, open ports and firewall rules"
-        why = f"the logs do not show why {resource.id} failed, and crm_report does not collect this data"
+        why = f"the cause of the failure of {resource.id} was not found, and crm_report does not collect this data"
         yield MissingInput("host", what, why, _request_collector(store, lacking))
     values = (resource.parameters.text(name) for name in resource.parameters if CONFIGURATION_FILE.fullmatch(name))
     for path in (value for value in values if is_valid("files", value) and value.strip("/")):

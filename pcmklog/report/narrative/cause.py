@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
+from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS, is_symptom
 from pcmklog.incidents.main_cause import has_several_harms, name_cause
 from pcmklog.model import Finding
@@ -91,6 +92,8 @@ def _list_stated_findings(case: IncidentContext) -> list[Finding]:
             stated.append(claim.finding)
         elif isinstance(claim, observed.ProgramLogged) and _explain_by_error(case, claim):
             stated.append(case.first_failure)
+        elif isinstance(claim, observed.NoPlace):
+            stated += case.select_findings(load_finding_roles()["responses"])
     return stated
 
 

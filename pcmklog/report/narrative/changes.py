@@ -36,13 +36,15 @@ def describe_linked_changes(case: IncidentContext) -> Iterator[Prose]:
     if since is None:
         return
     yield from (_word_statement(case, error) for error in sentences.describe_errors(since))
-    for change in _list_linked_changes(case):
-        yield _describe_change(case, since, change)
-    if case.cause is None:
+    changes = sorted(list_linked_changes(case), key=lambda change: change.at or 0.0)
+    for place, change in enumerate(changes, 1):
+        has_own_link = all(later.link != change.link for later in changes[place:])
+        yield _describe_change(case, since, change, has_link=has_own_link)
+    if case.cause is None and all(change.link.kind != "difference" for change in changes):
         yield from (_word_statement(case, difference) for difference in sentences.describe_differences(since))
 
 
-def _list_linked_changes(case: IncidentContext) -> list[RankedChange]:
+def list_linked_changes(case: IncidentContext) -> list[RankedChange]:
     """Return the changes with a strong link, or else the most relevant change if it has any specific link."""
     since = case.report.since_success
     changes = since.changes if since else ()
@@ -52,16 +54,18 @@ def _list_linked_changes(case: IncidentContext) -> list[RankedChange]:
     return strong[:MAX_CHANGES] or [change for change in changes[:1] if change.is_linked]
 
 
-def _describe_change(case: IncidentContext, since: SinceSuccess, change: RankedChange) -> Prose:
+def _describe_change(
+    case: IncidentContext, since: SinceSuccess, change: RankedChange, *, has_link: bool = True
+) -> Prose:
     statement = sentences.describe_change(since, replace(change, other_nodes=(), is_before_success=False))
-    text = _word_statement(case, statement)
+    text = _word_statement(case, statement if has_link else statement._replace(sentences=statement.sentences[:1]))
     assertions = [Precedes(change.at, case.harm_ended), *list_quotations(text, [change.proof])]
     return settle(case, Statement(text, assertions))
 
 
 def list_change_lines(case: IncidentContext) -> frozenset[tuple[str, int]]:
     """Return the places of the lines that the linked changes cite."""
-    lines = (case.report.read_line(change.proof) for change in _list_linked_changes(case))
+    lines = (case.report.read_line(change.proof) for change in list_linked_changes(case))
     return frozenset((line.file, line.line) for line in lines if line)
 
 
@@ -76,7 +80,7 @@ def describe_leading_change(case: IncidentContext) -> Prose:
 def describe_missing_history(case: IncidentContext) -> Iterator[Prose]:
     """Yield what the bundle lacks to decide whether a linked change is the cause."""
     since = case.report.since_success
-    if since is not None and _list_linked_changes(case):
+    if since is not None and list_linked_changes(case):
         yield from (_word_statement(case, statement) for statement in sentences.describe_missing_history(since))
 
 

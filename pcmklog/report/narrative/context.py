@@ -11,7 +11,7 @@ from pcmklog.incidents.cited_events import cite_finding
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import Found, ServiceDown, ServiceEndState
 from pcmklog.incidents.finding_roles import load_finding_roles
-from pcmklog.incidents.grades import is_symptom, quotes_program, reports_reason
+from pcmklog.incidents.grades import is_symptom, reports_reason
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import carries
@@ -174,8 +174,8 @@ class IncidentContext:
 
 
 def _only_names_failure(finding: Finding) -> bool:
-    """Return whether a finding is unexplained, or gives no reason but the result of an operation."""
-    is_result = bool(finding.operation) and is_symptom(finding) and not (quotes_program(finding) or says_why(finding))
+    """Return whether a finding is unexplained, or is only a failed operation with the error that it reported."""
+    is_result = bool(finding.operation) and is_symptom(finding) and not says_why(finding)
     return is_result or finding.variant in load_finding_roles()["unexplained"]
 
 

@@ -50,7 +50,7 @@ def _describe_open_failures(case: IncidentContext) -> Iterator[Prose]:
     if report.open_trigger:
         failures.insert(0, report.open_trigger.finding)
     for failure in failures:
-        yield say("It was not found why <event>", event=findings.name_event(failure))
+        yield say("The cause of one failure was not found: <event>", event=findings.name_event(failure))
 
 
 def _describe_search(case: IncidentContext) -> Iterator[Prose]:
@@ -82,7 +82,7 @@ def list_possible_causes(case: IncidentContext) -> list[Prose]:
 
 def _is_only_near(claim: AnyClaim) -> bool:
     """Return whether nothing but its time links a message to the failure."""
-    return isinstance(claim, observed.ProgramLogged) and claim.basis == "same time"
+    return isinstance(claim, observed.ProgramLogged) and (claim.basis == "same time" or claim.role == "clue")
 
 
 def list_suspects(claims: Sequence[AnyClaim]) -> list[AnyClaim]:

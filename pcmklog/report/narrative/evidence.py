@@ -11,9 +11,11 @@ from pcmklog.database.rows import coalesce
 from pcmklog.incidents.cited_events import cite_finding
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.grades import ACTS
-from pcmklog.model import Evidence, Line
+from pcmklog.incidents.since_success.value import FileModified
+from pcmklog.model import Evidence, Finding, Line
 from pcmklog.report import wording
 from pcmklog.report.narrative.cause import find_error, list_acts, list_causes
+from pcmklog.report.narrative.changes import list_linked_changes
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.failures import list_main_failures
 from pcmklog.report.narrative.types import Prose
@@ -39,6 +41,7 @@ def list_evidence(case: IncidentContext, waterfall: Waterfall | None) -> list[Pr
     proofs: dict[tuple[str | None, str], _Proof] = {}
     candidates = [*_list_boot_lines(case, waterfall)]
     candidates += (proof for claim in _list_proven(case) for proof in _list_lines(case, claim))
+    candidates += _list_further_lines(case)
     for proof in candidates:
         if _shows_something(proof.line):
             proofs.setdefault((proof.line.node, proof.line.text.strip()[-SAME_END:]), proof)
@@ -47,9 +50,14 @@ def list_evidence(case: IncidentContext, waterfall: Waterfall | None) -> list[Pr
 
 
 def _shows_something(line: Evidence) -> bool:
-    """Return whether a line is more than the opening of a section in a configuration file."""
+    """Return whether a line is more than the opening of a section in a configuration file or in a CIB."""
     text = line.text.strip()
-    return bool(text) and not text.endswith("{") and not SECTION_HEADER.fullmatch(text)
+    return (
+        bool(text)
+        and not text.endswith("{")
+        and not text.startswith("<node_state ")
+        and not SECTION_HEADER.fullmatch(text)
+    )
 
 
 def _list_proven(case: IncidentContext) -> Iterator[AnyClaim]:
@@ -72,6 +80,7 @@ def _list_lines(case: IncidentContext, claim: AnyClaim) -> Iterator[_Proof]:
     if isinstance(claim, observed.Found):
         shown = case.locate_event(claim.finding)[1]
         proofs = [proof for proof in claim.finding.evidence[:MAX_LINES] if case.report.read_line(proof) == shown][:1]
+        proofs += _find_quoted_line(case, claim.finding)
         proofs += (proof for proof in claim.finding.evidence[:2] if isinstance(proof, Line) and claim is case.cause)
     else:
         proofs = [*claim.evidence[: 1 if isinstance(claim, (*ACTS, observed.ProgramLogged)) else 2]]
@@ -80,6 +89,26 @@ def _list_lines(case: IncidentContext, claim: AnyClaim) -> Iterator[_Proof]:
         is_only_file_time = isinstance(claim, concluded.EffectStands) and line is not None and line.line <= 1
         if line and not is_only_file_time:
             yield _Proof(line, _date_line(case, claim, proof))
+
+
+def _find_quoted_line(case: IncidentContext, finding: Finding) -> list[Proof]:
+    """Return the line that has the message which a finding quotes."""
+    end = finding.quote.rstrip("…. ")[-SAME_END:]
+    lines = ((proof, case.report.read_line(proof)) for proof in finding.evidence[:MAX_LINES] if end)
+    return [proof for proof, line in lines if line and end in line.text][:1]
+
+
+def _list_further_lines(case: IncidentContext) -> Iterator[_Proof]:
+    """Yield the lines of the linked changes, of the beginning of the outage, and of the reason for a fencing."""
+    dated: list[tuple[Proof, float | None]] = [
+        (change.proof, change.at) for change in list_linked_changes(case) if not isinstance(change.act, FileModified)
+    ]
+    outage = case.main_outages[0].outage if case.main_outages else None
+    if outage and isinstance(outage.began_proof, Line) and outage.reason == "failure":  # the service's own line
+        dated.append((outage.began_proof, outage.began))
+    decisions = (entry for entry in case.entries if entry.kind == "fencing-decided") if case.fenced else ()
+    dated += [(entry.proofs[-1], entry.ts) for entry in decisions if entry.details.peer in case.fenced][:1]
+    return (_Proof(line, at) for proof, at in dated if (line := case.report.read_line(proof)))
 
 
 def _date_line(case: IncidentContext, claim: AnyClaim, proof: Proof) -> float | None:

@@ -9,9 +9,10 @@ from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims.observed import NodeEndState, SecondaryMissing, ServiceEndState
 from pcmklog.incidents.end_states import sort_end_states
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.leftovers import is_last_cib_current, list_leftovers
+from pcmklog.incidents.leftovers import list_leftovers, map_unready_nodes
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE
+from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.context import lasts_to_end
 from pcmklog.report.narrative.outages import SECOND_COPY
 from pcmklog.report.narrative.prose import compose, join_sentences, list_names, list_prose, make_sentence, say
@@ -41,6 +42,7 @@ UNCONCERNED = {
     "stopped": "<is> no longer running the cluster software",
     "down": "<is> shut down",
     "offline": "<is> offline",
+    "pending": "<is> still pending, and <has> not finished joining the cluster",
 }
 
 
@@ -85,6 +87,8 @@ def _join_clauses(clauses: Sequence[Prose]) -> Iterator[Prose]:
 
 def is_restored(store: Store, reports: Sequence[IncidentReport]) -> bool:
     """Return whether everything that some incidents hit is known to be back, and nothing is down or may be damaged."""
+    if not reports:
+        return False
     states = (state for report in reports for state in (*report.state, *report.also_out))
     has_recovered = all(report.incident.recovery.fact.is_yes for report in reports)
     ran_twice = any(finding.code == SECOND_COPY for report in reports for finding in report.findings)
@@ -100,8 +104,8 @@ def judge_outcome(store: Store, reports: Sequence[IncidentReport]) -> tuple[Outc
     rows = [claim.outage for report in reports for claim in report.outages]
     if rows:
         outcome, verdict = _judge_outages(store, reports, rows)
-        unreachable = [] if outcome in ("down", "open") else _describe_unreachable(reports)
-        return ("open", unreachable) if unreachable else (outcome, verdict)
+        lasting = [] if outcome in ("down", "open") else _describe_unreachable(reports) or _describe_lasting(reports)
+        return ("open", lasting) if lasting else (outcome, verdict)
     if any(report.incident.is_open for report in reports):
         return "open", ["The problem is not resolved."]
     if any(is_setting(report.root) and report.root.at is None for report in reports):
@@ -114,11 +118,18 @@ def judge_outcome(store: Store, reports: Sequence[IncidentReport]) -> tuple[Outc
     return _judge_without_recovery(store, reports)
 
 
+def _describe_lasting(reports: Sequence[IncidentReport]) -> Prose:
+    """Return that an incident without an outage continues, although the outages of the others are over."""
+    lasting = (report for report in reports if report.incident.is_open and not report.outages)
+    events = [findings.name_event(report.headline.finding) for report in lasting]
+    return say("One problem is not resolved: <event>", event=events[0]) if events else []
+
+
 def _describe_unreachable(reports: Sequence[IncidentReport]) -> Prose:
     """Return that the problem continues if a service is running where clients do not reach it."""
-    findings = [one for report in reports for one in report.findings if one.code in load_graph().unreachable]
-    names = [name for finding in findings for name in finding.resources]
-    verb = "cannot" if all(finding.severity in GRAVE for finding in findings) else "may be unable to"
+    faults = [one for report in reports for one in report.findings if one.code in load_graph().unreachable]
+    names = [name for finding in faults for name in finding.resources]
+    verb = "cannot" if all(finding.severity in GRAVE for finding in faults) else "may be unable to"
     return say(f"The problem is not resolved, because clients {verb} reach `<names>`", names=names) if names else []
 
 
@@ -266,21 +277,8 @@ def _list_node_states(store: Store, states: Sequence[NodeEndState]) -> Iterator[
         if state in UNCONCERNED and node not in known
     )
     yield from ((node, "<is> in standby mode", {}) for node in list_standby_nodes(store) if _is_member(node, states))
-    yield from ((node, state, {}) for node, state in _map_unready_nodes(store).items() if _is_member(node, states))
-
-
-def _map_unready_nodes(store: Store) -> dict[str, str]:
-    """Return the predicates for pending members and for remote nodes that are not online, which only a CIB shows."""
-    final = read_final_state(store)
-    if final.placement is None or not is_last_cib_current(store):
-        return {}
-    unready = {}
-    for name, node in final.placement.nodes.items():
-        if node.is_pending and final.nodes.get(name) == "member":
-            unready[name] = "<is> still pending, and <has> not finished joining the cluster"
-        elif node.kind != "cluster" and not node.is_online and name not in final.nodes:
-            unready[name] = UNCONCERNED["offline"]
-    return unready
+    unready = map_unready_nodes(store).items()
+    yield from ((node, UNCONCERNED[state], {}) for node, state in unready if _is_member(node, states))
 
 
 def _list_affected_nodes(states: Sequence[NodeEndState]) -> Iterator[Clause]:
@@ -327,7 +325,7 @@ def _leaves_stack_working(report: IncidentReport) -> bool:
 def _describe_online(store: Store, states: Sequence[NodeEndState], *, may_be_whole: bool) -> Iterator[Prose]:
     """Yield that all nodes were online, or which of those that an incident hit were."""
     final = read_final_state(store)
-    standby = [*list_standby_nodes(store), *_map_unready_nodes(store)]
+    standby = [*list_standby_nodes(store), *map_unready_nodes(store)]
     online = [node for node, state in final.nodes.items() if state == "member" and _is_member(node, states)]
     online = [node for node in online if node not in final.unconfirmed and node not in standby]
     if len(online) == len(final.nodes) > 1 and may_be_whole and not (is_excerpt(store) or standby):

@@ -54,11 +54,11 @@ def _describe_cut_operations(case: IncidentContext) -> Iterator[Prose]:
         own = [span for span in spans if span.name == outage.resource and span.first <= (outage.fenced or 0.0)]
         if not own or own[-1].ended is not None or own[-1].node != outage.source:
             return
-        length = spell_duration(count_seconds(own[-1].first, outage.fenced or 0.0))
-        yield say("The fencing came <length> after the stop of `<name>` had begun", name=outage.resource, length=length)
-        if good := [span for span in own if span.outcome == "ok" and span.seconds >= 1]:
-            length = spell_duration(good[-1].seconds)
-            yield say("The last successful stop of `<name>` took <length>", name=outage.resource, length=length)
+        seconds = count_seconds(own[-1].first, outage.fenced or 0.0)
+        good = [span.seconds for span in own if span.outcome == "ok"]
+        if good and good[-1] > seconds:
+            template = "The fencing came <cut> after the stop of `<name>` had begun. Its last clean stop took <whole>"
+            yield say(template, name=outage.resource, cut=spell_duration(seconds), whole=spell_duration(good[-1]))
 
 
 def _describe_other_outages(case: IncidentContext) -> Prose:

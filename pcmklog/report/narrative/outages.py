@@ -253,6 +253,7 @@ def _complete_line(line: OutageLine, rows: Sequence[Outage]) -> OutageLine:
         template = "<service> went down <begin>"
     elif row.ended is not None:
         period = "from <began> to <ended>" if has_exact_begin(row) and row.is_end_seen else "until <ended>"
+        period = "at <began>" if int(row.began) == int(row.ended) else period
         template = f"<service> {was} down for <length>, {period}"
     values = {"begin": spell_begin(row), "began": clock(row.began), "ended": clock(row.ended)}
     return line | {"sentence": say(template, values, service=line["service"], length=line["duration"])}

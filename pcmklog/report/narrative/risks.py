@@ -9,7 +9,7 @@ from pcmklog.incidents.cited_events import find_linked_change
 from pcmklog.incidents.claims import concluded
 from pcmklog.incidents.claims.observed import Found, NodeEndState
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.leftovers import Leftover, list_leftovers
+from pcmklog.incidents.leftovers import Leftover, list_leftovers, map_unready_nodes
 from pcmklog.incidents.since_success.value import PackageChanged
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.report.narrative.context import IncidentContext
@@ -26,6 +26,7 @@ MAX_LEFTOVERS = 6  # sentences
 LEFTOVERS = {
     "barred": "`<resources>` cannot run on <place> until the recorded failure is cleared or expires",
     "ban": "Constraint `<constraint>` still bans `<resources>` from <place>",
+    "promotion ban": "Constraint `<constraint>` still prevents the promotion of `<resources>` on <place>",
     "move": "Constraint `<constraint>` remains from a move, so `<resources>` returns to <place> whenever it can",
     "fail count": "`<resources>` has a fail count of <count> on <place>, and has to leave that node at <threshold>",
     "unmanaged": "The cluster does not manage `<resources>`, and so cannot recover from a failure there",
@@ -65,7 +66,8 @@ def list_down_resources(store: Store) -> set[str]:
 
 def keeps_down(leftover: Leftover, down: Collection[str]) -> bool:
     """Return whether a leftover belongs to the final state, because its service is down."""
-    return leftover.kind in ("barred", "ban") and leftover.resource in down
+    is_down = any(name in down for name in (leftover.resource, *leftover.members))
+    return is_down and leftover.kind in ("barred", "ban", "promotion ban")
 
 
 def describe_leftovers(leftovers: Iterable[Leftover]) -> Iterator[Prose]:
@@ -101,9 +103,10 @@ def _describe_missing_nodes(store: Store, final: FinalState, reports: Iterable[I
     claims = (claim for report in reports for claim in report.state if isinstance(claim, NodeEndState))
     failed = {claim.name for claim in claims if claim.state.state != "member" and not claim.may_be_joining}
     missing = {node for node, state in final.nodes.items() if state != "member"} | failed
-    missing.update(list_standby_nodes(store))
+    missing.update(list_standby_nodes(store), map_unready_nodes(store))
     active = {node for place in final.find_places().values() if place.state == "running" for node in place.nodes}
-    if (idle := missing - active) and not missing.issuperset(final.nodes):
+    is_in_service = bool(active) or not final.find_places()
+    if is_in_service and (idle := missing - active) and not missing.issuperset(final.nodes):
         yield say("No service can fail over to `<nodes>`", nodes=[*idle])
 
 
@@ -141,11 +144,13 @@ def list_incident_risks(case: IncidentContext) -> list[Prose]:
 
 def _describe_recurrence(case: IncidentContext) -> Prose:
     report, cause = case.report, case.cause
-    if case.is_excerpt or report.repairs or any(case.is_still_down(claim.outage) for claim in case.main_outages):
+    is_lasting = report.incident.is_open and not report.outages  # the final state says so
+    if case.is_excerpt or is_lasting or any(case.is_still_down(claim.outage) for claim in case.main_outages):
+        return []
+    if report.repairs:
         return []
     if cause is None:
-        is_over = report.diagnosis is not None and not report.incident.is_open
-        return ["The failure can recur until its cause is found."] if is_over else []
+        return ["The failure can recur until its cause is found."] if report.diagnosis else []
     if isinstance(cause, concluded.UnitOutOfOrder):
         return ["No fix is logged, so the next reboot can fail in the same way."]
     is_setting_at_fault = isinstance(cause, Found) and is_setting(cause.finding) and cause.finding.at is None
@@ -159,16 +164,14 @@ def _describe_spread(case: IncidentContext) -> Iterator[Prose]:
     change = find_linked_change(case.report)
     if change is None or case.report.repairs:
         return
+    subject = "the change"
+    if isinstance(change.act, PackageChanged):
+        subject = "the change of package `<package>`"
+    values = {"package": getattr(change.act, "package", ""), "node": change.node or ""}
     if change.other_nodes:
-        yield say(
-            "The change on `<node>` was also made on `<others>`", node=change.node or "", others=change.other_nodes
-        )
-        return
-    others = [node for node in read_final_state(case.store).nodes if node != change.node]
-    if isinstance(change.act, PackageChanged) and change.act.verb != "removed" and others:
-        template = "If the change of package `<package>` is the cause, the same change on `<others>` can break it too"
-        if resources := case.first_failure.resources:
-            template = template.replace("break it too", "break `<resources>` there too")
-        else:
-            template = template.replace("break it too", "lead to the same failure there")
-        yield say(template, package=change.act.package, others=others, resources=resources)
+        template = f"{subject} on `<node>` was also made on `<others>`, so the failure may occur there too"
+        yield say(template, values, others=change.other_nodes)
+    elif isinstance(change.act, PackageChanged) and change.act.verb != "removed":
+        others = [node for node in read_final_state(case.store).nodes if node != change.node]
+        template = f"If {subject} is the cause, making it on `<others>` can lead to the same failure there"
+        yield say(template, values, others=others) if others else []

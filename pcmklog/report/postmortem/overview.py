@@ -80,7 +80,7 @@ def _name_open_cause(report: IncidentReport) -> str:
     """Return why a row has no cause."""
     if report.diagnosis is None:
         return "not examined"
-    return "not in the logs" if report.diagnosis.nothing_found else "not determined"
+    return "not found" if report.diagnosis.nothing_found else "not determined"
 
 
 def _identify(report: IncidentReport) -> object:

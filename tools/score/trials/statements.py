@@ -6,7 +6,7 @@ from typing import NamedTuple
 from pcmklog.rules.engine.causes import load_graph
 from tools.score.cases import Json, parse_time
 
-NO_CAUSE = ("not examined", "not in the logs", "not determined")  # in the overview
+NO_CAUSE = ("not examined", "not found", "not determined")  # in the overview
 REFERS_TO_TRIGGER = "the change of the "  # such a cause names the command by pointing at it
 
 

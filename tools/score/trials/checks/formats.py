@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from math import inf
 
 from pcmklog.report.document.overview import MAX_SINGLE_ROWS
+from pcmklog.report.narrative.types import NOT_FOUND
 from pcmklog.report.wording import UNKNOWN
 from tools.score.cases import Json
 from tools.score.trials.comparison import Comparison, read_downtime_bounds, read_span, read_widest_span
@@ -40,7 +41,8 @@ def check_formats(case: Comparison) -> Iterator[Result]:
     for number, incident in enumerate(incidents):
         if not (episode := case.owners[incident["id"]]) or episode not in case.episodes:
             continue
-        narrative, objections = narratives.get(incident["id"]), list[str]()
+        narrative = narratives.get(incident["id"])
+        objections = _list_broken_laws(narrative)
         if narrative and incident["id"] in summary:
             objections += _compare_summary(case, incident, narrative, summary[incident["id"]])
         if narrative and len(table) == len(incidents):
@@ -51,6 +53,11 @@ def check_formats(case: Comparison) -> Iterator[Result]:
             if row["ids"][0] == incident["id"]:
                 objections += _compare_row(case, row, sections.get(incident["id"]))
         yield judge_claim(Topic.FORMATS, episode.began, incident["id"], "; ".join(objections))
+
+
+def _list_broken_laws(narrative: Json | None) -> list[str]:
+    violations = narrative["violations"] if narrative else ()
+    return [f"a sentence failed the check that {violation['law']}" for violation in violations]
 
 
 def _get_narratives(case: Comparison) -> dict[str, Json]:
@@ -87,7 +94,7 @@ def _check_row_counts(case: Comparison, page_rows: int, postmortem_rows: int) ->
 def _compare_summary(case: Comparison, incident: Json, narrative: Json, shown: dict[str, str]) -> Iterator[str]:
     if not shows_prose(shown["Title"], narrative["title"]):
         yield "the summary has another title"
-    if not _shows_cause(shown.get("Root cause", ""), narrative):
+    if not _shows_cause(shown.get("Cause", ""), narrative):
         yield "the summary has another cause"
     impact = shown.get("Impact", "")
     if not shows_prose(impact, narrative["impact"]):
@@ -101,8 +108,9 @@ def _compare_summary(case: Comparison, incident: Json, narrative: Json, shown: d
 
 
 def _shows_cause(text: str, narrative: Json) -> bool:
-    is_established = "Not established" not in text
-    return is_established == narrative["is_established"] and shows_prose(text, narrative["cause"])
+    is_established = not text.startswith(("Not established", NOT_FOUND))
+    wordings = filter(None, (narrative["cause"], narrative["brief"]["cause_heading"]))
+    return is_established == narrative["is_established"] and any(shows_prose(text, own) for own in wordings)
 
 
 def _compare_postmortem_cells(cells: dict[str, str], narrative: Json) -> list[str]:
