@@ -244,6 +244,13 @@ class Goal(NamedTuple):
         return dict(self.values).get(name, "")
 
 
+class Premise(NamedTuple):
+    """What a step assumes about some nodes at the end of the logs; rules/advice/premises.py checks it."""
+
+    name: str
+    nodes: tuple[str, ...] = ()
+
+
 class AdviceStep(NamedTuple):
     """A step of an advice: sentences, and commands in backticks on lines of their own.
 
@@ -272,6 +279,7 @@ class AdviceStep(NamedTuple):
     instructions: tuple[str, ...] = ()  # its own lines, without the commands, places and cautions that rendering adds
     instructions_to_change: int = 0  # how many of them lead up to and include its first change
     retries: bool = False  # it lets the cluster start a failed resource again, so it follows the other repairs
+    premises: tuple[Premise, ...] = ()
 
 
 KNOWN_LINE = "known-line"

@@ -202,7 +202,9 @@ FORMS: dict[str, Form] = {
     "report/postmortem/note_phrases.toml": Keys("empty undecided qualifiers denial agreement"),
     "query/timeline/topics.toml": WORDS,
     "report/data/expected_messages.toml": Names(Keys("kinds when text")),
-    "report/customer_steps.toml": Keys("guide", commands=WORDS, titles=WORDS),
+    "report/customer_steps.toml": Keys(
+        "guide other-guide unprinted untitled", commands=WORDS, runbook=WORDS, affected=WORDS, titles=WORDS
+    ),
     "report/postmortem/paste.toml": Keys(
         "routine_kinds routine_lines plain_kinds tied_lines starts deaths fence_agent_errors usual_warnings",
         shows=WORDS,
@@ -223,7 +225,7 @@ FORMS: dict[str, Form] = {
     "rules/advice/cautions.toml": Keys(
         interruption=Keys("moves moves-back restarts stops reduced undecided resets"),
         edit=Keys("retries"),
-        resource=Keys("mounted worked volatile busy busy-fences on-fail held-fencing"),
+        resource=Keys("command-ran tool-acted mounted worked volatile busy busy-fences on-fail held-fencing"),
         unmodelled=Keys("alone others", construct=WORDS),
         unfencing=Keys("probe probe-if-old"),
         reload=Keys("dead-link"),
@@ -234,14 +236,15 @@ FORMS: dict[str, Form] = {
     ),
     "rules/advice/commands/*": Names(Keys(_SPELLING, needs=_WHEN, variant=Keys(_SPELLING, when=_WHEN), run_with=WORDS)),
     "rules/advice/damages.toml": Names(Keys("state signs otherwise check")),
-    "rules/advice/guides.toml": Names(Keys("title outline safe_if steps")),
+    "rules/advice/guides.toml": Names(Keys("title outline safe_if steps", needs=Keys("manager stack pacemaker"))),
     "rules/advice/hazards.toml": CheckedByLoader(
         hazard=Names(CheckedByLoader(guide_for=WORDS, until_for=WORDS)),
         lag=CheckedByLoader(guide_for=WORDS, until_for=WORDS),
         loop=CheckedByLoader(guide_for=WORDS, until_for=WORDS),
         until=WORDS,
         replication=Keys("roles backup rivals writers off stopped"),
-        caution=Keys("plug outage taken monitor split"),
+        caution=Keys("plug outage taken monitor split urgent"),
+        premise=WORDS,
         withheld=Keys(
             "until until-also until-hazard until-unseen until-later until-stopped "
             "hazard unseen unseen-note unspelled guides runbooks"
@@ -257,7 +260,7 @@ FORMS: dict[str, Form] = {
     "rules/advice/preparations.toml": Names(Keys("danger with_fencing with_hosts before_repair step")),
     "rules/advice/risks.toml": Names(CheckedByLoader(caution=WORDS, instead=WORDS)),
     "rules/advice/runbooks/*": CheckedByLoader(
-        form=Names(Keys("aim step repaired conditional")), reach=WORDS, admits=WORDS, instead=WORDS
+        form=Names(Keys("aim step repaired running conditional")), reach=WORDS, admits=WORDS, instead=WORDS
     ),
     "rules/advice/trial.toml": Keys(
         "untried fences fences-by-logs",

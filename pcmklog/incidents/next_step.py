@@ -10,6 +10,7 @@ from math import inf
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import NodeEndState
 from pcmklog.incidents.diagnosis.citations import cite_activity
+from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.failures.subjects import BLOCKING, is_operation
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.incident_report import IncidentReport
@@ -71,7 +72,7 @@ def add_actions(
     failed = {own.name: own.state.state for own in report.state if isinstance(own, NodeEndState) and own.has_failed}
     confined = [action._replace(resources=_list_reached(report, action)) for action in actions]
     attrd = {own.node for own in report.findings if own.severity in GRAVE and get_role(own.daemon) == "attrd"}
-    state = replace(state, without_attrd=attrd) if attrd else state
+    state = replace(state, without_attrd=attrd, down_services=_list_down_services(report))
     make_plan = partial(plan_actions, state=state.with_nodes(failed) if failed else state, at_stake=at_stake)
     is_over = is_restored(store, report) or _is_latent(report, state)
     plan = make_plan(confined).as_prevention() if is_over else make_plan(confined)
@@ -81,6 +82,10 @@ def add_actions(
     prevention = tuple(choose_passages(lesson, partial(is_possible, state)) for lesson in report.prevention)
     verification = advise_verification(store, report, plan.actions)
     return replace(report, tests=tests, plan=plan, verification=verification, prevention=prevention)
+
+
+def _list_down_services(report: IncidentReport) -> list[str]:
+    return [*dict.fromkeys(row.parent or row.resource for row in report.incident.outages if is_lasting(row))]
 
 
 def _render_tests(store: Store, report: IncidentReport) -> tuple[tuple[AnyClaim, AdviceStep], ...]:

@@ -1,26 +1,48 @@
 """Steps for a reader who does not have pcmklog.
 
-A step that runs one of our commands is left out.  A reference to one is resolved like a link: the name of a page
-gives its title, and the sentence with its conditions stays whole.  Only code in backticks is looked at, never the
-words around it.  Notes are never changed.
+A step that runs one of our commands is left out.  A reference to one is resolved like a link, and the sentence with its
+conditions stays whole.  If a guide or runbook fits the cluster, the reference points to its text, which `list_guides`
+provides for the end of the post-mortem.  Any other reference promises nothing.  Only code in backticks is looked at,
+never the words around it.  Notes are never changed.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
-from functools import cache
-from typing import Any, Final, cast
+from collections.abc import Collection, Iterable
+from dataclasses import replace
+from functools import cache, partial
+from typing import Any, Final, NamedTuple, cast
 
 from pcmklog import packaged
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.plan_parts import list_plan_steps
 from pcmklog.report.postmortem.types import Incident, Postmortem
-from pcmklog.rules.advice.runbook import load_guides
+from pcmklog.rules.advice.environment import ANY_RELEASE, FACTS, Environment, stack_environment
+from pcmklog.rules.advice.guard import continue_sentence
+from pcmklog.rules.advice.hazard_steps import load_words
+from pcmklog.rules.advice.render import render_steps, state_goals
+from pcmklog.rules.advice.runbook import MISSING_DAEMONS, WITHOUT_CIB, Runbook, load_guides, load_runbooks
+from pcmklog.words import fill_placeholders, version_key
 
 OWN_COMMAND = re.compile(r"(?m)^ *`pcmklog (?!explain )[^`\n]+`$")
 REFERENCE = re.compile(r"`pcmklog (?:explain (?P<page>[\w-]+)|(?P<command>check|explain|why))`")
 STEP_KEYS: Final = "now", "fix", "prevention"
+TESTED_STACK = "corosync"
+DRASTIC_FORMS = (MISSING_DAEMONS, WITHOUT_CIB)  # they are safe only where the analysis has chosen them
+
+
+class Guide(NamedTuple):
+    """A procedure for the end of a post-mortem.
+
+    The `conditions` are sentences that must be true before it is followed.  The `steps` have the form of those of a
+    plan, and may refer to each other by number, so they must be numbered from 1.
+    """
+
+    title: str
+    is_tested: bool
+    conditions: str
+    steps: list[str]
 
 
 @cache
@@ -30,50 +52,129 @@ def _load_words() -> dict[str, Any]:
     return words | {"titles": words["titles"] | {name: guide["title"] for name, guide in guides.items()}}
 
 
-def adapt_steps(steps: Iterable[str]) -> list[str]:
-    """Return the steps that a customer can take, with titles in the place of references to our commands."""
-    return [REFERENCE.sub(_resolve_reference, step) for step in steps if not OWN_COMMAND.search(step)]
+def adapt_steps(steps: Iterable[str], report: Report | None = None) -> list[str]:
+    """Return the steps that a customer can take.  Without a report, no reference points to a printed guide."""
+    kept = [step for step in steps if not OWN_COMMAND.search(step)]
+    printed = _list_fitting_pages(kept, report) if report else []
+    return [_resolve_references(step, printed) for step in kept]
 
 
-def _resolve_reference(reference: re.Match[str]) -> str:
-    words = _load_words()
-    if page := reference["page"]:
-        return str(words["guide"].format(title=words["titles"].get(page, page)))
-    return str(words["commands"][reference["command"]])
+def list_guides(steps: Iterable[str], report: Report) -> list[Guide]:
+    """Return the procedures that `adapt_steps` announces for some steps, which must not have been adapted yet."""
+    printed = _list_fitting_pages((step for step in steps if not OWN_COMMAND.search(step)), report)
+    guides = []
+    for name in printed:
+        guide = _write_guide(name, _read_environment(report))
+        own_steps = [_resolve_references(step, printed, is_in_guide=True) for step in guide.steps]
+        conditions = _resolve_references(guide.conditions, printed, is_in_guide=True)
+        guides.append(guide._replace(conditions=conditions, steps=own_steps))
+    return guides
+
+
+def _list_fitting_pages(steps: Iterable[str], report: Report) -> list[str]:
+    """Return the guides and runbooks that some steps refer to, and that are known to fit the cluster."""
+    pages = dict.fromkeys(found["page"] for step in steps for found in REFERENCE.finditer(step) if found["page"])
+    return [page for page in pages if _fits(page, _read_environment(report))]
+
+
+def _fits(page: str, environment: Environment) -> bool:
+    if guide := load_guides().get(page):
+        return bool(environment.satisfies(guide["needs"]))
+    book = load_runbooks().get(page)
+    if book is None or not environment.satisfies({"manager": "pacemaker"}):
+        return False
+    return bool(_render(f"1. {book.form['default']['step']}", environment))
+
+
+def _read_environment(report: Report) -> Environment:
+    """Return the stack and the versions of Pacemaker that a report shows; nothing is known of a mixed stack."""
+    stacks = {node["stack"] for node in report["nodes"] if node["stack"]}
+    if len(stacks) != 1 or not stacks <= {*FACTS["stack"]}:
+        return Environment()
+    (stack,) = stacks
+    versions = [key[:3] for node in report["nodes"] if (key := version_key(node["versions"].get("pacemaker")))]
+    environment = stack_environment(stack, pacemaker=stack != "heartbeat" or bool(versions))
+    bounds = (min(versions), max(versions)) if versions else environment.releases.get("pacemaker", ANY_RELEASE)
+    return replace(environment, releases={**environment.releases, "pacemaker": bounds})
+
+
+def _write_guide(name: str, environment: Environment) -> Guide:
+    title = _load_words()["titles"][name]
+    if guide := load_guides().get(name):
+        return Guide(title, is_tested=False, conditions=guide["safe_if"], steps=_render(guide["steps"], environment))
+    book = load_runbooks()[name]
+    is_tested = environment.facts.get("stack") == TESTED_STACK
+    return Guide(title, is_tested, _load_words()["runbook"]["conditions"], _write_runbook_steps(book, environment))
+
+
+def _write_runbook_steps(book: Runbook, environment: Environment) -> list[str]:
+    """Return the possible side effects of a runbook, its preparations, and its steps with their alternatives."""
+    words, announcements = _load_words(), load_words().announcement
+    affected = {name: words["affected"][name] for name in book.announces if name in words["affected"]}
+    effects = " ".join(fill_placeholders(announcements[name], {"names": names}) for name, names in affected.items())
+    steps = [effects] if effects else []
+    for template in filter(None, (book.check, book.power, book.form["default"]["step"])):
+        steps += _render(f"1. {template}", environment)
+    for name, form in book.form.items():
+        alternative = _render(f"1. {form['step']}", environment)
+        if name not in ("default", *DRASTIC_FORMS) and len(alternative) == 1:
+            steps[-1] += "\n" + continue_sentence(words["runbook"]["alternative"], alternative[0])
+    return steps
+
+
+def _render(template: str, environment: Environment) -> list[str]:
+    texts = (state_goals(step).text for step in render_steps(template, environment))
+    return ["\n".join(line.strip() for line in text.strip().splitlines()) for text in texts]
+
+
+def _resolve_references(text: str, printed: Collection[str], *, is_in_guide: bool = False) -> str:
+    return REFERENCE.sub(partial(_resolve_reference, printed=printed, is_in_guide=is_in_guide), text)
+
+
+def _resolve_reference(reference: re.Match[str], printed: Collection[str], *, is_in_guide: bool) -> str:
+    words, page = _load_words(), reference["page"]
+    if not page:
+        return str(words["commands"][reference["command"]])
+    title = words["titles"].get(page)
+    if title is None:
+        return str(words["untitled"])
+    if page in printed:
+        return str(words["other-guide" if is_in_guide else "guide"].format(title=title))
+    return str(words["unprinted"].format(task=title[0].lower() + title[1:]))
 
 
 def adapt_report(report: Report) -> Report:
     """Return a copy of the report whose post-mortem has the steps for a customer."""
     postmortem: Postmortem = report["postmortem"]
     adapted: dict[str, Any] = {
-        "actions": adapt_steps(postmortem["actions"]),
+        "actions": adapt_steps(postmortem["actions"], report),
         "traps": postmortem["traps"][:-1] if postmortem.get("traps_left_out") else postmortem["traps"],
         "traps_left_out": 0,
-        "incidents": [*map(_adapt_incident, postmortem["incidents"])],
-        "other_incidents": [*map(_adapt_incident, postmortem.get("other_incidents", ()))],
+        "incidents": [_adapt_incident(incident, report) for incident in postmortem["incidents"]],
+        "other_incidents": [_adapt_incident(incident, report) for incident in postmortem.get("other_incidents", ())],
         "planned_work": [
-            work | {"actions": adapt_steps(work["actions"])} for work in postmortem.get("planned_work", ())
+            work | {"actions": adapt_steps(work["actions"], report)} for work in postmortem.get("planned_work", ())
         ],
     }
     summary = [entry for entry in postmortem["summary"] if not entry.get("is_for_engineer")]
     return {**report, "postmortem": cast("Postmortem", {**postmortem, **adapted, "summary": summary})}
 
 
-def _adapt_incident(incident: Incident) -> Incident:
+def _adapt_incident(incident: Incident, report: Report) -> Incident:
     adapted = incident.copy()
     automatic: Row = incident.get("automatic", incident)
     ours = {step for key in STEP_KEYS for step in automatic[key]}
 
     def adapt_ours(steps: Iterable[str]) -> list[str]:
-        return [new for step in steps for new in (adapt_steps([step]) if step in ours else [step])]
+        return [new for step in steps for new in (adapt_steps([step], report) if step in ours else [step])]
 
     adapted["actions"] = adapt_ours(incident["actions"])
     for key in STEP_KEYS:
         adapted[key] = adapt_ours(incident[key])
     adapted["plan"] = list_plan_steps(adapted["now"], adapted["fix"])
     if "automatic" in incident:
-        adapted["automatic"] = incident["automatic"] | {key: adapt_steps(automatic[key]) for key in STEP_KEYS}
+        adapted["automatic"] = incident["automatic"] | {key: adapt_steps(automatic[key], report) for key in STEP_KEYS}
     adapted["suspects"] = [
-        suspect | {"test": "".join(adapt_steps([suspect.get("test", "")]))} for suspect in incident["suspects"]
+        suspect | {"test": "".join(adapt_steps([suspect.get("test", "")], report))} for suspect in incident["suspects"]
     ]
     return adapted

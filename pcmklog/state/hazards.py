@@ -339,13 +339,17 @@ def _compare_nodelists(store: Store) -> Iterator[Hazard]:
         yield Hazard("nodelists", tuple(sorted(nodes)))
 
 
+def list_unsaved_nodes(store: Store) -> set[str | None]:
+    """Return the nodes that stopped writing the CIB, and have neither written it nor started Pacemaker since."""
+    if not store.has("cib.writes_disabled"):
+        return set()
+    last = {event.node: event for event in store.events("cib.writes_disabled", "cib.written")}
+    disabled = (event for event in last.values() if event.kind == "cib.writes_disabled")
+    return {own.node for own in disabled if not has_pacemaker_started(store, own.node, (own.ts or inf) + SLACK_S)}
+
+
 def _list_unsaved(store: Store) -> Iterator[Hazard]:
     """Yield that no running node writes the CIB any more."""
-    if not store.has("cib.writes_disabled"):
-        return
-    last = {event.node: event for event in store.events("cib.writes_disabled", "cib.written")}
     members = [node for node, state in map_last_states(store).items() if state in ("member", "separated")]
-    disabled = (event for event in last.values() if event.kind == "cib.writes_disabled")
-    unsaved = {own.node for own in disabled if not has_pacemaker_started(store, own.node, (own.ts or inf) + SLACK_S)}
-    if members and unsaved.issuperset(members):
+    if members and list_unsaved_nodes(store).issuperset(members):
         yield Hazard("cib-in-memory", (*members,))

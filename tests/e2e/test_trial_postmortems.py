@@ -209,7 +209,7 @@ def test_a_failure_after_a_good_failover_is_not_blamed_on_the_lost_node(read):
     text = read("pair9128", 7)
     assert re.search("books was down for 3 seconds.*shop was down for 3 seconds", cut(text, "Summary"))
     assert re.search("books-db failed [^.]* may be a separate fault", cut(text, "Summary"))
-    assert "do not show what terminated books-db" in text.partition(ACTIONS)[2]
+    assert "books-db ended there, and the cause was not found" in text.partition(ACTIONS)[2]
 
 
 def test_a_node_whose_fatal_shutdown_took_long_is_not_taken_for_stopped_on_purpose(read):

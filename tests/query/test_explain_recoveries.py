@@ -43,7 +43,7 @@ def list_in_order(page, *commands):
 
 
 def test_a_new_drbd_disk_gets_its_metadata_before_it_is_attached():
-    commands = ["drbdadm create-md", "drbdadm attach", "drbdadm invalidate"]
+    commands = ["drbdadm detach", "drbdadm create-md", "drbdadm attach", "drbdadm invalidate"]
     page = read_page("replace-drbd-disk")
     assert list_in_order(page, *commands) == commands
     assert "unless that is external" not in page

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from pcmklog.report import render
-from pcmklog.report.customer_steps import adapt_report, adapt_steps
+from pcmklog.report.customer_steps import adapt_report, adapt_steps, list_guides
 from pcmklog.report.markdown.markup import format_prose
 from pcmklog.report.postmortem.types import make_entry
 from pcmklog.rules.advice.runbook import load_guides, load_runbooks
@@ -24,6 +24,48 @@ def test_a_reference_to_any_guide_becomes_its_title_and_keeps_its_condition():
         (step,) = adapt_steps([f"If it hangs, see `pcmklog explain {name}`."])
         assert step.startswith("If it hangs, see ")
         assert not re.search(f"pcmklog|{name}", step)
+
+
+def make_cluster(stack, pacemaker=None):
+    return {"nodes": [{"stack": stack, "versions": {"pacemaker": pacemaker}}]}
+
+
+@pytest.mark.parametrize(
+    ("page", "cluster", "fits"),
+    [
+        ("rebuild-replica", make_cluster("corosync", "2.1.5"), True),
+        ("rebuild-replica", make_cluster("cman", "1.1.12"), False),
+        ("rebuild-replica", make_cluster(None), False),
+        ("change-nodelist", make_cluster("cman", "1.1.12"), False),
+        ("correct-node-name", make_cluster("cman", "1.1.12"), True),
+        ("hung-shutdown", make_cluster("proxmox"), False),
+        ("node-runs", make_cluster("corosync", "3.0.0"), True),
+        ("CFG711", make_cluster("corosync", "3.0.0"), False),
+    ],
+)
+def test_a_step_announces_a_procedure_only_if_it_fits_the_cluster_and_is_printed(page, cluster, fits):
+    steps = [f"Follow `pcmklog explain {page}`."]
+    (step,), guides = adapt_steps(steps, cluster), list_guides(steps * 2, cluster)
+    assert len(guides) == fits
+    if fits:
+        assert step == f'Follow the procedure "{guides[0].title}" below.'
+        assert guides[0].is_tested == (page in load_runbooks())
+    else:
+        assert step.startswith("Follow your vendor's instructions on how to ")
+
+
+@pytest.mark.parametrize(
+    "cluster",
+    [make_cluster("corosync", "3.0.0"), make_cluster("cman", "1.1.18"), make_cluster("plugin-v0", "1.1.7")],
+)
+def test_a_printed_procedure_is_complete_and_needs_no_pcmklog(cluster):
+    for name in (*load_guides(), *load_runbooks()):
+        for guide in list_guides([f"See `pcmklog explain {name}`."], cluster):
+            text = "\n".join((guide.conditions, *guide.steps))
+            assert guide.conditions
+            assert not re.search(r"pcmklog|\[(?:reads|changes|if-)|@[a-z]|(?m::$(?!\n`))", text), name
+            if re.search(r"step \d", text) and name in load_guides():
+                assert len(guide.steps) == len(re.findall(r"(?m)^\d+\. ", load_guides()[name]["steps"])), name
 
 
 def test_the_words_of_a_step_are_never_read():

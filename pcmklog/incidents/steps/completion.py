@@ -113,7 +113,7 @@ def _advise_starts(store: Store, report: IncidentReport, started: Collection[str
         is_returning = node.is_premature or (node.may_be_joining and is_executor_started(store, node.name))
         if is_missed if node.is_well else not is_returning:
             is_meant = node.is_well or (node.state.state == "no pacemaker" and not node.has_failed)
-            template = f"@goal {NODE_RUNS} when='When the work is done'" if is_meant else f"@goal {NODE_RUNS}"
+            template = get_step("left-stop") if is_meant else f"@goal {NODE_RUNS}"
             if step := render_step(store, Finding(node.name, ""), template, {}):
                 yield Action(step, (node.name,), restores=not node.is_well)
 

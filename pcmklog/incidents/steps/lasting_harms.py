@@ -25,7 +25,10 @@ from pcmklog.words import listing
 if TYPE_CHECKING:
     from pcmklog.state.placement.explain import Placement, Reason
 
-WAY_BACK = "[reads] The quickest way to recover is to let <service> return to <node>, where it last ran."
+WAY_BACK = (
+    "[reads] The quickest way to recover is to let <service> return to <node>, where it last ran. "
+    "[premise: can-take-service]"
+)
 SECOND_COPY = (
     "[reads] Check on <node> itself whether a second copy of <services> is still running. "
     "The cluster's status cannot show that copy, because Pacemaker has exited on <node>."

@@ -14,9 +14,11 @@ from pcmklog.parsers.daemons import get_role
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.plan import Action, Stage
-from pcmklog.rules.advice.runbook import FAILURE_CLEARED
+from pcmklog.rules.advice.runbook import CIB_SAVED, FAILURE_CLEARED
 from pcmklog.rules.engine.causes import is_setting, load_graph
+from pcmklog.state.hazards import list_unsaved_nodes
 from pcmklog.state.nodes.presence import find_lasting_start, find_node_states
+from pcmklog.state.nodes.roster import map_last_states
 from pcmklog.state.nodes.run_index import find_running_pacemaker, has_pacemaker_started
 from pcmklog.state.nodes.stacks import find_stack
 from pcmklog.state.sequences.daemon_run import MCP, MESSAGING, read_runs
@@ -33,9 +35,7 @@ def advise_on_stack(store: Store, report: IncidentReport, chosen: Sequence[Actio
     if list_started(chosen):
         orphaned = (finding for finding in report.findings if finding.code in graph.orphans and not finding.variant)
         yield from _advise_on_orphans(store, next((f for f in orphaned if _are_in_the_way(store, f)), None))
-    elif report.root.code in graph.daemon_ends:
-        unsaved = (f for f in report.findings if f.code in graph.unsaved and _is_running_since(store, f))
-        yield from _make_action(store, next(unsaved, None), "resume-writes")
+    yield from _advise_on_unsaved_cib(store, report, chosen)
     lacks_fencing = any(finding.code in graph.without_fencing for finding in report.findings)
     if lacks_fencing and not any(has_goal(action.step, FAILURE_CLEARED) for action in chosen):
         yield from _make_action(store, _find_blocking_stop(store, report), "unfenced-stop")
@@ -64,6 +64,20 @@ def _is_of_child(finding: Finding) -> bool:
 def _make_action(store: Store, finding: Finding | None, entry: str) -> Iterator[Action]:
     if finding and (step := render_step(store, finding, get_step(entry), {})):
         yield Action(step, (finding.node,), origin=(entry,))
+
+
+def _advise_on_unsaved_cib(store: Store, report: IncidentReport, chosen: Sequence[Action]) -> Iterator[Action]:
+    """Yield the step that enables CIB writes, for each node on which no chosen step does that or restarts Pacemaker."""
+    handled = {node for action in chosen for goal in action.step.goals if goal.name == CIB_SAVED for node in goal.nodes}
+    left = list_unsaved_nodes(store) - handled - list_started(chosen)
+    for finding in report.findings:
+        if finding.code in load_graph().unsaved and finding.node in left and _may_still_run(store, finding.node):
+            left.remove(finding.node)
+            yield from _make_action(store, finding, "resume-writes")
+
+
+def _may_still_run(store: Store, node: str | None) -> bool:
+    return map_last_states(store).get(node or "", "member") in ("member", "separated", "broken pacemaker")
 
 
 def _advise_on_orphans(store: Store, orphans: Finding | None) -> Iterator[Action]:

@@ -18,6 +18,7 @@ interruptions.py  forecasts which running services a runbook moves or restarts
 cautions.py       words that forecast and the other side effects of a runbook (cautions.toml)
 edit_cautions.py  names the running services that a command interrupts by editing the CIB
 resource_cautions.py  words what the start or stop of a particular resource can cost
+premises.py       checks what a step assumes against the state at the end
 hazard_steps.py   words a hazard (hazards.toml)
 withheld_steps.py words what to find out or decide where a runbook is withheld
 plan.py           puts hazards, repairs and runbooks together

@@ -18,6 +18,7 @@ from pcmklog.state.nodes.outsiders import list_fenced_nodes, list_waiting_nodes
 from pcmklog.state.nodes.presence import NodeState, find_lasting_start, find_node_states
 from pcmklog.state.nodes.roster import (
     WITH_COROSYNC,
+    is_cluster_stopped,
     list_ahead,
     list_unconfirmed,
     load_last_placement,
@@ -77,6 +78,8 @@ class FinalState:
     unused: Collection[str] = ()  # the nodes that have run no resource since their Pacemaker started
     dead_links: Sequence[DeadLink] = ()  # the links that are down between two members
     find_connected: Callable[[], Collection[str]] = tuple  # the nodes whose last Corosync reached all peers
+    without_daemons: Collection[str] = ()  # the nodes whose own log shows that Corosync and Pacemaker have ended
+    down_services: Sequence[str] = ()  # of the incident that a plan is for
 
     @property
     def can_fence(self) -> bool:
@@ -114,6 +117,11 @@ class FinalState:
         """Return whether a resource runs on one of some nodes, or the place of a resource is unknown."""
         places = self.find_places().values()
         return any(place.state == "unknown" or not {*nodes}.isdisjoint(place.nodes) for place in places)
+
+    def is_stopped_on(self, resources: Collection[str], node: str) -> bool:
+        """Return whether none of some resources runs on a node, as far as their places are all known."""
+        places = [place for name, place in self.find_places().items() if name in resources]
+        return bool(places) and all(place.state != "unknown" and node not in place.nodes for place in places)
 
     def get_environment(self, node: str | None) -> Environment:
         """Return the environment of a node, or that of the cluster."""
@@ -177,6 +185,7 @@ def read_final_state(store: Store) -> FinalState:
         dead_links=[link for link in list_fallen_links(store) if all(nodes.get(end) == "member" for end in link.nodes)],
         find_connected=lambda: list_connected_nodes(store),
         find_manual_work=lambda: _find_manual_work(store),
+        without_daemons={node for node in nodes if is_cluster_stopped(store, node)},
     )
 
 

@@ -16,6 +16,7 @@ What can lose data names its damage, an entry of damages.toml.  It is advised on
 damage, and then behind the check that confirms it.  Without a sign, the step ends with the check.
 A change that is dangerous only in some clusters names its risks, which are entries of risks.toml.
 A warning that is true only in some clusters is a conditional passage, which passages.py describes.
+A step that makes sense only in some final states declares that as a premise, which premises.py describes.
 """
 
 from __future__ import annotations
@@ -42,6 +43,8 @@ ANY_DAMAGE, HARMLESS = "any", "harmless"
 CAUTION = "Caution:"
 DATA_GUARD = "error:data guard"
 THEN = "[then] "  # users' steps may have this mark, which has no effect
+PREMISE = re.compile(r" ?\[premise: ([\w-]+)\]")
+PREMISES = ("daemons-remain", "can-take-service")
 STATED_GOAL = re.compile(r"\[goal(?:: ([\w-]+))?\]\s+(.+?\.)(?!\S)", re.DOTALL)
 WITHHELD = "The repair can lose data, and the logs do not show that it is needed. Do not attempt it without that proof."
 PATH_MISSED, PROBLEM_CONFIRMED, IN_CIB = "path missed", "problem confirmed", "listed:cib"
@@ -92,6 +95,14 @@ def _read_risks(declared: str) -> tuple[str, ...]:
     return risks
 
 
+def list_premises(text: str) -> list[str]:
+    """Return the names of the premises of a step; raise PcmklogError for an unknown one."""
+    names: list[str] = PREMISE.findall(text)
+    if unknown := [name for name in names if name not in PREMISES]:
+        raise PcmklogError(f"The advice names the premise {unknown[0]}, which is none of {', '.join(PREMISES)}.")
+    return names
+
+
 def list_command_risks(command: str) -> list[str]:
     """Return the risks of an entry in the table of commands."""
     return [name for name, risk in load_risks().items() if command in risk.commands]
@@ -110,7 +121,7 @@ def strip_marks(text: str) -> str:
     """Return a step without its marks."""
     if "[" not in text:
         return text
-    worded = choose_passages(word_stated_goals(text))
+    worded = choose_passages(word_stated_goals(PREMISE.sub("", text)))
     return MARK.sub(lambda found: "" if found[1] else found[0], worded.replace(THEN, ""))
 
 

@@ -50,6 +50,7 @@ class HazardWords(NamedTuple):
     announcement: Mapping[str, str]
     caution: Mapping[str, str]
     withheld: Mapping[str, str]
+    premise: Mapping[str, str]
 
 
 @cache
@@ -75,7 +76,9 @@ def is_mere_lag(hazard: Hazard, state: FinalState) -> bool:
     """Return whether a secondary is only behind a primary that still runs in an undivided cluster."""
     if hazard.copies is None or not hazard.copies.is_only_behind or state.select("partition"):
         return False
-    return state.nodes.get(hazard.copies.writers[0].node) == "member"
+    primary = hazard.copies.writers[0].node
+    resources = hazard.resources or (hazard.copies.resource,)
+    return state.nodes.get(primary) == "member" and not state.is_stopped_on(resources, primary)
 
 
 def is_dormant(hazard: Hazard, state: FinalState) -> bool:
@@ -179,8 +182,7 @@ def _may_reconnect(rival: Copy, hazard: Hazard, state: FinalState) -> bool:
     """Return whether a copy may be running, so that it would meet the primary as soon as their link works."""
     if rival.node not in state.running:
         return False
-    places = [place for name, place in state.find_places().items() if name in hazard.resources]
-    is_stopped = bool(places) and all(place.state != "unknown" and rival.node not in place.nodes for place in places)
+    is_stopped = state.is_stopped_on(hazard.resources, rival.node)
     return not (is_stopped and rival.standing == "former primary" and state.nodes[rival.node] == "member")
 
 

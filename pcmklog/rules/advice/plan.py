@@ -1,6 +1,7 @@
 """Put the steps that a reader sees together: the repairs, the runbooks, and a warning before each step that needs one.
 
-A step whose reason has passed is not given.  Where a runbook is withheld, a step says what to find out first.
+A step whose reason has passed is not given, and one whose premise is false is withheld (premises.py).
+Where a runbook is withheld, a step says what to find out first.
 The steps that restore the service come before those that prevent a recurrence.
 """
 
@@ -19,6 +20,7 @@ from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.guard import LOSES_DATA
 from pcmklog.rules.advice.hazard_steps import get_entry, is_dormant, load_words, summarize_warning, write_warning
 from pcmklog.rules.advice.next_step import join_steps, prefix_step
+from pcmklog.rules.advice.premises import drop_wait_for_work, find_false_premise, write_notice
 from pcmklog.rules.advice.recovery import (
     Recovery,
     Ruling,
@@ -29,7 +31,14 @@ from pcmklog.rules.advice.recovery import (
     merge_goals,
 )
 from pcmklog.rules.advice.render import fill_text, state_goals
-from pcmklog.rules.advice.runbook import FAILURE_CLEARED, FENCING_RETRIED, MAINTENANCE_ENDED, NODE_RUNS, STARTS
+from pcmklog.rules.advice.runbook import (
+    FAILURE_CLEARED,
+    FENCING_RETRIED,
+    MAINTENANCE_ENDED,
+    NODE_RUNS,
+    STARTS,
+    load_runbooks,
+)
 from pcmklog.rules.advice.table import load_commands
 from pcmklog.rules.advice.withheld_steps import write_withheld
 from pcmklog.rules.engine.causes import load_graph
@@ -130,7 +139,7 @@ def is_risky(step: AdviceStep) -> bool:
 
 def plan_actions(actions: Iterable[Action], state: FinalState, at_stake: Sequence[Hazard] = ()) -> Plan:
     """Return the plan for some actions.  The hazards `at_stake` come first, even if no action can set them off."""
-    left = _assign_parts([*_drop_passed(actions, state)])
+    left = _assign_parts([*_drop_passed(actions, state)], state)
     urgent = {identify_goal(goal) for action in left if action.restores for goal in action.step.goals}
     recovery = Recovery(state)
     body, rulings = _rule_on_phases(left, recovery)
@@ -226,9 +235,12 @@ def _drop_repeated_additions(actions: Iterable[Action]) -> Iterator[Action]:
         given.update(action.step.additions)
 
 
-def _assign_parts(actions: Sequence[Action]) -> list[Action]:
+def _assign_parts(actions: Sequence[Action], state: FinalState) -> list[Action]:
     """Return the actions, of which those restore that the recovery needs; it does not wait for an investigation."""
-    restoring = (own for own in actions if own.restores or _repairs_and_starts(own.step))
+    waiting = [goal for action in actions if action.restores for goal in action.step.goals]
+    restoring = (
+        own for own in actions if own.restores or _repairs_and_starts(own.step) or _unblocks(own.step, waiting, state)
+    )
     urgent = {identify_goal(goal) for action in restoring for goal in action.step.goals}
     assigned = [action._replace(restores=True) if _is_awaited(action, urgent) else action for action in actions]
     goals = (goal for action in assigned if action.restores for goal in action.step.goals)
@@ -238,6 +250,16 @@ def _assign_parts(actions: Sequence[Action]) -> list[Action]:
 
 def _repairs_and_starts(step: AdviceStep) -> bool:
     return is_risky(step) and any(goal.name == NODE_RUNS for goal in step.goals)
+
+
+def _unblocks(step: AdviceStep, waiting: Sequence[Goal], state: FinalState) -> bool:
+    """Return whether a goal of a step ends a hazard for which one of the `waiting` goals would be withheld."""
+    for goal in step.goals:
+        for hazard in state.hazards:
+            is_ended = hazard.kind in load_runbooks()[goal.name].ends and not is_withheld_by(hazard, goal, state)
+            if is_ended and any(is_withheld_by(hazard, other, state) for other in waiting):
+                return True
+    return False
 
 
 def _investigates_end(action: Action, nodes: Container[str | None]) -> bool:
@@ -364,10 +386,32 @@ def _close(withheld: Sequence[Ruling], warned: Sequence[Hazard], state: FinalSta
 
 def _drop_passed(actions: Iterable[Action], state: FinalState) -> Iterator[Action]:
     """Yield the actions that are still needed, with the goals that are not reached yet."""
-    for action in (action for action in actions if not _is_copy_mended(action, state)):
-        goals = tuple(own for goal in action.step.goals for own in _list_unreached(goal, action, state))
+    for action in (action for action in _check_premises(actions, state) if not _is_copy_mended(action, state)):
+        unreached = (own for goal in action.step.goals for own in _list_unreached(goal, action, state))
+        goals = tuple(drop_wait_for_work(goal, state) for goal in unreached)
         if goals or action.step.text:
             yield _add_cautions(action._replace(step=action.step._replace(goals=goals)), state)
+
+
+def _check_premises(actions: Iterable[Action], state: FinalState) -> Iterator[Action]:
+    """Yield the actions whose premises hold, and a notice instead of each withheld one and those that depend on it."""
+    withheld: list[Action] = []
+    for action in actions:
+        if any(_depends_on(action, earlier) for earlier in withheld):
+            withheld.append(action)
+        elif (premise := find_false_premise(action.step, action.fault, state)) is None:
+            yield action
+        elif notice := write_notice(premise):
+            withheld.append(action)
+            yield action._replace(step=notice, guards_data=False, origin=(premise.name,))
+
+
+def _depends_on(action: Action, earlier: Action) -> bool:
+    """Return whether an action continues an earlier one: it has the same goal, or acts on the same fault."""
+    if any(goal in earlier.step.goals for goal in action.step.goals):
+        return True
+    is_for_same_fault = action.fault is not None and action.fault == earlier.fault
+    return is_for_same_fault and (is_risky(action.step) or bool(action.step.goals))
 
 
 def _add_cautions(action: Action, state: FinalState) -> Action:

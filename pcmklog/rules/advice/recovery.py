@@ -15,6 +15,7 @@ from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.guard import CAUTION, continue_sentence
 from pcmklog.rules.advice.hazard_steps import load_words, render_template
 from pcmklog.rules.advice.interruptions import map_hosts
+from pcmklog.rules.advice.premises import describe_urgency
 from pcmklog.rules.advice.preparations import list_preparations
 from pcmklog.rules.advice.render import HOSTS_NOTHING, RUNS_NOTHING, fill_text, list_values
 from pcmklog.rules.advice.resource_cautions import describe_runbook, list_warned_by_command
@@ -227,8 +228,7 @@ class Recovery:
         for (form, stack), nodes in groups.items():
             environment = state.get_environment(nodes[0]).with_facts(stack=stack)
             template, own = book.form[form]["step"], goal._replace(nodes=nodes)
-            opening = "repaired" if goal.get("repaired") else "conditional" if goal.get("when") else ""
-            if sentence := book.form[form].get(opening):
+            if sentence := book.form[form].get(_choose_opening(goal, state)):
                 template = "\n".join((sentence, *template.split("\n")[1:]))
             if book.stops and state.are_idle(nodes):
                 own = own._replace(values=(*own.values, (RUNS_NOTHING, "yes")))
@@ -247,10 +247,26 @@ class Recovery:
         return "pacemaker" if self.state.nodes.get(node) == "no pacemaker" else goal.form
 
     def _list_notes(self, goal: Goal) -> Iterator[str]:
+        if urgency := describe_urgency(goal):
+            yield urgency
         yield from self._cautions.write(goal, self.state)
         yield from describe_runbook(goal, self.state, list_warned_by_command(goal, self.state))
         if not self._given and (unseen := self._list_unseen(goal)):
             yield name_hazards(load_words().withheld["unseen-note"], unseen, "or")
+
+
+def _choose_opening(goal: Goal, state: FinalState) -> str:
+    """Return the key of the sentence that opens a runbook instead of its usual one; empty if there is none."""
+    if goal.get("repaired"):
+        return "repaired"
+    if goal.get("when"):
+        return "conditional"
+    resource = goal.get("resource")
+    if not resource:
+        return ""
+    members = state.placement.cib.units(resource) if state.placement else ()
+    places = [state.find_places().get(name) for name in members or (resource,)]
+    return "running" if all(place is not None and place.state == "running" for place in places) else ""
 
 
 def _are_vacant(nodes: Sequence[str], state: FinalState) -> bool:

@@ -37,18 +37,20 @@ from dataclasses import replace
 from itertools import count, pairwise
 from typing import Literal, NamedTuple
 
-from pcmklog.model import AdviceStep, Goal, PcmklogError
+from pcmklog.model import AdviceStep, Goal, PcmklogError, Premise
 from pcmklog.rules.advice.arguments import SHARED_MEMORY, Arguments, is_valid, quote_argument
 from pcmklog.rules.advice.edits import SET_COROSYNC, Edit, EditCautions, Forecast, Lookup
 from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.rules.advice.guard import (
     CAUTION,
     HARMLESS,
+    PREMISE,
     STATED_GOAL,
     Signs,
     continue_sentence,
     guard_step,
     list_marks,
+    list_premises,
     split_passages,
     strip_marks,
     word_stated_goals,
@@ -338,8 +340,9 @@ class _Renderer:
             return None
         has_guide = any(guide for guide, _ in STATED_GOAL.findall(text))
         template = text.strip() if _reads_log(text, names) else ""
+        premises, text = self._read_premises(text), PREMISE.sub("", text)
         if template and self.environment.has_log:
-            parts = _split_parts(word_stated_goals(template).split("\n"))
+            parts = _split_parts(word_stated_goals(text.strip()).split("\n"))
             text, template = "\n".join(line for part in parts for line in self._drop_searches(part)).strip(), ""
             if not text:
                 return None
@@ -350,7 +353,7 @@ class _Renderer:
         for goal in (goal for goal in goals if goal.get("sets")):
             self._try_edits(step, load_commands()["reload-corosync-conf"].default, goal.get)
         for part in _split_parts(self._choose_by_stack(guarded.split("\n"))):
-            if step.commands and self._lacks_argument(part):
+            if step.commands and self._is_inapplicable(part):
                 continue
             before = deepcopy(step) if step.lines else StepDraft()
             self._add_cautions(step, part)
@@ -365,7 +368,10 @@ class _Renderer:
             step.notes.clear()
         if not step.lines:
             return None
-        return step.finish()._replace(goals=tuple(goals), has_guide=has_guide, template=template)
+        return step.finish()._replace(goals=tuple(goals), has_guide=has_guide, template=template, premises=premises)
+
+    def _read_premises(self, text: str) -> tuple[Premise, ...]:
+        return tuple(Premise(name, tuple(_split_nodes(self.lookup("node")))) for name in list_premises(text))
 
     def _is_possible(self, circumstance: str) -> bool:
         from pcmklog.rules.advice.circumstances import is_possible, read_state  # noqa: PLC0415 - few steps need it
@@ -405,12 +411,14 @@ class _Renderer:
         self.earlier_edits += edits
         return cautions
 
-    def _lacks_argument(self, part: Sequence[str]) -> bool:
-        """Return whether the only command of a part is of no use on this cluster, for want of a name."""
+    def _is_inapplicable(self, part: Sequence[str]) -> bool:
+        """Return whether the only command of a part lacks a name on this cluster, or in a guide, does not exist."""
         references = LAID_OUT_REFERENCE.findall("\n".join(part))
-        if self.signs is None or len(references) != 1:
+        if len(references) != 1:
             return False
         name, arguments = parse_reference(references[0])
+        if self.signs is None:
+            return load_commands()[name].choose(self.environment) is None
         needed = load_commands()[name].default.only_with
         return bool(needed) and not self._bind(arguments)(needed)
 

@@ -158,10 +158,20 @@ def _describe_manual_work(placement: Placement, names: Iterable[str], state: Fin
                 works.setdefault(work, []).append(name)
     chosen = sorted(works, key=lambda work: (not work.mounted, -work.activity.ts))[:MAX_NAMED]
     for work in sorted(chosen, key=lambda work: work.activity.ts):
-        command = work.activity.subject
-        quoted = command if len(command) <= MAX_QUOTED_CHARS else f"{command[:MAX_QUOTED_CHARS].rpartition(' ')[0]} ..."
-        node = work.activity.node or "a node"
-        yield _fill("mounted" if work.mounted else "worked", command=quoted, node=node, names=_list_names(works[work]))
+        yield _fill("mounted" if work.mounted else "worked", act=_describe_act(work), names=_list_names(works[work]))
+
+
+def _describe_act(work: ManualWork) -> str:
+    """Return who did what.  Only a logged command is quoted, and not one that we composed from the action of a tool."""
+    activity = work.activity
+    node = activity.node or "a node"
+    if activity.is_equivalent:
+        return _fill("tool-acted", action=_shorten(activity.text), node=node)
+    return _fill("command-ran", command=_shorten(activity.subject), node=node)
+
+
+def _shorten(text: str) -> str:
+    return text if len(text) <= MAX_QUOTED_CHARS else f"{text[:MAX_QUOTED_CHARS].rpartition(' ')[0]} ..."
 
 
 def _is_open(work: ManualWork, resource: Resource, cib: Cib, hosts: Mapping[str, set[str]], state: FinalState) -> bool:

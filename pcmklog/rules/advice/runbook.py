@@ -5,7 +5,8 @@ A file of `runbooks/` is named after its goal, and has these keys:
     form.NAME    the `step` that reaches the goal.  A reference chooses one with `form=NAME`.
                  The default form also has the goal in words (`aim`), as the heading in `pcmklog explain`.
                  With `repaired=yes`, the sentence `repaired` of the form opens its step.
-                 The sentence `conditional` does so after a condition, if the usual sentence has one of its own
+                 The sentence `conditional` does so after a condition, if the usual sentence has one of its own,
+                 and the sentence `running` does so if the resource is running at the end of the logs
     rank         the lower comes first in a plan
     stops        true if it can stop something; then the input has to rule out each hazard within its reach
     conditions   checks of conditions.py that must hold
@@ -27,6 +28,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache
 from importlib.resources import files
+from typing import Any
 
 from pcmklog import packaged
 from pcmklog.table_keys import read_record
@@ -37,7 +39,7 @@ SPECIAL_STARTS = ("node-rejoined", "node-runs-with-dlm", "former-primary-rejoine
 STARTS = (NODE_RUNS, NODE_RESTARTED, PACEMAKER_RESTARTED, *SPECIAL_STARTS)
 REPLACES = "replaces"  # among the values of a goal, the name of the goal whose place it has taken
 FAILURE_CLEARED, FENCING_RETRIED, UNIT_STOPPED = "failure-cleared", "fencing-retried", "unit-stopped"
-STANDBY_ENDED, MAINTENANCE_ENDED = "standby-ended", "maintenance-ended"
+STANDBY_ENDED, MAINTENANCE_ENDED, CIB_SAVED = "standby-ended", "maintenance-ended", "cib-saved"
 MISSING_DAEMONS, WITHOUT_CIB = "missing-daemons", "without-cib"  # forms of pacemaker-restarted
 
 
@@ -61,7 +63,7 @@ class Runbook:
     settings: Sequence[str] = ()
 
 
-def load_guides() -> Mapping[str, Mapping[str, str]]:
+def load_guides() -> Mapping[str, Mapping[str, Any]]:
     """Return the guides by name."""
     return packaged.table("pcmklog.rules.advice", "guides.toml")
 

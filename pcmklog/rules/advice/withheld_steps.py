@@ -8,9 +8,11 @@ from pcmklog.model import AdviceStep
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.guard import continue_sentence
 from pcmklog.rules.advice.hazard_steps import find_guide, get_entry, load_words, write_condition, write_decision
+from pcmklog.rules.advice.premises import describe_urgency
 from pcmklog.rules.advice.recovery import Ruling, join_clauses
 from pcmklog.rules.advice.render import write_instruction
 from pcmklog.rules.advice.resource_cautions import describe_runbook
+from pcmklog.rules.advice.runbook import load_runbooks
 from pcmklog.state.hazards import Hazard
 from pcmklog.words import fill_placeholders
 
@@ -18,8 +20,25 @@ from pcmklog.words import fill_placeholders
 def write_withheld(withheld: Sequence[Ruling], warned: Iterable[Hazard], state: FinalState) -> Iterator[AdviceStep]:
     """Yield the decisions that end the hazards of which the plan has warned, and then a step for each withheld goal."""
     decisions = [decision for hazard in warned if (decision := write_decision(hazard, state))]
-    for text in (*decisions, *(_write_goal(ruling, state) for ruling in withheld)):
+    for text in (*decisions, *(_write_goal(ruling, state) for ruling in _sort_by_waits(withheld, state))):
         yield AdviceStep(text, effect="reads")
+
+
+def _sort_by_waits(withheld: Sequence[Ruling], state: FinalState) -> Iterator[Ruling]:
+    """Yield the rulings in their order, except that none comes before the one whose result it waits for."""
+    left = [*withheld]
+    while left:
+        ready = (own for own in left if not any(_waits_for(own, other, state) for other in left if other is not own))
+        first = next(ready, left[0])
+        left.remove(first)
+        yield first
+
+
+def _waits_for(ruling: Ruling, other: Ruling, state: FinalState) -> bool:
+    """Return whether a goal waits for the end of a hazard that another goal ends.  With `until_for`, it does not."""
+    ended = load_runbooks()[other.goal.name].ends
+    hazards = (hazard for hazard in ruling.hazards if hazard.kind in ended and hazard not in other.hazards)
+    return any(ruling.goal.name not in get_entry(hazard, state).until_for for hazard in hazards)
 
 
 def _write_goal(ruling: Ruling, state: FinalState) -> str:
@@ -33,6 +52,7 @@ def _write_goal(ruling: Ruling, state: FinalState) -> str:
         sentences = [ruling.reason, *describe_runbook(goal, state), *_write_conditions(conditions), instruction]
     else:
         sentences = [*describe_runbook(goal, state), instruction, ruling.reason]
+    sentences.append(describe_urgency(goal))
     if ruling.hazards:
         clauses = join_clauses((get_entry(hazard, state).clause for hazard in ruling.hazards), "and")
         sentences.append(fill_placeholders(words["hazard"], {"clauses": clauses}))

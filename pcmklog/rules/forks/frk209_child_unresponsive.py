@@ -10,7 +10,8 @@ Until it responds or is restarted, the node may have no monitors, configuration 
 it after the fifth try, and the daemons that depend on it exit too.
 
 ## What to do
-1. [changes] Check the state of the daemons on <node> (T: stopped, continue it with `kill -CONT`; D: waits for a disk):
+1. [changes] [premise: daemons-remain] Check the state of the daemons on <node>
+   (T: stopped, continue it with `kill -CONT`; D: waits for a disk):
    @list-daemons
 2. [reads] Look for a hanging disk (SYS954) or high load (SYS956):
    @read-kernel-log

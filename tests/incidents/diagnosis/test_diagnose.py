@@ -153,7 +153,7 @@ def test_after_a_fencing_the_fix_is_for_the_next_stop(tmp_path):
 def test_a_start_that_fails_on_each_node_is_mended_on_each(tmp_path):
     report = report_of(tmp_path, *start(2000, "error", BOUND), *start(2006, "error", BOUND, node="n1"))
     step, cleanup = report["postmortem"]["incidents"][0]["now"]
-    assert step.startswith("Free port 8443 on n2 and n1.")
+    assert step.startswith("Free port 8443 on n2 and n1 if another program still uses it.")
     assert cleanup.endswith("`crm_resource --cleanup -r shop`")
 
 

@@ -31,7 +31,7 @@ def altered(tmp_path, sample, old, new):
 def test_a_unit_that_is_enabled_at_boot_is_the_cause_and_is_to_be_disabled():
     report = sample_report(SAMPLES / BOOT)
     assert said(report, "cause")[0].startswith("systemd started nginx outside the cluster")
-    assert report["verdict"]["next"].endswith("on node2:\n`systemctl disable nginx`")
+    assert report["verdict"]["next"].endswith("on each node:\n`systemctl disable nginx`")
 
 
 @pytest.mark.slow

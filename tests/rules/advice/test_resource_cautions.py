@@ -35,6 +35,7 @@ IDLE = online("a") + online("b")
 END_STANDBY, START_B = Goal("standby-ended", ("b",)), Goal("node-runs", ("b",))
 CLEAN_UP, ENABLE = (Goal(name, values=(("resource", "fs"),)) for name in ("failure-cleared", "resource-enabled"))
 MOUNT = "/usr/bin/mount /dev/mapper/vg-web /mnt"
+ACTS = ("command-ran", "tool-acted")  # they open other cautions
 STARTED = "pacemaker-controld[9]: notice: Result of start operation for fs on b: ok"
 CLOSED = "sudo[7]: pam_unix(sudo:session): session closed for user root"
 
@@ -70,7 +71,7 @@ def list_cases(step, risk):
 def list_keys(text):
     """Return the names of the cautions that a text has."""
     patterns = {key: re.sub(r"<\w+>", ".+", re.escape(own[:-1])) for key, own in load_cautions()["resource"].items()}
-    return [key for key, pattern in patterns.items() if re.search(pattern, text)]
+    return [key for key, pattern in patterns.items() if key not in ACTS and re.search(pattern, text)]
 
 
 def judge(folder, files, goal):
@@ -190,3 +191,11 @@ def test_wants_has_a_caution_unless_the_unit_has_run_on_each_node(tmp_path, node
 def test_enabling_the_cluster_has_the_caution_of_a_start(tmp_path, command, status, quorum, expected):
     files = make_files("", online("a") + status) | {"corosync.conf": corosync("a b", quorum=quorum)}
     assert list_cases(render(tmp_path, files, f"Enable it:\n{command}", node="b"), "start-at-boot") == expected
+
+
+def test_a_command_that_stands_for_an_ansible_task_is_not_said_to_have_been_run(tmp_path):
+    task = "ansible-file[5]: Invoked with path=/srv/web/data state=absent"
+    state = read_final_state(load_store(tmp_path, make_files(make_fs(), lines=[task])))
+    (caution,) = describe_runbook(ENABLE, state)
+    assert caution.startswith("On b, Ansible called the module")
+    assert "was run" not in caution
