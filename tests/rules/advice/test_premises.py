@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from pcmklog import analyze
+from pcmklog.analyze import analyze
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.software.facts import find_software
 from pcmklog.rules.advice.guard import PREMISES
@@ -96,5 +96,5 @@ def test_the_remedy_of_a_cause_does_not_replace_the_step_that_enables_cib_writes
     full = "Could not write /var/lib/pacemaker/cib/cib.Xq2: No space left on device"
     texts = (f"error: {full}", "error: Disabling disk writes after write failure")
     (tmp_path / "messages").write_text("".join(f"Nov 22 10:00:00 ash pacemaker-based[40]: {text}\n" for text in texts))
-    (incident,) = analyze(tmp_path)["postmortem"]["incidents"]
+    (incident,) = analyze([tmp_path])["postmortem"]["incidents"]
     assert sum("re-enable CIB writes" in step for step in incident["actions"]) == 1

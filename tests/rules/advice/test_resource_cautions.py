@@ -197,5 +197,5 @@ def test_a_command_that_stands_for_an_ansible_task_is_not_said_to_have_been_run(
     task = "ansible-file[5]: Invoked with path=/srv/web/data state=absent"
     state = read_final_state(load_store(tmp_path, make_files(make_fs(), lines=[task])))
     (caution,) = describe_runbook(ENABLE, state)
-    assert caution.startswith("On b, Ansible called the module")
+    assert 'Ansible called the module "file": path=/srv/web/data state=absent, which can change' in caution
     assert "was run" not in caution
