@@ -131,7 +131,7 @@ def test_separate_causes_are_told_apart_and_the_repair_comes_first(read):
 
 
 def test_the_node_whose_shutdown_exposed_a_ban_is_started_again(read):
-    assert re.search(r"Start the cluster on prd7a.*The outage of books continues", read("pair622", 13))
+    assert re.search(r"(?i)When the work is done, .*start the cluster on prd7a", read("pair622", 13))
 
 
 def test_the_move_before_a_failed_restart_has_its_length_and_corosync_its_own_prevention(read):

@@ -139,7 +139,7 @@ def is_risky(step: AdviceStep) -> bool:
 
 def plan_actions(actions: Iterable[Action], state: FinalState, at_stake: Sequence[Hazard] = ()) -> Plan:
     """Return the plan for some actions.  The hazards `at_stake` come first, even if no action can set them off."""
-    left = _assign_parts([*_drop_passed(actions, state)], state)
+    left = [_hasten(action, state) for action in _assign_parts([*_drop_passed(actions, state)], state)]
     urgent = {identify_goal(goal) for action in left if action.restores for goal in action.step.goals}
     recovery = Recovery(state)
     body, rulings = _rule_on_phases(left, recovery)
@@ -246,6 +246,14 @@ def _assign_parts(actions: Sequence[Action], state: FinalState) -> list[Action]:
     goals = (goal for action in assigned if action.restores for goal in action.step.goals)
     starting = {node for goal in goals if goal.name == NODE_RUNS for node in goal.nodes}
     return [action._replace(restores=False) if _investigates_end(action, starting) else action for action in assigned]
+
+
+def _hasten(action: Action, state: FinalState) -> Action:
+    """Return an action that does not wait for planned work if a service is down and the recovery needs it."""
+    if not action.restores:
+        return action
+    goals = tuple(drop_wait_for_work(goal, state) for goal in action.step.goals)
+    return action._replace(step=action.step._replace(goals=goals))
 
 
 def _repairs_and_starts(step: AdviceStep) -> bool:
@@ -387,8 +395,7 @@ def _close(withheld: Sequence[Ruling], warned: Sequence[Hazard], state: FinalSta
 def _drop_passed(actions: Iterable[Action], state: FinalState) -> Iterator[Action]:
     """Yield the actions that are still needed, with the goals that are not reached yet."""
     for action in (action for action in _check_premises(actions, state) if not _is_copy_mended(action, state)):
-        unreached = (own for goal in action.step.goals for own in _list_unreached(goal, action, state))
-        goals = tuple(drop_wait_for_work(goal, state) for goal in unreached)
+        goals = tuple(own for goal in action.step.goals for own in _list_unreached(goal, action, state))
         if goals or action.step.text:
             yield _add_cautions(action._replace(step=action.step._replace(goals=goals)), state)
 
