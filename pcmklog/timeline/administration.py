@@ -46,7 +46,7 @@ def _list_activities(store: Store, activities: Sequence[Activity]) -> Iterator[E
             )
         elif (task := tasks.get(activity.proof)) and (activity.tool in TOOLS or activity.is_equivalent):
             kind = "task"
-            logged = task.command or task.detail or " ".join(task.targets)
+            logged = task.command or task.arguments
             details = Details(program=TOOLS.get(task.tool, task.tool), module=task.action, command=logged)
         elif activity.is_equivalent:  # nobody ran this command
             continue

@@ -1,9 +1,9 @@
 """How leads are ranked, on plain values."""
 
 from pcmklog.incidents.leads.boots import compare_addresses
-from pcmklog.incidents.leads.changed import group_unit_changes
 from pcmklog.incidents.leads.focus import Focus, Moment, focus_on_span
 from pcmklog.incidents.leads.lead import Lead, rank_leads
+from pcmklog.incidents.since_success.background import group_unit_changes
 from pcmklog.model import Line
 from pcmklog.state.host.boots.units import UnitChange
 from pcmklog.state.host.logs.lines import LogLine
@@ -39,7 +39,7 @@ def test_units_that_stop_together_share_an_entry_without_those_of_the_base_syste
         (1, "slow", "stopping"), (5, "cache", "stopped"), (6, "cache", "started"), (60, "queue", "failed"),
     ]  # fmt: skip
     found = group_unit_changes(UnitChange(at, "n1", f"{name}.service", "", how, Line(1, 1)) for at, name, how in steps)
-    assert [(lead.at, *lead.subject) for lead in found] == [
+    assert [(first.ts, units.names, units.action) for first, units in found] == [
         (0, ("cache.service", "queue.service"), "stopped"),
         (1, ("slow.service",), "stopping"),
         (60, ("queue.service",), "failed"),

@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog import pipeline
-from pcmklog.analyze import analyze
+from pcmklog.analyze import analyze, evidence
 from pcmklog.incidents.leads.objects import NamedObject, list_objects, rate_match
 from pcmklog.incidents.since_success.candidates import Candidate
 from pcmklog.incidents.since_success.needs import link_placement
@@ -13,7 +13,9 @@ from pcmklog.incidents.since_success.sentences import describe_act
 from pcmklog.incidents.since_success.surroundings import link_companions
 from pcmklog.incidents.since_success.value import CommandRan, Failed, Link, PackageChanged, RankedChange
 from pcmklog.model import Line
+from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.placement.reasons import Reason
+from pcmklog.timeline import Wanted
 from tests.support.diagnosis import line, report_of, start
 
 ARCHIVE = Link("error", NamedObject("path", "/srv/archive/wal/0001"))
@@ -34,7 +36,7 @@ def find_since(tmp_path, *lines):
 
 def candidate(command, at, node="n1"):
     change = RankedChange(at=at, node=node, act=CommandRan(command), proof=Line(1, int(at)))
-    return Candidate(change, list_objects(command))
+    return Candidate(change, Activity(at, node, "command", "", command, change.proof), list_objects(command))
 
 
 def rank(candidates, **scope):
@@ -254,3 +256,25 @@ def test_a_routine_hint_is_not_part_of_the_cause(tmp_path):
     )
     cause = report_of(tmp_path, *start(900, "error", *said))["postmortem"]["incidents"][0]["cause"]
     assert [entry["quote"] for entry in cause if "HINT" in entry["quote"]] == []
+
+
+def test_the_evidence_begins_with_the_linked_change_of_the_report_and_has_all_others(tmp_path):
+    since = find_since(
+        tmp_path,
+        sudo(20, "/usr/sbin/useradd early"),
+        *start(100, "ok"),
+        sudo(200, "/usr/local/bin/reindex /srv/shop/data"),
+        sudo(850, "/usr/bin/systemctl restart ssh"),
+        sudo(860, "/usr/sbin/useradd peer", "n1"),
+        *start(900, "error"),
+    )
+    assert [change.act.command for change in since.changes] == ["reindex /srv/shop/data", "systemctl restart ssh"]
+    texts = [row["text"].removeprefix("ops ran: ") for row in evidence([tmp_path], summary=False)["changed"]]
+    assert texts == ["reindex /srv/shop/data", "systemctl restart ssh", "useradd peer", "useradd early"]
+
+
+def test_a_time_range_without_a_failure_lists_its_changes_before_older_ones(tmp_path):
+    old, recent = sudo(20, "/usr/bin/chmod 700 /srv/shop/data"), sudo(2500, "/usr/bin/chmod 700 /opt/tool", "n1")
+    report_of(tmp_path, old, *start(100, "ok"), recent, sudo(2900, "/usr/bin/chmod 700 /opt/later"))
+    found = evidence([tmp_path], None, Wanted(since="2026-11-02 10:40", until="2026-11-02 10:43"), summary=False)
+    assert [row["text"].split()[-1] for row in found["changed"]] == ["/opt/tool", "/srv/shop/data"]

@@ -96,6 +96,7 @@ class ConfigurationChanged(Claim):
     """A change of the CIB whose command is not known; without `edits`, nothing but its time is."""
 
     user: str = ""
+    program: str = ""  # that made it by itself, such as "DRBD's fence handler"; `user` then repeats this name
     tool: str = ""
     edits: tuple[str, ...] = ()
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.base import Basis, Role, cite
+from pcmklog.incidents.claims.base import Basis, Role, Support, cite
 from pcmklog.incidents.claims.observed import CommandRun, ConfigurationChanged, HostRecorded
 from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S
 from pcmklog.state.config.changes import WORD, Change
@@ -25,8 +25,36 @@ def cite_activity(activity: Activity, role: Role | None, basis: Basis) -> AnyCla
     return HostRecorded(role=role, text=activity.text, tool=activity.tool, job_command=job_command, **support)
 
 
+def is_logged_command(activity: Activity) -> bool:
+    """Return whether the subject of an activity is a command line that a person, a tool or a job really ran."""
+    return activity.kind in ("command", "job") and not activity.is_equivalent
+
+
+def quote_act(activity: Activity) -> str:
+    """Return a command in quotation marks, or name a task by its logged module and arguments.
+
+    The line that pcmklog composed to classify a task never appears in a sentence, because nobody ran it.
+    """
+    if is_logged_command(activity):
+        return f'"{activity.subject}"'
+    if not activity.module:
+        return f"the logged change ({activity.text})"
+    arguments = f' and the arguments "{activity.arguments}"' if activity.arguments else ""
+    return f"the {activity.user} task with the module {activity.module}{arguments}"
+
+
+def cite_update(change: Change, role: Role | None, support: Support) -> ConfigurationChanged:
+    """Return the claim that a person or a program changed the CIB."""
+    return ConfigurationChanged(
+        role=role, user=change.author, program=change.program, tool=change.tool, edits=change.edits, **support
+    )
+
+
 def cite_change(store: Store, change: Change, role: Role, basis: Basis) -> AnyClaim:
     """Return the command behind a change, with its user if a log has it; or else the change itself."""
+    support = cite(basis, change.proof, change.ts, change.node)
+    if change.program:  # a command that somebody typed at that time did not make it
+        return cite_update(change, role, support)
     terms = set(WORD.findall(" ".join(change.list_terms(MAX_EDITS)))) - {"node", "resource", "group"}
     since = min(change.ts - REACTION_S, change.typed.ts if change.typed else change.ts)
     typed = read_typed_commands(store, since, change.ts + SLACK_S, {change.node})
@@ -35,10 +63,9 @@ def cite_change(store: Store, change: Change, role: Role, basis: Basis) -> AnyCl
     }
     if fitting := [one for one, count in shared.items() if count or change.command.endswith(one.subject)]:
         return cite_activity(max(fitting, key=shared.__getitem__), role, basis)
-    support, user = cite(basis, change.proof, change.ts, change.node), change.author
     if change.command:
-        return CommandRun(role=role, user=user, quote=change.command, **support)
-    return ConfigurationChanged(role=role, user=user, tool=change.tool, edits=change.edits, **support)
+        return CommandRun(role=role, user=change.author, quote=change.command, **support)
+    return cite_update(change, role, support)
 
 
 def read_typed_commands(

@@ -20,7 +20,12 @@ from pcmklog.incidents.failures.harm import Endpoint, Harm, Kind, SharedRun, Suc
 from pcmklog.incidents.failures.ranking import list_own_lines
 from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
 from pcmklog.incidents.failures.subjects import AFTER_S, LOOK_BACK_S
-from pcmklog.incidents.failures.successes import list_daemon_successes, list_joins, list_operation_successes
+from pcmklog.incidents.failures.successes import (
+    list_daemon_successes,
+    list_joins,
+    list_memberships,
+    list_operation_successes,
+)
 from pcmklog.incidents.grades import is_symptom
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers import daemons
@@ -75,7 +80,7 @@ def describe_lost_connection(name: str, nodes: Sequence[str], span: tuple[float,
 
 def describe_lone_start(store: Store, node: str, at: float, peers: Sequence[str] = ()) -> Harm:
     """Return that the Corosync of a node came up and stayed alone, while that of its `peers` ran."""
-    successes = [*list_joins(store, node), *(Success(-inf, peer) for peer in peers)]
+    successes = [*list_memberships(store, node), *(Success(-inf, peer) for peer in peers)]
     return Harm(kind="start", name="Corosync", nodes=(node,), at=at, successes=successes)
 
 
@@ -292,7 +297,7 @@ def _list_lone_nodes(failure: Failure) -> Iterator[Harm]:
     """Yield the start of each Corosync that had just come up, and joined nobody."""
     store = failure.store
     for node in (row.name for row in store.table("node")):
-        run, joins = find_last_run(store, node, MESSAGING, failure.at + AFTER_S), list_joins(store, node)
+        run, joins = find_last_run(store, node, MESSAGING, failure.at + AFTER_S), list_memberships(store, node)
         began = run.began if run and run.began and run.began >= failure.at - LOOK_BACK_S else None
         if began and not any(began <= one.at <= max(failure.at, began + LINK_DROP_S) for one in joins):
             harm = _describe_daemon(failure, node, "corosync", "start")

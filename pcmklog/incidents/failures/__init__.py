@@ -6,5 +6,5 @@ concern.py     whether such a line is about this resource, node and run, and whe
 ranking.py     which of the remaining lines say most
 errors.py      the paths, ports and accounts that those lines name
 footprints.py  what a resource or a daemon needs on a node
-history.py     its last good start, its first failure, and the peers on which it worked
+successes.py   which failure matters most, when the same thing last worked, and on which peers
 """

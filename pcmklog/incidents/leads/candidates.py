@@ -14,7 +14,7 @@ from pcmklog.incidents.leads.daemon_lines import list_daemon_lines
 from pcmklog.incidents.leads.focus import Focus
 from pcmklog.incidents.leads.lead import Limit
 from pcmklog.incidents.leads.rarity import WHEN_ALL_WAS_WELL, Histories, Rarity, list_troubled_days
-from pcmklog.incidents.leads.relations import Relations
+from pcmklog.incidents.since_success.needs import Relations
 from pcmklog.ingest.shapes.rows import DAEMON_FORMATS
 from pcmklog.ingest.shapes.variables import identify_shape
 from pcmklog.model import Line

@@ -15,7 +15,7 @@ from pcmklog.incidents.leads.differs import list_differs, list_file_limits
 from pcmklog.incidents.leads.focus import Focus, focus_on_incident
 from pcmklog.incidents.leads.lead import Lead, Limit, rank_leads
 from pcmklog.incidents.leads.new import list_errors, list_new
-from pcmklog.incidents.leads.relations import Relations
+from pcmklog.incidents.since_success.needs import Relations
 from pcmklog.model import Evidence, Finding, Line
 from pcmklog.store import Store
 
@@ -29,8 +29,8 @@ FOR_REPORT, FOR_EVIDENCE = 1, 512
 class Leads:
     """The lists of a focus, each with the best lead first.  `new` is made at once, for its errors tie the others."""
 
-    def __init__(self, store: Store, focus: Focus, blocks: int = FOR_REPORT) -> None:
-        self._store, self.focus = store, focus
+    def __init__(self, store: Store, focus: Focus, blocks: int = FOR_REPORT, findings: Sequence[Finding] = ()) -> None:
+        self._store, self.focus, self._findings = store, focus, findings
         self._relations = Relations(store, focus)
         self._candidates = Candidates(store, focus, self._relations, blocks)
         self.new = list_new(store, focus, self._relations, self._candidates)
@@ -40,7 +40,7 @@ class Leads:
     @cached_property
     def changed(self) -> list[Lead]:
         """What was done."""
-        return list_changed(self._store, self.focus, self._relations, self._candidates)
+        return list_changed(self._store, self.focus, self._relations, self._candidates, (self._findings, self.differs))
 
     @cached_property
     def differs(self) -> list[Lead]:
@@ -77,7 +77,7 @@ def find_leads(
     known, key = _get_known(store), (incident.id, incident.findings, len(findings), len(incidents))
     if key not in known:
         focus = focus_on_incident(store, incident, findings, incidents)
-        known[key] = Leads(store, focus) if focus else None
+        known[key] = Leads(store, focus, findings=findings) if focus else None
     return known[key]
 
 

@@ -13,7 +13,7 @@ from pcmklog import packaged
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.leads.focus import Focus
 from pcmklog.incidents.leads.lead import ContentDiffers, Lead, Limit, LinesDiffer, ValuesDiffer, rank_leads
-from pcmklog.incidents.leads.relations import Relations, rate_relations
+from pcmklog.incidents.since_success.needs import Relations, rate_relations
 from pcmklog.model import Line
 from pcmklog.state.config.config_files import read_files
 from pcmklog.state.host.actions.packages import read_versions

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 from bisect import bisect_right
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from math import inf, log2
 from typing import NamedTuple
 
 from pcmklog.incidents.failures.subjects import Subject, describe_subject, is_operation
+from pcmklog.incidents.failures.successes import identify_other_fault, list_failures
 from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.since_success.value import Failed
 from pcmklog.incidents.window import find_with_causes
 from pcmklog.model import SEVERITIES, Finding
 from pcmklog.parsers.resource_names import strip_instance
@@ -42,7 +44,8 @@ class Focus:
     `moments` are in order of time, and `until` is the end of all that belongs to it.  `findings` are its most telling
     ones, and `subjects` describe their failed operations and processes.  `resources` are those that they name,
     and `victims` the others that went down.  `troubled` are the times of other incidents, and `earlier` the moments
-    of older faults that still lasted, whose findings count too.
+    of older faults that still lasted, whose findings count too.  `failures` are the first ones on each node of what
+    matters most, and `quotes` the errors that the findings or the diagnosis cite.
     """
 
     moments: tuple[Moment, ...]
@@ -55,6 +58,9 @@ class Focus:
     absences: tuple[Absence, ...] = ()
     troubled: tuple[Span, ...] = ()
     earlier: tuple[Moment, ...] = ()
+    failures: tuple[Failed, ...] = ()
+    quotes: tuple[str, ...] = ()
+    title: str = ""  # of the first finding
 
     @cached_property
     def onset(self) -> float:
@@ -103,7 +109,8 @@ def focus_on_incident(
 ) -> Focus | None:
     """Return the focus on an incident, given all findings and incidents of its cluster; None if it has no time."""
     by_id = {finding.id: finding for finding in findings}
-    chosen = _choose_findings(incident, [by_id[name] for name in incident.findings if name in by_id])
+    own = [by_id[name] for name in incident.findings if name in by_id]
+    chosen = _choose_findings(incident, own)
     subjects = [subject for finding in chosen if (subject := describe_subject(store, finding))]
     outages = sorted(incident.outages, key=lambda row: row.began)
     moments = {*map(_locate_failure, subjects), *map(_locate_outage, outages[:MAX_OUTAGES])}
@@ -113,7 +120,7 @@ def focus_on_incident(
     lasting = _list_lasting(ordered[0].at, incident, by_id, incidents)
     failed = dict.fromkeys(strip_instance(name) for finding in chosen for name in finding.resources)
     others = (other for other in incidents if other.id != incident.id)
-    return Focus(
+    focus = Focus(
         tuple(ordered),
         max(incident.recovered or incident.ended or 0.0, ordered[-1].at) + AFTER_S,
         frozenset((*incident.nodes, *filter(None, (finding.node for finding in lasting)))),
@@ -125,6 +132,17 @@ def focus_on_incident(
         tuple((other.began, other.ended) for other in others if other.began and other.ended),
         tuple(Moment(finding.at, finding.at, finding.node) for finding in lasting if finding.at is not None),
     )
+    return _add_failures(store, focus, by_id.get(incident.root), by_id.get(incident.headline), own)
+
+
+def _add_failures(
+    store: Store, focus: Focus, root: Finding | None, headline: Finding | None, findings: Sequence[Finding]
+) -> Focus:
+    if root is None:
+        return focus
+    failures = list_failures(store, (headline, root), findings, identify_other_fault(root))
+    quotes = (finding.quote for finding in findings if finding.quote and finding.severity != "info")
+    return replace(focus, failures=tuple(failures), quotes=tuple(quotes), title=root.title)
 
 
 def _choose_findings(incident: Incident, findings: Iterable[Finding]) -> list[Finding]:

@@ -43,7 +43,7 @@ SET_UP_S = 15.0  # from that to a failure of its first start
 SAME_ACT_S = 1.5  # between a command and the file that it writes
 SAME_EVENT = "select id from event where node = ? and abs(ts - ?) <= 1 and contains(text, ?) order by id limit 1"
 SHARES = {"programs": 5, "agent": 2, "cluster": 2, "changed": 3, "differs": 2, "stands": 2}
-LEAST, LEAST_UNTIED = 4.0, 6.0  # points; the second for what a person did to something else
+LEAST, LEAST_UNTIED = 4.0, 4.5  # points; the second for what a person did to something else
 
 
 def choose_key_lines(

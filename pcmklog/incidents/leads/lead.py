@@ -19,6 +19,7 @@ if TYPE_CHECKING:
     from pcmklog.state.host.actions.job_run import JobRun
     from pcmklog.state.host.changes import HostChange
     from pcmklog.state.host.logs.records import LogLine
+    from pcmklog.state.host.peers.peer_files import FileLine
     from pcmklog.state.reactions.model import Decision
 
 RelationKind = Literal["failed", "error", "needed", "topic", "word"]
@@ -39,7 +40,8 @@ class UnitsChanged(NamedTuple):
     """Units of systemd with which the same happened within seconds; `stopping` if the end of the stop is not logged."""
 
     names: tuple[str, ...]
-    action: str  # stopped, left stopped, stopping, failed or reloading
+    action: str  # started, stopped, left stopped, stopping, failed or reloading
+    commands: tuple[FileLine, ...] = ()  # the Exec lines of units that failed
 
 
 class FileWritten(NamedTuple):
@@ -129,8 +131,7 @@ class Lead(NamedTuple):
     """One entry of a list.
 
     `proof` is its own line, and `lines` are further ones to be quoted below it.  Each lead lowers the `score` of the
-    later ones of its `sort`.  It stands for so many `times` of its kind since `first`, also on the `other_nodes`;
-    `repeats` are those of a change that recurs only a few times.
+    later ones of its `sort`.  It stands for so many `times` of its kind since `first`, also on the `other_nodes`.
     """
 
     subject: (
@@ -150,7 +151,6 @@ class Lead(NamedTuple):
     first: float | None = None
     other_nodes: tuple[str, ...] = ()
     is_routine: bool = False
-    repeats: tuple[Lead, ...] = ()
     burst: tuple[Lead, ...] = ()  # the lesser leads whose lines are among its own
 
 

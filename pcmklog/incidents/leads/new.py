@@ -14,7 +14,7 @@ from pcmklog.incidents.leads.candidates import Candidate, Candidates, shape_of
 from pcmklog.incidents.leads.focus import Focus
 from pcmklog.incidents.leads.lead import LastLine, Lead, NewLine, Relation, StoppedLine, load_lead_pattern, rank_leads
 from pcmklog.incidents.leads.rarity import ON_PEERS
-from pcmklog.incidents.leads.relations import Relations, rate_relations
+from pcmklog.incidents.since_success.needs import Relations, rate_relations
 from pcmklog.parsers.software.facts import clear_with_user_software
 from pcmklog.state.host.actions.packages import HISTORY
 from pcmklog.state.host.boots.boot_spans import list_boot_spans

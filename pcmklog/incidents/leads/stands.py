@@ -13,7 +13,7 @@ from pcmklog.incidents.leads.differs import SETTING_FILES
 from pcmklog.incidents.leads.focus import Focus
 from pcmklog.incidents.leads.lead import Configured, Durations, FileQuoted, FileWritten, Lead, Relation, rank_leads
 from pcmklog.incidents.leads.objects import PATH
-from pcmklog.incidents.leads.relations import Relations, rate_relations
+from pcmklog.incidents.since_success.needs import Relations, rate_relations
 from pcmklog.model import Finding, Line
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.checks.run import run_checks

@@ -27,6 +27,7 @@ if TYPE_CHECKING:
 
 MAX_EDITS, MAX_UNITS, MAX_NODES = 3, 12, 4
 UNIT_ACTIONS = {
+    "started": "systemd started {}",
     "stopped": "systemd stopped {}",
     "left stopped": "systemd stopped {}, and did not start it again with Pacemaker",
     "stopping": "systemd began to stop {}",
@@ -46,7 +47,8 @@ def describe_subject(subject: object) -> str:  # noqa: C901, PLR0911, PLR0912 - 
         case Activity():
             return subject.text
         case Change():
-            who = f"{subject.user} changed the configuration" if subject.user else "The configuration was changed"
+            is_known = subject.author != "somebody"
+            who = f"{subject.author} changed the configuration" if is_known else "The configuration was changed"
             return f"{who}: {join_first(subject.edits, MAX_EDITS, '; ')}"
         case HostChange():
             return _describe_host_change(subject)

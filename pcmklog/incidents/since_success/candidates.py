@@ -12,18 +12,19 @@ from typing import Literal, NamedTuple
 from pcmklog.database.once import once
 from pcmklog.incidents.failures.footprints import load_footprints
 from pcmklog.incidents.leads.busy_times import find_occasion
-from pcmklog.incidents.leads.lead import load_lead_pattern
+from pcmklog.incidents.leads.lead import FileWritten, UnitsChanged, load_lead_pattern
 from pcmklog.incidents.leads.objects import LETTERS, NamedObject, ObjectKind, is_general, list_objects
 from pcmklog.incidents.since_success import value
 from pcmklog.incidents.since_success.subsystems import is_listed_as, list_subsystems
 from pcmklog.incidents.since_success.value import RankedChange
 from pcmklog.incidents.since_success.weights import MINOR, UNKNOWN_EFFECT, USUAL, weigh_command
 from pcmklog.lazy_regex import compile_lazily
+from pcmklog.state.config.changes import Change as CibChange
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.history.change import ANY, Change
 from pcmklog.state.host.actions.activities import Activity, read_administration
 from pcmklog.state.host.actions.job_effects import list_job_lines, list_last_runs, list_unit_commands
-from pcmklog.state.host.actions.jobs import read_job_runs
+from pcmklog.state.host.actions.jobs import JobRun, read_job_runs
 from pcmklog.state.host.boots.unit_jobs import find_phase
 from pcmklog.state.host.boots.units import CONTROLLED, UnitChange, read_unit_changes
 from pcmklog.state.host.changes import HostChange, read_host_changes
@@ -43,7 +44,6 @@ RECENT_S = 86400.0  # in which jobs and units are read
 MAX_RUNS, JUST_BEFORE_S = 2, 900.0  # of a unit or job that counts as new workload
 WORKLOAD = NamedObject("subsystem", "the workload")
 CLUSTER_TOOL = compile_lazily(r"^(?:pcs|crm|crm_\w+|cibadmin) ")
-FURTHER_COMMAND = compile_lazily(r"; (?!chmod 0?644 )")  # anything but the usual mode is worth showing
 PACKAGE_MANAGER = compile_lazily(r"(?:^|[\s/])(?:apt|apt-get|aptitude|dpkg|dnf|yum|zypper|rpm|unattended-upgrades?)\s")
 ACCOUNT_TOOL = compile_lazily(
     r"(?:^|[\s/])(?:usermod|groupmod|gpasswd|passwd|chage|chsh|deluser|faillock|setquota|edquota) ([^;&|]*)"
@@ -64,10 +64,17 @@ KIND_BY_EFFECT: dict[str, ObjectKind] = {
 }
 
 
+Record = Activity | HostChange | CibChange | JobRun | UnitsChanged | FileWritten
+
+
 class Candidate(NamedTuple):
-    """A change with the objects that it touches.  One that `needs_link` is too common to list for being recent."""
+    """A change with the `record` from which it was read, and the objects that it touches.
+
+    One that `needs_link` is too common for a report to list it for being recent.
+    """
 
     change: RankedChange
+    record: Record
     objects: tuple[NamedObject, ...]
     weight: float = USUAL
     needs_link: bool = False
@@ -92,6 +99,11 @@ def list_candidates(store: Store, nodes: Sequence[str], until: float) -> list[Ca
     dated = sorted((one for one in lasting if one.change.at is not None), key=_get_time)
     jobs = [job for node in nodes for job in _list_jobs(store, node, until)]
     return [*lasting, *(one for one in implied if not _follows_from(one, dated)), *jobs]
+
+
+def list_later_candidates(store: Store, since: float, until: float) -> list[Candidate]:
+    """Return the commands, tasks and changes of packages and of the CIB in a time range."""
+    return [one for one in _list_lasting(store) if one.change.at is not None and since < one.change.at <= until]
 
 
 def _get_time(candidate: Candidate) -> float:
@@ -172,7 +184,7 @@ def _describe_package(activity: Activity, author: Activity | None) -> Candidate:
     user = author.user if author and not tool else ""
     change = RankedChange(at=activity.ts, node=activity.node, user=user, tool=tool, act=act, proof=activity.proof)
     classes = list_subsystems(f"package {verb} {activity.subject}")
-    return Candidate(change, (NamedObject("package", activity.subject), *classes))
+    return Candidate(change, activity, (NamedObject("package", activity.subject), *classes))
 
 
 def _describe_command(activity: Activity) -> Candidate | None:
@@ -183,35 +195,28 @@ def _describe_command(activity: Activity) -> Candidate | None:
     if activity.is_equivalent and (effects := list_effects(activity)):  # a package manager replaced a file
         act = value.FileModified(effects[0].target)
         change = RankedChange(at=activity.ts, node=activity.node, tool=activity.user, act=act, proof=activity.proof)
-    return _read_command(change, activity)
+    return _read_command(change, activity, activity)
 
 
 def _describe_host_change(host: HostChange) -> Candidate | None:
     tool = TOOLS.get(host.tool, "" if host.tool in ("history", "audit") else host.tool)
-    act = value.CommandRan(host.command) if host.command else value.ModuleApplied(host.action, host.targets)
+    act = (
+        value.CommandRan(host.command)
+        if host.command
+        else value.ModuleApplied(host.action, host.targets, host.arguments)
+    )
     user = "" if tool else host.user or ""
     change = RankedChange(at=host.ts, node=host.node, user=user, tool=tool, act=act, proof=host.proof)
-    if line := host.command or host.equivalent:
+    if line := host.command or host.equivalent:  # an equivalent command only serves to classify the task
         activity = Activity(host.ts or 0.0, host.node, "command", "", line, host.proof, folder=host.folder)
-        if not host.command:
-            change = replace(change, act=_name_equivalent(line, host.targets))
-        return _read_command(change, activity._replace(tool=host.tool, is_undated=host.ts is None))
+        return _read_command(change, host, activity._replace(tool=host.tool, is_undated=host.ts is None))
     text = " ".join((*host.targets, host.detail))
     names = (NamedObject("name", target) for target in host.targets if not target.startswith("/"))
     classes = list_subsystems(f"module {host.action} {text}")
-    return Candidate(change, (*list_objects(text), *names, *classes), UNKNOWN_EFFECT)
+    return Candidate(change, host, (*list_objects(text), *names, *classes), UNKNOWN_EFFECT)
 
 
-def _name_equivalent(line: str, targets: Sequence[str]) -> value.Act:
-    """Return what a task did.  `tee` without any input stands for a file whose content was not logged."""
-    if line.startswith("tee ") and len(targets) == 1 and not FURTHER_COMMAND.search(line):
-        return value.FileModified(targets[0])
-    if line.startswith("echo "):  # the task sets one line, and leaves the rest of the file
-        line = " >> ".join(line.rsplit(" > ", 1))
-    return value.CommandRan(line, is_equivalent=True)
-
-
-def _read_command(change: RankedChange, activity: Activity) -> Candidate | None:
+def _read_command(change: RankedChange, record: Record, activity: Activity) -> Candidate | None:
     """Return a command with its objects; None if it only reads, or if another entry has what it did."""
     command = activity.subject.strip()
     script = parse_script(command, activity.folder)
@@ -220,10 +225,10 @@ def _read_command(change: RankedChange, activity: Activity) -> Candidate | None:
     if is_command_of_kind(command, "stops_cluster", "starts_cluster"):
         return None
     if changes_cluster(command) or CLUSTER_TOOL.match(command):  # only a reason for a placement can match these words
-        words = (NamedObject("cluster word", word) for word in CLUSTER_WORD.findall(command))
-        return Candidate(change, tuple(words), weigh_command(command, ()), needs_link=True)
+        return Candidate(change, record, list_cluster_words(command), weigh_command(command, ()), needs_link=True)
     if is_command_of_kind(command, "reboots"):
-        return Candidate(replace(change, act=value.NodeRebooted(command)), (), USUAL)
+        act = value.NodeRebooted(command) if isinstance(change.act, value.CommandRan) else change.act
+        return Candidate(replace(change, act=act), record, (), USUAL)
     effects = tuple(list_effects(activity))
     objects = [*list_objects(command)]
     if effects:
@@ -237,7 +242,12 @@ def _read_command(change: RankedChange, activity: Activity) -> Candidate | None:
     weight = weigh_command(command, effects)
     if weight == UNKNOWN_EFFECT and any(one.kind == "subsystem" for one in objects):
         weight = USUAL  # its class shows what it affects
-    return Candidate(change, tuple(dict.fromkeys(objects)), weight, effects=effects)
+    return Candidate(change, record, tuple(dict.fromkeys(objects)), weight, effects=effects)
+
+
+def list_cluster_words(text: str) -> tuple[NamedObject, ...]:
+    """Return the arguments of a cluster tool, or the terms of a change of the CIB, as objects."""
+    return tuple(NamedObject("cluster word", word) for word in CLUSTER_WORD.findall(text))
 
 
 def _list_accounts(command: str) -> list[NamedObject]:
@@ -267,14 +277,14 @@ def _list_cib_changes(store: Store) -> Iterator[Candidate]:
     """Yield the changes of parameters and operations; placement and the state of nodes are the diagnosis's concern."""
     for update in read_changes(store):
         values = [one for one in update.values if one.kind in ("parameter", "operation")]
-        if not update.by_hand or update.is_of_agent or not values:
+        if not update.by_hand or update.program or not values:
             continue
         user = update.typed.user if update.typed else update.user
         act = value.ClusterConfigured(update.edits)
         change = RankedChange(at=update.ts, node=update.node, user=user or "", act=act, proof=update.proof)
         owners = dict.fromkeys(NamedObject("resource", one.owner) for one in values)
         is_minor = all(one.kind == "operation" or one.owner in update.created for one in values)
-        yield Candidate(change, tuple(owners), MINOR if is_minor else USUAL, needs_link=True)
+        yield Candidate(change, update, tuple(owners), MINOR if is_minor else USUAL, needs_link=True)
 
 
 def _list_files(store: Store, until: float) -> Iterator[Candidate]:
@@ -282,7 +292,7 @@ def _list_files(store: Store, until: float) -> Iterator[Candidate]:
         if file.ts <= until:
             change = RankedChange(at=file.ts, node=file.node, act=value.FileModified(file.path), proof=file.proof)
             objects = NamedObject("path", file.path), *list_subsystems(file.path)
-            yield Candidate(change, objects, UNKNOWN_EFFECT, needs_link=True)
+            yield Candidate(change, FileWritten(file.path), objects, UNKNOWN_EFFECT, needs_link=True)
 
 
 def _list_units(store: Store, node: str, until: float) -> Iterator[Candidate]:
@@ -297,11 +307,12 @@ def _list_units(store: Store, node: str, until: float) -> Iterator[Candidate]:
         change = RankedChange(at=step.ts, node=node, tool="systemd", act=act, proof=step.proof)
         commands = " ".join(line.text for line in list_unit_commands(store, node, step.unit))
         objects = NamedObject("unit", name), *_list_specific(f"{step.description} {commands}")
+        record = UnitsChanged((step.name,), "stopping" if step.action == "stopping" else verb)
         if verb == "stopped":
-            yield Candidate(change, objects, UNKNOWN_EFFECT)
+            yield Candidate(change, record, objects, UNKNOWN_EFFECT)
         else:
             workload = _list_workload(runs[step.name, step.action], until - step.ts)
-            yield Candidate(change, (*objects, *workload), MINOR, needs_link=True)
+            yield Candidate(change, record, (*objects, *workload), MINOR, needs_link=True)
 
 
 def _is_orderly(store: Store, step: UnitChange) -> bool:
@@ -310,16 +321,20 @@ def _is_orderly(store: Store, step: UnitChange) -> bool:
 
 
 def _list_jobs(store: Store, node: str, until: float) -> Iterator[Candidate]:
-    """Yield the last run of each scheduled job, with the objects of its command and of its collected script."""
+    """Yield the last run of each scheduled job."""
     runs = Counter(run.name for run in read_job_runs(store, until - RECENT_S, until) if run.node == node)
     for run in list_last_runs(store, node, until - RECENT_S, until):
-        if run.kind == "oneshot" or run.began > until:
-            continue
-        lines = [line for _, line in list_job_lines(store, run) if parse_script(line)]
-        objects = [one for line in lines for one in _list_specific(line)]
-        objects += _list_workload(runs[run.name], until - run.began)
-        change = RankedChange(at=run.began, node=node, user=run.user, act=value.JobRan(run.name), proof=run.proof)
-        yield Candidate(change, tuple(dict.fromkeys(objects)), UNKNOWN_EFFECT, needs_link=True)
+        if run.kind != "oneshot" and run.began <= until:
+            job = describe_job(store, run)
+            yield job._replace(objects=(*job.objects, *_list_workload(runs[run.name], until - run.began)))
+
+
+def describe_job(store: Store, run: JobRun) -> Candidate:
+    """Return the run of a job, with the objects of its command and of its collected script."""
+    lines = [line for _, line in list_job_lines(store, run) if parse_script(line)]
+    objects = dict.fromkeys(one for line in lines for one in _list_specific(line))
+    change = RankedChange(at=run.began, node=run.node, user=run.user, act=value.JobRan(run.name), proof=run.proof)
+    return Candidate(change, run, tuple(objects), UNKNOWN_EFFECT, needs_link=True)
 
 
 def _list_specific(text: str) -> list[NamedObject]:

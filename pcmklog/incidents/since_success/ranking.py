@@ -43,6 +43,7 @@ LEAST_LINK = 3.0
 BEFORE_SUCCESS, UNDONE, UNDATED, ON_PEER, ROUTINE = 0.75, 0.6, 0.9, 0.6, 0.6  # the shares that are left
 ON_SEVERAL = 0.7  # the share of an unlinked change that was also made on other nodes
 INSTALLATION = 0.6  # the share of a modification time before the last success, which is often that of the setup
+OUT_OF_SCOPE = 0.3  # the share in the long list of a change that a report would not list
 MAX_REPEATS = 4  # of a change on one node; more are routine
 RECENCY, HALF_RECENCY_S = 1.0, 600.0
 REACHING_LINKS = ("error", "earlier error", "difference")
@@ -126,10 +127,13 @@ class Scope:
     involves_peers: bool = False  # as a join or a fencing operation does
     other_failures: Linker = field(default_factory=Linker)  # of other incidents
     lists_unlinked: bool = True
+    lists_all: bool = False  # a change outside the scope only counts less
     history: ChangeHistory = field(default_factory=ChangeHistory)
 
 
-class _Rated(NamedTuple):
+class Rated(NamedTuple):
+    """A change with its link and its points."""
+
     points: float
     change: RankedChange
     candidate: Candidate
@@ -139,51 +143,79 @@ class _Rated(NamedTuple):
 
 def rank_changes(candidates: Iterable[Candidate], linker: Linker, scope: Scope) -> tuple[list[RankedChange], int]:
     """Return the most relevant changes, and the number of further ones since the last success."""
+    chosen, left_out = choose_changes(candidates, linker, scope)
+    return [replace(one.change, strength=_find_strength(one)) for one in chosen], left_out
+
+
+def choose_changes(candidates: Iterable[Candidate], linker: Linker, scope: Scope) -> tuple[list[Rated], int]:
+    """Return what `rank_changes` does, with the points of the changes."""
+    ranked = _rank(candidates, linker, scope)
+    chosen = _choose(ranked[:MAX_CHECKED])
+    listed = {one.change for one in chosen}
+    return chosen, sum(not one.change.is_before_success for one in ranked if one.change not in listed)
+
+
+def rank_all_changes(candidates: Iterable[Candidate], linker: Linker, scope: Scope) -> list[Rated]:
+    """Return every change, the most relevant first, including those that the scope excludes from a report."""
+    return _rank(candidates, linker, replace(scope, lists_all=True))
+
+
+def _rank(candidates: Iterable[Candidate], linker: Linker, scope: Scope) -> list[Rated]:
     groups: dict[object, list[Candidate]] = {}
     for candidate in sorted(candidates, key=lambda one: one.change.at or -inf):
         groups[candidate.change.act] = [*groups.pop(candidate.change.act, ())[-2 * MAX_REPEATS :], candidate]
     rated = [one for group in [*groups.values()][-MAX_CANDIDATES:] if (one := _rate(group, linker, scope))]
     sharers = Counter(map(_get_sharing_key, rated))
     rated = sorted((_weigh_rarity(one, sharers[_get_sharing_key(one)]) for one in rated), key=_order)
-    best = sorted((_weigh_undoing(one, scope) for one in rated[:MAX_CHECKED]), key=_order)
-    chosen = _choose(best)
-    listed = {one.change for one in chosen}
-    changes = [replace(one.change, strength=_find_strength(one)) for one in chosen]
-    return changes, sum(not one.change.is_before_success for one in rated if one.change not in listed)
+    return [*sorted((_weigh_undoing(one, scope) for one in rated[:MAX_CHECKED]), key=_order), *rated[MAX_CHECKED:]]
 
 
-def _get_sharing_key(rated: _Rated) -> object:
+def _get_sharing_key(rated: Rated) -> object:
     change = rated.change
     return change.link.needed if change.is_linked else change.shared
 
 
-def _order(rated: _Rated) -> tuple[bool, float]:
+def _order(rated: Rated) -> tuple[bool, float]:
     return rated.is_late, -rated.points
 
 
-def _find_strength(rated: _Rated) -> Strength:
+def _find_strength(rated: Rated) -> Strength:
     if rated.change.link.kind == "none":
         return "none"
     return "strong" if rated.is_convincing and rated.points >= LEAST_STRONG else "weak"
 
 
-def _rate(repeats: Sequence[Candidate], linker: Linker, scope: Scope) -> _Rated | None:
+def _rate(repeats: Sequence[Candidate], linker: Linker, scope: Scope) -> Rated | None:
     """Rate the last occurrence of a change on the first failed node that has one; None if it is out of scope."""
-    last = {one.change.node: one for one in repeats}
-    candidate = next((last[node] for node in scope.bounds if node in last), repeats[-1])
+    timely = _select_timely(repeats, scope)
+    last = {one.change.node: one for one in timely}
+    candidate = next((last[node] for node in scope.bounds if node in last), timely[-1])
     change, matches = candidate.change, _select_matches(candidate, linker)
-    share = _weigh_place(candidate, matches, scope) * _weigh_time(candidate, matches, scope)
-    if not share or not (matches or _is_listed_unlinked(candidate, scope)):
+    share = _weigh_scope(candidate, matches, scope)
+    if not share:
         return None
     is_routine = max(Counter(one.change.node for one in repeats).values()) > MAX_REPEATS
     others = sorted(node for node in last if node and node != change.node)
-    if others and candidate.needs_link and matches[0].shared == WORKLOAD:  # what runs everywhere is routine
+    if others and candidate.needs_link and matches and matches[0].shared == WORKLOAD:  # it runs everywhere
         return None
     change = replace(change, other_nodes=tuple(others), is_before_success=_is_before_success(change, scope))
     rated = _rate_matches(candidate._replace(change=change), matches, linker, scope)
     if not rated.change.is_linked and not scope.bounds.keys() >= set(others):
         share *= ON_SEVERAL
     return rated._replace(points=rated.points * share * (ROUTINE if is_routine else 1.0))
+
+
+def _select_timely(repeats: Sequence[Candidate], scope: Scope) -> Sequence[Candidate]:
+    """Return the occurrences of a change up to the failure, or all if it was only made afterwards."""
+    return [one for one in repeats if (one.change.at or -inf) <= scope.at + RESOLUTION_S] or repeats
+
+
+def _weigh_scope(candidate: Candidate, matches: Sequence[Match], scope: Scope) -> float:
+    """Return the share that the node and the time of a change leave it; 0 if it is not listed."""
+    for_place, for_time = _weigh_place(candidate, matches, scope), _weigh_time(candidate, matches, scope)
+    if scope.lists_all:
+        return (for_place or OUT_OF_SCOPE) * (for_time or OUT_OF_SCOPE)
+    return for_place * for_time if matches or _is_listed_unlinked(candidate, scope) else 0.0
 
 
 def _select_matches(candidate: Candidate, linker: Linker) -> list[Match]:
@@ -196,14 +228,14 @@ def _select_matches(candidate: Candidate, linker: Linker) -> list[Match]:
     return matches
 
 
-def _rate_matches(candidate: Candidate, matches: Sequence[Match], linker: Linker, scope: Scope) -> _Rated:
+def _rate_matches(candidate: Candidate, matches: Sequence[Match], linker: Linker, scope: Scope) -> Rated:
     """Rate a change by its shared objects, by its class, and by how likely it is to break anything."""
     change, weight = candidate.change, candidate.weight
     age = inf if change.at is None else scope.at - change.at
     recency, is_late = RECENCY / (1 + max(age, 0.0) / HALF_RECENCY_S), age < 0
     if not matches:
         reach = FOR_WHOLE_NODE if any(one.kind == "subsystem" for one in candidate.objects) else 1.0
-        return _Rated(weight * reach * (UNLINKED + recency), change, candidate, is_late=is_late)
+        return Rated(weight * reach * (UNLINKED + recency), change, candidate, is_late=is_late)
     objects = [match for match in matches if match.link.kind not in CLASS_LINKS]
     classes = [match for match in matches if match.link.kind in CLASS_LINKS]
     best = (objects or classes)[0]
@@ -215,7 +247,7 @@ def _rate_matches(candidate: Candidate, matches: Sequence[Match], linker: Linker
     link = best.link._replace(kind="definition") if isinstance(change.act, ClusterConfigured) else best.link
     is_direct = bool(objects) and (bool(classes) or link.kind not in INDIRECT_LINKS)
     is_convincing = is_direct and weight >= UNKNOWN_EFFECT and best.shared.kind != "word"
-    return _Rated(
+    return Rated(
         weight * (stronger + FOR_AGREEMENT * weaker + recency),
         replace(change, shared=best.shared, link=link),
         candidate,
@@ -273,13 +305,13 @@ def _is_listed_unlinked(candidate: Candidate, scope: Scope) -> bool:
     return all(match.link.kind in CLASS_LINKS for match in scope.other_failures.match(candidate.objects))
 
 
-def _weigh_rarity(rated: _Rated, sharers: int) -> _Rated:
+def _weigh_rarity(rated: Rated, sharers: int) -> Rated:
     if rated.change.link.kind == "none":
         return rated
     return rated._replace(points=rated.points / (1 + PER_SHARER * log2(sharers)))
 
 
-def _weigh_undoing(rated: _Rated, scope: Scope) -> _Rated:
+def _weigh_undoing(rated: Rated, scope: Scope) -> Rated:
     """Lower a change that a later one took back or superseded before the failure."""
     at = rated.change.at
     if at is None:
@@ -290,7 +322,7 @@ def _weigh_undoing(rated: _Rated, scope: Scope) -> _Rated:
     return rated
 
 
-def _choose(ranked: Sequence[_Rated]) -> list[_Rated]:
+def _choose(ranked: Sequence[Rated]) -> list[Rated]:
     """Keep the linked changes and a few others; one unlinked package stands for a whole update."""
     packages = [one for one in ranked if one.change.link.kind == "none" and isinstance(one.change.act, PackageChanged)]
     kept = [one for one in ranked if one not in packages[1:]]

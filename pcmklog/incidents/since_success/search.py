@@ -3,104 +3,108 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from math import inf
 
-from pcmklog.incidents.claims.observed import ProgramLogged
-from pcmklog.incidents.failures.footprints import list_mounts
+from pcmklog.incidents.claims.concluded import Concluded
+from pcmklog.incidents.claims.observed import Found, NoPlace, ProgramLogged, RuleStates
 from pcmklog.incidents.failures.subjects import is_operation
+from pcmklog.incidents.failures.successes import PLACEMENT, find_last_success, identify_other_fault, list_failures
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.leads.collect import find_leads
-from pcmklog.incidents.since_success import errors, needs, surroundings
-from pcmklog.incidents.since_success.candidates import Candidate, list_candidates
-from pcmklog.incidents.since_success.differences import link_differences, select_differences
+from pcmklog.incidents.leads.focus import Focus
+from pcmklog.incidents.since_success import needs
+from pcmklog.incidents.since_success.candidates import list_candidates
+from pcmklog.incidents.since_success.criteria import SLACK_S, derive_criteria, list_standing_links, make_linker
 from pcmklog.incidents.since_success.ranking import Linker, Scope, rank_changes
 from pcmklog.incidents.since_success.subsystems import link_subsystems
-from pcmklog.incidents.since_success.success import (
-    FENCING,
-    PLACEMENT,
-    find_last_success,
-    list_failures,
-    list_placement_reasons,
-    states_mechanism,
-)
-from pcmklog.incidents.since_success.value import Failed, LastSuccess, Link, PackageChanged, RankedChange, SinceSuccess
+from pcmklog.incidents.since_success.value import Failed, Link, PackageChanged, RankedChange, SinceSuccess
 from pcmklog.model import Finding
 from pcmklog.parsers.cib.model import Cib
 from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.actions.packages import HISTORY
-from pcmklog.state.host.boots.boot_spans import list_boot_spans
-from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.placement.reasons import Reason
 from pcmklog.store import Store
 
 MAX_OTHER_FAILURES = 4
-SLACK_S = 1.0  # by which a change may be logged after the failure that it caused
 
 
 def find_since_success(
     store: Store, report: IncidentReport, findings: Sequence[Finding], incidents: Sequence[Incident]
 ) -> SinceSuccess | None:
     """Return the changes since what failed last succeeded; None if there is nothing to show."""
-    failures = list_failures(store, report)
+    failures = _list_diagnosed_failures(store, report)
     if not failures:
         return None
-    failed, nodes = failures[0], [one.node for one in failures]
-    candidates = list_candidates(store, nodes, failed.at + SLACK_S)
+    failed = failures[0]
     if failed.operation == PLACEMENT:
-        return _find_for_placement(store, report, failed, candidates, findings)
+        return _find_for_placement(store, report, failures, findings)
     leads = find_leads(store, report.incident, findings, incidents)
     if leads is None:
         return None
-    saved = find_input(store, failed.at) or find_input(store)
-    cib = load_cib(store, saved.source) if saved else None
-
-    logged = errors.list_errors(store, leads.focus.subjects)
-    messages = [*_list_quotes(report), *(line.message for line in logged)]
-    earlier = errors.list_earlier_errors(store, logged)
-    collected = next(errors.list_collected_errors(store, nodes), None)
-    messages += [collected.message] if collected else []
-    links = [link for message in messages for link in needs.link_error(message)]
-    links += (link for one in earlier for link in needs.link_text("earlier error", one.message, one.program))
-    links = needs.merge_links(links, _list_standing_links(store, failed, cib, [report.root.title, *messages]))
-    links += surroundings.resolve_symlinks([*links], (effect for one in candidates for effect in one.effects))
-    hosts = [row.name for row in store.table("node")]
-    differences = select_differences(leads.differs, Linker(links, hosts), report.read_line)
-
-    successes = {one: find_last_success(store, one, findings) for one in failures}
-    is_slow = any(map(errors.shows_late, messages))
-    cleared = frozenset(one.node for one, success in successes.items() if _clears(store, success, one))
-    scope = Scope(
-        at=failed.at,
-        bounds={one.node: success.at if success else -inf for one, success in successes.items()},
-        cleared=frozenset() if is_slow else cleared,
-        shared_directories=[mount.directory for mount in list_mounts(cib)] if cib else (),
-        involves_peers=failed.kind == "join" or failed.operation == FENCING,
-        other_failures=Linker(_link_other_failures(store, report, findings, incidents, cib), hosts),
-        history=read_change_history(store),
+    criteria = derive_criteria(store, add_diagnosis(store, leads.focus, report), findings, leads.differs)
+    scope = replace(
+        criteria.scope,
+        other_failures=make_linker(store, _link_other_failures(store, report, findings, incidents, criteria.cib)),
         lists_unlinked=_lists_unlinked(report, failed),
     )
-    changes, left_out = rank_changes(candidates, Linker([*links, *link_differences(differences)], hosts), scope)
-    if not (changes or earlier or collected):
+    changes, left_out = rank_changes(criteria.candidates, make_linker(store, criteria.links), scope)
+    if not (changes or criteria.earlier_error or criteria.collected_error):
         return None
+    hosts = [row.name for row in store.table("node")]
     return SinceSuccess(
         failed=failed,
-        success=successes[failed],
+        success=criteria.success,
         changes=tuple(changes),
         left_out=left_out,
-        differences=tuple(differences),
-        earlier_error=next(iter(earlier), None),
-        collected_error=collected,
+        differences=tuple(criteria.differences),
+        earlier_error=criteria.earlier_error,
+        collected_error=criteria.collected_error,
         nodes_without_package_log=_list_nodes_without_package_log(store, hosts, changes),
     )
 
 
+def add_diagnosis(store: Store, focus: Focus, report: IncidentReport) -> Focus:
+    """Return the focus with the failure and the errors that the diagnosis found to matter most."""
+    failures = _list_diagnosed_failures(store, report)
+    if not failures or failures[0].operation == PLACEMENT:
+        return focus
+    return replace(focus, failures=tuple(failures), quotes=tuple(_list_quotes(report)), title=report.root.title)
+
+
+def _list_diagnosed_failures(store: Store, report: IncidentReport) -> list[Failed]:
+    fallback = [] if _states_mechanism(report) else identify_other_fault(report.root)
+    if not fallback and (reasons := _list_placement_reasons(report)):
+        fallback = _identify_blocked(report.root, reasons[0])
+    return list_failures(store, (report.prolonging, report.headline.finding, report.root), report.findings, fallback)
+
+
+def _list_placement_reasons(report: IncidentReport) -> list[Reason]:
+    """Return the reasons in the CIB that the report states as the cause."""
+    return [claim.reason for claim in report.select_graded("cause") if isinstance(claim, NoPlace)]
+
+
+def _identify_blocked(finding: Finding, reason: Reason) -> list[Failed]:
+    node = reason.node or finding.node or next(iter(finding.nodes), "")
+    if finding.at is None or finding.severity == "info":
+        return []
+    return [Failed("operation", strip_instance(reason.resource), PLACEMENT, node, finding.at)]
+
+
+def _states_mechanism(report: IncidentReport) -> bool:
+    """Return whether the stated cause is more than a last link, as a wrong order or a constraint is."""
+    last_links = (ProgramLogged, Concluded, RuleStates, Found)
+    return not all(isinstance(claim, last_links) for claim in report.select_graded("cause"))
+
+
 def _find_for_placement(
-    store: Store, report: IncidentReport, failed: Failed, candidates: Sequence[Candidate], findings: Sequence[Finding]
+    store: Store, report: IncidentReport, failures: Sequence[Failed], findings: Sequence[Finding]
 ) -> SinceSuccess | None:
     """Return the changes that concern the reason why a resource could not run, unless the report already cites them."""
-    reasons = list_placement_reasons(report)
+    failed, reasons = failures[0], _list_placement_reasons(report)
+    candidates = list_candidates(store, [one.node for one in failures], failed.at + SLACK_S)
     attributes = (name for reason in reasons for name in reason.attributes)
     linker = Linker([*needs.link_placement(reasons), *link_subsystems(attributes)])
     cited = [claim.at for claim in report.list_reasons() if isinstance(claim, ACTS) and claim.at]
@@ -110,13 +114,6 @@ def _find_for_placement(
     scope = Scope(at=failed.at, bounds=bounds, involves_peers=True, lists_unlinked=False)
     changes, _ = rank_changes(uncited, linker, scope)
     return SinceSuccess(failed=failed, success=success, changes=tuple(changes)) if changes else None
-
-
-def _list_standing_links(store: Store, failed: Failed, cib: Cib | None, messages: Sequence[str]) -> list[Link]:
-    """Return the links to what the failed resource or daemon needs, and to the subsystems that the failure involves."""
-    provided = (resource.software.provides for resource in needs.list_failed_resources(failed, cib))
-    signs = [failed.kind, failed.operation, *provided, *messages]
-    return [*needs.list_needs(store, failed, cib), *link_subsystems(signs)]
 
 
 def _list_quotes(report: IncidentReport) -> Iterator[str]:
@@ -129,18 +126,7 @@ def _lists_unlinked(report: IncidentReport, failed: Failed) -> bool:
     if not report.select_graded("cause"):
         return True
     is_shown = failed.kind == "startup" or any(map(is_operation, report.findings))
-    return is_shown and not states_mechanism(report)
-
-
-def _clears(store: Store, success: LastSuccess | None, failed: Failed) -> bool:
-    """Return whether a success shows that all earlier changes on the failed node were harmless.
-
-    A boot since then may have loaded or undone one of them.
-    """
-    if success is None or success.node != failed.node or failed.kind == "join":
-        return False
-    has_booted = bool(list_boot_spans(store, failed.node, success.at, failed.at))
-    return success.operation == failed.operation and not has_booted
+    return is_shown and not _states_mechanism(report)
 
 
 def _link_other_failures(
@@ -153,7 +139,7 @@ def _link_other_failures(
     for finding in [one for one in others.values() if own.isdisjoint(one.resources)][:MAX_OTHER_FAILURES]:
         name = strip_instance(finding.resources[0])
         failed = Failed("operation", name, finding.operation, finding.node or "", finding.at or 0.0)
-        yield from _list_standing_links(store, failed, cib, [finding.quote])
+        yield from list_standing_links(store, failed, cib, [finding.quote])
 
 
 def _list_nodes_without_package_log(

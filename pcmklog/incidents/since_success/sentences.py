@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING, NamedTuple
 from pcmklog import packaged
 from pcmklog.incidents.diagnosis.catalogue import is_named_after
 from pcmklog.incidents.failures.footprints import load_footprints
+from pcmklog.incidents.failures.successes import PLACEMENT
 from pcmklog.incidents.leads.objects import WIDE_PARENT, rate_match
 from pcmklog.incidents.since_success import value
-from pcmklog.incidents.since_success.success import PLACEMENT
 from pcmklog.incidents.since_success.value import RankedChange, SinceSuccess
 from pcmklog.words import clock, fill_placeholders, join_first, listing
 
@@ -20,6 +20,10 @@ if TYPE_CHECKING:
 
 MAX_EDITS = 3
 UNKNOWN_NODE = "an unknown node"
+KEY_BY_ACT: Mapping[type, str] = {
+    value.CommandRan: "command", value.UnitChanged: "unit", value.JobRan: "job", value.ClusterConfigured: "cluster",
+    value.HostEvent: "event",
+}  # fmt: skip
 
 
 class Sentence(NamedTuple):
@@ -103,7 +107,7 @@ def describe_act(change: RankedChange, *, has_place: bool = True) -> Sentence:
         opening, key = table["actor"][f"bare-{actor}"], "bare-file" if key == "file" else key
     values = {name: field for name, field in change.act._asdict().items() if isinstance(field, str)}
     if isinstance(change.act, value.ModuleApplied):
-        values["targets"] = " ".join(change.act.targets)
+        values["command"] = change.act.arguments
     if isinstance(change.act, value.ClusterConfigured):
         values["edits"] = join_first(change.act.edits, MAX_EDITS, "; ")
     values |= {"time": clock(change.at), "node": change.node or UNKNOWN_NODE, "user": change.user, "tool": change.tool}
@@ -114,15 +118,13 @@ def _choose_key(change: RankedChange) -> str:
     act = change.act
     if isinstance(act, value.PackageChanged):
         return _choose_package_key(act)
-    if isinstance(act, value.CommandRan):
-        return "equivalent" if act.is_equivalent else "command"
     if isinstance(act, value.ModuleApplied):
-        return "module" if act.targets else "bare-module"
+        return "module" if act.arguments else "bare-module"
     if isinstance(act, value.NodeRebooted):
         return "reboot" if "reboot" in act.command else "shutdown"
     if isinstance(act, value.FileModified):
         return "written-file" if change.tool else "file"
-    return {value.UnitChanged: "unit", value.JobRan: "job", value.ClusterConfigured: "cluster"}[type(act)]
+    return KEY_BY_ACT[type(act)]
 
 
 def _choose_package_key(act: value.PackageChanged) -> str:

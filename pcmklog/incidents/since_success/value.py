@@ -36,17 +36,18 @@ class LastSuccess(NamedTuple):
 
 
 class CommandRan(NamedTuple):
-    """A command was run.  If it `is_equivalent`, a tool did the same as the command without running it."""
+    """A command was run, and is quoted as it was logged.  A task is a `ModuleApplied`, so none `is_equivalent`."""
 
     command: str
     is_equivalent: bool = False
 
 
 class ModuleApplied(NamedTuple):
-    """A configuration management tool applied a module or a resource type to some targets."""
+    """A configuration management tool ran a task with a module or a resource type, and logged these `arguments`."""
 
     module: str
     targets: tuple[str, ...]
+    arguments: str = ""
 
 
 class PackageChanged(NamedTuple):
@@ -89,9 +90,16 @@ class ClusterConfigured(NamedTuple):
     edits: tuple[str, ...]
 
 
+class HostEvent(NamedTuple):
+    """A login, an action of the hypervisor, or another event that only the long list of changes has."""
+
+    event: str
+
+
 Act = (
     CommandRan | ModuleApplied | PackageChanged | NodeRebooted | UnitChanged | FileModified | JobRan | ClusterConfigured
-)
+    | HostEvent
+)  # fmt: skip
 
 
 class Link(NamedTuple):

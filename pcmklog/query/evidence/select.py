@@ -22,6 +22,7 @@ from pcmklog.incidents.leads.focus import Focus, focus_on_incident, focus_on_spa
 from pcmklog.incidents.leads.lead import Lead
 from pcmklog.incidents.leads.wording import describe_limit
 from pcmklog.incidents.sentences import describe_claim
+from pcmklog.incidents.since_success.search import add_diagnosis
 from pcmklog.model import SEVERITIES, Finding, PcmklogError
 from pcmklog.query.evidence.types import EvidenceLists, ListName
 from pcmklog.query.examined import Examined
@@ -103,8 +104,10 @@ def _rank_evidence(done: Examined, choice: Choice) -> EvidenceLists:
     known = {finding.id for finding in findings}
     focus = _make_focus(store, choice, findings, [one for one in done.incidents if one.root in known])
     found = _make_empty_lists(done, choice, own, focus)
-    leads = Leads(store, focus or focus_on_span(0.0, 0.0, (), own), FOR_EVIDENCE)
     reports = (choice.done.reports or ()) if own else ()
+    if focus and (report := find_report(choice)):
+        focus = add_diagnosis(store, focus, report)
+    leads = Leads(store, focus or focus_on_span(0.0, 0.0, (), own), FOR_EVIDENCE, findings)
     states = [state for report in reports for state in report.state]
     stands = leads.list_stands([finding for finding in findings if finding.id not in ids], states)
     lists: dict[ListName, list[Lead]] = {
@@ -122,6 +125,11 @@ def _rank_evidence(done: Examined, choice: Choice) -> EvidenceLists:
         )
     found["limits"] = [*map(describe_limit, leads.limits)]
     return found
+
+
+def find_report(choice: Choice) -> IncidentReport | None:
+    """Return the report on the chosen incident; None for a time range, or for a finding outside all incidents."""
+    return next((report for report in choice.done.reports or () if report.incident.id == choice.about), None)
 
 
 def _make_empty_lists(done: Examined, choice: Choice, own: Sequence[Finding], focus: Focus | None) -> EvidenceLists:

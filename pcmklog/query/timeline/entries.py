@@ -233,7 +233,7 @@ def _insert_changes(store: Store) -> None:
     columns = {name: [getattr(change, name) for change in by_hand] for name in ("ts", "node", "tool")}
     columns |= {name: [getattr(change.proof, name) for change in by_hand] for name in ("source", "line")}
     columns["edits"] = ["; ".join(change.edits) for change in by_hand]
-    columns["author"] = [change.user or change.tool for change in by_hand]
+    columns["author"] = [change.program or change.user or change.tool for change in by_hand]
     columns["terms"] = [" ".join((*change.list_terms(), change.user or change.tool)) for change in by_hand]
     store.insert("edited", columns)
     store.execute(EDITED)

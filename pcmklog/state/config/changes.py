@@ -17,6 +17,7 @@ from pcmklog.state.config.updates.edit import Edit, list_ids
 from pcmklog.state.config.updates.history import ElementHistory
 from pcmklog.state.config.updates.logged import CibUpdate
 from pcmklog.state.config.values import ValueChange, list_created, list_owners, list_value_changes
+from pcmklog.state.placement.handlers import DRBD_PREFIX
 from pcmklog.store import Query, Row, Store, once
 
 __all__ = ["SLACK_S", "WORD", "Change", "Difference", "ValueChange", "read_changes"]
@@ -90,9 +91,24 @@ class Change(NamedTuple):
         return all(is_known_attribute(value.name) for value in self.values)
 
     @property
+    def program(self) -> str:
+        """The program that made it without any person's command, for a sentence; empty if none is known."""
+        if self.is_of_agent:
+            return "a resource agent or hook"
+        return "DRBD's fence handler" if self._concerns_drbd_fence and self.ids else ""
+
+    @property
     def author(self) -> str:
         """Who made it, for a sentence."""
-        return "a resource agent or hook" if self.is_of_agent else self.user or "somebody"
+        if self._concerns_drbd_fence and not self.ids:  # the unfence handler and a person remove it in the same way
+            return "somebody"
+        return self.program or self.user or "somebody"
+
+    @property
+    def _concerns_drbd_fence(self) -> bool:
+        """Whether it only added or removed constraints of DRBD's handlers, and no typed command did."""
+        is_of_handler = [one.element_id.startswith(DRBD_PREFIX) for one in self.differences]
+        return not self.command and bool(is_of_handler) and all(is_of_handler)
 
     def get_proof(self, element_id: str) -> Line:
         """Return the line with the edit of an element, or else the first that differs."""

@@ -15,8 +15,9 @@ from math import inf
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Support, cite
 from pcmklog.incidents.claims.concluded import Concluded
-from pcmklog.incidents.claims.observed import ConfigurationChanged, Found, HostRecorded, Observed, ProgramLogged
+from pcmklog.incidents.claims.observed import Found, HostRecorded, Observed, ProgramLogged
 from pcmklog.incidents.diagnosis.catalogue import Remedy, explains, get_entry, list_patterned, make_remedy
+from pcmklog.incidents.diagnosis.citations import cite_update
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Condition, judge_condition
 from pcmklog.incidents.diagnosis.questions import Case
@@ -197,7 +198,7 @@ def _cite_lead(lead: Lead) -> AnyClaim:
     if isinstance(subject := lead.subject, kinds.NewLine):
         return ProgramLogged(program=subject.line.program, quote=subject.line.message, **support)
     if isinstance(subject, Change):
-        return ConfigurationChanged(user=subject.author, tool=subject.tool, edits=subject.edits, **support)
+        return cite_update(subject, None, support)
     return HostRecorded(text=describe_subject(subject), tool=getattr(subject, "tool", ""), **support)
 
 
@@ -310,7 +311,8 @@ def _is_symptom(lead: Lead) -> bool:
             return is_own or is_trace or bool(is_step) or not (subject.is_trouble or lead.times == 1)
         case kinds.UnitsChanged():  # one with lines is tied only by the commands that these quote
             is_own |= any(map(identify_unit, subject.names))
-            return subject.action != "left stopped" and ((is_own and not lead.lines) or subject.action == "stopping")
+            is_unit_step = subject.action in ("started", "stopping")
+            return subject.action != "left stopped" and ((is_own and not lead.lines) or is_unit_step)
         case _:
             return isinstance(subject, kinds.LastLine | kinds.StoppedLine)
 

@@ -13,7 +13,7 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import CutOff, FileDiffers, conclude
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
-from pcmklog.incidents.diagnosis.citations import read_typed_commands
+from pcmklog.incidents.diagnosis.citations import quote_act, read_typed_commands
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.harms import describe_lone_start
 from pcmklog.incidents.diagnosis.judge import Condition, judge_condition
@@ -280,11 +280,13 @@ def _suspect_change(
     line = next(
         (line for _, line in lines if names_value(line.text, change.target) and not DROPS.search(line.text)), None
     )
+    is_task = change.activity.is_equivalent
     claim = conclude(
         "ChangeLost",
         cite("inferred", change.activity.proof, change.activity.ts, reboot.node),
         kind=change.setting.kind,
-        command=change.command,
+        command="" if is_task else change.command,
+        task=quote_act(change.activity) if is_task else "",
         booted=reboot.at,
         path=change.file,
         peer=line.node if line else "",

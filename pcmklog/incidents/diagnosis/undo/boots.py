@@ -7,6 +7,7 @@ from dataclasses import replace
 from math import inf
 
 from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, make_remedy
+from pcmklog.incidents.diagnosis.citations import quote_act
 from pcmklog.incidents.diagnosis.undo.guard import Undo, make_undo
 from pcmklog.model import Finding
 from pcmklog.parsers.secret_names import mentions_secret
@@ -28,6 +29,7 @@ def advise_repeat(
     """Yield how to make a change again, and how to keep it; a peer has saved the like in `line`."""
     kind, node = change.setting.kind, change.node
     values = {"node": node, "earlier command": change.command, "target": change.target, "unit": change.target}
+    values["act"] = quote_act(change.activity) if change.activity.is_equivalent else f'"{change.command}"'
     if kind == "mount":
         values["device"] = parse_mount(change.call).source or f"the device of {change.target}"
     if holder := find_other_holder(store, change):

@@ -9,6 +9,7 @@ from dataclasses import replace
 from math import inf
 
 from pcmklog.incidents.diagnosis.catalogue import Remedy, get_entry, get_step, make_remedy
+from pcmklog.incidents.diagnosis.citations import is_logged_command, quote_act
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.judge import Verdict
 from pcmklog.incidents.diagnosis.questions import Case
@@ -145,9 +146,12 @@ def _mention_repair(remedy: Remedy, verdict: Verdict, harm: Harm) -> Remedy:
     if not (repair.state == "tried" or is_outlived) or get_entry(change.kind).is_sudden:
         return remedy
     act = (repair.by or change).activity
-    values = {"later command": act.subject.replace("`", "'"), "there": act.node or "", "user": harm.name}
+    values = {"later act": quote_act(act).replace("`", "'"), "there": act.node or "", "user": harm.name}
     values["when"] = "later" if repair.by and act.is_undated else f"at {clock(repair.at)}"
-    step = continue_sentence(get_entry(f"was-{repair.state}").opening, remedy.step)
+    entry = f"was-{repair.state}"
+    if repair.state == "tried" and not is_logged_command(act):
+        entry = "was-tried-without-command"
+    step = continue_sentence(get_entry(entry).opening, remedy.step)
     return replace(remedy, step=step, values={**values, **remedy.values})
 
 
@@ -160,7 +164,7 @@ def _advise_network(case: Case, harm: Harm, verdicts: Sequence[Verdict], failure
     act, needs = change.activity, [need for need in harm.needs if need.part == "traffic"]
     ports = ", ".join(filter(None, (need.name.partition("/")[2] for need in needs)))
     values = {"node": listing(sorted({one.change.node or "" for one in verdicts})), "path": change.target}
-    values |= {"command": act.text if act.is_equivalent else act.subject, "user": harm.name}
+    values |= {"act": quote_act(act), "user": harm.name}
     ended = max(one.repair.at if one.repair.state == "gone" else inf for one in verdicts)
     is_over = case.incident.recovery.fact.is_yes or not find_coverage(case.store).covers(ended, JOIN_S)
     if is_cause and ended < inf and is_over and harm.name == "Corosync":
@@ -308,7 +312,7 @@ def _advise_sparing(failure: Failure, harm: Harm, hit: Hit) -> Remedy:
     """Return how to keep a job or a cleaner from doing it again, and the inverse unless the service is back there."""
     store, change, finding = failure.store, hit.change, failure.finding
     path = hit.need.name if change.kind == "swept" or "*" in change.target else change.target
-    what = f'the command "{change.activity.subject}"'
+    what = quote_act(change.activity) if change.activity.is_equivalent else f'the command "{change.activity.subject}"'
     runs = list_last_runs(store, change.node, change.ts - 1, harm.at) if change.activity.kind == "job" else ()
     jobs = (one for run in runs for one in list_job_effects(store, run) if one.effect.activity == change.activity)
     if job := next(jobs, None):

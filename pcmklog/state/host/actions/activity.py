@@ -27,6 +27,8 @@ class Activity(NamedTuple):
     folder: str = ""  # in which a command was run
     tool: str = ""  # that of a `HostChange`; the subject is then a line for a shell
     is_equivalent: bool = False  # nobody ran that line, but the tool did the same
+    module: str = ""  # of the task for which an equivalent line stands
+    arguments: str = ""  # of that task, as they were logged
     is_undated: bool = False  # `ts` is only the latest possible time
     verb: str = ""  # what happened to a package: installed, upgraded, updated, downgraded, changed or removed
     old_version: str = ""

@@ -35,4 +35,6 @@ def _make_activity(change: HostChange, line: str) -> Activity:
     what = change.describe_action()
     ts = change.latest if change.ts is None else change.ts
     activity = Activity(ts, change.node, "command", f"{who} {what}", line, change.proof, who, folder=change.folder)
-    return activity._replace(tool=change.tool, is_equivalent=not change.command, is_undated=change.ts is None)
+    if not change.command:
+        activity = activity._replace(is_equivalent=True, module=change.action, arguments=change.arguments)
+    return activity._replace(tool=change.tool, is_undated=change.ts is None)

@@ -39,12 +39,17 @@ class HostChange:
         """Whether it is a login or a shell, in which anything may have been done."""
         return self.tool in ("login", "su")
 
+    @property
+    def arguments(self) -> str:
+        """The arguments of its module as they were logged, or else its targets."""
+        return self.detail or " ".join(self.targets)
+
     def describe_action(self) -> str:
         """Return what was done, as a clause without its subject."""
         if self.command:
             return f"{choose_run_verb(self.tool)}: {self.command}"
         act = f'called the module "{self.action}"' if self.tool in LOGS_REQUESTS else f"applied {self.action}"
-        return f"{act}: {self.detail or ' '.join(self.targets)}"
+        return f"{act}: {self.arguments}"
 
 
 def choose_run_verb(tool: str) -> str:
