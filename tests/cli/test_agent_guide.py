@@ -74,7 +74,7 @@ def test_the_notes_of_the_guide_give_a_checked_report(run, database, tmp_path, i
 @pytest.mark.slow
 def test_the_brief_evidence_cites_a_quoted_line_once(run, database):
     text = run("evidence", database, "--brief").stdout
-    assert text.partition("# Logged commands")[0].count(CITATION) == 1
+    assert text.partition("# Timeline")[0].count(CITATION) == 1
     assert "systemctl unmask squid" in text
 
 
@@ -116,14 +116,25 @@ def test_the_command_that_caused_a_failure_is_no_action_after_it(run):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("options", [(), ("--redact",)])
-def test_an_open_cause_comes_with_all_commands_and_the_log_before_the_failure(run, tmp_path, options):
+def test_an_open_cause_comes_with_the_timeline_and_the_log_before_the_failure(run, tmp_path, options):
     bundle = next(SAMPLES.glob("lab/*/database_vanishes/*.tar*"))
     text = run("evidence", bundle, "--brief", *options, cwd=tmp_path).stdout
-    commands, _, log = text.partition("# Logged commands (all ")[2].partition("\n# ")
-    assert "journalctl --vacuum-time=30d" in commands
+    timeline = text.partition("# Timeline (all ")[2].partition("\n# ")[0]
+    log = text.partition("# The last log lines")[2]
+    assert "failed" in timeline
+    assert "journalctl --vacuum-time=30d" not in text.partition("# The last log lines")[0]
     assert "runuser: pam_unix(runuser-l:session): session closed" in log
     assert "pacemaker-" not in log
     assert ("my1" in text) == (not options)
+
+
+@pytest.mark.slow
+def test_a_time_range_has_its_timeline_and_the_earlier_commands_on_the_cluster(run, database):
+    day = re.search(r"Evidence for i1, from (\S+)", run("evidence", database, "--no-summary").stdout)[1]
+    text = run("evidence", database, "--brief", "--since", f"{day} 15:28:50").stdout
+    timeline, _, commands = text.partition("# Timeline")[2].partition("# Other commands and changes on the cluster")
+    assert "proxy-squid" in timeline
+    assert ("systemctl mask squid" in timeline, "systemctl mask squid" in commands) == (False, True)
 
 
 @pytest.mark.slow

@@ -52,10 +52,13 @@ def add_brief_summary(found: EvidenceLists, report: Report, size: int, files: Se
     brief: EvidenceLists = {**found, "summary": summary, "has_cause": has_cause}
     quoted = set(list_quoted_lines(kept))
     if unranked := found.get("unranked"):
-        commands, log = (_shorten_paths(rows, files) for rows in (unranked["commands"], unranked["log"]))
-        brief["unranked"] = {**unranked, "commands": commands, "log": [] if has_cause else log}
-        if commands:
-            brief["afterwards"] = []  # the list of commands has them
+        brief["unranked"] = {
+            **unranked,
+            "timeline": _shorten_paths(unranked["timeline"], files),
+            "commands": _shorten_paths(unranked["commands"], files),
+            "log": [] if has_cause else _shorten_paths(unranked["log"], files),
+        }
+        brief["afterwards"] = []  # the timeline and the list of commands have those that acted on the cluster
     for name in LISTS:
         rows = [row for row in found[name] if row["lines"] or row["source"] not in quoted]
         brief[name] = _condense_rows(rows, files)

@@ -54,7 +54,8 @@ def fit_evidence(found: EvidenceLists, size: int, bundle: str, *, brief: bool = 
     if unranked := found.get("unranked"):
         fitted["unranked"] = fit_unranked(unranked, found["at"], room, size)
         room -= _measure("\n".join(write_unranked(fitted["unranked"], found["at"]))) + 1
-        listed = {f"{row['file']}:{row['line']}" for row in fitted["unranked"]["commands"]}
+        entries_shown = (*fitted["unranked"]["timeline"], *fitted["unranked"]["commands"])
+        listed = {f"{row['file']}:{row['line']}" for row in entries_shown}
         found = {**found, "changed": [row for row in found["changed"] if row["source"] not in listed]}
     if brief:
         room = min(room, int(size * (LISTS_SHARE_WITH_CAUSE if found.get("has_cause") else LISTS_SHARE)))

@@ -10,18 +10,21 @@ ListName = Literal["changed", "differs", "new", "stands"]
 
 
 class UnrankedRow(TypedDict):
-    """A command or a log line."""
+    """An entry of the timeline or a log line."""
 
     at: str | None
     node: str | None
     file: str
     line: int
     text: str
+    is_key: NotRequired[bool]  # a fault, a milestone or a command, which gets room before other entries
 
 
 class UnrankedLists(TypedDict):
-    """The latest commands and the last log lines before a failure, both in order of time."""
+    """The timeline, the commands on the cluster outside its period, and the log before a failure, in order of time."""
 
+    timeline: list[UnrankedRow]
+    timeline_count: int
     commands: list[UnrankedRow]
     command_count: int
     log: list[UnrankedRow]

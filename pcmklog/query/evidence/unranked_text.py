@@ -1,45 +1,65 @@
-"""Print the logged commands and the log before a failure, as far as they fit into a brief text."""
+"""Print the timeline, the commands on the cluster and the log before a failure, as far as they fit into a text."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from pcmklog.query.evidence.types import UnrankedLists, UnrankedRow
 from pcmklog.report.wording import flatten_text, format_timestamp, shorten
 
-COMMANDS_SHARE, LOG_SHARE = 0.16, 0.2  # of the text
-HEADINGS_SIZE = 240  # bytes
+TIMELINE_SHARE, COMMANDS_SHARE, LOG_SHARE = 0.22, 0.08, 0.16  # of the text
+HEADINGS_SIZE = 320  # bytes
 MAX_TEXT = 200  # characters
 
 
 def fit_unranked(lists: UnrankedLists, at: str | None, room: int, size: int) -> UnrankedLists:
-    """Return the latest rows that fit into `room` bytes of a text of `size` bytes."""
+    """Return the rows that fit into `room` bytes of a text of `size` bytes.
+
+    The timeline keeps its key entries first, and the other lists keep the rows that are nearest to the failure `at`.
+    """
     room -= HEADINGS_SIZE
-    commands = _keep_latest(lists["commands"], at, min(room, int(size * COMMANDS_SHARE)))
+    timeline, commands, log = lists["timeline"], lists["commands"], lists["log"]
+    by_importance = sorted(range(len(timeline)), key=lambda place: not timeline[place].get("is_key"))
+    timeline = _keep_rows(timeline, by_importance, at, min(room, int(size * TIMELINE_SHARE)))
+    room -= sum(_measure_row(row, at) for row in timeline)
+    earlier = sum((row["at"] or "") <= (at or "") for row in commands)
+    by_nearness = sorted(range(len(commands)), key=lambda place: abs(place - earlier + 0.5))
+    commands = _keep_rows(commands, by_nearness, at, min(room, int(size * COMMANDS_SHARE)))
     room -= sum(_measure_row(row, at) for row in commands)
-    return {**lists, "commands": commands, "log": _keep_latest(lists["log"], at, min(room, int(size * LOG_SHARE)))}
+    log = _keep_rows(log, reversed(range(len(log))), at, min(room, int(size * LOG_SHARE)))
+    return {**lists, "timeline": timeline, "commands": commands, "log": log}
 
 
 def write_unranked(lists: UnrankedLists, at: str | None) -> Iterator[str]:
-    """Yield the lines of both lists.  `at` is the time whose day needs no date."""
-    if commands := lists["commands"]:
-        count = lists["command_count"]
-        extent = f"all {count}" if len(commands) == count else f"the last {len(commands)} of {count}"
-        yield from ("", f"# Logged commands ({extent}, from a day before the incident to 10 minutes after)")
+    """Yield the lines of the lists.  `at` is the time whose day needs no date."""
+    timeline, commands = lists["timeline"], lists["commands"]
+    if lists["timeline_count"]:
+        yield from ("", f"# Timeline ({_describe_extent(len(timeline), lists['timeline_count'])})")
+        yield from (_write_row(row, at) for row in timeline)
+    if lists["command_count"]:
+        extent = _describe_extent(len(commands), lists["command_count"])
+        yield from ("", f"# Other commands and changes on the cluster ({extent}, from a day before)")
         yield from (_write_row(row, at) for row in commands)
+    if len(timeline) < lists["timeline_count"] or len(commands) < lists["command_count"]:
+        yield "To see all entries, run `pcmklog timeline`."
     if log := lists["log"]:
         yield from ("", "# The last log lines up to the first failure (all programs except Pacemaker)")
         yield from (_write_row(row, at) for row in log)
 
 
-def _keep_latest(rows: Sequence[UnrankedRow], at: str | None, room: int) -> list[UnrankedRow]:
-    kept: list[UnrankedRow] = []
-    for row in reversed(rows):
-        room -= _measure_row(row, at)
+def _describe_extent(shown: int, count: int) -> str:
+    return f"all {count}" if shown == count else f"{shown} of {count}"
+
+
+def _keep_rows(rows: Sequence[UnrankedRow], priorities: Iterable[int], at: str | None, room: int) -> list[UnrankedRow]:
+    """Return the rows that fit, in their order.  `priorities` are their places, the most important first."""
+    kept: list[int] = []
+    for place in priorities:
+        room -= _measure_row(rows[place], at)
         if room < 0:
             break
-        kept.append(row)
-    return kept[::-1]
+        kept.append(place)
+    return [rows[place] for place in sorted(kept)]
 
 
 def _measure_row(row: UnrankedRow, at: str | None) -> int:
