@@ -5,7 +5,9 @@ bundle -> lines -> events in DuckDB -> one clock -> sequences and states -> find
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import ExitStack, contextmanager
+from dataclasses import replace
 from functools import partial
 from itertools import count
 from pathlib import Path
@@ -53,7 +55,7 @@ from pcmklog.state import sequences
 from pcmklog.state.disruptions import find_disruptions
 from pcmklog.state.status import output
 from pcmklog.store import Query, Store
-from pcmklog.words import shown_in
+from pcmklog.words import Zone, shown_in
 
 if TYPE_CHECKING:
     from pcmklog.query.notes.parse import Section
@@ -107,6 +109,30 @@ def examine(paths: Sequence[Path], *, with_tables: bool = False, **options: Unpa
         if accepted:
             done = done.apply_baseline(accepted)
         return _narrow(done, options)
+
+
+@contextmanager
+def examine_in_zone(done: Examined, zone: Zone) -> Iterator[Examined]:
+    """Provide the same analysis with its sentences in another time zone, for one more report.
+
+    The rules run again on the same tables.  Afterwards the table `breach` stays in that zone, so all reports of `done`
+    have to be assembled first.
+    """
+    store, parts = done.store, (done.whole or done).parts
+    again = Examined(store, done.bundle, done.checks, [], notes=done.notes, typed_zone=store.zone)
+    with ExitStack() as stack:
+        stack.enter_context(shown_in(zone))
+        for own in (store, *(part.store for part in parts)):
+            stack.enter_context(own.use_zone(zone))
+            state.reword_invariants(own)
+        if parts:
+            unlinked = [replace(part, findings=tuple(find(part.store, done.checks))) for part in parts]
+            again = _group_clusters(again, link_cluster_findings(unlinked))
+        else:
+            again = _group_findings(again, _find_linked(store, done.checks, no_progress))
+        if done.accepted:
+            again = again.copy_baseline(done)
+        yield again.keep_window(done.window) if done.window else again
 
 
 def _narrow(done: Examined, options: Options) -> Examined:
@@ -254,17 +280,29 @@ def _find_incidents(done: Examined, saved_findings: list[Finding] | None, option
         void = Query("delete from note where starts_with(path, ?) or code = ?", requires="note")
         store.execute(void, RULE, INTERNAL_ERROR)
     if several := examine_clusters(store, done.checks, options["messages"], options.get("given", NO_OVERRIDES)):
-        several, incidents = collect_incidents(several)
-        findings = list_all_findings(several)
-        return done._replace(findings=findings, parts=several, incidents=order_by_impact(incidents, findings))
+        return _group_clusters(done, several)
     if findings is None:
-        findings = causes.link_findings(causes.number_findings(find(store, done.checks, step)), find_disruptions(store))
-    findings, incidents = renumber_findings(findings, find_incidents(store, findings))
-    incidents = order_by_impact(incidents, findings)
+        findings = _find_linked(store, done.checks, step)
+    done = _group_findings(done, findings)
     if options.get("cache") and saved_findings is None and not _has_failed_rule(store):
-        store.results[FINDINGS], store.results[INCIDENTS] = findings, incidents
+        store.results[FINDINGS], store.results[INCIDENTS] = done.findings, done.incidents
         store.results[DROPPED] = store.table(DROPPED)
-    return done._replace(findings=findings, incidents=incidents)
+    return done
+
+
+def _find_linked(store: Store, checks: Sequence[Rule], step: Step) -> list[Finding]:
+    return causes.link_findings(causes.number_findings(find(store, checks, step)), find_disruptions(store))
+
+
+def _group_findings(done: Examined, linked: Sequence[Finding]) -> Examined:
+    findings, incidents = renumber_findings(linked, find_incidents(done.store, linked))
+    return done._replace(findings=findings, incidents=order_by_impact(incidents, findings))
+
+
+def _group_clusters(done: Examined, linked: Sequence[Cluster]) -> Examined:
+    parts, incidents = collect_incidents(linked)
+    findings = list_all_findings(parts)
+    return done._replace(findings=findings, parts=parts, incidents=order_by_impact(incidents, findings))
 
 
 def _has_failed_rule(store: Store) -> bool:

@@ -11,7 +11,7 @@ import shutil
 import weakref
 from bisect import bisect_left
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from functools import cached_property, partial
 from importlib.resources import files
 from itertools import repeat
@@ -35,7 +35,7 @@ from pcmklog.database.texts import LineReader
 from pcmklog.database.wrapped_lines import MAX_PASTE_LINES, WholeLine, join_broken_lines
 from pcmklog.model import COLUMNS, STATUS_FORMAT, Block, Event, Evidence, Line, Note, Setting
 from pcmklog.parsers import daemons
-from pcmklog.words import IN_UTC
+from pcmklog.words import IN_UTC, Zone
 
 if TYPE_CHECKING:  # it takes longer to load than a bundle to be read, and only notebooks ask for it
     import pandas as pd
@@ -104,6 +104,16 @@ class Store:
         self.cached_results.clear()
         vars(self).pop("_texts", None)
         self.connection.close()
+
+    @contextmanager
+    def use_zone(self, zone: Zone) -> Iterator[None]:
+        """Use another display zone in a block.  Earlier results are set aside, because their sentences have times."""
+        before = self.zone, self.cached_results, self.results
+        self.zone, self.cached_results, self.results = zone, {}, Results()
+        try:
+            yield
+        finally:
+            self.zone, self.cached_results, self.results = before
 
     def read_in_background(self, read: Callable[[duckdb.DuckDBPyConnection], None]) -> None:
         """Call a function in a thread, with a cursor whose transaction sees the tables as they are now."""

@@ -26,7 +26,7 @@ from pcmklog.query.outage_tables import write_outage_tables
 from pcmklog.report.data.lines.applications import is_of_application
 from pcmklog.rule import Rule
 from pcmklog.store import Store
-from pcmklog.words import shown_in
+from pcmklog.words import Zone, shown_in
 
 if TYPE_CHECKING:
     from pcmklog.query.notes.parse import Section
@@ -38,7 +38,8 @@ class Examined(NamedTuple):
 
     `parts` are its clusters if it has several.  Findings keep their ids when some are filtered out.  `reports` are
     those of the incidents, once `pipeline.explain` has run.  `notes` are the sections of an author's notes.
-    `whole` is the analysis before it was narrowed to its `window`.
+    `whole` is the analysis before it was narrowed to its `window`.  `typed_zone` is the zone of the times that the user
+    wrote without one, if it differs from the display zone.
     """
 
     store: Store
@@ -52,6 +53,7 @@ class Examined(NamedTuple):
     reports: Sequence[IncidentReport] | None = None
     notes: Sequence[Section] = ()
     whole: Examined | None = None
+    typed_zone: Zone | None = None
 
     def write_tables(self) -> Examined:
         """Put the timeline, findings, incidents, diagnoses and changes into the store, for SQL and for saved databases.
@@ -117,6 +119,15 @@ class Examined(NamedTuple):
         """Move the findings that a baseline accepts to `accepted`."""
         findings, incidents, accepted = baseline.split_accepted(self.findings, self.incidents, entries, time())
         return _keep_findings(self, findings)._replace(incidents=incidents, accepted=accepted)
+
+    def copy_baseline(self, other: Examined) -> Examined:
+        """Accept the same findings as another analysis of the same tables."""
+        entries = {finding.id: entry for finding, entry in other.accepted}
+        kept = {incident.id for incident in (other.whole or other).incidents}
+        return _keep_findings(self, [finding for finding in self.findings if finding.id not in entries])._replace(
+            incidents=[incident for incident in self.incidents if incident.id in kept],
+            accepted=[(finding, entries[finding.id]) for finding in self.findings if finding.id in entries],
+        )
 
     def apply_time_range(self, wanted: Wanted) -> Examined:
         """Keep the findings of a time range, and earlier ones that caused them."""

@@ -32,6 +32,9 @@ RENDERERS: dict[str, str] = {
 PAINTERS = {"png": "pcmklog.report.picture.png"}
 """Format -> the module that renders it as bytes."""
 
+CUSTOMER_FORMATS = frozenset({"postmortem"})
+"""The formats that are sent to a customer.  By default, `pcmklog analyze` words them in the nodes' own time zone."""
+
 SUFFIXES = {"text": "txt", "postmortem": "postmortem.md"}
 """The suffix of a format's file where it is not the format's name."""
 
@@ -92,13 +95,19 @@ def write_reports(
     stem: Path,
     writer: OutputWriter,
     companions: Iterable[Path] = (),
+    *,
+    customer_report: Mapping[str, Any] | None = None,
 ) -> list[Path]:
-    """Write the report in each format, and return the paths in that order.  For `companions`, see `open_batch`."""
+    """Write the report in each format, and return the paths in that order.  For `companions`, see `open_batch`.
+
+    If there is a `customer_report`, the `CUSTOMER_FORMATS` are rendered from it.
+    """
     paths = name_report_files(stem, formats)
     image = paths.get("png") or paths.get("svg")
     with writer.open_batch(stem, companions) as batch:
         for fmt, path in paths.items():
-            content = _render_file(report, fmt, image.name if image else None)
+            own = customer_report if customer_report and fmt in CUSTOMER_FORMATS else report
+            content = _render_file(own, fmt, image.name if image else None)
             with batch.open_file(path) as stream:
                 stream.write(content)
     return [*paths.values()]

@@ -129,7 +129,8 @@ def analyze(  # noqa: PLR0913 - one parameter an option
         check_output(chosen, to_stdout=to_stdout, show=show)
         from pcmklog.analyze import make_redactor
         from pcmklog.cli.report_files import require_writable_folder
-        from pcmklog.pipeline import assemble_in_steps, examine
+        from pcmklog.cli.report_zones import ReportPlan, assemble_reports
+        from pcmklog.pipeline import examine
 
         if output and not to_stdout:
             require_writable_folder(output)
@@ -149,27 +150,29 @@ def analyze(  # noqa: PLR0913 - one parameter an option
             done = examine(bundles, **options)
             writer.identify(done.store)
             clean = make_redactor(done, secrets=options["secrets"], redact=options["redact"])
-            report, add_page_data = assemble_in_steps(
-                done,
-                clean,
+            plan = ReportPlan(
+                chosen,
+                reading,
+                has_summary=not (to_stdout or reading.quiet or CLOSED),
                 application_lines=not no_application_lines,
-                with_helpers=ReportFormat.HTML in chosen and reading.jobs != 1 and not reading.redact,
-                every_file=chosen != [ReportFormat.TEXT],
             )
+            report, finish_reports = assemble_reports(done, clean, plan)
         print_warnings(report, local=local)
-        if not (to_stdout or reading.quiet or CLOSED):  # first, so that it is there whatever becomes of the reports
+        if plan.has_summary:  # first, so that it is there whatever becomes of the reports
             write_stdout(f"{render_summary(report, color).rstrip()}\n")
-        if ReportFormat.HTML in chosen:
-            report = add_page_data()
+        report, customer_report = finish_reports()
+        if ReportFormat.HTML in chosen or customer_report:
             save_name_map(reading, options["redact"])
         done.store.close()  # rendering reuses its memory
-        del done, clean, add_page_data
+        del done, clean, finish_reports
         if to_stdout:
             print_report(report, chosen[0], color)
         else:
             stem = name_reports(Path(report["bundle"]["name"]) if reading.redact else bundles[0]) + _name_choice(report)
             inputs = list_input_paths([*bundles, baseline, database, notes], reading)
-            written = save_reports(report, chosen, (output or REPORTS) / stem, inputs, writer, reading)
+            written = save_reports(
+                report, chosen, (output or REPORTS) / stem, inputs, writer, reading, customer_report=customer_report
+            )
             if show:
                 open_page(written[chosen.index(ReportFormat.HTML)])
         warn_if_incomplete(report)
@@ -226,13 +229,15 @@ def print_report(report: Report, fmt: ReportFormat, color: ColourMode) -> None:
     )
 
 
-def save_reports(
+def save_reports(  # noqa: PLR0913 - what is written, where and how
     report: Report,
     formats: list[ReportFormat],
     wanted: Path,
     inputs: list[Path],
     writer: OutputWriter,
     reading: ReadOptions,
+    *,
+    customer_report: Report | None = None,
 ) -> list[Path]:
     """Write the reports as `wanted` plus a suffix, with a number if an input has that name, and say where they are."""
     from pcmklog.cli.report_files import choose_file_stem, require_writable_folder
@@ -244,7 +249,7 @@ def save_reports(
     require_writable_folder(wanted.parent)
     stem = choose_file_stem(wanted, is_taken)
     companions = [path for path in name_report_files(stem).values() if not is_input(path, inputs)]
-    written = write_reports(report, formats, stem, writer, companions)
+    written = write_reports(report, formats, stem, writer, companions, customer_report=customer_report)
     if not reading.quiet and not CLOSED:
         first, *others = written
         also = ", ".join(path.name.removeprefix(stem.name) for path in others)

@@ -41,6 +41,20 @@ def find_cluster_zone(store: Store) -> Zone | None:
     if not nodes:
         return None
     (name, east), _ = Counter((row.zone, row.east) for _, row in sorted(nodes.items())).most_common(1)[0]
+    return _make_named_zone(name, east)
+
+
+def find_shared_zone(store: Store) -> Zone | None:
+    """Return the zone on which all nodes with a known zone agree, or None if they disagree or use UTC."""
+    nodes = LocalTimes(store).nodes.values()
+    offsets = {row.east for row in nodes}
+    if len(offsets) != 1 or offsets == {0}:
+        return None
+    names = {row.zone for row in nodes if row.zone}
+    return _make_named_zone(names.pop() if len(names) == 1 else None, offsets.pop())
+
+
+def _make_named_zone(name: str | None, east: float) -> Zone:
     rules = make_zone(name, east)
     return Zone(rules, name if name and ZONE_NAME.match(name) else _name_offset(rules))
 

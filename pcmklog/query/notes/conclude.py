@@ -12,6 +12,7 @@ from pcmklog.query.notes.citations import CitationChecker, Quotation
 from pcmklog.query.notes.entry_keys import EntryIndex, KeyOfRow, find_keys, is_entry, resolve_entry, split_keys
 from pcmklog.query.notes.entry_lines import map_other_keys
 from pcmklog.query.notes.labels import CASE_LABELS, HEADER, MODEL_AUTHOR, TIMELINE_EDITS, WITHHELD, split_label
+from pcmklog.query.notes.local_times import describe_local_entry
 from pcmklog.query.notes.parse import UNKNOWN, Field, Section
 from pcmklog.query.notes.times import read_event
 from pcmklog.query.show.files import list_files
@@ -70,7 +71,7 @@ class _Writer:
     """Writes the conclusions, and collects the warnings."""
 
     def __init__(self, done: Examined, report: Report, checker: CitationChecker) -> None:
-        self._zone, self._report, self._checker = done.store.zone, report, checker
+        self._zone, self._report, self._checker = done.typed_zone or done.store.zone, report, checker
         self._done = done
         self._incidents = {row["id"]: row for row in report["incidents"]}
         self.warnings: list[NoteWarning] = []
@@ -261,6 +262,8 @@ class _Writer:
         for field in fields:
             try:
                 yield read_event(field.text, near and near / 1000, self._zone)
+                if hint := describe_local_entry(self._done.store, field.text, self._zone):
+                    self.warn(field.line, hint)
             except PcmklogError as error:
                 self.warn(field.line, f"{error}. {OMITTED}")
                 withheld.append(field)

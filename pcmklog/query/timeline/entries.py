@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import re
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Sequence
@@ -57,6 +58,8 @@ update entry set ts = moved.earliest from (
 """
 SPAN = "select min(ts) as first, max(ts) as last from event"
 SPAN_OF_LINES = "select min(first_ts) as first, max(last_ts) as last from source where role = 'log'"
+
+logger = logging.getLogger(__name__)
 
 
 class TimelineEntry(NamedTuple):
@@ -270,7 +273,7 @@ def resolve_time_range(
     end = max([span.last, *(one.at for one in findings if one.at)])  # a service's own log may go on for longer
     if not (wanted.since or wanted.until or wanted.around):
         return span.first, end
-    from pcmklog.query.timeline import time_parser
+    from pcmklog.query.timeline import time_parser, zone_hint
 
     known = time_parser.TimeContext(
         span.first, end, {finding.id: finding.at for finding in findings}, store.zone, incidents
@@ -287,10 +290,13 @@ def resolve_time_range(
     until = time_parser.parse_time(wanted.until, known) if wanted.until else until
     if since > until and wanted.since and wanted.until:
         raise PcmklogError(f"The time range ends before it begins: {wanted.since} is later than {wanted.until}.")
+    hint = zone_hint.describe_local_time(store, known, [wanted.around, wanted.since, wanted.until])
     if since > until or since > known.last or until < known.first:
         first, last = time_parser.format_time(known.first, store.zone), time_parser.format_time(known.last, store.zone)
         logs = f"{first} to {last} {store.zone.name}"
-        raise PcmklogError(f"The logs have nothing in that time range: they cover {logs}.")
+        raise PcmklogError(f"The logs have nothing in that time range: they cover {logs}. {hint}".rstrip())
+    if hint:
+        logger.warning("%s", hint)
     return since, until
 
 

@@ -2,17 +2,21 @@
 
 from __future__ import annotations
 
+import logging
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.query.timeline.entries import SPAN
 from pcmklog.query.timeline.time_parser import TimeContext, format_time, parse_time
+from pcmklog.query.timeline.zone_hint import describe_local_time
 from pcmklog.state.placement.history import list_inputs
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
     from pcmklog.incidents.grouping import Incident
+
+logger = logging.getLogger(__name__)
 
 
 def resolve_moment(store: Store, findings: Sequence[Finding], incidents: Sequence[Incident], text: str) -> float:
@@ -24,6 +28,10 @@ def resolve_moment(store: Store, findings: Sequence[Finding], incidents: Sequenc
         raise PcmklogError("Nothing in the bundle has a time, so --at cannot be used.")
     known = TimeContext(min(times), max(times), {each.id: each.at for each in findings}, store.zone, incidents)
     ts = parse_time(text, known)
+    hint = describe_local_time(store, known, [text])
     if ts < int(known.first):
-        raise PcmklogError(f"The bundle begins later, at {format_time(known.first, store.zone)} {store.zone.name}.")
+        begin = f"{format_time(known.first, store.zone)} {store.zone.name}"
+        raise PcmklogError(f"The bundle begins later, at {begin}. {hint}".rstrip())
+    if hint:
+        logger.warning("%s", hint)
     return ts

@@ -1,0 +1,77 @@
+"""Only the customer's post-mortem uses the nodes' time zone, and no typed time changes its meaning."""
+
+import json
+
+import pytest
+
+from tests.support.logs import bundle
+
+NO_QUORUM = "This node is within the non-primary component and will NOT provide any services."
+LINES = (
+    ("10:00:00", "corosync[90]:   [QUORUM] Members[2]: 1 2"),
+    ("10:05:00", f"corosync[90]:   [QUORUM] {NO_QUORUM}"),
+    ("10:05:00", "corosync[90]:   [QUORUM] Members[1]: 1"),
+    ("10:06:40", "corosync[90]:   [QUORUM] This node is within the primary component and will provide service."),
+    ("10:06:40", "corosync[90]:   [QUORUM] Members[2]: 1 2"),
+    ("10:09:00", "chronyd[8]: Selected source 192.0.2.1"),
+)
+
+
+def write_log(node, offset="+08:00", lines=LINES):
+    return "".join(f"2026-03-02T{time}.000000{offset} {node} {text}\n" for time, text in lines)
+
+
+@pytest.fixture
+def logs(tmp_path):
+    return bundle(tmp_path / "logs", {"kestrel/messages": write_log("kestrel")})
+
+
+def write_postmortem(run, logs, *options):
+    return run("analyze", logs, "--format=postmortem", "--output=-", *options)
+
+
+def test_the_other_outputs_of_the_run_stay_in_utc_with_the_same_pseudonyms(run, logs, tmp_path):
+    done = run("analyze", logs, "--format=postmortem", "--format=json", "--redact", "--output", tmp_path / "out")
+    text = next((tmp_path / "out").glob("*.postmortem.md")).read_text()
+    report = json.loads(next((tmp_path / "out").glob("*.json")).read_text())
+    assert "10:05:00" in text
+    assert "02:05:00" not in text
+    assert "02:05:00" in done.stdout
+    assert report["display_timezone"] == "UTC"
+    assert "02:05:00" in report["findings"][0]["title"]
+    assert "kestrel" not in text
+    assert f"`{report['findings'][0]['node']}`" in text
+
+
+def test_the_text_equals_that_of_the_explicit_option_and_a_chosen_zone_wins(run, logs):
+    assert write_postmortem(run, logs).stdout == write_postmortem(run, logs, "--display-tz=node").stdout
+    assert "02:05:00" in write_postmortem(run, logs, "--display-tz=utc").stdout
+
+
+def test_nodes_that_disagree_leave_it_in_utc(run, logs):
+    bundle(logs, {"merlin/messages": write_log("merlin", "+00:00", [("02:00:00", LINES[0][1])])})
+    assert "02:05:00" in write_postmortem(run, logs).stdout
+
+
+def test_a_typed_time_is_still_utc_and_a_local_one_gets_a_hint(run, logs):
+    assert "10:05:00" in write_postmortem(run, logs, "--around=02:05").stdout
+    missed = write_postmortem(run, logs, "--around=10:05")
+    assert missed.returncode == 2
+    assert "would fit in the nodes' time zone (UTC+08:00)" in missed.stderr
+    assert "would fit" in write_postmortem(run, logs, "--until=10:07").stderr
+
+
+def test_the_time_of_a_noted_entry_is_converted_and_a_local_one_gets_a_warning(run, logs, tmp_path):
+    notes = tmp_path / "notes.md"
+    notes.write_text("Timeline: 02:05:30 The customer called.\nTimeline: 10:05:45 We answered at 02:06 UTC.\n")
+    done = write_postmortem(run, logs, "--notes", notes)
+    assert "10:05:30" in next(line for line in done.stdout.splitlines() if "The customer called" in line)
+    assert "line 2 of the notes: The time 10:05:45 was read as UTC" in done.stderr
+
+
+def test_a_time_in_the_authors_sentence_keeps_its_meaning(run, logs, tmp_path):
+    notes = tmp_path / "notes.md"
+    notes.write_text("Cause: The switch was restarted at 02:04:58.\n")
+    done = write_postmortem(run, logs, "--notes", notes)
+    assert "02:05:00" in done.stdout
+    assert "stays in UTC, because line 1" in done.stderr
