@@ -335,6 +335,10 @@ class Finding:
         return self.variant == ONLY_QUOTED
 
 
+LINK_TEST = "link-test"
+"""The variant of a link failure that commands brought about and ended."""
+EFFECT_AT, IS_OVER = "effect at", "is over"
+"""Keys of `Finding.extra`: the time of the harm if that is later than `at`, and whether the fault ended at `until`."""
 Section = dict[str, Any]
 """An object of the JSON report."""
 STATUS_FORMAT = "status output"

@@ -22,7 +22,7 @@ from pcmklog.incidents.joins import BEFORE, FAR, NEAR, STANDING, find_begin, fin
 from pcmklog.incidents.outage_owners import Owner, assign_outages, select_shut_down
 from pcmklog.incidents.stuck_nodes import find_lasting_faults
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.model import SEVERITIES, Finding
+from pcmklog.model import IS_OVER, LINK_TEST, SEVERITIES, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine import causes
 from pcmklog.rules.engine.periods import Periods
@@ -240,8 +240,12 @@ class _Draft:
             if fault.id == incident.headline and fault.operation == "start":  # a clone may lack that instance
                 span, names = (self._last, self.owner.over), map(strip_instance, fault.resources)
                 ends += (judge_restart(self._history.load_services(), name, span, node=fault.node).at for name in names)
-        mended = [self._history.disruptions.date_mending(fault.evidence) for fault in self.owner.faults]
+        mended = [*map(self._date_end, self.owner.faults)]
         return [*ends, *mended] if all(mended) else ends
+
+    def _date_end(self, fault: Finding) -> float | None:
+        """Return when a fault was over, if its rule or a line of its evidence shows that."""
+        return fault.until if IS_OVER in fault.extra else self._history.disruptions.date_mending(fault.evidence)
 
     def _has_lost_node_for_good(self) -> bool:
         """Return whether Corosync was stopped under Pacemaker, which looks like an orderly leave, and is not back."""
@@ -289,7 +293,19 @@ def order_incidents(incidents: Iterable[Incident], findings: Sequence[Finding]) 
         )
 
     ordered = put_fault_before_shutdown(sorted(incidents, key=rank), findings)
-    return [replace(incident, id=f"i{number}") for number, incident in enumerate(ordered, 1)]
+    placeholders = [*_list_placeholders(findings)]
+    for placeholder in placeholders:
+        later = (place for place, incident in enumerate(ordered) if rank(incident) > rank(placeholder))
+        ordered.insert(next(later, len(ordered)), placeholder)
+    numbered = enumerate(ordered, 1)
+    return [replace(incident, id=f"i{number}") for number, incident in numbered if incident not in placeholders]
+
+
+def _list_placeholders(findings: Sequence[Finding]) -> Iterator[Incident]:
+    """Yield the incident that each test of a link would be.  Stored notes count it, so its number stays unused."""
+    for finding in findings:
+        if finding.variant == LINK_TEST:
+            yield Incident("", "warning", finding.at, finding.until, (finding.id,), finding.id, finding.id, ())
 
 
 def put_fault_before_shutdown(ordered: list[Incident], findings: Sequence[Finding]) -> list[Incident]:

@@ -13,6 +13,7 @@ from tests.support.fact_invariants import list_untrue_statements
 from tests.support.plan_invariants import list_plan_faults
 from tests.support.sequence_invariants import list_sequence_contradictions
 from tests.support.stack_invariants import list_mistold
+from tests.support.time_invariants import list_times_after_logs
 from tests.support.verdict_invariants import list_verdict_disagreements
 
 SLACK_S = 1.0
@@ -48,6 +49,7 @@ def list_contradictions(report):
         _unearned_all_clear,
         _all_clear_beside_outage,
         _denied_downtime,
+        list_times_after_logs,
         list_verdict_disagreements,
         list_sequence_contradictions,
         list_plan_faults,
