@@ -72,6 +72,9 @@ def _list_claims(report: IncidentReport) -> Iterator[tuple[Role, AnyClaim]]:
             yield "cause", claim
     yield from (("trigger", claim) for claim in report.first_triggers if _is_linked(claim))
     yield from (("exposure", claim) for claim in report.exposures if _is_linked(claim))
+    # An operation that failed in an earlier incident left the fail count or the ban behind that mattered in this one.
+    earlier = (claim for claim in report.related if claim.finding.id in report.incident.follows)
+    yield from (("exposure", claim) for claim in earlier if claim.finding.operation)
     yield from (("worse", claim) for claim in report.worse if _is_linked(claim))
     yield from (("repair", claim) for claim in report.repairs)
     headline = report.headline.finding

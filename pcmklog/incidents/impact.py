@@ -6,7 +6,7 @@ import re
 from collections.abc import Sequence
 
 from pcmklog.incidents.lessons import find_lesson
-from pcmklog.model import Finding
+from pcmklog.model import EFFECT_AT, Finding
 from pcmklog.rules.engine.tables import Impact, find_table
 from pcmklog.words import clock, dated, fill_placeholders, listing
 
@@ -20,6 +20,8 @@ def get_impact(code: str) -> Impact:
 
 def get_time_of_effect(finding: Finding) -> float | None:
     """Return when a finding took effect; some things, such as fencing, are done only when they end."""
+    if EFFECT_AT in finding.extra:
+        return float(finding.extra[EFFECT_AT])
     return finding.until if get_impact(finding.code).at_end and finding.until is not None else finding.at
 
 

@@ -9,10 +9,11 @@ from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rules.engine.causes import load_graph
+from pcmklog.state.nodes.history import read_node_histories
 from pcmklog.state.nodes.presence import NodeState, find_node_states
-from pcmklog.state.nodes.run_index import find_last_run
+from pcmklog.state.nodes.run_index import find_last_run, group_runs
 from pcmklog.state.sequences.coverage import find_coverage
-from pcmklog.state.sequences.daemon_run import MCP
+from pcmklog.state.sequences.daemon_run import MCP, DaemonRunRow
 from pcmklog.state.sequences.failed_starts import find_failed_start
 from pcmklog.store import Store
 
@@ -71,7 +72,25 @@ def is_given_up(store: Store, finding: Finding) -> bool:
     is_running = parent is not None and parent.how == "running" and (parent.began or -inf) <= _get_end(finding)
     is_down = finding.code in load_graph().fatal_stops or (child is not None and child.ended is not None)
     is_loop = finding.code in load_graph().respawns and child is not parent
-    return is_running and (is_down or (is_loop and not find_coverage(store).covers(_get_end(finding), 1, finding.node)))
+    if parent is None:  # Pacemaker started before the logs begin, so only the respawns show that it runs
+        return is_loop and not is_excerpt(store) and _is_still_looping(store, finding, child)
+    return is_running and (is_down or (is_loop and _is_still_looping(store, finding, child)))
+
+
+def _is_still_looping(store: Store, finding: Finding, last: DaemonRunRow | None) -> bool:
+    """Return whether the logs end before a daemon that failed repeatedly has shown that its last run is any better.
+
+    It shows that by becoming ready, or by outliving its previous run.
+    """
+    node, failed, coverage = finding.node or "", _get_end(finding), find_coverage(store)
+    if not coverage.covers(failed, 1, node):
+        return True
+    if last is None or last.ready is not None or read_node_histories(store)[node].has_worked(failed):
+        return False
+    earlier = [run for run in group_runs(store)[node, last.role] if run.ended is not None and run.ended <= failed + 1]
+    if not earlier or earlier[-1].began is None:
+        return False
+    return not coverage.covers(failed, failed - earlier[-1].began + SAME_STOP_S, node)
 
 
 def has_aborted(store: Store, finding: Finding) -> bool:

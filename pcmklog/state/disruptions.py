@@ -28,6 +28,7 @@ from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.places import ServiceHistory, find_places
 from pcmklog.state.resources.stranded import find_stranded
 from pcmklog.state.resources.tables import NO_SERVICES, NO_WRITES, Outage, date_by_request, list_outages
+from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MCP, read_runs
 from pcmklog.state.sequences.failed_starts import find_failed_start
 from pcmklog.store import Store, once
@@ -89,9 +90,13 @@ class Disruptions:
     """The disruptions of one cluster, and the times of the `recoveries` that lasted."""
 
     def __init__(
-        self, harms: Iterable[Harm] = (), dc: DcActivity | None = None, mendings: Mapping[int, Mending] | None = None
+        self,
+        harms: Iterable[Harm] = (),
+        dc: DcActivity | None = None,
+        mendings: Mapping[int, Mending] | None = None,
+        logs_end: float = inf,
     ) -> None:
-        self._dc, self._mendings = dc or DcActivity(), mendings or {}
+        self._dc, self._mendings, self._logs_end = dc or DcActivity(), mendings or {}, logs_end
         self._mended: dict[int | Line, float] = {one.event: one.ts for one in self._mendings.values()}
         self._all: list[Disruption] = []
         counted, standing = [], -inf
@@ -154,12 +159,15 @@ class Disruptions:
 
     def find_recovery(self, at: float, is_own: Callable[[Harm], bool] | None = None) -> Recovery:
         """Return the recovery from the harms of a time, or from those of them that a fault has as its own."""
-        disruption = self.find(at - SLACK_S, at + SLACK_S)
-        harms = self._select(disruption.began, disruption.ended) if disruption else ()
-        last = max(filter(is_own, harms), key=attrgetter("ended"), default=None)
+        last = self._find_last_harm(at, is_own)
         if last is None or (rest := self._dc.find_rest(last.ended)) == inf:
             return Recovery()
         return Recovery(Fact.yes(last.end_event), max(at, rest))
+
+    def _find_last_harm(self, at: float, is_own: Callable[[Harm], bool] | None) -> Harm | None:
+        disruption = self.find(at - SLACK_S, at + SLACK_S)
+        harms = self._select(disruption.began, disruption.ended) if disruption else ()
+        return max(filter(is_own, harms), key=attrgetter("ended"), default=None)
 
     def judge_recovery(
         self,
@@ -178,6 +186,10 @@ class Disruptions:
         if None in ends:
             return Recovery()
         recovery = self.find_recovery(last, is_own)
+        if recovery.at is not None and recovery.at > self._logs_end and (harm := self._find_last_harm(last, is_own)):
+            # Without the DC's log, the time of its rest is an estimate.  The logs show only when the harm ended.
+            logged = max(last, harm.ended, *filter(None, ends))
+            return recovery._replace(at=min(logged, recovery.at))
         if recovery.at is not None or not ends:
             return recovery
         end = max(filter(None, ends))
@@ -226,7 +238,7 @@ def find_disruptions(store: Store) -> Disruptions:
     harms = [*_list_service_harms(store)]
     for node, harm in (*_list_node_harms(store), *_list_daemon_harms(store), *_list_failed_startups(store)):
         harms.append(_end_if_left_out(harm._replace(node=node), shutdowns, dc))
-    return Disruptions(harms, dc, read_mendings(store))
+    return Disruptions(harms, dc, read_mendings(store), coalesce(find_coverage(store).find_end(), inf))
 
 
 def split_episodes(store: Store, events: Iterable[Event], gap: float) -> Iterator[tuple[str, list[Event]]]:

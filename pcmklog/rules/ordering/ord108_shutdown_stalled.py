@@ -35,7 +35,7 @@ from math import inf
 from pcmklog.database.near import index_by_time
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.model import Finding
+from pcmklog.model import EFFECT_AT, IS_OVER, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
@@ -130,7 +130,8 @@ def shutdown_stalled(store: Store) -> Iterator[Finding]:
         if _serious(signs) or endless or (whole and stop.over is None and is_given_up(store, stop.node, stop.stopping)):
             reported.update(sign.id for sign in signs)
             found = _finding(store, stop, until, signs, endless=endless)
-            yield _name_drop_in(store, _name_obstacle(store, found, stop, signs)) if whole else found
+            found = _name_drop_in(store, _name_obstacle(store, found, stop, signs)) if whole else found
+            yield _add_end(_date_stall(found, signs), stop, signs)
         elif whole and stop.ended is not None and stop.how == "stopped" and stop.ended - stop.stopping >= SLOW:
             yield _slow(store, stop)
     for node, mine in told.items():  # where only the DC's log is there
@@ -142,6 +143,25 @@ def shutdown_stalled(store: Store) -> Iterator[Finding]:
                 held = HeldStop(first.rsc, node, first.ts, first.id)
                 is_over = has_pacemaker_started(store, node, last.ts)
                 yield _report_failed_stop(found, held, f" at {clock(first.ts)}", is_over=is_over)
+
+
+def _date_stall(found: Finding, signs: list[Row]) -> Finding:
+    """Return the finding with the time of the timeout or failure that stalled the shutdown, or that cut it short."""
+    is_cut_short = found.variant in ("killed", "killed-in-stop")
+    kinds = ("unit.timed_out", "unit.killing") if is_cut_short else ("resource.timed_out", "node.shutdown_blocked")
+    at = next((sign.ts for sign in signs if sign.kind in kinds), None)
+    if at is None or found.at is None or at <= found.at:
+        return found
+    return replace(found, extra={**found.extra, EFFECT_AT: str(at)})
+
+
+def _add_end(found: Finding, stop: Row, signs: list[Row]) -> Finding:
+    """Return the finding with the end of a shutdown that only had to wait, and then completed without force."""
+    has_only_waited = bool(signs) and all(sign.kind == "child.waiting" for sign in signs) and not found.resources
+    if not has_only_waited or stop.how != "stopped" or stop.ended is None:
+        return found
+    title = f"{found.title} The shutdown was complete at {clock(stop.ended)}."
+    return replace(found, title=title, extra={**found.extra, IS_OVER: "yes"})
 
 
 def _is_endless(store: Store, stop: Row) -> bool:

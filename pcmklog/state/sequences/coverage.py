@@ -18,12 +18,17 @@ from pcmklog.state.sequences.gaps import Gap, read_gaps
 from pcmklog.store import Store
 
 SLACK_S = 1.0  # seconds: timestamps of whole seconds
+WRITERS = "select source, list(distinct node) as nodes from event where node is not null group by source"
+NO_NODES: frozenset[str] = frozenset()
 
 Span = tuple[float, float]
 
 
 class LogFile(NamedTuple):
-    """A log of the bundle, with the times of its first and its last line."""
+    """A log of the bundle, with the times of its first and its last line.
+
+    `writers` are all nodes that have cluster messages in it.  The file of a log server has several.
+    """
 
     source: int
     node: str | None
@@ -31,6 +36,7 @@ class LogFile(NamedTuple):
     lines: int
     first: float
     last: float
+    writers: frozenset[str] = NO_NODES
 
 
 @dataclass(frozen=True)
@@ -63,8 +69,12 @@ class Coverage:
         return [file for file in own if file.first <= ts <= file.last + quiet_s]
 
     def find_extent(self, node: str = "") -> Span | None:
-        """Return the times of the first and the last line in any log file of a node, or of the bundle."""
+        """Return the times of the first and the last line in any log file of a node, or of the bundle.
+
+        A node without a file of its own has the extent of the shared files that it writes to.
+        """
         own = [file for file in self.files if node in ("", file.node)]
+        own = own or [file for file in self.files if node in file.writers]
         return (min(file.first for file in own), max(file.last for file in own)) if own else None
 
     def find_end(self, node: str = "") -> float | None:
@@ -103,7 +113,11 @@ def find_coverage(store: Store) -> Coverage:
     known = {node: [end for end in ends[node] if end is not None] for node in sorted(ends)}
     spans = {node: tuple(_cut_gaps(min(own), max(own), gaps.get(node, ()))) for node, own in known.items() if own}
     dated = (row for row in store.sources if row.role == "log" and None not in (row.first_ts, row.last_ts))
-    files = (LogFile(row.id, row.node, row.format or "", row.lines, row.first_ts, row.last_ts) for row in dated)
+    writers = {row.source: frozenset(row.nodes) for row in store.rows(WRITERS)}
+    files = (
+        LogFile(row.id, row.node, row.format or "", row.lines, row.first_ts, row.last_ts, writers.get(row.id, NO_NODES))
+        for row in dated
+    )
     return Coverage(spans, gaps, tuple(files))
 
 
