@@ -4,7 +4,11 @@ import json
 
 import pytest
 
+from pcmklog.analyze import analyze
+from pcmklog.ingest.time.display import parse_display_zone
+from pcmklog.pipeline import assemble_report, examine, examine_in_zone
 from tests.support.logs import bundle
+from tests.support.paths import SAMPLES
 
 NO_QUORUM = "This node is within the non-primary component and will NOT provide any services."
 LINES = (
@@ -75,3 +79,33 @@ def test_a_time_in_the_authors_sentence_keeps_its_meaning(run, logs, tmp_path):
     done = write_postmortem(run, logs, "--notes", notes)
     assert "02:05:00" in done.stdout
     assert "stays in UTC, because line 1" in done.stderr
+
+
+def check_second_report(path, **options):
+    """Check that a second report from the same tables equals that of a new analysis in its zone."""
+    done = examine([path], jobs=1, **options)
+    assemble_report(done, None)
+    with examine_in_zone(done, parse_display_zone("+08:00")) as local:
+        second = assemble_report(local, None)
+    assert second == analyze([path], jobs=1, display_tz="+08:00", secrets=True, page=False, **options)
+    return second
+
+
+@pytest.mark.slow
+def test_the_second_report_of_an_incident_with_an_open_cause_is_complete():
+    check_second_report(SAMPLES / "lab/shutdown/slow_squid_stop", incident="i1")
+
+
+@pytest.mark.slow
+def test_the_second_report_keeps_the_clusters_and_the_baseline(tmp_path):
+    baseline = tmp_path / "accepted.toml"
+    baseline.write_text('[[accepted]]\ncode = "QRM501"\nnode = "kestrel"\nreason = "known"\n')
+    files = {}
+    for cluster, nodes in (("birds", ("kestrel", "merlin")), ("trees", ("beech", "larch"))):
+        members = (f"node {{\n name: {node}\n nodeid: {number}\n}}\n" for number, node in enumerate(nodes, 1))
+        config = f"totem {{\n version: 2\n cluster_name: {cluster}\n}}\nnodelist {{\n{''.join(members)}}}\n"
+        files |= {f"{cluster}/{node}/corosync.conf": config for node in nodes}
+        files[f"{cluster}/{nodes[0]}/messages"] = write_log(nodes[0])
+        files[f"{cluster}/{nodes[1]}/messages"] = write_log(nodes[1], lines=LINES[:1])
+    report = check_second_report(bundle(tmp_path / "logs", files), baseline=baseline)
+    assert [len(report[key]) for key in ("clusters", "accepted", "incidents")] == [2, 1, 1]

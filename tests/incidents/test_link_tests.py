@@ -8,7 +8,7 @@ from tests.support.consistency import require_consistent
 from tests.support.logs import bundle
 from tests.support.reports import analyze_briefly
 
-SUDO = "sudo[231]:      ops : PWD=/home/ops ; USER=root ; COMMAND=/usr/sbin/"
+SUDO = "sudo[231]:      ops : PWD=/tmp ; USER=root ; COMMAND=/usr/sbin/"
 START = [
     (0, "corosync[90]:   [MAIN  ] Corosync Cluster Engine 3.1.7 starting up"),
     (2, "corosync[90]:   [KNET  ] rx: host: 2 link: 0 is up"),

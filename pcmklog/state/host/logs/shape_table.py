@@ -23,6 +23,7 @@ from pcmklog.state.host.logs.service_logs import ServiceLog, find_service_logs
 from pcmklog.store import Query, Row, Store, once
 
 AHEAD_S = 335 * DAY_S  # by which a line may follow the first of its chunk; a later date is of the year before
+EXISTS = "select 1 from duckdb_tables() where temporary and table_name = 'shape_count'"
 COUNTED = Query(
     requires="raw_shape",
     sql="""
@@ -56,6 +57,8 @@ from written_shape w join shape_times t on t.number = w.rowid
 @once
 def make_shape_table(store: Store) -> None:
     """Create the temporary table `shape_count`, which `database/sql/shapes.sql` describes."""
+    if store.connection.execute(EXISTS).fetchall():  # the table outlasts the results that `Store.use_zone` sets aside
+        return
     chunks = sort_rows(find_chunks(store, -np.inf, np.inf), "first_line")
     systems = dict(group_rows(chunks, "source"))
     services = {log.source.id: log for log in find_service_logs(store)}
