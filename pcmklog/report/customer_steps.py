@@ -153,7 +153,7 @@ def adapt_report(report: Report) -> Report:
         "incidents": [_adapt_incident(incident, report) for incident in postmortem["incidents"]],
         "other_incidents": [_adapt_incident(incident, report) for incident in postmortem.get("other_incidents", ())],
         "planned_work": [
-            work | {"actions": adapt_steps(work["actions"], report)} for work in postmortem.get("planned_work", ())
+            work | {"actions": adapt_steps(work["actions"])} for work in postmortem.get("planned_work", ())
         ],
     }
     summary = [entry for entry in postmortem["summary"] if not entry.get("is_for_engineer")]
@@ -164,17 +164,21 @@ def _adapt_incident(incident: Incident, report: Report) -> Incident:
     adapted = incident.copy()
     automatic: Row = incident.get("automatic", incident)
     ours = {step for key in STEP_KEYS for step in automatic[key]}
+    preventive = ours.difference(automatic["now"], automatic["fix"])  # the post-mortem prints no guide for these
+
+    def adapt(steps: Iterable[str]) -> list[str]:
+        return [new for step in steps for new in adapt_steps([step], None if step in preventive else report)]
 
     def adapt_ours(steps: Iterable[str]) -> list[str]:
-        return [new for step in steps for new in (adapt_steps([step], report) if step in ours else [step])]
+        return [new for step in steps for new in (adapt([step]) if step in ours else [step])]
 
     adapted["actions"] = adapt_ours(incident["actions"])
     for key in STEP_KEYS:
         adapted[key] = adapt_ours(incident[key])
     adapted["plan"] = list_plan_steps(adapted["now"], adapted["fix"])
     if "automatic" in incident:
-        adapted["automatic"] = incident["automatic"] | {key: adapt_steps(automatic[key], report) for key in STEP_KEYS}
+        adapted["automatic"] = incident["automatic"] | {key: adapt(automatic[key]) for key in STEP_KEYS}
     adapted["suspects"] = [
-        suspect | {"test": "".join(adapt_steps([suspect.get("test", "")], report))} for suspect in incident["suspects"]
+        suspect | {"test": "".join(adapt_steps([suspect.get("test", "")]))} for suspect in incident["suspects"]
     ]
     return adapted

@@ -9,7 +9,7 @@ from pcmklog.report.narrative import build, cause, laws
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.prose import quote, say, spell
 from tests.support.documents import read_postmortem
-from tests.support.shop import CIB, FAILED, LOST, analyze_shop, examine_shop, start_shop
+from tests.support.shop import CIB, FAILED, LOST, QUIET, analyze_shop, examine_shop, start_shop
 
 
 @pytest.fixture(scope="module")
@@ -82,7 +82,7 @@ def test_a_health_check_that_only_noticed_an_outage_is_not_its_cause(tmp_path):
 
 
 def test_the_parts_of_a_post_mortem_are_in_the_order_of_reading(tmp_path):
-    postmortem = read_postmortem(analyze_shop(tmp_path, *LOST, *start_shop(330, "n2")))
+    postmortem = read_postmortem(analyze_shop(tmp_path, *QUIET, *LOST, *start_shop(330, "n2")))
     parts = ["Cause:", "Impact:", "State at the end of the logs (10:08:20):", "Still at risk:", "## Timeline"]
     places = [postmortem.index(part) for part in (*parts, "## Evidence", "## What to do")]
     assert places == sorted(places)

@@ -4,7 +4,7 @@ import pytest
 
 from pcmklog.report import render
 from tests.support.documents import cut_section, read_postmortem
-from tests.support.shop import CIB, FAILED, LOST, analyze_shop, result, start_shop, stop
+from tests.support.shop import CIB, FAILED, LOST, QUIET, analyze_shop, result, start_shop, stop
 from tests.support.timelines import sudo
 
 BAR = "pacemaker-schedulerd[64]:  warning: db cannot run on n1 due to reaching migration threshold (clean up resource to allow again)"  # noqa: E501
@@ -14,12 +14,16 @@ NO_FENCING = '<nvpair id="s" name="stonith-enabled" value="false"/>'
 BARRED = "db cannot run on n1 until the recorded failure is cleared or expires."
 
 
+def analyze(folder, *lines, **options):
+    return analyze_shop(folder, *QUIET, *lines, **options)
+
+
 def read_part(folder, heading, *lines, **options):
-    return cut_section(render(analyze_shop(folder, *lines, **options), "text"), heading)
+    return cut_section(render(analyze(folder, *lines, **options), "text"), heading)
 
 
 def test_a_bar_remains_a_risk_after_the_service_has_recovered(tmp_path):
-    report = analyze_shop(tmp_path, *FAILOVER)
+    report = analyze(tmp_path, *FAILOVER)
     assert BARRED in read_postmortem(report).partition("Still at risk:")[2]
     assert not report["postmortem"]["narrative"]["is_restored"]
 
@@ -29,7 +33,7 @@ def test_a_bar_that_somebody_has_cleared_is_no_risk(tmp_path):
 
 
 def test_a_bar_on_a_service_that_is_down_is_part_of_the_final_state(tmp_path):
-    postmortem = read_postmortem(analyze_shop(tmp_path, *FAILED_START))
+    postmortem = read_postmortem(analyze(tmp_path, *FAILED_START))
     assert BARRED in postmortem.partition("State at the end of the logs")[2].partition("Still at risk")[0]
     assert postmortem.count(BARRED) == 1
 

@@ -85,6 +85,7 @@ FAILED = [
     *stop(102, "n1", "db"),
     *start_shop(108, "n1"),
 ]
+QUIET = [(20 + second, "n2", f"CRON[{second}]: (root) CMD (true)") for second in range(60)]  # more than an excerpt has
 END = (500, "n2", "CRON[9]: (root) CMD (true)")
 
 

@@ -36,10 +36,9 @@ class LastSuccess(NamedTuple):
 
 
 class CommandRan(NamedTuple):
-    """A command was run, and is quoted as it was logged.  A task is a `ModuleApplied`, so none `is_equivalent`."""
+    """A command was run, and is quoted as it was logged.  A task is a `ModuleApplied`."""
 
     command: str
-    is_equivalent: bool = False
 
 
 class ModuleApplied(NamedTuple):

@@ -10,6 +10,7 @@ from pcmklog.report.document import background, environment, overview, parts, re
 from pcmklog.report.document.account import Account, list_accounts, split_accounts
 from pcmklog.report.document.actions import write_actions
 from pcmklog.report.document.excerpt import write_excerpt
+from pcmklog.report.document.guides import write_guides
 from pcmklog.report.document.model import Block, Document, make_paragraphs, make_section, plain
 from pcmklog.report.document.withdrawal import RestatementFinder
 from pcmklog.report.document.writer import Reader, Writer
@@ -25,8 +26,10 @@ def build_postmortem(report: Report, reader: Reader = "customer", max_detailed: 
     """Return the post-mortem.  An engineer also gets the ids, the other findings, and what was checked."""
     writer = Writer(adapt_report(report) if reader == "customer" else report, reader, repeats_date=False)
     accounts = list_accounts(writer)
+    guides = write_guides(writer, report) if reader == "customer" else []
     if not accounts:
-        return review.build_review(writer)
+        document = review.build_review(writer)
+        return document._replace(blocks=[*document.blocks, *guides])
     main, small = split_accounts(accounts)
     if main[1:]:
         label = "Post-mortem: " if reader == "customer" else "Analysis: "
@@ -34,7 +37,7 @@ def build_postmortem(report: Report, reader: Reader = "customer", max_detailed: 
         blocks = [*_write_several(writer, accounts, max_detailed)]
     else:
         title, blocks = [*main[0].title], [*_write_single(main[0], small)]
-    return Document(title, [*environment.write_context(writer), *blocks, *_write_closing(writer)])
+    return Document(title, [*environment.write_context(writer), *blocks, *_write_closing(writer), *guides])
 
 
 def build_outage_list(report: Report) -> Document:

@@ -54,11 +54,16 @@ def name_result(writer: Writer) -> Text:
     return writer.mark(postmortem["result"])
 
 
+def _has_answer(writer: Writer) -> bool:
+    is_whole = not (facts.is_excerpt(writer.report) or facts.has_no_logs(writer.report))
+    return is_whole and bool(writer.postmortem.get("narrative", {}).get("final_state"))
+
+
 def write_answer(writer: Writer) -> Iterator[Block]:
     """Yield the parts "What happened", "Impact", "State at the end of the logs" and "Still at risk"."""
-    narrative = writer.postmortem.get("narrative")
-    if not narrative or facts.is_excerpt(writer.report) or facts.has_no_logs(writer.report):
+    if not _has_answer(writer):
         return
+    narrative = writer.postmortem["narrative"]
     yield from make_part(parts.WHAT_HAPPENED, make_paragraphs(join_texts(*map(writer.resolve, narrative["requests"]))))
     yield from make_part(
         parts.IMPACT, parts.write_interruptions(writer, *map(writer.resolve, narrative["other_impact"]))
@@ -86,8 +91,10 @@ def write_opening(writer: Writer) -> Iterator[Block]:
     """Yield the sentences that follow the result."""
     report = writer.report
     yield from make_paragraphs(describe_events(writer))
-    yield from make_paragraphs(*(writer.read_markup(entry["text"]) for entry in writer.postmortem["summary"]))
-    if facts.get_rows(report, "sequences") and not facts.get_section(report, "window"):
+    is_in_final_state = writer.reader == "customer" and _has_answer(writer) and not facts.get_section(report, "window")
+    if not is_in_final_state:
+        yield from make_paragraphs(*(writer.read_markup(entry["text"]) for entry in writer.postmortem["summary"]))
+    if writer.reader == "engineer" and facts.get_rows(report, "sequences") and not facts.get_section(report, "window"):
         from pcmklog.report.sequences.timing import describe_good_sequences  # noqa: PLC0415 - few reports need it
 
         yield from make_paragraphs(writer.mark(describe_good_sequences(report)))

@@ -86,7 +86,7 @@ def describe_missing_history(case: IncidentContext) -> Iterator[Prose]:
 
 def word_change(change: RankedChange) -> Prose:
     """Return a change without its time and node."""
-    if isinstance(change.act, NodeRebooted) or (isinstance(change.act, CommandRan) and not change.act.is_equivalent):
+    if isinstance(change.act, NodeRebooted | CommandRan):
         return make_sentence(word_command(change.tool or change.user, change.act.command))
     if isinstance(change.act, JobRan):
         return make_sentence(compose("the scheduled job <job> ran", job=command(change.act.job)))

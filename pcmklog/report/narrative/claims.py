@@ -63,9 +63,10 @@ def word_act(act: object) -> Prose:
         subject = (
             "the configuration was changed" if act.user in ANONYMOUS else "user `<user>` changed the configuration"
         )
-        subject = "<user> changed the configuration" if " " in act.user else subject
+        if act.program or " " in act.user:
+            subject = "<user> changed the configuration"
         edits = join_first(act.edits, MAX_EDITS, "; ")
-        return compose(f"{subject} (`<edits>`)" if edits else subject, user=act.user, edits=edits)
+        return compose(f"{subject} (`<edits>`)" if edits else subject, user=act.program or act.user, edits=edits)
     return []
 
 

@@ -61,7 +61,8 @@ def write_final_state(store: Store, reports: Sequence[IncidentReport]) -> Prose:
         *_group_clauses(_list_node_states(store, nodes)),
         *_describe_online(store, nodes, may_be_whole=all(map(_leaves_stack_working, reports))),
     ]
-    is_shown_by_states = bool(clauses) and outcome in ("recovered", "ended")
+    has_outage = any(report.outages for report in reports)
+    is_shown_by_states = bool(clauses) and has_outage and outcome in ("recovered", "ended")
     return join_sentences(
         [[] if is_shown_by_states else verdict, *_join_clauses(clauses), *_list_remarks(store, nodes)]
     )
@@ -114,7 +115,7 @@ def judge_outcome(store: Store, reports: Sequence[IncidentReport]) -> tuple[Outc
         return "partial", ["The cluster has not fully recovered, because a secondary is missing."]
     recovered = [report.incident.recovered for report in reports if _is_seen_recovered(report)]
     if len(recovered) == len(reports):
-        return "recovered", [f"The cluster had recovered by {clock(max(filter(None, recovered)))}."]
+        return "recovered", [f"The fault was over by {clock(max(filter(None, recovered)))}."]
     return _judge_without_recovery(store, reports)
 
 

@@ -173,5 +173,5 @@ def _describe_spread(case: IncidentContext) -> Iterator[Prose]:
         yield say(template, values, others=change.other_nodes)
     elif isinstance(change.act, PackageChanged) and change.act.verb != "removed":
         others = [node for node in read_final_state(case.store).nodes if node != change.node]
-        template = f"If {subject} is the cause, making it on `<others>` can lead to the same failure there"
+        template = f"If {subject} is the cause, the same change on `<others>` can lead to the failure there too"
         yield say(template, values, others=others) if others else []

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.incidents.claims import concluded
-from pcmklog.incidents.claims.observed import Found, NodeEndState
+from pcmklog.incidents.claims.observed import Found, NodeEndState, NoPlace
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.first_failure import is_restated
 from pcmklog.incidents.grades import is_symptom
@@ -89,6 +89,8 @@ def _choose_parts(case: IncidentContext) -> tuple[TitlePart, str, TitlePart]:
     """Return the effect, the conjunction, and the cause or the first failure."""
     harm = _name_harm(case)
     effect = _name_effect(case, harm)
+    if case.fenced and isinstance(case.cause, NoPlace) and (outage := _name_outage(case)):
+        effect = TitlePart(outage)  # an obstacle in the CIB explains the outage, but never the fencing
     cause = _name_cause(case, is_of_harm=effect.clause != findings.name_event(case.report.headline.finding))
     is_obstacle = not harm.clause and _is_obstacle(case)
     if cause and not is_obstacle and holds(case, Precedes(_date_change(case), case.harm_ended)):
