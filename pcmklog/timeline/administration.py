@@ -12,7 +12,7 @@ from pcmklog.state.procedures.model import WorkStep
 from pcmklog.state.procedures.witnesses.holds import list_switches
 from pcmklog.store import Store
 from pcmklog.timeline.commands import list_linked_activities
-from pcmklog.timeline.entry import Details, Entry, Proof
+from pcmklog.timeline.entry import MAX_CHANGES, Details, Entry, Proof
 from pcmklog.words import version_key
 
 
@@ -30,7 +30,13 @@ def list_administration_entries(store: Store) -> Iterator[Entry]:
         if change.by_hand and not is_only_switch:
             details = Details(user=change.user, changes=change.edits)
             is_routine = change.is_of_agent or _has_command(change, shown)
-            yield Entry(change.ts, "cib-changed", change.node, (change.proof,), details, is_routine)
+            yield Entry(change.ts, "cib-changed", change.node, _cite_edits(change), details, is_routine)
+
+
+def _cite_edits(change: Change) -> tuple[Proof, ...]:
+    """Return the first line that differs, and the line of each edit that the entry's sentence lists."""
+    lines = {difference.text: change.get_proof(difference.element_id) for difference in reversed(change.differences)}
+    return tuple(dict.fromkeys((change.proof, *(lines[edit] for edit in change.edits[:MAX_CHANGES]))))
 
 
 def _list_activities(store: Store, activities: Sequence[Activity]) -> Iterator[Entry]:

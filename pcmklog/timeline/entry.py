@@ -10,6 +10,8 @@ from pcmklog import packaged
 from pcmklog.model import Line
 from pcmklog.table_keys import read_record
 
+MAX_CHANGES = 4  # of the CIB that an entry lists and cites; further ones are counted
+
 Proof = int | Line
 """The ID of an event, or the address of any other line."""
 

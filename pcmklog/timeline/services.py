@@ -148,7 +148,8 @@ def _list_failures(store: Store, failures: Sequence[Failure]) -> Iterator[Entry]
         ts = failure.ts or 0.0
         reasons = ("Timed Out", "timed out") if failure.timed_out else (failure.result, failure.reason)
         proofs, reason = cite_reason(failure.events, events, reasons)
-        proofs = proofs[-1:]  # each of these lines shows the failure
+        if "rsc" in events[proofs[-1]].fields:  # the line with the reason also shows the failure, unlike one of systemd
+            proofs = proofs[-1:]
         is_monitor = failure.is_task_read and failure.task == "monitor"
         operation = VERBS.get(failure.task, "") if failure.is_task_read else ""
         details = Details(resource=failure.rsc, operation=operation, reason=reason)

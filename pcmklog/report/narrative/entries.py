@@ -11,12 +11,11 @@ from pcmklog.report.narrative.lengths import spell_duration
 from pcmklog.report.narrative.prose import Value, command, list_prose, locate, quote, say, unmarked
 from pcmklog.report.narrative.types import EventLine, Prose
 from pcmklog.store import Store
-from pcmklog.timeline.entry import Details, Entry, Proof, load_kinds
+from pcmklog.timeline.entry import MAX_CHANGES, Details, Entry, Proof, load_kinds
 from pcmklog.timeline.selection import FoldedEntry
 from pcmklog.words import NOBODY, PLACEHOLDER, format_iso
 
 OPTIONAL_PART = re.compile(r"\[([^]|]*)(?:\|([^]]*))?\]")
-MAX_CHANGES = 4  # of the CIB in one sentence; further ones are counted
 MAX_ROWS = 400  # of one timeline in a report, after its repeats are folded; `pcmklog timeline` has no limit
 
 _Row = TypeVar("_Row")
