@@ -26,13 +26,15 @@ RENDERERS: dict[str, str] = {
     "text": "pcmklog.report.text.summary",
     "json": "pcmklog.report.json_view",
     "svg": "pcmklog.report.picture.svg",
+    "customer": "pcmklog.report.html.customer",
+    "outages": "pcmklog.report.markdown.outages",
 }
 """Format -> the module that renders it as text."""
 
 PAINTERS = {"png": "pcmklog.report.picture.png"}
 """Format -> the module that renders it as bytes."""
 
-SUFFIXES = {"text": "txt", "postmortem": "postmortem.md"}
+SUFFIXES = {"text": "txt", "postmortem": "postmortem.md", "customer": "customer.html", "outages": "outages.md"}
 """The suffix of a format's file where it is not the format's name."""
 
 

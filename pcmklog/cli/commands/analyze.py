@@ -60,6 +60,8 @@ class ReportFormat(StrEnum):
     JSON = "json"
     MD = "md"
     POSTMORTEM = "postmortem"
+    CUSTOMER = "customer"
+    OUTAGES = "outages"
     TEXT = "text"
     SVG = "svg"
     PNG = "png"
@@ -73,7 +75,12 @@ def analyze(  # noqa: PLR0913 - one parameter an option
     local: Annotated[bool, typer.Option("--local", help="Analyse this machine's own logs and configuration.")] = False,
     formats: Annotated[
         list[ReportFormat],
-        typer.Option("--format", "-f", metavar="FORMAT", help="html, json (defaults), postmortem, md, text, svg, png."),
+        typer.Option(
+            "--format",
+            "-f",
+            metavar="FORMAT",
+            help="html, json (defaults), postmortem, customer, outages, md, text, svg, png.",
+        ),
     ] = [],  # noqa: B006 - typer copies it
     output: Annotated[
         Path | None,

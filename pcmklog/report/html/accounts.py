@@ -1,65 +1,49 @@
-"""The sections of the post-mortem as rows of the page.
+"""The parts of the post-mortem as rows of the page.
 
 The page shows the words for an engineer.  Where those for a customer differ, a row also has them in a `<template>`,
-from which assets/customer.js makes the customer's copy.
+from which assets/customer.js and customer.py make the customer's copy.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from itertools import islice
 from typing import Any, Literal, NamedTuple
 
-from markupsafe import Markup
+from markupsafe import Markup, escape
 
 from pcmklog.report import paste_wording
 from pcmklog.report.customer_steps import adapt_report
-from pcmklog.report.document import actions, postmortem, sections
-from pcmklog.report.document.account import Account, list_accounts
+from pcmklog.report.document import actions, overview, parts
+from pcmklog.report.document.account import Account, list_accounts, split_accounts
 from pcmklog.report.document.excerpt import write_excerpt
-from pcmklog.report.document.model import (
-    Block,
-    Paragraph,
-    Section,
-    Text,
-    join_texts,
-    make_list,
-    make_paragraphs,
-    make_section,
-    plain,
-    spell_plainly,
-)
+from pcmklog.report.document.model import Block, Section, make_list, make_paragraphs, make_part, spell_plainly
 from pcmklog.report.document.withdrawal import RestatementFinder
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
-from pcmklog.report.html.answers import Answer, list_answers
 from pcmklog.report.html.chart import render_chart
 from pcmklog.report.html.document import Classes, format_blocks, format_text
 from pcmklog.report.html.timeline_table import render_timeline
-from pcmklog.report.postmortem.plan_parts import PREVENT, RESTORE
+from pcmklog.report.narrative.types import STATE_HEADING
 from pcmklog.report.postmortem.types import NOTES, Entry, list_closing_checks
 
-ROW_CLASSES = {
-    "Summary": "of-summary",
-    "Impact": "of-impact",
-    "Root cause": "of-cause",
-    "Root cause: not established": "of-cause",
-    "Timeline": "of-timeline",
-    "Final state": "of-state",
-    actions.HEADING: "actions",
-    "Actions taken": "of-done",
-    "Remarks": "of-remarks",
-    "Still needed": "needed",
+HEADINGS = {
+    "of-cause": parts.CAUSE,
+    "of-impact": parts.IMPACT,
+    "of-state": STATE_HEADING,
+    "of-risks": parts.RISKS,
+    "of-timeline": parts.TIMELINE,
+    "of-evidence": parts.EVIDENCE,
+    "actions": actions.HEADING,
+    "of-done": "Actions taken",
+    "of-remarks": "Remarks",
+    "of-doubts": parts.NOT_ESTABLISHED,
+    "ruled-out": "Ruled out",
+    "of-others": parts.OTHER_INCIDENTS,
 }
-"""The classes by which templates, scripts and styles find a section."""
-SUBSECTION_CLASSES = {
-    RESTORE: "restore",
-    PREVENT: "prevent",
-    "Changes since this last worked": "changes",
-    "Evidence": "cited",
-    "Ruled out": "ruled-out",
-    "Contributing factors": "factors",
-}
+"""The parts of an incident in the order of reading, by the classes with which scripts and styles find them."""
+OPENING = ("of-cause", "of-impact", "of-state", "of-risks")
+CLUSTER_RISKS = "cluster-risks"
+"""The class of a hidden row with the risks that remain if an author replaces our cause."""
 STEP_CLASSES: dict[Literal["precautions", "closing_steps", "now", "fix", "prevention"], str] = {
     "precautions": "precaution",
     "closing_steps": "closing-step",
@@ -70,24 +54,29 @@ STEP_CLASSES: dict[Literal["precautions", "closing_steps", "now", "fix", "preven
 
 
 class PageRow(NamedTuple):
-    """A section as HTML."""
+    """A section as HTML.  One that `is_hidden` is only there for a draft of notes, or for the customer."""
 
     heading: Markup
     css_class: str
     content: Markup
+    is_hidden: bool = False
 
 
 class PageAccounts:
     """Writes the texts of a report for both readers."""
 
     def __init__(self, report: Report) -> None:
-        self._engineer, self._customer = Writer(report, "engineer"), Writer(adapt_report(report), "customer")
+        self._engineer = Writer(report, "engineer", repeats_date=False)
+        self._customer = Writer(adapt_report(report), "customer", repeats_date=False)
         self._accounts = {
             writer: {account.incident["id"]: account for account in list_accounts(writer)}
             for writer in (self._engineer, self._customer)
         }
         self._finder = RestatementFinder([*self._accounts[self._customer].values()])
         self._rows: dict[str, list[PageRow]] = {}  # a large page is rendered several times
+        main = split_accounts([*self.accounts.values()])[0]
+        self.main_incident = main[0].incident["id"] if len(main) == 1 else None
+        """The incident next to which all others are small, if there is one."""
 
     @property
     def writer(self) -> Writer:
@@ -99,29 +88,6 @@ class PageAccounts:
         """The incidents that the report describes by their ids, the most urgent first."""
         return self._accounts[self._engineer]
 
-    def list_answers(self, incident: str) -> list[Answer]:
-        """Return the three short answers about an incident."""
-        own, other = (list_answers(accounts[incident]) for accounts in self._accounts.values())
-        return [
-            answer._replace(content=_add_customer_version(answer.content, for_customer.content))
-            for answer, for_customer in zip(own, other, strict=True)
-        ]
-
-    def describe_services_left_down(self) -> Text:
-        """Return the final state, if a service is down at the end and only one incident could draw attention to it."""
-        accounts = [*self.accounts.values()]
-        if accounts[1:] or not self.writer.postmortem["summary"]:
-            return []
-        return postmortem.describe_final_state(self.writer, accounts)
-
-    def summarize_all_incidents(self) -> Text:
-        """Return the totals of a report with several incidents, if services were down in more than one of them."""
-        with_outages = (account for account in self.accounts.values() if account.narrative["outages"])
-        narrative = self.writer.postmortem.get("narrative")
-        if not narrative or len([*islice(with_outages, 2)]) < 2:
-            return []
-        return self.writer.resolve(narrative["totals"])
-
     def render_chart(self, incident: str) -> Markup:
         """Return the chart of an incident; nothing if the report has none."""
         account = self.accounts[incident]
@@ -129,70 +95,84 @@ class PageAccounts:
         return render_chart(self._engineer, chart, account.list_events(), key=incident) if chart else Markup("")
 
     def list_incident_rows(self, incident: str) -> list[PageRow]:
-        """Return the sections about an incident."""
+        """Return a row for each part of an incident, even an empty one, because a draft of notes can fill it."""
         if incident not in self._rows:
-            is_only = len(self._accounts[self._engineer]) == 1
-            own, other = (
-                _write_account(accounts[incident], self._finder, is_only=is_only)
-                for accounts in self._accounts.values()
-            )
+            own, other = (self._format_account(accounts, incident) for accounts in self._accounts.values())
             self._rows[incident] = _pair_sections(own, other)
         return self._rows[incident]
+
+    def _format_account(self, accounts: Mapping[str, Account], incident: str) -> list[PageRow]:
+        account = accounts[incident]
+        blocks = [*_write_account(account, self._finder)]
+        if incident == self.main_incident:
+            blocks += parts.write_other_incidents(account, [own for own in accounts.values() if own is not account])
+        written = _format_sections(blocks, [*_list_replaceable(account)])
+        rows = {name: PageRow(escape(heading), name, Markup(""), is_hidden=True) for name, heading in HEADINGS.items()}
+        rows |= {row.css_class: row for row in written if row.css_class}
+        rows["of-timeline"] = PageRow(rows["of-timeline"].heading, "of-timeline", render_timeline(account))
+        remaining = _format_sections(parts.write_risks(account.writer, []))
+        return [
+            *rows.values(),
+            *(row._replace(css_class=CLUSTER_RISKS, is_hidden=True) for row in remaining),
+            *(row for row in written if not row.css_class),
+        ]
 
     def list_rows(self, write: Callable[..., Iterable[Block]], *arguments: Any) -> list[PageRow]:
         """Return the sections that a function of the document writes, given a writer and the `arguments`."""
         own, other = (_format_sections(write(writer, *arguments)) for writer in self._accounts)
         return _pair_sections(own, other)
 
+    def list_overview_rows(self) -> list[PageRow]:
+        """Return the parts with which a list of incidents opens."""
+        own, other = (
+            _format_sections(_write_overview(writer, [*accounts.values()]))
+            for writer, accounts in self._accounts.items()
+        )
+        return _pair_sections(own, other)
+
+    def format_for_both(self, incident: str, format_account: Callable[[Account], Markup]) -> Markup:
+        """Return what a function makes of an incident, with the version for the customer if that differs."""
+        own, other = (format_account(accounts[incident]) for accounts in self._accounts.values())
+        return _add_customer_version(own, other)
+
     def format_blocks(self, write: Callable[..., Iterable[Block]], *arguments: Any) -> Markup:
-        """Return the same for blocks without a heading."""
+        """Return the same as `list_rows` for blocks without a heading."""
         own, other = (format_blocks(write(writer, *arguments)) for writer in self._accounts)
         return Markup("<div>{}</div>").format(_add_customer_version(own, other)) if own else own
 
 
-def _write_account(account: Account, finder: RestatementFinder, *, is_only: bool) -> list[PageRow]:
-    """Return the sections for one reader.  The only incident of a report also has what holds for the whole cluster."""
-    writer, impact = account.writer, account.impact
-    final_state, interruptions = writer.resolve(account.narrative["final_state"]), []
-    if is_only:
-        impact = join_texts(impact, postmortem.summarize_interruptions(account))
-        final_state = postmortem.describe_final_state(writer, [account])
-        interruptions = postmortem.list_interruptions(writer)
-    summary = make_section("Summary", postmortem.write_summary(account, impact))
-    blocks = [
-        *finder.withdraw_passages(account, [*summary, *postmortem.write_details(account, interruptions)]),
-        *sections.write_related(account, [] if account.incident["timeline"] else account.incident["related"]),
-        *make_section("Final state", make_paragraphs(final_state)),
-        *actions.write_actions(writer, [account]),
-        *sections.write_notes_on(account),
-    ]
-    classes = [(Paragraph(impact), "impact"), *_list_replaceable(account, blocks), *_list_citations(account)]
-    rows = _format_sections(blocks, classes)
-    timeline = PageRow(Markup("Timeline"), "of-timeline", render_timeline(account))
-    if all(row.css_class != timeline.css_class for row in rows):
-        return [*rows, timeline]  # an empty one, to which the reader can add entries
-    return [timeline if row.css_class == timeline.css_class else row for row in rows]
+def _write_account(account: Account, finder: RestatementFinder) -> Iterator[Block]:
+    """Yield the parts about an incident for one reader, except the timeline."""
+    writer = account.writer
+    yield from finder.withdraw_passages(account, [*parts.write_cause(account), *parts.write_impact(account)])
+    yield from parts.write_final_state(writer, parts.describe_final_state(writer, [account]))
+    yield from parts.write_risks(writer, [account])
+    yield from finder.withdraw_passages(account, parts.write_evidence(account))
+    yield from actions.write_actions(writer, [account])
+    yield from parts.write_notes_on(account)
+    yield from finder.withdraw_passages(account, parts.write_doubts(account))
+    yield from parts.write_ruled_out(account)
+    if writer.reader == "engineer" and not account.incident["timeline"]:
+        yield from parts.write_related(account, account.incident["related"])
 
 
-def _list_replaceable(account: Account, blocks: Sequence[Block]) -> Iterator[tuple[object, str]]:
-    """Yield the parts that a draft of notes can replace, with their classes."""
-    yield Paragraph(account.chain), "is-cause"
-    yield Paragraph(plain(account.incident.get("attribution", "")), "quiet"), "attribution"
+def _write_overview(writer: Writer, accounts: Sequence[Account]) -> Iterator[Block]:
+    yield from make_part(parts.IMPACT, make_paragraphs(overview.summarize_incidents(writer, accounts)))
+    yield from parts.write_final_state(writer, parts.describe_final_state(writer, accounts))
+    yield from parts.write_risks(writer, [])
+
+
+def _list_replaceable(account: Account) -> Iterator[tuple[object, str]]:
+    """Yield the steps and citations that a draft of notes can replace, with their classes."""
+    writer, incident = account.writer, account.incident
     for key, name in STEP_CLASSES.items():
-        yield from ((account.writer.write_step(step), name) for step in account.incident.get(key, ()))
-    yield from ((account.writer.write_step(step), "check") for step in list_closing_checks(account.incident))
-    for section in _select_sections(blocks):
-        for part in _select_sections(section.blocks):
-            yield part, SUBSECTION_CLASSES.get(spell_plainly(part.heading), "")
-
-
-def _list_citations(account: Account) -> Iterator[tuple[object, str]]:
-    entries = (*account.incident["cause"], *account.incident["evidence"])
-    for entry in entries:
+        yield from ((writer.write_step(step), name) for step in incident.get(key, ()))
+    yield from ((writer.write_step(step), "check") for step in list_closing_checks(incident))
+    for entry in (*incident["cause"], *incident["evidence"]):
         if entry.get("unverified"):
-            yield account.writer.write_entry(entry), "unverified"
+            yield writer.write_entry(entry), "unverified"
         elif entry.get("basis") == NOTES and entry["lines"]:
-            yield account.writer.write_entry(entry), "noted-citation"
+            yield writer.write_entry(entry), "noted-citation"
 
 
 def _select_sections(blocks: Iterable[Block]) -> list[Section]:
@@ -200,7 +180,8 @@ def _select_sections(blocks: Iterable[Block]) -> list[Section]:
 
 
 def _find_row_class(section: Section) -> str:
-    return ROW_CLASSES.get(spell_plainly(section.heading), "")
+    heading = spell_plainly(section.heading).partition(" (")[0]  # the heading of the final state ends with a time
+    return next((name for name, known in HEADINGS.items() if known == heading), "")
 
 
 def _format_sections(blocks: Iterable[Block], classes: Classes = ()) -> list[PageRow]:
@@ -211,12 +192,13 @@ def _format_sections(blocks: Iterable[Block], classes: Classes = ()) -> list[Pag
 
 
 def _pair_sections(own: Sequence[PageRow], for_customer: Sequence[PageRow]) -> list[PageRow]:
-    others: dict[Markup, list[Markup]] = {}
+    others: dict[str, list[Markup]] = {}
     for row in for_customer:
-        others.setdefault(row.heading, []).append(row.content)
+        others.setdefault(row.css_class or row.heading, []).append(row.content)
     paired = []
     for row in own:
-        other = others[row.heading].pop(0) if others.get(row.heading) else Markup("")
+        versions = others.get(row.css_class or row.heading)
+        other = versions.pop(0) if versions else Markup("")
         paired.append(row._replace(content=_add_customer_version(row.content, other)))
     return paired
 

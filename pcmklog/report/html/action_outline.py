@@ -1,36 +1,28 @@
-"""The answer "Recommended action": the key steps of the plan in short, with the numbers that they have in the plan."""
+"""The outline next to the short answer: the key steps in short, with the numbers that they have in the plan."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from markupsafe import Markup
+
 from pcmklog.report.document.account import Account
-from pcmklog.report.document.actions import NO_ACTION, write_actions
-from pcmklog.report.document.model import (
-    Block,
-    Items,
-    Paragraph,
-    Section,
-    Text,
-    drop_full_stop,
-    make_paragraphs,
-    plain,
-    spell_plainly,
-)
+from pcmklog.report.document.actions import split_actions
+from pcmklog.report.document.model import Block, Items, Paragraph, Text, make_paragraphs, plain
+from pcmklog.report.html.document import format_blocks, format_text
 from pcmklog.report.html.headline import find_outcome
 from pcmklog.report.postmortem.plan_parts import PREVENT, RESTORE
 from pcmklog.report.postmortem.types import has_own_steps
 from pcmklog.words import join_in_order
 
-NO_STEP = "No specific step is known"
 FIND_CAUSE, REMOVE_CAUSE = "Find the cause", "Remove the cause"
 RESTORE_CLUSTER = "Restore the cluster"
 READ_WARNING = "Read this warning first"
 
 
 class _Step(NamedTuple):
-    """A step of the plan.  Its `part` is the heading above it, and its `role` that of a key step."""
+    """A step of the plan.  Its `part` is its half of the plan, and its `role` that of a key step."""
 
     number: int
     part: str
@@ -40,25 +32,26 @@ class _Step(NamedTuple):
 
 def outline_actions(account: Account) -> tuple[Text, Sequence[Block]]:
     """Return a heading and the key steps.  They have no commands, which must not be copied without their cautions."""
-    parts = [*_list_parts(account)]
-    steps = [step for part in parts for step in _number_steps(part)]
+    restoring, preventing = split_actions(account.writer, [account])
+    steps = [*_number_steps(RESTORE, restoring), *_number_steps(PREVENT, preventing)]
     if not steps:
-        needs_none = any(Paragraph(plain(NO_ACTION)) in part.blocks for part in parts)
-        return drop_full_stop(plain(NO_ACTION if needs_none else NO_STEP)), []
+        return [], []
     shown = _summarize_key_steps(account, steps) or [_shorten_first_step(account, steps[0])]
     return plain(_write_heading(account, shown)), [Items([step.blocks], step.number) for step in shown if step.blocks]
 
 
-def _list_parts(account: Account) -> Iterator[Section]:
-    for section in write_actions(account.writer, [account]):
-        if isinstance(section, Section):
-            yield from (part for part in section.blocks if isinstance(part, Section))
+def format_outline(account: Account) -> Markup:
+    """Return the same as HTML; nothing if the incident has no steps."""
+    heading, steps = outline_actions(account)
+    if not heading:
+        return Markup("")
+    return Markup('<p class="heading">{}</p>{}').format(format_text(heading), format_blocks(steps))
 
 
-def _number_steps(part: Section) -> Iterator[_Step]:
-    for items in (block for block in part.blocks if isinstance(block, Items)):
+def _number_steps(part: str, half: Sequence[Block]) -> Iterator[_Step]:
+    for items in (block for block in half if isinstance(block, Items)):
         for number, blocks in enumerate(items.items, items.first_number or 1):
-            yield _Step(number, spell_plainly(part.heading), blocks)
+            yield _Step(number, part, blocks)
 
 
 def _summarize_key_steps(account: Account, steps: Sequence[_Step]) -> list[_Step]:

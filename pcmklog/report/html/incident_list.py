@@ -10,17 +10,14 @@ from markupsafe import Markup
 from pcmklog.report import facts, wording
 from pcmklog.report.document import overview
 from pcmklog.report.document.account import Account
-from pcmklog.report.document.model import Text, end_sentence, join_texts, make_paragraphs, plain
-from pcmklog.report.document.parts import describe_final_state
+from pcmklog.report.document.model import Text, end_sentence, join_texts, plain
 from pcmklog.report.html.accounts import PageAccounts
 from pcmklog.report.html.action_outline import outline_actions
-from pcmklog.report.html.answers import Answer, make_answer
-from pcmklog.report.html.document import format_text
+from pcmklog.report.html.document import format_blocks, format_text
 from pcmklog.report.html.headline import OUTCOMES, Tag, find_outcome
 from pcmklog.report.html.time_scale import TimeScale
+from pcmklog.report.narrative.types import NOT_FOUND
 from pcmklog.report.postmortem.types import NOTES
-
-NO_CAUSE = "The root cause is not established."
 
 
 class ListedIncident(NamedTuple):
@@ -51,14 +48,15 @@ def find_neighbours(document: PageAccounts) -> dict[str, Neighbours]:
 
 def list_incidents(document: PageAccounts, scale: TimeScale) -> list[ListedIncident]:
     """Return the rows in order of time."""
-    return [_write_row(account, scale) for account in overview.sort_by_time([*document.accounts.values()])]
+    return [_write_row(document, account, scale) for account in overview.sort_by_time([*document.accounts.values()])]
 
 
-def _write_row(account: Account, scale: TimeScale) -> ListedIncident:
+def _write_row(document: PageAccounts, account: Account, scale: TimeScale) -> ListedIncident:
     began = account.row.get("began")
-    event, cause = _split_title(account)
+    event = document.format_for_both(account.incident["id"], lambda own: format_text(_split_title(own)[0]))
+    cause = document.format_for_both(account.incident["id"], lambda own: format_text(_split_title(own)[1]))
     downtime = [] if account.has_noted_impact else account.writer.resolve(account.narrative["downtime"])
-    texts = format_text(event), format_text(cause), format_text(downtime or plain(wording.UNKNOWN))
+    texts = event, cause, format_text(downtime or plain(wording.UNKNOWN))
     if not began:
         return ListedIncident(account, wording.UNKNOWN, *texts, None, 0)
     left, right = (scale.place(wording.parse_epoch_ms(at) or 0) for at in (began, account.row.get("ended") or began))
@@ -73,11 +71,13 @@ def _split_title(account: Account) -> tuple[Text, Text]:
     writer, narrative = account.writer, account.narrative
     brief = narrative.get("brief")
     if not account.is_established:
-        event, cause = account.title, plain(NO_CAUSE)
+        event, cause = account.title, plain(NOT_FOUND)
     elif account.is_overruled or account.incident["title"].get("basis") == NOTES or not brief:
         event, cause = account.title, overview.describe_cause_briefly(account)
     else:
         event, cause = writer.resolve(narrative["event"]), writer.resolve(brief["cause_heading"] or brief["cause"])
+        if account.is_withdrawn(cause):
+            cause = account.plain_cause
     cluster = account.incident["cluster"]
     return join_texts(plain(f"Cluster {cluster}:" if cluster else ""), event), end_sentence(cause)
 
@@ -94,26 +94,15 @@ def format_title(document: PageAccounts) -> Markup:
     return format_text(overview.name_incidents(document.writer))
 
 
-def list_answers(document: PageAccounts) -> list[Answer]:
-    """Return the totals, the final state, and the most urgent incident."""
-    writer, accounts = document.writer, [*document.accounts.values()]
-    totals, state = overview.summarize_incidents(writer, accounts), describe_final_state(writer, accounts)
-    return [
-        make_answer("Impact", "of-totals", [], make_paragraphs(totals)),
-        make_answer("Final state", "of-state", [], make_paragraphs(state)),
-        _answer_urgent(accounts[0]),
-    ]
+def format_incident_title(document: PageAccounts, incident: str) -> Markup:
+    """Return the title of an incident for both readers."""
+    return document.format_for_both(incident, lambda account: format_text(account.title))
 
 
-def _answer_urgent(account: Account) -> Answer:
-    """Return the title of an incident and, if it is not over, its key steps, which are worded for an engineer."""
-    step = outline_actions(account)[1] if find_outcome(account) in ("down", "open", "partial") else []
-    answer = make_answer("Most urgent incident", "of-urgent", account.title, [])
-    if not step:
-        return answer
-    action = make_answer("", "", [], step)
-    content = Markup("{}<div data-internal>{}</div>").format(answer.content, action.content)
-    return answer._replace(content=content, weight=action.weight)
+def format_urgent_steps(account: Account) -> Markup:
+    """Return the key steps of an incident if it is not over.  They are worded for an engineer."""
+    is_over = find_outcome(account) not in ("down", "open", "partial")
+    return Markup("") if is_over else format_blocks(outline_actions(account)[1])
 
 
 def format_interruptions(document: PageAccounts) -> Markup:

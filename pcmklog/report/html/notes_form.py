@@ -10,32 +10,17 @@ from pcmklog.report.chart.marks import MAX_MARKS
 from pcmklog.report.document.account import Account
 from pcmklog.report.document.model import drop_full_stop, spell_plainly
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.html import action_outline, answers, incident_list
-from pcmklog.report.html.accounts import ROW_CLASSES, SUBSECTION_CLASSES
 from pcmklog.report.html.secret_signs import list_secret_signs
+from pcmklog.report.narrative.types import NOT_FOUND
 from pcmklog.report.postmortem import note_phrases
 from pcmklog.report.postmortem.anchors import is_foreign_reference, write_heading
 from pcmklog.report.postmortem.timeline_edits import QUOTATION_OPENING
 from pcmklog.report.postmortem.types import list_closing_checks
 
 MAX_TITLE = 120  # characters
-HEADINGS = {name: heading for heading, name in reversed((ROW_CLASSES | SUBSECTION_CLASSES).items())}
 WORDS = {
-    "cause": HEADINGS["of-cause"],
-    "openCause": next(heading for heading, name in reversed(ROW_CLASSES.items()) if name == "of-cause"),
-    "evidence": HEADINGS["cited"],
-    "ruledOut": HEADINGS["ruled-out"],
-    "actions": HEADINGS["actions"],
-    "restore": HEADINGS["restore"],
-    "prevent": HEADINGS["prevent"],
-    "done": HEADINGS["of-done"],
-    "remarks": HEADINGS["of-remarks"],
-    "authorsCause": answers.AUTHORS_CAUSE,
-    "notEstablished": answers.NOT_ESTABLISHED,
-    "noCause": incident_list.NO_CAUSE,
+    "noCause": NOT_FOUND,
     "rejectedElsewhere": note_phrases.REJECTED_ELSEWHERE,
-    "noStep": action_outline.NO_STEP,
-    "readWarning": action_outline.READ_WARNING,
     "namedNotes": f"Parts of this account are from {note_phrases.NAMED_NOTES}.",
     "unnamedNotes": f"Parts of this account are from {note_phrases.UNNAMED_NOTES}.",
     "quotation": QUOTATION_OPENING,

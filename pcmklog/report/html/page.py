@@ -32,6 +32,7 @@ from pcmklog.report.excerpts import EVIDENCE, Excerpt, estimate_html_bytes, list
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.html import (
     accounts,
+    action_outline,
     chapters,
     durations,
     embedded_lines,
@@ -87,6 +88,7 @@ STYLES = (
 )
 WORDS = (
     accounts,
+    action_outline,
     headline,
     incident_list,
     background,
@@ -222,8 +224,9 @@ def _page(
             report=report,
             postmortem=report["postmortem"],
             document=document,
+            shown_stories={"all", *document.accounts},
             policy=fragments.once("policy", caller=partial(build_security_policy, [*scripts.values()])),
-            style=Markup("".join(map(read_asset, STYLES))),  # noqa: S704 - our own files
+            style=read_styles(),
             scripts={name: Markup(script) for name, script in scripts.items()},  # noqa: S704 - our own files
             figure=figure,
             node_colours=get_node_colours(document.writer),
@@ -246,6 +249,11 @@ def _page(
         )
     )
     return page, packer.used_bytes
+
+
+def read_styles() -> Markup:
+    """Return all style sheets as one."""
+    return Markup("".join(map(read_asset, STYLES)))  # noqa: S704 - our own files
 
 
 def _draw_paper(report: Report) -> str:

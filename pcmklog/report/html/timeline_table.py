@@ -33,8 +33,8 @@ ROW = Markup(
 )
 NO_EVENTS = Markup('<p class="no-events">The input does not show when the events of this incident happened.</p>\n')
 LEFT_OUT = Markup(
-    '<p class="meta">The table omits {} between its rows. '
-    "The command <code>pcmklog timeline</code> lists all events.</p>\n"
+    '<p class="meta">The table omits {} between its rows.'
+    "<span data-internal> The command <code>pcmklog timeline</code> lists all events.</span></p>\n"
 )
 FLAGS = ("is_cause", "is_fault", "is_milestone", "is_noted", "is_hidden")
 
@@ -68,7 +68,7 @@ def _format_row(account: Account, keyed: KeyedEvent, row: TableRow, number: int 
     words = Markup('<span class="event-words">{}</span>').format(format_text(text))
     if keyed.key and "noted_text" in event:
         original = format_text(end_sentence(account.writer.resolve(event["text"])))
-        words += Markup('<span class="event-original" hidden>{}</span>').format(original)
+        words += Markup('<span class="event-original" hidden data-internal>{}</span>').format(original)
     colour = get_node_colours(account.writer).get(event["node"] or "", 0)
     return ROW.format(
         attributes=_format_attributes(keyed),

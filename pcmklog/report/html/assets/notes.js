@@ -66,7 +66,7 @@ function discardDraft() {
 
 /** Add the controls to the timelines in a part of the page. @param {ParentNode} root @param {import("./table.js").Table | null} table */
 function addTimelineTools(root, table) {
-  for (const row of findAll(".row.of-timeline", root)) {
+  for (const row of findAll("[data-story] .row.of-timeline", root)) {
     const story = /** @type {HTMLElement} */ (row.closest("[data-story]"));
     const place = draft.sections.findIndex((section) => section.incident === story.dataset.story);
     const tools = make("div", "timeline-tools", makeTimelineMenu(table));
