@@ -1,4 +1,4 @@
-"""The three short answers and the badge say no more than the narrative."""
+"""The headline, the badge and the outline of the steps say no more than the narrative."""
 
 import copy
 import re
@@ -9,7 +9,7 @@ import pytest
 from pcmklog.report.document.account import list_accounts
 from pcmklog.report.document.model import Code, spell_plainly
 from pcmklog.report.document.writer import Writer
-from pcmklog.report.html import action_outline, answers
+from pcmklog.report.html import action_outline
 from pcmklog.report.html.headline import find_outcome, format_headline
 from pcmklog.report.html.packed_accounts import AccountPacker
 from tests.support.page import FENCED, LATE_DATABASE, analyze_sample
@@ -34,22 +34,10 @@ def read_words(markup):
     return unescape(re.sub(r"<[^>]*>", "", markup))
 
 
-def read_headings(account):
-    found = (re.search('<p class="heading">(.*?)</p>', answer.content) for answer in answers.list_answers(account))
-    return [read_words(heading[1]) if heading else "" for heading in found]
-
-
-@pytest.mark.parametrize(
-    ("name", "outcome", "is_established"),
-    [(LATE_DATABASE, "recovered", True), (FENCED, "partial", False), (EXCERPT, "unknown", True)],
-)
-def test_the_outcome_and_the_headings_follow_the_narrative(name, outcome, is_established):
+@pytest.mark.parametrize(("name", "outcome"), [(LATE_DATABASE, "recovered"), (FENCED, "partial"), (EXCERPT, "unknown")])
+def test_the_outcome_and_the_headline_follow_the_narrative(name, outcome):
     account = get_account(analyze_sample(name))
-    impact, cause, action = read_headings(account)
-    assert (find_outcome(account), cause != answers.NOT_ESTABLISHED) == (outcome, is_established)
-    assert all((impact, cause, action))
-    final_state = spell_plainly(account.writer.resolve(account.narrative["final_state"]))
-    assert impact == "orders recovered on app1" if outcome == "recovered" else final_state.startswith(impact)
+    assert find_outcome(account) == outcome
     assert read_words(format_headline(account)) == spell_plainly(account.title)
 
 
@@ -58,10 +46,6 @@ def read_outline(account):
     steps = {items.first_number: block for items in lists for block in items.items[0]}
     assert not any(isinstance(block, Code) for block in steps.values())
     return spell_plainly(heading), {number: spell_plainly(block.text) for number, block in steps.items()}
-
-
-def read_answers(name):
-    return [read_words(answer.content) for answer in answers.list_answers(get_account(analyze_sample(name)))]
 
 
 def find_lab_bundle(case):
@@ -93,22 +77,6 @@ def test_copies_that_differ_are_no_recovery_and_their_warning_leads():
     assert steps[1].startswith("Do not repair, clean up or promote r0")
 
 
-@pytest.mark.parametrize(
-    ("case", "answer", "sentence"),
-    [
-        ("guest_kernel_paused", 0, "The recovery was delayed by 34 s while the cluster waited for the fencing of"),
-        ("old_primary_locked", 0, "ledger-db has had no secondary since 19:00:38."),
-        ("packaged_corosync_conf", 0, "Node portal-b was due to be fenced"),
-        ("all_paths_lost", 0, "At the end of the logs, scans1 had not rejoined the cluster."),
-        ("tmp_cleaner_deletes_socket", 1, "The first failure was at 16:03:04, when sales-db failed a health check"),
-        ("old_listen_address", 1, "At 15:28:39, shop-web failed to start on web-02."),  # it was down before
-        ("service_enabled_at_boot", 0, "The cluster found queue-redis running on more than one node"),
-    ],
-)
-def test_the_answers_have_what_the_headline_omits(case, answer, sentence):
-    assert sentence in read_answers(find_lab_bundle(case))[answer]
-
-
 def test_a_blocked_service_that_may_be_running_is_not_called_down():
     account = get_account(analyze_sample("daemons/stop-fails-unfenced.tar.bz2"))
     assert "is blocked and may be down" in spell_plainly(account.title)
@@ -121,12 +89,12 @@ def test_a_logged_cause_has_a_row_in_the_timeline():
     assert [*map(spell_plainly, causes)] == ["nginx was stopped outside the cluster."]
 
 
-def test_a_report_of_an_earlier_release_has_answers_too():
+def test_an_incident_without_a_narrative_has_an_outcome_and_an_outline():
     report = copy.deepcopy(analyze_sample(FENCED))
     del report["postmortem"]["incidents"][0]["narrative"]
     account = get_account(report)
     assert find_outcome(account) == "open"
-    assert all(read_words(answer.content).strip() for answer in answers.list_answers(account))
+    assert read_outline(account)[1]
 
 
 def test_packing_ends_when_the_room_is_used():

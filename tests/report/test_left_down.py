@@ -29,7 +29,7 @@ def test_another_incident_does_not_hide_it(tmp_path):
     report = analyze([write_shop(tmp_path, *FAILED, *CACHE, *noise)])
     for text in (summary.render(report), render(report, "md"), render(report, "postmortem")):
         assert re.search("cache was stopped .* at 10:05:01.* not show a later start", fold(text)[:600])
-    notice = render(report, "html").partition('<p class="left-down">')[2].partition("</p>")[0]
+    notice = render(report, "html").partition('<div class="row of-state">')[2].partition("</p>")[0]
     assert "<code>cache</code> had been stopped cleanly" in notice
     report["postmortem"]["summary"] = []
     report["postmortem"]["narrative"] |= {"final_state": [], "interruptions": [], "interruptions_summary": []}

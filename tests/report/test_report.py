@@ -268,7 +268,7 @@ def test_share_is_never_all_when_something_is_lacking() -> None:
 def test_writes_the_files_that_were_asked_for(tmp_path: Path) -> None:
     paths = reports.write_reports(healthy(), reports.RENDERERS, tmp_path / "out/web", OutputWriter())
     assert [path.name for path in paths] == [
-        f"web.{end}" for end in ("html", "md", "postmortem.md", "txt", "json", "svg")
+        f"web.{end}" for end in ("html", "md", "postmortem.md", "txt", "json", "svg", "customer.html", "outages.md")
     ]
     assert json.loads(paths[4].read_bytes()) == drop_chart(healthy())
 

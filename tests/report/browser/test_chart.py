@@ -205,7 +205,12 @@ def test_the_page_saves_a_chart_as_png_in_its_colours(reader):
     reader.evaluate("""window.saved = new Promise((done) => { URL.createObjectURL = (blob) => {
       Object.assign(new FileReader(), { onload: ({ target }) => done(target.result) }).readAsDataURL(blob);
       HTMLAnchorElement.prototype.click = () => {}; }; }); 0""")
+    reader.evaluate("""void new MutationObserver(([{ addedNodes }]) => { window.drawn ??= addedNodes[0].textContent; })
+      .observe(document.body, { childList: true })""")
     reader.click(f"{INCIDENT_CHARTS} .chart-save")
+    drawn, (headline,) = reader.evaluate("drawn"), reader.read(".headline")
+    assert drawn.startswith(f"{headline}2026-11-22")
+    assert "1. 2026-11-22" in drawn
     with Image.open(io.BytesIO(b64decode(reader.evaluate("saved").partition(",")[2]))) as image:
         counts = {colour: count for count, colour in image.convert("RGB").getcolors(1 << 20)}
         assert image.width == 2560

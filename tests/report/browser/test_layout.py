@@ -27,7 +27,7 @@ def test_the_first_screen_has_the_headline_the_answers_and_the_chart_beside_a_ra
     reader.open(render_sample(name), size=WINDOW)
     rail = reader.locate("#pane")
     assert (rail["width"], reader.read("#pane > [role=tabpanel]")) == (60, [])
-    for part in ("h2", ".answer.of-impact", ".answer.of-cause", ".answer.of-action", ".time-chart"):
+    for part in ("h2", ".of-cause", ".of-impact", ".of-state", ".key-steps", ".time-chart"):
         box = reader.locate(f".chosen {part}")
         assert (box["bottom"] <= WINDOW[1], box["right"] <= rail["left"]) == (True, True), part
     assert reader.locate(".of-timeline")["top"] == reader.locate(".row.actions")["top"]
@@ -46,7 +46,7 @@ def test_commands_are_folded_on_the_screen_but_the_warning_after_them_is_not(rea
     reader.open(page)
     assert reader.read(".row.actions .command") == []
     assert "ordering cycle" in reader.read(".row.actions .commands + p")[0]
-    reader.click(".answer.of-action .onto")
+    reader.click(".key-steps .onto")
     assert len(reader.read(".row.actions .command")) == 4
     reader.open(page, scripts=False)
     assert len(reader.read(".row.actions .command")) == 4
@@ -78,10 +78,10 @@ def test_an_incident_beyond_the_unpacked_ones_gets_the_same_view(reader):
     views = []
     for incident in (2, count):
         reader.open(page, query=f"?incident=i{incident}")
-        views.append(reader.read(".chosen :is(.answer, .row) > h3"))
+        views.append(reader.read(".chosen .row > h3"))
         assert f"pcmk-{incident} " in reader.read(".headline")[0]
-    assert views[1][:3] == views[0][:3] == ["Impact", "Root cause", "Recommended action"]
-    assert "Summary" in views[1]
+    assert views[1] == views[0]
+    assert "Cause" in views[1]
     reader.open(page, scripts=False)
     assert len(reader.read(".postmortem > h2")) == count
 
@@ -112,9 +112,24 @@ def test_the_divider_follows_the_pointer_and_the_keys_and_survives_a_reload(read
     assert reader.locate("main")["right"] <= after["left"] + 1
 
 
+def test_the_pane_keeps_the_readers_place_and_covers_neither_the_zones_nor_the_filters(reader):
+    reader.open(render_sample(LATE_DATABASE), size=(1200, 700))
+    citation = ".of-evidence .file"
+    reader.evaluate(f"document.querySelector('{citation}').scrollIntoView({{ block: 'center', behavior: 'instant' }})")
+    before = reader.locate(citation)["top"]
+    reader.click(citation)
+    assert reader.locate(citation)["top"] == pytest.approx(before, abs=2)
+    reader.click("#zone-menu summary")
+    box = reader.locate("#zone-other")
+    assert reader.evaluate(f"document.elementFromPoint({box['x'] + 5}, {box['y'] + 5}).id") == "zone-other"
+    reader.open(render_sample(LATE_DATABASE), size=(900, 900))
+    reader.click(citation)
+    assert reader.read(PICKED) != [] != reader.read("#log-node")
+
+
 def test_on_paper_the_impact_precedes_the_chart_and_planned_work_is_ordinary_text(reader):
     reader.open(render_sample(LATE_DATABASE), size=(720, 1000))
     reader.preview_print()
-    assert reader.locate(".answer.of-impact")["bottom"] < reader.locate(".time-chart")["top"]
-    sizes = measure_all(reader, ".work > summary, .of-summary p", "getComputedStyle(one).fontSize")
+    assert reader.locate(".of-impact")["bottom"] < reader.locate(".time-chart")["top"]
+    sizes = measure_all(reader, ".work > summary, .of-cause p", "getComputedStyle(one).fontSize")
     assert len({*sizes}) == 1

@@ -99,6 +99,26 @@ def test_a_bad_pattern_is_refused_or_stopped_and_the_next_one_works(reader, smal
     assert reader.read("#log-rows mark") == ["rack-2"]
 
 
+def test_a_typed_filter_is_applied_or_refused(reader):
+    reader.open(render_sample(FENCED), query="?q=level:error+node:pcmk-2")
+    rows = reader.read(ROWS)
+    reader.fill("#log-text", "Level:ERR NODE:pcmk-2")
+    assert reader.read(ROWS) == rows != []
+    for search, refusal in (("level:loud", "is not a level"), ("-node:pcmk-2", "cannot be negated")):
+        reader.fill("#log-text", search)
+        assert refusal in reader.read("#log-count")[0]
+
+
+def test_a_range_that_begins_inside_a_second_has_the_lines_with_whole_seconds(reader):
+    reader.open(render_sample("bundles/plugin-v0-with-v1.tar.bz2"), query="?tab=log")
+    second = next(time for time in reader.read("#log-rows .at") if "." not in time)
+    day = reader.evaluate("document.body.dataset.day")[:10]
+    reader.evaluate(f"history.pushState(null, '', '?from={day}T{second}.998Z&to={day}T{second}.999Z')")
+    reader.evaluate("dispatchEvent(new Event('popstate'))")
+    reader.press("Shift")
+    assert second in reader.read("#log-rows .at")
+
+
 def test_one_search_covers_logs_and_configuration_with_one_row_for_a_message(reader):
     reader.open(render_sample(LATE_DATABASE), query="?tab=log")
     reader.fill("#log-text", "mariadb|redis program:systemd")

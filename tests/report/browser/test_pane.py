@@ -108,7 +108,7 @@ def test_the_log_follows_a_dragged_range_and_back_undoes_it(reader, axis):
 @pytest.mark.also_in_firefox
 def test_the_keyboard_leads_from_a_citation_through_the_log_and_back(reader):
     reader.open(render_sample(LATE_DATABASE))
-    reader.evaluate("document.querySelector('.of-cause .file[data-place$=\":688\"]').focus()")
+    reader.evaluate("document.querySelector('.of-evidence .file[data-place$=\":688\"]').focus()")
     reader.press("Enter", "f", "ArrowDown", "j", "k")
     assert reader.read(f"{PICKED} .no") == ["689"]
     reader.press("Escape")
@@ -138,11 +138,11 @@ def test_a_mark_of_the_timeline_opens_its_line(reader):
 
 def test_an_open_cause_leads_to_the_four_lists_which_a_narrow_window_has_below(reader):
     reader.open(render_sample(FENCED))
-    reader.click(".answer [data-tab=leads]")
+    reader.click(".opening [data-tab=leads]")
     assert reader.read("#leads h3") == ["What changed", "What differs", "What is new", "How things stood"]
     reader.open(render_sample(FENCED), size=(700, 900))
     assert reader.locate("#pane")["top"] > 800
-    reader.click(".answer .file")
+    reader.click(".of-evidence .file")
     assert reader.locate(".chosen h2")["bottom"] < reader.locate("#pane")["top"] < reader.locate(PICKED)["top"] < 900
 
 

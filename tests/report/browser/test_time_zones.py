@@ -45,17 +45,17 @@ def test_every_time_is_that_of_a_report_in_the_chosen_zone(reader):
     assert {time[:4] for time in reader.read(f"{ROWS} .at")} == {"16:3"}
     reader.click("#notes-open")
     reader.open(reader.download("#notes-page"))
-    assert {time[:2] for time in CLOCK.findall(" ".join(reader.read(".answer, .events, .of-summary")))} == {"16"}
+    assert {time[:2] for time in CLOCK.findall(" ".join(reader.read(".opening, .events")))} == {"16"}
 
 
 @pytest.mark.also_in_firefox
 def test_a_time_gets_its_date_if_the_zone_moves_it_to_another_day(reader, tmp_path):
     times = [f"2026-03-05T{time}+00:00" for time in ("22:00:00", "22:59:50", "22:59:55", "23:00:20")]
     reader.open(render_outage(tmp_path, times), query="?zone=Europe/Berlin")
-    assert re.search("2026-03-05.* 2026-03-06 00:00:20", reader.read(".of-summary .impact")[0])
+    assert re.search("2026-03-05.* 2026-03-06 00:00:20", reader.read(".of-impact p")[0])
     assert reader.read(".events time")[-1] == "2026-03-06 00:00:20"
     reader.open(render_outage(tmp_path / "again", times), query="?zone=Asia/Tokyo")
-    assert re.findall(r"\d{4}-\d\d-\d\d", reader.read(".of-summary .impact")[0]) == ["2026-03-06"]
+    assert re.findall(r"\d{4}-\d\d-\d\d", reader.read(".of-impact p")[0]) == ["2026-03-06"]
 
 
 @pytest.mark.parametrize(("written", "chosen"), [("UTC", "Europe/Berlin"), ("Europe/Berlin", "UTC")])
@@ -64,7 +64,7 @@ def test_the_end_of_summer_time_is_converted_in_both_directions(reader, tmp_path
     reader.open(render_outage(tmp_path, times, display_tz=written), query=f"?zone={chosen}")
     expected = ["00:59:50", "01:00:20"] if chosen == "UTC" else ["02:59:50", "02:00:20"]
     assert [*dict.fromkeys(CLOCK.findall(" ".join(reader.read(".events time"))))] == expected
-    assert CLOCK.findall(reader.read(".of-summary .impact")[0])[-1] == expected[-1]
+    assert CLOCK.findall(reader.read(".of-impact p")[0])[-1] == expected[-1]
 
 
 def test_a_log_message_in_a_title_keeps_its_time(reader):
@@ -104,4 +104,4 @@ def test_the_words_of_an_author_keep_their_times(reader, tmp_path):
     page = render(analyze([SAMPLES / LATE_DATABASE], notes=tmp_path / "notes.md", jobs=1), "html")
     reader.open(page, query="?zone=UTC%2B2")
     assert CLOCK.findall(" ".join(reader.read(".headline, .of-cause p"))) == ["10:52:27"] * 3
-    assert CLOCK.findall(reader.read(".of-summary .impact")[0])[0] == "12:52:28"
+    assert CLOCK.findall(reader.read(".of-impact p")[0])[0] == "12:52:28"

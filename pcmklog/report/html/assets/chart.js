@@ -138,10 +138,21 @@ export function showChartsInZone(format, zone, root = document) {
   for (const label of findAll(".chart-zone", root)) label.textContent = label.title = `Time (${zone})`;
 }
 
+/** Add what makes a picture understandable without the page: the headline, the date and the numbered events. @param {HTMLElement} copy @param {HTMLElement} chart */
+function addExplanations(copy, chart) {
+  const story = chart.closest("article[data-story]");
+  const texts = story ? findAll(".headline:not(.replaced), .line .when", story).reverse().map((part) => part.textContent ?? "") : [];
+  if (texts.length) copy.prepend(make("div", "chart-heading", ...texts.map((text) => make("p", "", text))));
+  const marks = findAll(".chart-mark", copy).sort((one, other) => Number(one.textContent) - Number(other.textContent));
+  const events = new Set(marks.map(({ title }) => title.replace(/^(\d+\. )([^]*)\nTime: (.{19}).*$/u, "$1$3  $2")));
+  if (events.size) copy.append(make("div", "chart-key", ...[...events].map((text) => make("p", "", text))));
+}
+
 /** Return a chart as the reader has changed it, at its full width. @param {HTMLElement} chart @returns {Promise<Blob | null>} */
 export async function drawChartImage(chart) {
   const copy = /** @type {HTMLElement} */ (chart.cloneNode(true));
   copy.querySelector(".chart-save")?.remove();
+  addExplanations(copy, chart);
   copy.style.cssText = `width:${IMAGE_WIDTH}px;margin:0;box-shadow:none`;
   const styles = findAll("style").map((sheet) => sheet.textContent).join("\n");
   const stage = make("div", "", copy);

@@ -72,7 +72,7 @@ export function showStatus(table, rows, filtered) {
   if (view) chips.push(makeChip(view === "files" ? "only files ×" : "only recognised lines ×", { view: "" }));
   if (readParameter("evidence")) chips.push(makeChip("only evidence ×", { evidence: "" }));
   if (inFiles && inFiles < rows.length) chips.push(makeChip(`${inFiles.toLocaleString("en")} of them in files`, { view: "files", line: "" }));
-  if (filtered) chips.push(makeChip(`${filtered.toLocaleString("en")} more without the filters`, { ...NO_FILTERS, like: "", detail: "", q: typed.replace(/(?<!\S)(?:node|program|level):\S+/gu, "").trim() }));
+  if (filtered) chips.push(makeChip(`${filtered.toLocaleString("en")} more without the filters`, { ...NO_FILTERS, like: "", detail: "", q: typed.replace(/(?<!\S)(?:node|program|level):\S+/giu, "").trim() }));
   const isFolded = !showsDetail(table) && table.routine.includes(1);
   byId("log-count").textContent = (rows.length ? formatCount(rows.length, "row") : "No matching lines") + (isFolded ? ", without detail" : "");
   byId("log-chips").replaceChildren(...chips);

@@ -47,6 +47,9 @@ export const isAuthorsText = (text) => reportedWords !== "" && /\p{L}/u.test(tex
 /** That of the chosen incident, or else that of the whole case. */
 export const findSection = () => draft.sections.find((one) => one.incident && one.incident === findStory()?.dataset.story) ?? draft.sections[0];
 
+/** The place of the section that the editor shows, and in which lines are pinned. */
+export const edited = { place: 0 };
+
 /** Whether the browser accepted the draft when it was last written. */
 export const isDraftStored = () => isStored;
 
@@ -97,11 +100,11 @@ export function storeDraft() {
 }
 
 /** @param {string} place */
-export const isPinned = (place) => findSection().fields.evidence.split("\n").some((line) => readPlace(line) === place);
+export const isPinned = (place) => draft.sections[edited.place].fields.evidence.split("\n").some((line) => readPlace(line) === place);
 
 /** @param {string} place @param {string} text */
 export function togglePin(place, text) {
-  const { fields } = findSection();
+  const { fields } = draft.sections[edited.place];
   const others = fields.evidence.split("\n").filter((line) => line.trim() && readPlace(line) !== place);
   fields.evidence = (isPinned(place) ? others : [...others, formatCitation(place, text)]).join("\n");
   storeDraft();

@@ -25,6 +25,13 @@ function findOtherListings(table) {
   return table.files.map((name) => name !== readParameter("file") && listings.some((one) => one.name === name && one.incident !== own));
 }
 
+/** A line with a timestamp in whole seconds can be from any part of its second. @param {Table} table @param {number} row @param {[number, number]} range */
+function isInRange(table, row, [from, to]) {
+  const at = table.at[row];
+  const latest = table.coarse[row] ? Math.floor(at / 1000) * 1000 + 999 : at;
+  return from <= latest && at <= to;
+}
+
 /** @param {Table} table @param {Query} query */
 function listTests(table, query) {
   /** @type {((row: number) => boolean)[]} */
@@ -38,7 +45,7 @@ function listTests(table, query) {
   if (program) tests.push((row) => isProgram[table.daemon[row]]);
   if (level) tests.push((row) => table.weights[table.level[row]] <= least);
   if (file) tests.push((row) => table.files[table.file[row]] === file);
-  if (range) tests.push((row) => !table.at[row] || (range[0] <= table.at[row] && table.at[row] <= range[1]));
+  if (range) tests.push((row) => !table.at[row] || isInRange(table, row, range));
   if (hidden.size) tests.push((row) => !hidden.has(table.like[row]));
   if (view === "events") tests.push((row) => table.meaning[row] > 0);
   if (view === "files") tests.push((row) => !table.at[row]);

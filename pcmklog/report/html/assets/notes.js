@@ -2,7 +2,7 @@
 import { followAddress } from "./address.js";
 import { applyDraft } from "./conclusion.js";
 import { byId, findAll, findTarget, getField, make, makeButton, saveFile } from "./dom.js";
-import { draft, findSection, followDraft, isDraftPending, isDraftStored, loadDraft, readReportNotes, storeDraft } from "./draft.js";
+import { draft, edited, findSection, followDraft, isDraftPending, isDraftStored, loadDraft, readReportNotes, storeDraft } from "./draft.js";
 import { EventEditor } from "./event-editor.js";
 import { checkExport } from "./export-check.js";
 import { LABELS, writeNotes } from "./notes-format.js";
@@ -25,7 +25,7 @@ const IRREVERSIBLE = ["cause", "rejected", "summary", "impact"];
 const editors = [];
 const about = getField("notes-about");
 const status = byId("notes-status");
-const getFields = () => draft.sections[Number(about.value)].fields;
+const getFields = () => draft.sections[edited.place].fields;
 
 function fillFields() {
   for (const [key, text] of Object.entries({ ...getFields(), author: draft.author })) {
@@ -35,12 +35,15 @@ function fillFields() {
 
 function addFields() {
   about.append(...draft.sections.map((section, at) => new Option(section.title, String(at))));
-  about.addEventListener("change", fillFields);
+  about.addEventListener("change", () => {
+    edited.place = Number(about.value);
+    fillFields();
+  });
   for (const [key, label] of Object.entries(LABELS)) {
     const field = Object.assign(make("textarea"), { id: `notes-${key}`, spellcheck: false, placeholder: HINTS[key] ?? "" });
     field.addEventListener("input", () => {
       getFields()[key] = field.value;
-      const isWithdrawn = !field.value.trim() && readReportNotes().sections[Number(about.value)].fields[key];
+      const isWithdrawn = !field.value.trim() && readReportNotes().sections[edited.place].fields[key];
       if (isWithdrawn && IRREVERSIBLE.includes(key)) status.textContent = "To get pcmklog's own text back, save the notes and run pcmklog again.";
       storeDraft();
     });
@@ -86,6 +89,7 @@ function showDraft(table) {
 /** @param {import("./table.js").Table | null} table */
 export async function connectNotes(table) {
   let saved = "";
+  let placeOfStory = -1;
   await loadDraft();
   addFields();
   addTimelineTools(document, table);
@@ -95,7 +99,10 @@ export async function connectNotes(table) {
     showDraft(table);
   });
   followAddress(() => {
-    about.value = String(draft.sections.indexOf(findSection()));
+    const place = draft.sections.indexOf(findSection());
+    if (place === placeOfStory) return; /* The choice under "About" holds until the reader goes to another incident. */
+    edited.place = placeOfStory = place;
+    about.value = String(place);
     fillFields();
   });
   followDraft(() => {

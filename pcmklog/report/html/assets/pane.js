@@ -17,6 +17,15 @@ function findTab() {
 
 const asksForLines = () => [...Object.keys(NO_FILTERS), "line", "at"].some(readParameter);
 
+/** Change the width of the page, and keep the clicked citation or the topmost text where it is. @param {() => void} resize */
+function keepPlace(resize) {
+  const isInView = (/** @type {HTMLElement} */ part) => part.getBoundingClientRect().top > 0 && part.getBoundingClientRect().top < innerHeight;
+  const anchor = scrollY ? findAll("main .opened").find(isInView) ?? findAll("main :is(h2, h3, p, tr)").find(isInView) : undefined;
+  const before = anchor?.getBoundingClientRect().top ?? 0;
+  resize();
+  if (anchor) scrollBy({ top: anchor.getBoundingClientRect().top - before, behavior: "instant" });
+}
+
 function showTab() {
   const lists = findAll("#leads [data-of]");
   for (const list of lists) list.hidden = list.dataset.of !== findStory()?.dataset.story;
@@ -27,7 +36,7 @@ function showTab() {
     byId(`${name}-open`).setAttribute("aria-selected", String(name === tab));
     byId(`${name}-open`).tabIndex = name === tab || !tab ? 0 : -1;
   }
-  document.body.classList.toggle("pane-open", Boolean(tab));
+  if (document.body.matches(".pane-open") !== Boolean(tab)) keepPlace(() => document.body.classList.toggle("pane-open"));
   document.body.classList.toggle("pane-wide", Boolean(readParameter("wide")));
   byId("pane-wide").setAttribute("aria-pressed", String(Boolean(readParameter("wide"))));
 }

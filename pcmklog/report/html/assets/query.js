@@ -1,4 +1,5 @@
 /* Read what was typed into the search field. */
+import { LEVELS } from "./table.js";
 
 /**
  * @typedef {{source: string, isPattern: boolean, isExcluded: boolean}} Term
@@ -7,7 +8,7 @@
  */
 
 const TOKEN = /(-(?=[^\s-]))?(?:"([^"]+)"(?!\S)|\/((?:\\.|[^/\\])+)\/(?!\S)|(\S+))/gu;
-const FIELD = /^(node|program|level):(.+)$/u;
+const FIELD = /^(node|program|level):(.+)$/iu;
 
 /** In a form that RE2 reads too. @param {string} text */
 const escapeText = (text) => text.replace(/[\\^\]]/gu, "\\$&").replace(/[.*+?(){}|$[]/gu, "[$&]");
@@ -21,7 +22,15 @@ function isValid(source) {
   }
 }
 
-/** Throws an Error with a sentence for the reader if an expression is not valid. @param {string} typed @returns {Query} */
+/** Return the level that a word or its beginning means, as in `warn` or `critical`. @param {string} word */
+function findLevel(word) {
+  const name = word.toLowerCase();
+  const level = LEVELS.find((one) => name.startsWith(one) || (name.length > 2 && one.startsWith(name)));
+  if (!level) throw new Error(`"${word}" is not a level. Use one of ${LEVELS.join(", ")}.`);
+  return level;
+}
+
+/** Throws an Error with a sentence for the reader if an expression or a filter is not valid. @param {string} typed @returns {Query} */
 export function parseQuery(typed) {
   /** @type {Query} */
   const query = { terms: [], fields: {} };
@@ -29,8 +38,10 @@ export function parseQuery(typed) {
     const isExcluded = Boolean(minus);
     const field = FIELD.exec(word);
     if (pattern && !isValid(pattern)) throw new Error(`/${pattern}/ is not a valid regular expression.`);
-    if (field && !isExcluded) {
-      query.fields[field[1]] = field[2];
+    if (field && isExcluded) throw new Error(`The filter ${word} cannot be negated. To exclude these words, put them in quotation marks.`);
+    if (field) {
+      const name = field[1].toLowerCase();
+      query.fields[name] = name === "level" ? findLevel(field[2]) : field[2];
     } else if (pattern || (/\.[*+]|\\[bdsw.]|\(.*\|.*\)/u.test(word) && isValid(word))) {
       query.terms.push({ source: pattern ?? word, isPattern: true, isExcluded });
     } else {

@@ -12,7 +12,7 @@ import { byId } from "./dom.js";
  *   `order` has the rows by time, and those without one (`at` is 0) last.
  */
 
-const LEVELS = ["emerg", "alert", "crit", "error", "warning", "notice", "info", "debug", "trace"];
+export const LEVELS = ["emerg", "alert", "crit", "error", "warning", "notice", "info", "debug", "trace"];
 
 /** The lower, the more severe; a line without a level counts as `info`. @param {string} level */
 export const weighLevel = (level) => LEVELS.indexOf(LEVELS.includes(level) ? level : "info");

@@ -48,7 +48,8 @@ export const formatLoggedTime = (ms, isCoarse) => formatTime(ms).slice(0, isCoar
 export function findMoment(shown, clock, near = 0) {
   const read = (/** @type {string} */ text) => Date.parse(`${text.replace(" ", "T")}Z`);
   const wanted = read(shown);
-  if (Number.isNaN(wanted)) return wanted;
+  /* A browser reads February 30 as a day in March. */
+  if (Number.isNaN(wanted) || !formatIso(wanted).startsWith(shown.slice(0, 10))) return NaN;
   const candidates = [wanted - DAY_MS, wanted + DAY_MS].map((ms) => wanted - (read(clock(ms)) - ms));
   const exact = candidates.filter((ms) => read(clock(ms)) === wanted);
   return exact.sort((one, other) => Math.abs(one - near) - Math.abs(other - near))[0] ?? candidates[0];

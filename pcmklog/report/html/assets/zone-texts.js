@@ -95,6 +95,7 @@ function convertChildren(parent, scope) {
 /** @param {HTMLElement} element @param {Day | null} outer */
 function convertElement(element, outer) {
   const scope = element.dataset.day === undefined ? outer : describeDay(Date.parse(element.dataset.day));
+  if (element.matches(".span .strip > [title]")) element.title = convertText(element.title, scope);
   if (element.matches("time[datetime]")) convertTimeElement(element, scope);
   else if (element.matches(".zone-name")) element.textContent = ZONE;
   else convertChildren(element instanceof HTMLTemplateElement ? element.content : element, scope);
