@@ -58,4 +58,4 @@ def test_the_page_has_the_title_and_the_sections_of_the_document():
     assert re.findall(r'<div class="row ([\w-]+)">', article)[: len(rows)] == rows
     assert read_words(article.partition("<h2>")[2].partition("</h2>")[0]) == spell_plainly(account.title)
     for text in (account.impact, account.cause[0].text):
-        assert article.count(format_text(text)) == 1
+        assert read_words(article).count(read_words(format_text(text))) == 1

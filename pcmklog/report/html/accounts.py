@@ -110,6 +110,7 @@ class PageAccounts:
         rows = {name: PageRow(escape(heading), name, Markup(""), is_hidden=True) for name, heading in HEADINGS.items()}
         rows |= {row.css_class: row for row in written if row.css_class}
         rows["of-timeline"] = PageRow(rows["of-timeline"].heading, "of-timeline", render_timeline(account))
+        rows["of-cause"] = _mark_sentences(rows["of-cause"], account)
         remaining = _format_sections(parts.write_risks(account.writer, []))
         return [
             *rows.values(),
@@ -156,6 +157,15 @@ def _write_account(account: Account, finder: RestatementFinder) -> Iterator[Bloc
         yield from parts.write_related(account, account.incident["related"])
 
 
+def _mark_sentences(cause: PageRow, account: Account) -> PageRow:
+    """Give each sentence of our cause an element, because a draft that hides an entry withdraws single sentences."""
+    content = cause.content
+    for prose in filter(None, account.narrative["cause_sentences"]):
+        sentence = format_text(account.writer.resolve(prose))
+        content = content.replace(sentence, Markup('<span class="sentence">{}</span>').format(sentence), 1)
+    return cause._replace(content=content)
+
+
 def _write_overview(writer: Writer, accounts: Sequence[Account]) -> Iterator[Block]:
     yield from make_part(parts.IMPACT, make_paragraphs(overview.summarize_incidents(writer, accounts)))
     yield from parts.write_final_state(writer, parts.describe_final_state(writer, accounts))
@@ -168,6 +178,8 @@ def _list_replaceable(account: Account) -> Iterator[tuple[object, str]]:
     for key, name in STEP_CLASSES.items():
         yield from ((writer.write_step(step), name) for step in incident.get(key, ()))
     yield from ((writer.write_step(step), "check") for step in list_closing_checks(incident))
+    for work in writer.postmortem.get("planned_work", ()):
+        yield from ((writer.write_step(step), "open-work") for step in work["actions"])
     for entry in (*incident["cause"], *incident["evidence"]):
         if entry.get("unverified"):
             yield writer.write_entry(entry), "unverified"

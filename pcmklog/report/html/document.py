@@ -26,6 +26,7 @@ from pcmklog.report.html.prose import format_citation, format_command
 DEEPEST_HEADING = 6
 MAX_SHORT_COMMAND = 80  # characters
 MAX_UNBROKEN = 22  # characters of a name that stays on one line
+LISTED_LINE = Markup('<div class="listed-line">{} <span><span class="listed-time">{}</span> <code>{}</code></span></div>')
 Classes = Sequence[tuple[object, str]]
 """Paragraphs, sections, list items and table rows that scripts or styles have to find, each with its class."""
 
@@ -51,7 +52,8 @@ def _make_code(words: str) -> Markup:
     return frame.format(words)
 
 
-def format_blocks(blocks: Iterable[Block], level: int = 4, classes: Classes = ()) -> Markup:
+def format_blocks(blocks: Iterable[Block], level: int = 4, classes: LISTED_LINE = Markup('<div class="listed-line">{} <span><span class="listed-time">{}</span> <code>{}</code></span></div>')
+Classes = ()) -> Markup:
     """Return some blocks.  The heading of a section among them has the given `level`."""
     return _join(_format_block(block, level, classes) for block in blocks)
 
@@ -91,9 +93,11 @@ def _format_code(code: Code) -> Markup:
 
 
 def _format_listing(listing: Listing) -> Markup:
-    frame = Markup('<div class="listed-line">{} <code>{}</code></div>\n')
-    texts = (wording.escape_controls(f"{line.time} {line.text}".lstrip()) for line in listing.lines)
-    lines = (frame.format(_format_piece(line.citation), text) for line, text in zip(listing.lines, texts, strict=True))
+    """Return lines of the bundle.  Their times are outside the code, because they change with the reader's zone."""
+    lines = (
+        LISTED_LINE.format(_format_piece(line.citation), line.time, wording.escape_controls(line.text))
+        for line in listing.lines
+    )
     return _make_element("div", _join(lines), "listed-lines")
 
 

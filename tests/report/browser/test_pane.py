@@ -66,15 +66,6 @@ def test_one_incident_is_shown_but_all_are_on_paper_and_without_scripts(reader):
     assert (reader.read(".postmortem > h2"), reader.read("#pane")) == (every, [])
 
 
-def test_a_link_to_an_entry_of_the_detailed_timeline_unfolds_it(reader):
-    page = render_sample(LATE_DATABASE)
-    reader.open(page)
-    assert (bool(reader.read(".of-timeline tr")), reader.read(".course tr")) == (True, [])
-    entry = reader.evaluate("document.querySelector('.course .unlinked').id")
-    reader.open(page, query=f"#{entry}")
-    assert reader.read(f"#{entry}")
-
-
 @pytest.mark.also_in_firefox
 def test_a_picked_line_has_its_meaning_the_state_and_a_mark_on_the_timeline(reader):
     reader.open(render_sample(LATE_DATABASE))

@@ -103,5 +103,5 @@ def test_the_words_of_an_author_keep_their_times(reader, tmp_path):
     (tmp_path / "notes.md").write_text("Cause: The disk was slow at 10:52:27.", encoding="utf-8")
     page = render(analyze([SAMPLES / LATE_DATABASE], notes=tmp_path / "notes.md", jobs=1), "html")
     reader.open(page, query="?zone=UTC%2B2")
-    assert CLOCK.findall(" ".join(reader.read(".headline, .of-cause p"))) == ["10:52:27"] * 3
+    assert CLOCK.findall(" ".join(reader.read(".headline, .of-cause p"))) == ["10:52:27"] * 2
     assert CLOCK.findall(reader.read(".of-impact p")[0])[0] == "12:52:28"

@@ -36,11 +36,20 @@ export function readRuns(nodes) {
   return runs.filter((run) => run.text);
 }
 
+/** Return quoted lines with their citations and times in columns. @param {Element} listing */
+function alignLines(listing) {
+  const spell = (/** @type {Element} */ part) => collectRuns(part).map((run) => run.text).join("");
+  const lines = [...listing.children].map((line) => [...line.querySelectorAll(".file, .listed-time, code")].map(spell));
+  const [placeWidth, timeWidth] = [0, 1].map((column) => Math.max(...lines.map((cells) => cells[column].length)));
+  return lines.map(([place, time, text]) => `${place.padEnd(placeWidth)}  ${timeWidth ? time.padEnd(timeWidth + 1) : ""}${text}`).join("\n");
+}
+
 /** @param {Element} element @returns {Block[]} */
 function readElement(element) {
   if (element.matches(OMITTED)) return [];
   if (element.matches("h1, h2, h3, h4, h5, h6")) return [{ kind: "heading", level: Number(element.tagName[1]), runs: readRuns([...element.childNodes]) }];
   if (element.matches(".command, pre")) return [{ kind: "code", text: (element.querySelector("code") ?? element).textContent ?? "" }];
+  if (element.matches(".listed-lines")) return [{ kind: "code", text: alignLines(element) }];
   if (element instanceof HTMLTableElement) return [{ kind: "table", rows: [...element.rows].map((row) => [...row.cells].map((cell) => readRuns([cell]))) }];
   if (element.matches("ul, ol")) {
     const start = element instanceof HTMLOListElement ? element.start : null;

@@ -1,17 +1,16 @@
 /* Withdraw what restates a hidden, reworded or rejected entry of a timeline, by the rules of `--notes`
    (postmortem/restatements.py and document/withdrawal.py). */
-import { findAll, make } from "./dom.js";
-import { draft, isAuthorsText, keepLetters } from "./draft.js";
+import { findAll } from "./dom.js";
+import { draft, isAuthorsText } from "./draft.js";
 import { listRows, readMoment, readSource } from "./events.js";
 import { drawWords } from "./noted-text.js";
-import { findRow } from "./table.js";
 import { formatReportTime, formatTime } from "./time.js";
 
 /** @typedef {{place: string, at: number, clocks: string[], phrases: string[], isEdited: boolean}} Traces */
 
 const SAME_MOMENT_MS = 1000;
-const PASSAGES = ".answer.of-cause p, .row:is(.of-summary, .of-impact, .of-cause) :is(p, td.main)";
-const KEPT = ".drafted, .replaced, .impact, .attribution, .noted-citation, .unverified";
+const PASSAGES = ".row:is(.of-cause, .of-evidence, .of-doubts) :is(p, .listed-line), .row.of-impact td.main";
+const KEPT = ".drafted, .replaced, .noted-citation, .unverified";
 
 /** @param {string} text */
 const joinWords = (text) => ` ${(text.toLowerCase().match(/[\p{L}\p{N}_]+/gu) ?? []).join(" ")} `;
@@ -64,39 +63,29 @@ export function hideChartLabels(story) {
   }
 }
 
-/** Remove a passage, and the item, list or subsection that it leaves empty. @param {HTMLElement} passage */
+/** Remove a passage, and the item or list that it leaves empty. @param {HTMLElement} passage */
 function removePassage(passage) {
   if (passage.matches("td")) return passage.replaceChildren();
   let part = passage;
-  while (part.parentElement?.matches("li, ul, .subsection") && findAll(":scope > :not(h4, h5)", part.parentElement).length === 1) part = part.parentElement;
+  while (part.parentElement?.matches("li, ul, .listed-lines") && part.parentElement.children.length === 1) part = part.parentElement;
   return part.remove();
 }
 
 /** @param {HTMLElement} root @param {HTMLElement} story @param {Traces[]} own @param {Traces[]} edited */
 function withdrawFromStory(root, story, own, edited) {
   const { incident, event = "", plainCause = "" } = draft.sections.find((one) => one.incident === story.dataset.story) ?? {};
-  const select = (/** @type {string} */ selector, /** @type {HTMLElement} */ parent) => findAll(selector, parent).filter((part) => isRestatement(part, own, edited));
-  const titles = [...select(".headline", story), ...select(`[data-title-of="${incident}"], .of-urgent:has(> [data-choice="${incident}"]) .heading`, root)];
-  for (const title of titles) title.replaceChildren(...drawWords(event));
-  const causes = [...select(".row.of-cause > div > p:first-child, .answer.of-cause p:not(.heading)", story), ...select(`[data-cause-of="${incident}"]`, root)];
-  for (const cause of causes) {
-    const isSaid = cause.matches(".answer :not(.heading) + p") || (cause.matches(".heading + p") && keepLetters(plainCause) === keepLetters(cause.previousElementSibling?.textContent ?? ""));
-    if (isSaid) cause.remove();
-    else cause.replaceWith(make("p", `${cause.className} drafted`, ...drawWords(plainCause)));
+  const select = (/** @type {string} */ selector, /** @type {HTMLElement} */ parent) => findAll(selector, parent).filter((part) => isRestatement(part, own, []));
+  for (const title of [...select(".headline", story), ...select(`[data-title-of="${incident}"]`, root)]) title.replaceChildren(...drawWords(event));
+  for (const cause of [...select(".of-cause .sentence", story), ...select(`[data-cause-of="${incident}"]`, root)]) {
+    cause.replaceChildren(...(cause.matches(".sentence + *") ? [] : drawWords(plainCause)));
   }
-  select(PASSAGES, story).forEach(removePassage);
+  findAll(PASSAGES, story).filter((part) => isRestatement(part, own, edited)).forEach(removePassage);
   for (const bar of listShowingBars(story, own.filter((entry) => entry.isEdited))) bar.removeAttribute("title");
 }
 
-/** Change a copy of the verdict, which has all incidents and the draft. @param {HTMLElement} root @param {import("./table.js").Table | null} table */
-export function withdrawRestatements(root, table) {
+/** Change a copy of the verdict, which has all incidents and the draft. @param {HTMLElement} root */
+export function withdrawRestatements(root) {
   const stories = findAll("article[data-story]", root).map((story) => ({ story, own: listWithdrawn(story) }));
   const edited = stories.flatMap(({ own }) => own.filter((entry) => entry.isEdited));
   for (const { story, own } of stories) if (own.length || edited.length) withdrawFromStory(root, story, own, edited);
-  /* The saved page quotes each line that it can find by this attribute. */
-  for (const link of edited.length ? findAll(".chosen .file[data-place]", root) : []) {
-    const { place = "" } = link.dataset;
-    const line = table?.texts[findRow(table, place)] ?? "";
-    if (edited.some((entry) => entry.place === place || hasPhrase(line, entry))) delete link.dataset.place;
-  }
 }

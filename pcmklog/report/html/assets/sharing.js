@@ -11,16 +11,22 @@ import { writeRichText } from "./rich-text.js";
 /** @typedef {import("./table.js").Table | null} Table */
 
 const COPY_ICON = "M5.5 5.5h8v8h-8zM10.5 3.5v-1h-8v8h1";
-/** What only makes sense next to the chart, or repeats the sections. */
-const PAGE_ONLY = ".time-chart, .event-mark, .extent, .line > :is(.badge, .tag), article .answers3, [data-scale], [data-chart]";
-/** The page puts the timeline and the actions first.  A document has them after these sections. */
-const FIRST_SECTIONS = [".of-summary", ".of-impact", ".of-cause", ".of-timeline", ".of-state", ".actions"];
+/** What only makes sense next to the chart. */
+const PAGE_ONLY = ".time-chart, .event-mark, .extent, .line > :is(.badge, .tag), figure.span";
+
+/** Make the heading of a part the bold opening of its first paragraph. @param {HTMLElement} heading */
+function runInHeading(heading) {
+  const label = make("b", "", ...heading.childNodes, ":");
+  const first = heading.nextElementSibling?.firstElementChild;
+  if (first?.matches("p")) first.prepend(label, " ");
+  heading.replaceWith(first?.matches("p") ? "" : make("p", "", label));
+}
 
 /** @param {Table} table @param {string} selector */
 function readDocument(table, selector) {
   const root = prepareCustomerCopy(table);
   for (const element of findAll(PAGE_ONLY, root)) element.remove();
-  for (const columns of findAll(".columns", root)) columns.prepend(...FIRST_SECTIONS.flatMap((name) => findAll(`.row${name}`, columns)));
+  findAll(".opening .row > h3", root).forEach(runInHeading);
   for (const headline of findAll(".line + h2", root)) headline.previousElementSibling?.before(headline);
   for (const title of findAll(".what:has(.incident-cause) > a", root)) title.append("."); /* A cell of a table has only one line. */
   const blocks = readBlocks(selector ? make("div", "", ...findAll(selector, root)) : root);
