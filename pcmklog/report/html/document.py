@@ -52,8 +52,7 @@ def _make_code(words: str) -> Markup:
     return frame.format(words)
 
 
-def format_blocks(blocks: Iterable[Block], level: int = 4, classes: LISTED_LINE = Markup('<div class="listed-line">{} <span><span class="listed-time">{}</span> <code>{}</code></span></div>')
-Classes = ()) -> Markup:
+def format_blocks(blocks: Iterable[Block], level: int = 4, classes: Classes = ()) -> Markup:
     """Return some blocks.  The heading of a section among them has the given `level`."""
     return _join(_format_block(block, level, classes) for block in blocks)
 
