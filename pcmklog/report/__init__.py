@@ -26,16 +26,18 @@ RENDERERS: dict[str, str] = {
     "text": "pcmklog.report.text.summary",
     "json": "pcmklog.report.json_view",
     "svg": "pcmklog.report.picture.svg",
+    "customer": "pcmklog.report.html.customer",
+    "outages": "pcmklog.report.markdown.outages",
 }
 """Format -> the module that renders it as text."""
 
 PAINTERS = {"png": "pcmklog.report.picture.png"}
 """Format -> the module that renders it as bytes."""
 
-CUSTOMER_FORMATS = frozenset({"postmortem"})
+CUSTOMER_FORMATS = frozenset({"postmortem", "customer", "outages"})
 """The formats that are sent to a customer.  By default, `pcmklog analyze` words them in the nodes' own time zone."""
 
-SUFFIXES = {"text": "txt", "postmortem": "postmortem.md"}
+SUFFIXES = {"text": "txt", "postmortem": "postmortem.md", "customer": "customer.html", "outages": "outages.md"}
 """The suffix of a format's file where it is not the format's name."""
 
 
