@@ -202,9 +202,7 @@ FORMS: dict[str, Form] = {
     "report/postmortem/note_phrases.toml": Keys("empty undecided qualifiers denial agreement"),
     "query/timeline/topics.toml": WORDS,
     "report/data/expected_messages.toml": Names(Keys("kinds when text")),
-    "report/customer_steps.toml": Keys(
-        "guide other-guide unprinted untitled", commands=WORDS, runbook=WORDS, affected=WORDS, titles=WORDS
-    ),
+    "report/customer_steps.toml": Keys("printed guide other-guide unprinted untitled", commands=WORDS, titles=WORDS),
     "report/postmortem/paste.toml": Keys(
         "routine_kinds routine_lines plain_kinds tied_lines starts deaths fence_agent_errors usual_warnings",
         shows=WORDS,

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Literal, NamedTuple
 from pcmklog.parsers.cib.values import INFINITY, STARTED, parse_score
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.nodes.roster import date_last_placement, load_last_placement, map_last_states
+from pcmklog.state.resources.tables import NO_SERVICES, index_services
 from pcmklog.store import Store, once
 from pcmklog.timeline.build import read_timeline
 from pcmklog.timeline.entry import Entry
@@ -64,6 +65,14 @@ def map_unready_nodes(store: Store) -> dict[str, Literal["pending", "offline"]]:
         elif node.kind != "cluster" and not node.is_online and name not in states:
             unready[name] = "offline"
     return unready
+
+
+def lacks_services(store: Store) -> bool:
+    """Return whether the newest CIB has no resources but fence devices, and the logs show none either."""
+    placement = load_last_placement(store)
+    if placement is None or any(service.form not in NO_SERVICES for service in index_services(store).values()):
+        return False
+    return all(resource.is_fence_device for resource in placement.cib.resources.values())
 
 
 def _list_settings(placement: Placement) -> Iterator[Leftover]:

@@ -19,17 +19,13 @@ from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.plan_parts import list_plan_steps
 from pcmklog.report.postmortem.types import Incident, Postmortem
 from pcmklog.rules.advice.environment import ANY_RELEASE, FACTS, Environment, stack_environment
-from pcmklog.rules.advice.guard import continue_sentence
-from pcmklog.rules.advice.hazard_steps import load_words
 from pcmklog.rules.advice.render import render_steps, state_goals
-from pcmklog.rules.advice.runbook import MISSING_DAEMONS, WITHOUT_CIB, Runbook, load_guides, load_runbooks
-from pcmklog.words import fill_placeholders, version_key
+from pcmklog.rules.advice.runbook import load_guides
+from pcmklog.words import version_key
 
 OWN_COMMAND = re.compile(r"(?m)^ *`pcmklog (?!explain )[^`\n]+`$")
 REFERENCE = re.compile(r"`pcmklog (?:explain (?P<page>[\w-]+)|(?P<command>check|explain|why))`")
 STEP_KEYS: Final = "now", "fix", "prevention"
-TESTED_STACK = "corosync"
-DRASTIC_FORMS = (MISSING_DAEMONS, WITHOUT_CIB)  # they are safe only where the analysis has chosen them
 
 
 class Guide(NamedTuple):
@@ -40,7 +36,6 @@ class Guide(NamedTuple):
     """
 
     title: str
-    is_tested: bool
     conditions: str
     steps: list[str]
 
@@ -72,18 +67,14 @@ def list_guides(steps: Iterable[str], report: Report) -> list[Guide]:
 
 
 def _list_fitting_pages(steps: Iterable[str], report: Report) -> list[str]:
-    """Return the guides and runbooks that some steps refer to, and that are known to fit the cluster."""
+    """Return the guides that some steps refer to, and that are known to fit the cluster."""
     pages = dict.fromkeys(found["page"] for step in steps for found in REFERENCE.finditer(step) if found["page"])
     return [page for page in pages if _fits(page, _read_environment(report))]
 
 
 def _fits(page: str, environment: Environment) -> bool:
-    if guide := load_guides().get(page):
-        return bool(environment.satisfies(guide["needs"]))
-    book = load_runbooks().get(page)
-    if book is None or not environment.satisfies({"manager": "pacemaker"}):
-        return False
-    return bool(_render(f"1. {book.form['default']['step']}", environment))
+    """Return whether a page recovers data and suits the cluster.  The steps have the commands for everything else."""
+    return page in _load_words()["printed"] and bool(environment.satisfies(load_guides()[page]["needs"]))
 
 
 def _read_environment(report: Report) -> Environment:
@@ -99,27 +90,8 @@ def _read_environment(report: Report) -> Environment:
 
 
 def _write_guide(name: str, environment: Environment) -> Guide:
-    title = _load_words()["titles"][name]
-    if guide := load_guides().get(name):
-        return Guide(title, is_tested=False, conditions=guide["safe_if"], steps=_render(guide["steps"], environment))
-    book = load_runbooks()[name]
-    is_tested = environment.facts.get("stack") == TESTED_STACK
-    return Guide(title, is_tested, _load_words()["runbook"]["conditions"], _write_runbook_steps(book, environment))
-
-
-def _write_runbook_steps(book: Runbook, environment: Environment) -> list[str]:
-    """Return the possible side effects of a runbook, its preparations, and its steps with their alternatives."""
-    words, announcements = _load_words(), load_words().announcement
-    affected = {name: words["affected"][name] for name in book.announces if name in words["affected"]}
-    effects = " ".join(fill_placeholders(announcements[name], {"names": names}) for name, names in affected.items())
-    steps = [effects] if effects else []
-    for template in filter(None, (book.check, book.power, book.form["default"]["step"])):
-        steps += _render(f"1. {template}", environment)
-    for name, form in book.form.items():
-        alternative = _render(f"1. {form['step']}", environment)
-        if name not in ("default", *DRASTIC_FORMS) and len(alternative) == 1:
-            steps[-1] += "\n" + continue_sentence(words["runbook"]["alternative"], alternative[0])
-    return steps
+    guide = load_guides()[name]
+    return Guide(guide["title"], guide["safe_if"], _render(guide["steps"], environment))
 
 
 def _render(template: str, environment: Environment) -> list[str]:

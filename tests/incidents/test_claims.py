@@ -219,6 +219,7 @@ def test_beside_another_cluster_an_incident_has_the_same_claims_and_lines():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("sample", ["QRM502/bad-ended-by-hand", "MEM406/bad-failed-to-receive", "FEN601/bad"])
-def test_the_time_of_a_headline_is_the_one_that_its_title_names(sample):
-    (title, *_) = (one["title"] for one in sample_report(SAMPLES / "rules" / sample)["postmortem"]["incidents"])
-    assert f"at {title['at'][11:19]}" in title["text"]
+def test_the_time_of_a_headline_is_the_one_that_its_account_names(sample):
+    report = sample_report(SAMPLES / "rules" / sample)
+    title = report["postmortem"]["incidents"][0]["title"]
+    assert f"at {title['at'][11:19]}" in " ".join(report["incidents"][0]["brief"])

@@ -106,10 +106,10 @@ def test_a_busy_mount_that_may_not_be_forced_has_a_cause(tmp_path, text):
 @pytest.mark.parametrize(
     ("result", "reason"), [("'not configured' (6)", "The name [db:main] is too long"), ("'invalid parameter' (2)", "")]
 )
-def test_a_headline_that_gives_the_reason_is_the_cause(tmp_path, result, reason):
+def test_a_result_that_gives_the_reason_is_quoted_with_its_check(tmp_path, result, reason):
     status = show_status("db\t(ocf::acme:store):\tStopped", failed=[fail_action("db_start_0", result, reason)])
     screen = read_screen(tell_paste(tmp_path, status))
-    assert "Not established" not in screen
+    assert result.split("'")[1] in screen.partition("Cause:")[2].partition("What to do")[0]
     assert "--show-metadata ocf:acme:store" in screen
 
 

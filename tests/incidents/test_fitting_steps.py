@@ -6,7 +6,6 @@ from dataclasses import replace
 import pytest
 
 from pcmklog.model import Finding
-from pcmklog.report.postmortem.plan_parts import PREVENT, RESTORE
 from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.table import load_commands
@@ -43,7 +42,7 @@ def advise(folder, error, *lines, **options):
 
 
 def read_steps(folder, lines, *, is_whole=False):
-    _, plan = re.split(f"{RESTORE}|{PREVENT}", read_screen(folder, lines, is_whole=is_whole), maxsplit=1)
+    _, plan = read_screen(folder, lines, is_whole=is_whole).split("What to do", maxsplit=1)
     return plan.partition("The lines")[0]
 
 

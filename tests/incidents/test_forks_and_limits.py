@@ -18,7 +18,7 @@ def screen_of(path):
 @pytest.mark.parametrize(
     ("name", "told", "untold"),
     [
-        ("account-process-limit", "Raise or remove the limit nproc", "/srv/pg/data"),
+        ("account-process-limit", "Raise or remove the limit nproc", "namei"),
         ("agent-with-crlf", "ops ran install -m 755", "standby. ada is in standby"),
         ("daemon-closed-to-others", "ops ran chmod o-rx", "rpm -V"),
         ("daemon-reaped", "proc-reaper killed pacemaker-attrd", "Find out who"),

@@ -142,12 +142,12 @@ def test_the_cause_of_a_failure_does_not_explain_the_failback(tmp_path):
 @pytest.mark.parametrize(
     ("sentence", "is_true"),
     [
-        ("shop was down for 10 to 30 s because db failed.", True),
-        ("Node n1 failed. a, b and shop were down (shop the longest, for 10 to 30 s).", True),
-        ("shop was down for 10 to 29 s because db failed.", False),
-        ("shop was down for up to 30 s.", False),
-        ("shop was down for 2 min 10 s.", False),
-        ("mail was down for 10 to 30 s.", False),
+        ("shop was down for 10 to 30 seconds because db failed.", True),
+        ("Node n1 failed. a, b and shop were down (shop the longest, for 10 to 30 seconds).", True),
+        ("shop was down for 10 to 28 seconds because db failed.", False),
+        ("shop was down for up to 33 seconds.", False),
+        ("shop was down for 2 minutes 10 seconds.", False),
+        ("mail was down for 10 to 30 seconds.", False),
     ],
 )
 def test_the_check_compares_the_duration_in_a_headline_with_the_record(sentence, is_true):

@@ -319,6 +319,6 @@ def test_a_member_whose_own_log_has_only_corosync_is_not_known_to_run_pacemaker(
 
 
 def test_a_node_is_not_called_a_member_while_it_is_being_fenced(analyze):
-    is_back = re.compile("n1 had rejoined|both nodes were online", re.IGNORECASE).search
+    is_back = re.compile("n1 has rejoined|both nodes are online", re.IGNORECASE).search
     assert is_back(read_postmortem(analyze(*LOST, *join(400, 13), nodes=("n2",))))
     assert not is_back(read_postmortem(analyze(*LOST, *join(400, 13), fence(980)[0], nodes=("n2",))))

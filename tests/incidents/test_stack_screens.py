@@ -59,7 +59,7 @@ def test_the_title_has_the_first_failure(name, opening):
         ("fail-fast", "PCMK_fail_fast is set"),
         ("agent-fork-fails", "pacemakerd could not create a process and aborted on kvm-2"),
         ("stop-refused-then-forced", "a second copy may run there"),
-        ("stop-refused-then-forced", 'Evidence - gate-b logged "corosync: [CFG ] Node 2 was shut down by sysadmin'),
+        ("stop-refused-then-forced", "corosync: [CFG ] Node 2 was shut down by sysadmin"),
         ("partition-then-shutdown", "The clock of pcmk-3 was 5.8 s ahead"),
     ],
 )
@@ -139,7 +139,7 @@ def test_the_invariants_notice_their_breach():
         ("ordering-cycle", "not started at boot on arc2.* enabled archive-prep.* systemd-analyze", "No serious"),
         (
             "alone-until-address",
-            "stayed alone .* Possible causes .* site-network.service .*After=site-network",
+            "stayed alone .*After=site-network.* not proven: .* site-network.service was ready",
             "No serious|authkey",
         ),
         ("packaged-file-after-upgrade", "corosync.conf differs on nas2", "nas2 had rejoined|[Bb]oth nodes were online"),
@@ -149,12 +149,16 @@ def test_the_invariants_notice_their_breach():
             "Node update|web2 had rejoined|[Bb]oth nodes were online",
         ),
         ("file-size-limit", "SIGXFSZ.* LimitFSIZE.* systemctl start corosync", "was stopped"),
-        ("nothing-started", "were not started at boot on web2 .* masked", "Planned work is unfinished"),
-        ("awaited-node-fails", "pacemaker-schedulerd could not be executed .* reinstall", "wait_for_all.* Final state"),
+        ("nothing-started", "were not started at boot on web2.* masked", "Planned work is unfinished"),
+        (
+            "awaited-node-fails",
+            "pacemaker-schedulerd could not be executed .* reinstall",
+            "wait_for_all.* State at the end",
+        ),
         (
             "needed-unit-times-out",
             "because corosync.service needs san-ready.service .* timed out",
-            "Not established|No line names",
+            "cause was not found|No line names",
         ),
         ("file-without-node-ids", "because .*corosync.conf lacks .nodeid.* systemctl start corosync", "Do not reload"),
         ("invalid-local-cib", "because the local cib.xml .* requires=.*cib.old", "live-check|stopped its cluster"),
@@ -162,11 +166,11 @@ def test_the_invariants_notice_their_breach():
         ("corosync-hung", "pop1 went down uncleanly or hung", "uncleanly at"),
         ("remounted-noexec", "because /opt/lb was remounted with noexec .* remount,exec /opt/lb", "namei"),
         ("older-program-restored", "was overwritten .* ops ran rsync .* reinstall.* its package", "whether the change"),
-        ("agent-package-upgraded", "site-agents was changed .* from 1.4 to 2.0 .* spool_dir", "Reinstall"),
+        ("agent-package-upgraded", "site-agents was changed .* spool_dir .* site-agents:all 1.4 2.0", "Reinstall"),
         (
             "fenced-by-unseen-peer",
-            "Root cause Not established.*Contributing factors .*pcmk-1 [^.]*quorum",
-            "Root cause pcmk-1",
+            "Cause: The cause was not found.* pcmk-1 had no quorum .*Impact:",
+            "Cause: pcmk-1",
         ),
     ],
 )

@@ -163,7 +163,7 @@ def test_a_promotion_by_hand_is_the_cause_of_two_primaries(report_of):
     report = report_of(*read_sample("RSC821/bad"))
     screen = tell(report)
     assert report["incidents"][0]["severity"] == "critical"
-    assert re.search("second primary on node2 at 10:08:00 because .* promoted manually", screen)
+    assert re.search("second primary on node2 because .* promoted manually.* at 10:08:00", screen)
     assert "anna ran redis-cli replicaof no one" in screen
 
 

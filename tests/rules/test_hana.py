@@ -132,7 +132,7 @@ def test_the_failure_of_the_database_has_the_reason_as_its_cause(sample, code, c
 @pytest.mark.slow
 def test_a_cause_that_names_its_node_is_not_introduced_with_it():
     (cause,) = sample_report(SAMPLES / "bad-unregistered")["postmortem"]["incidents"][0]["cause"]
-    assert cause["brief"].count("node1") == 1
+    assert cause["text"].count("node1") == 1
 
 
 def test_a_healthy_pair_is_said_to_be_ready():

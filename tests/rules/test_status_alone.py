@@ -1,5 +1,7 @@
 """Status output without logs: a standing fault is no all-clear, and its stack, release and times are used."""
 
+import re
+
 import pytest
 
 from pcmklog.parsers.status import find_snapshots
@@ -113,9 +115,9 @@ def test_an_operation_is_dated_by_its_result(entry, later_s):
 def test_times_in_utc_say_so_and_commands_have_the_time_of_the_nodes(report_on):
     entry = TIMED_OUT.format(key="start_0", at="2026-06-08 13:30:00 -05:00")
     told = render(report := report_on(f"{write_crm_mon()}\nFailed Resource Actions:\n  * {entry}\n"))
-    assert b"18:31:30 UTC" in render_bytes(report, "postmortem")
+    assert re.search(b"(?s)Times are in UTC.*18:31:30", render_bytes(report, "postmortem"))
     assert "given in UTC" in told
-    assert "At 18:31:30, mail timed out" in fold(told)
+    assert re.search("mail.* timed out.* 18:31:30|mail timed out .*18:31:30", fold(told))
     assert "local time (UTC-05:00)" in told
     assert "--since '2026-06-08 13:26:" in told
     assert '--from "2026-06-08 13:21:30"' in told

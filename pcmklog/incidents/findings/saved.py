@@ -27,7 +27,12 @@ def _load_step(values: list[Any]) -> AdviceStep:
     step = step._replace(commands=tuple(step.commands), command_lines=tuple(step.command_lines), changes=changes)
     saved = (goal for goal in step.goals if len(goal) == len(Goal._fields))  # 0.7.0 kept parts of the text there
     goals = (Goal(name, tuple(nodes), form, tuple(dict(pairs).items())) for name, nodes, form, pairs in saved)
-    return step._replace(goals=tuple(goals), additions=tuple(step.additions), instructions=tuple(step.instructions))
+    return step._replace(
+        goals=tuple(goals),
+        additions=tuple(step.additions),
+        premises=tuple(step.premises),
+        instructions=tuple(step.instructions),
+    )
 
 
 def _load_finding(row: Row) -> Finding:

@@ -57,27 +57,37 @@ class _Plan:
         return "" if is_continued else lead
 
     def _name_incident(self, account: Account) -> str:
-        label = self._labels.get(account.incident["id"], "the main incident" if self.has_introductions else "")
+        label = self._labels.get(account.incident["id"])
         return f"For {label}:" if label else ""
 
 
-def write_actions(writer: Writer, accounts: Sequence[Account], labels: Mapping[str, str] | None = None) -> list[Block]:
+def write_actions(
+    writer: Writer,
+    accounts: Sequence[Account],
+    labels: Mapping[str, str] | None = None,
+    minor: Mapping[str, Account] | None = None,
+) -> list[Block]:
     """Return the steps of some incidents, the most urgent first.  `labels` name the incidents by their ids.
 
-    Steps of an incident without a label get an introduction only if they follow those of another incident.
+    The steps of the `minor` incidents, which are given by their names, come last.
     """
-    restoring, preventing = split_actions(writer, accounts, labels)
+    plan = _Plan(writer, labels or {})
+    restoring, preventing = _add_steps(plan, writer, accounts)
+    for name, account in (minor or {}).items():
+        steps = [*account.incident["actions"], *_list_tests(account), *_list_prevention(account, is_minor=True)]
+        preventing += plan.add(steps, f"For {name}:", is_sequence=bool(account.incident.get("precautions")))
     remarks = (account.incident.get("steps_remark", "") for account in accounts if _has_our_steps(account))
     closing = make_paragraphs(plain(next(filter(None, remarks), "")), tone="quiet")
-    steps = _join_lists([*restoring, *preventing])
-    return make_section(HEADING, [*steps, *closing] if steps else [])
+    blocks = _join_lists([*restoring, *preventing])
+    return make_section(HEADING, [*blocks, *closing] if blocks else [])
 
 
-def split_actions(
-    writer: Writer, accounts: Sequence[Account], labels: Mapping[str, str] | None = None
-) -> tuple[list[Block], list[Block]]:
+def split_actions(writer: Writer, accounts: Sequence[Account]) -> tuple[list[Block], list[Block]]:
     """Return the steps that restore the service, and those that remove the cause or prevent a recurrence."""
-    plan = _Plan(writer, labels or {})
+    return _add_steps(_Plan(writer, {}), writer, accounts)
+
+
+def _add_steps(plan: _Plan, writer: Writer, accounts: Sequence[Account]) -> tuple[list[Block], list[Block]]:
     restoring: list[Block] = []
     for account in accounts:
         restoring += plan.add(account.incident["now"], account, is_sequence=True)
@@ -91,11 +101,20 @@ def split_actions(
         checks = []
     preventing: list[Block] = []
     for account in accounts:
-        steps = [*account.incident["fix"], *_list_tests(account), *checks, *account.incident["prevention"]]
+        steps = [*account.incident["fix"], *_list_tests(account), *checks, *_list_prevention(account)]
         is_sequence = bool(account.incident.get("precautions"))
         preventing += plan.add(steps if steps != checks else (), account, is_sequence=is_sequence)
     preventing += plan.add(open_work, f"Only after the steps above, {OPEN_WORK.lower()}")
     return restoring, preventing
+
+
+def _list_prevention(account: Account, *, is_minor: bool = False) -> list[str]:
+    """Return the preventive steps.  Ours are general advice, which a customer gets only for a main, known cause."""
+    incident = account.incident
+    is_ours = incident["prevention"] == incident.get("automatic", incident)["prevention"]
+    if account.writer.reader == "customer" and is_ours and (is_minor or not account.is_established):
+        return []
+    return incident["prevention"]
 
 
 def _join_lists(blocks: Sequence[Block]) -> list[Block]:

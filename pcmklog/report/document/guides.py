@@ -10,7 +10,7 @@ from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
 from pcmklog.report.postmortem.types import Postmortem
 
-UNTESTED = "This procedure has not been tested on a cluster like this one."
+UNTESTED = "This procedure follows the upstream documentation, but it is untested."
 
 
 def write_guides(writer: Writer, report: Report) -> list[Block]:
@@ -26,6 +26,6 @@ def _list_steps(postmortem: Postmortem) -> Iterator[str]:
 
 
 def _write_guide(writer: Writer, guide: Guide) -> list[Block]:
-    caution = [] if guide.is_tested else make_paragraphs(plain(UNTESTED), tone="warning")
+    caution = make_paragraphs(plain(UNTESTED), tone="warning")
     steps = Items([writer.write_step(step) for step in guide.steps], first_number=1)
     return make_section(f"Procedure: {guide.title}", [*caution, *writer.write_step(guide.conditions), steps])

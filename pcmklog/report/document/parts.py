@@ -41,11 +41,16 @@ UNLINKED = "It is not known whether the following is related to the incident:"
 
 
 def write_cause(account: Account) -> list[Block]:
-    """Return the part "Cause"."""
-    blocks = account.cause
-    if account.narrative["began_with_failback"] and not (account.narrative["factors"] or account.is_overruled):
-        blocks += make_paragraphs(*list_responses(account.writer, has_times=False)[:1])
-    return make_part(CAUSE, blocks)
+    """Return the part "Cause".  Its last paragraph has what made the incident worse."""
+    writer, narrative = account.writer, account.narrative
+    factors = account.list_unless_overruled(narrative["factors"])
+    # Next to an established cause, a customer needs the settings only if they explain why the service moved.
+    if writer.reader == "engineer" or narrative["began_with_failback"] or not account.is_established:
+        factors += account.list_unless_overruled(narrative.get("settings", []))
+    if narrative["began_with_failback"] and not (factors or account.is_overruled):
+        factors += list_responses(writer, has_times=False)[:1]
+    kept = (text for text in factors if not account.is_withdrawn(text))
+    return make_part(CAUSE, [*account.cause, *make_paragraphs(join_texts(*kept))])
 
 
 def write_impact(account: Account) -> list[Block]:

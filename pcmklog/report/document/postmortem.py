@@ -58,8 +58,7 @@ def _write_single(account: Account, small: Sequence[Account]) -> Iterator[Block]
     yield from background.write_statements(writer)
     yield from parts.write_timeline(account)
     yield from finder.withdraw_passages(account, parts.write_evidence(account))
-    labels = {own.incident["id"]: _name_small(own) for own in small}
-    yield from write_actions(writer, accounts, labels)
+    yield from write_actions(writer, [account], minor={_name_small(own): own for own in small})
     yield from parts.write_notes_on(account)
     yield from finder.withdraw_passages(account, parts.write_doubts(account, *_write_lacks(writer, [account])))
     yield from parts.write_ruled_out(account)

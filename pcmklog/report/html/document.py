@@ -26,7 +26,9 @@ from pcmklog.report.html.prose import format_citation, format_command
 DEEPEST_HEADING = 6
 MAX_SHORT_COMMAND = 80  # characters
 MAX_UNBROKEN = 22  # characters of a name that stays on one line
-LISTED_LINE = Markup('<div class="listed-line">{} <span><span class="listed-time">{}</span> <code>{}</code></span></div>')
+LISTED_LINE = Markup(
+    '<div class="listed-line">{} <span><span class="listed-time">{}</span> <code>{}</code></span></div>'
+)
 Classes = Sequence[tuple[object, str]]
 """Paragraphs, sections, list items and table rows that scripts or styles have to find, each with its class."""
 

@@ -14,7 +14,7 @@ from pcmklog.report.narrative.doubts import list_doubts, list_possible_causes
 from pcmklog.report.narrative.events import list_incident_rows
 from pcmklog.report.narrative.evidence import list_evidence
 from pcmklog.report.narrative.explanation import list_usual_causes, write_explanation
-from pcmklog.report.narrative.failures import list_factors
+from pcmklog.report.narrative.failures import list_deciding_settings, list_factors
 from pcmklog.report.narrative.final_state import write_final_state
 from pcmklog.report.narrative.impact import has_unexplained_range, list_consequences, write_impact
 from pcmklog.report.narrative.lengths import measure_outage
@@ -62,6 +62,7 @@ def write_narrative(case: IncidentContext, waterfall: Waterfall | None = None) -
         "deciding_error": quote_deciding_error(case),
         "leading_change": describe_leading_change(case),
         "factors": list_factors(case),
+        "settings": list_deciding_settings(case),
         "explanation": write_explanation(case),
         "usual_causes": list_usual_causes(case),
         "evidence": list_evidence(case, waterfall),

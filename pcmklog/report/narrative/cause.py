@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import replace
+from math import inf
+from operator import attrgetter
 
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.finding_roles import load_finding_roles
@@ -17,8 +19,8 @@ from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.changes import describe_linked_changes
 from pcmklog.report.narrative.claims import ANONYMOUS, list_names, word_claim, word_mechanism
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.report.narrative.failures import describe_failures, list_reactions
-from pcmklog.report.narrative.laws import Precedes, Statement, list_quotations, settle
+from pcmklog.report.narrative.failures import DatedSentence, list_course, list_main_failures
+from pcmklog.report.narrative.laws import Precedes, Statement, holds, list_quotations, settle
 from pcmklog.report.narrative.prose import (
     command,
     compose,
@@ -43,16 +45,27 @@ CHANGES = (*ACTS, concluded.EffectStands, concluded.ParameterChanged)
 
 
 def list_cause_sentences(case: IncidentContext) -> list[Prose]:
-    """Return the sentences of the part."""
+    """Return the sentences of the part.  What happened after the cause is in order of time."""
+    changes = [*describe_linked_changes(case)]
     if case.cause is None:
         opening: Prose = [NOT_SOUGHT if case.report.diagnosis is None else NOT_FOUND]
-        stated = [case.first_failure]
-        sentences = [opening, write_cause(case), write_error(case)]
+        course = list_course(case, [case.first_failure])
+        sentences = [opening, write_cause(case), write_error(case), *changes]
     else:
-        stated = _list_stated_findings(case)
-        sentences = [write_cause(case), _describe_mechanism(case.cause), quote_deciding_error(case)]
-    sentences += [*describe_failures(case, stated), *describe_linked_changes(case), *list_reactions(case)]
-    return drop_repeats(sentences)
+        course = list_course(case, _list_stated_findings(case))
+        course.append(DatedSentence(_date_deciding_error(case), quote_deciding_error(case)))
+        sentences = [*changes, write_cause(case), _describe_mechanism(case.cause)]
+    return drop_repeats([*sentences, *(sentence.text for sentence in sorted(course, key=attrgetter("at")))])
+
+
+def _date_deciding_error(case: IncidentContext) -> float:
+    """Return a time that puts the error directly after the sentence on its failure, which is logged a little later."""
+    error = next(_list_cause_errors(case), None)
+    logged = error.at if error else case.date_finding(case.report.headline.finding)
+    if logged is None:
+        return -inf
+    failures = (case.date_finding(failure) for failure in list_main_failures(case))
+    return min((at for at in failures if at is not None and at >= logged - 1), default=logged)
 
 
 def list_causes(case: IncidentContext) -> list[AnyClaim]:
@@ -183,7 +196,9 @@ def _describe_mechanism(cause: AnyClaim) -> Prose:
     """Return how the cause broke what failed, or else what the line of a finding shows."""
     if not isinstance(cause, observed.Found):
         return word_mechanism(cause)
-    mechanism = [] if is_symptom(cause.finding) else word_mechanism(cause)
+    if is_symptom(cause.finding) or findings.word_lesson(cause.finding, "cause"):  # that sentence has the mechanism
+        return []
+    mechanism = word_mechanism(cause)
     return mechanism or make_sentence(findings.word_lesson(cause.finding, "proof"))
 
 
@@ -232,4 +247,6 @@ def quote_error(case: IncidentContext, error: observed.ProgramLogged) -> Prose:
 
 def _quote_finding(case: IncidentContext, finding: Finding) -> Prose:
     sentence = say("The error was <message>", message=quote(finding.quote))
-    return settle(case, Statement(sentence, list_quotations(sentence, finding.evidence)))
+    if holds(case, *list_quotations(sentence, finding.evidence)):
+        return sentence
+    return say("The reason was that <reason>", reason=unmarked(finding.quote))  # a reader of the line has worded it

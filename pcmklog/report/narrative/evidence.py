@@ -10,6 +10,7 @@ from typing import NamedTuple
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.cited_events import cite_finding
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
+from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.since_success.value import FileModified
 from pcmklog.model import Evidence, Finding, Line
@@ -23,7 +24,7 @@ from pcmklog.report.postmortem.types import Waterfall, WaterfallSequence, Waterf
 from pcmklog.timeline.entry import Proof
 from pcmklog.words import format_iso
 
-MAX_LINES = 6
+MAX_LINES, MAX_SUPPORTING = 6, 3
 SAME_END = 32  # characters with which a message ends in each of the logs that have it
 PACEMAKER_START, UNIT_START = "pacemakerd started", "start of {}"  # steps of a waterfall
 SECTION_HEADER = re.compile(r"\[\w+\]")
@@ -81,6 +82,8 @@ def _list_lines(case: IncidentContext, claim: AnyClaim) -> Iterator[_Proof]:
         shown = case.locate_event(claim.finding)[1]
         proofs = [proof for proof in claim.finding.evidence[:MAX_LINES] if case.report.read_line(proof) == shown][:1]
         proofs += _find_quoted_line(case, claim.finding)
+        if claim.finding.code in load_finding_roles()["inferred"]:  # no single line shows that something did not happen
+            proofs += claim.finding.evidence[:MAX_SUPPORTING]
         proofs += (proof for proof in claim.finding.evidence[:2] if isinstance(proof, Line) and claim is case.cause)
     else:
         proofs = [*claim.evidence[: 1 if isinstance(claim, (*ACTS, observed.ProgramLogged)) else 2]]
@@ -104,7 +107,7 @@ def _list_further_lines(case: IncidentContext) -> Iterator[_Proof]:
         (change.proof, change.at) for change in list_linked_changes(case) if not isinstance(change.act, FileModified)
     ]
     outage = case.main_outages[0].outage if case.main_outages else None
-    if outage and isinstance(outage.began_proof, Line) and outage.reason == "failure":  # the service's own line
+    if outage and isinstance(outage.began_proof, Line) and outage.sign == "last words":  # the service's own line
         dated.append((outage.began_proof, outage.began))
     decisions = (entry for entry in case.entries if entry.kind == "fencing-decided") if case.fenced else ()
     dated += [(entry.proofs[-1], entry.ts) for entry in decisions if entry.details.peer in case.fenced][:1]

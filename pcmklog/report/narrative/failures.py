@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from math import inf
+from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
@@ -12,7 +13,7 @@ from pcmklog.incidents.decision_sentences import describe_decision
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.first_failure import is_restated
 from pcmklog.incidents.lessons import find_lesson
-from pcmklog.model import SAYS_WHY, Evidence, Finding
+from pcmklog.model import GRAVE, SAYS_WHY, Evidence, Finding
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.claims import list_names, word_claim
 from pcmklog.report.narrative.context import IncidentContext
@@ -31,25 +32,50 @@ from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.words import clock
 
-MAX_FAILURES = 3
+MAX_FAILURES = 4
 MAX_MESSAGES = 2  # of programs, among the contributing factors
 
 
-def describe_failures(case: IncidentContext, stated: Sequence[Finding]) -> Iterator[Prose]:
-    """Yield a sentence for each main failure in order of time, without those that are `stated` elsewhere."""
+class DatedSentence(NamedTuple):
+    """A sentence with the time by which it is sorted."""
+
+    at: float
+    text: Prose
+
+
+def list_course(case: IncidentContext, stated: Sequence[Finding]) -> list[DatedSentence]:
+    """Return the sentences on the trigger, the main failures and the reaction.  Some failures are `stated` already."""
     failures = [failure for failure in list_main_failures(case) if not any(_is_same(failure, one) for one in stated)]
-    for failure in sorted(failures, key=lambda failure: coalesce(case.date_finding(failure), -inf)):
-        yield _describe_failure(case, failure)
+    is_in_title = not (case.main_outages or case.fenced) and case.first_failure is not case.report.headline.finding
+    if is_in_title and case.cause is not None:
+        failures = [failure for failure in failures if failure is not case.report.headline.finding]
+    sentences = [
+        DatedSentence(coalesce(case.date_finding(own), -inf), _describe_failure(case, own)) for own in failures
+    ]
+    return [*_describe_trigger(case), *sentences, *_describe_reaction(case)]
+
+
+def _describe_trigger(case: IncidentContext) -> Iterator[DatedSentence]:
+    """Yield the command that made the cluster stop or move a service, if the fault was already there."""
+    causes = {claim.evidence for claim in case.report.cause}
+    commands = (one for one in case.report.first_triggers if isinstance(one, observed.CommandRun) and one.at)
+    for trigger in [command for command in commands if command.evidence not in causes][-1:]:
+        if case.cause is not None and case.main_outages:
+            sentence = word_claim(trigger)
+            checked = settle(case, Statement(sentence, list_quotations(sentence, trigger.evidence)))
+            yield DatedSentence(trigger.at or -inf, checked)
 
 
 def list_main_failures(case: IncidentContext) -> list[Finding]:
-    """Return the first failure, a fault that it exposed, what prevented the recovery, and the most severe failure."""
+    """Return the first failure, a fault that it exposed, what prevented the recovery, and the most severe failures."""
     report, graph = case.report, load_graph()
     candidates = [
         case.first_failure,
         report.second_fault.finding if report.second_fault else None,
         report.prolonging,
         report.headline.finding,
+        next((finding for finding in report.findings if finding.operation and finding.severity in GRAVE), None),
+        *report.main_facts[:1],
         *case.select_findings(graph.failed_fencings)[:1],
         *case.select_findings([SECOND_COPY])[:1],
     ]
@@ -82,19 +108,22 @@ def _describe_failure(case: IncidentContext, failure: Finding) -> Prose:
     return make_sentence(event) or findings.word_title(failure, has_quote=False)
 
 
-def list_reactions(case: IncidentContext) -> list[Prose]:
-    """Return why the cluster reacted as it did, and then the contributing factors."""
+def _describe_reaction(case: IncidentContext) -> list[DatedSentence]:
+    """Return why the cluster reacted as it did.  The last reaction in the table is the most specific."""
     report = case.report
     decided = {told.decision.entry for told in report.decisions if told.is_shown}
-    sentences: list[Prose] = []
+    sentences = []
     for reaction in select_reactions(report.findings, decided, has_outage=bool(report.outages)):
-        if not reaction.get("is_general") and (not reaction.get("needs_fencing") or holds(case, WasFenced())):
-            sentences = [unmarked(reaction["text"])]  # the last one in the table is the most specific
-    return [*sentences, *list_factors(case)]
+        if reaction.get("needs_fencing") and holds(case, WasFenced()):
+            fenced = min((entry.ts for entry in case.fencing_entries), default=inf)
+            sentences.append(DatedSentence(fenced, unmarked(reaction["text"])))
+        elif not (reaction.get("needs_fencing") or reaction.get("is_general")):
+            sentences.append(DatedSentence(inf, unmarked(reaction["text"])))
+    return sentences[-1:]
 
 
 def list_factors(case: IncidentContext) -> list[Prose]:
-    """Return what exposed or prolonged the fault, with the settings that decided how the cluster reacted."""
+    """Return what exposed or prolonged the fault."""
     report, failures = case.report, list_main_failures(case)
     messages = [claim for claim in report.worse if isinstance(claim, observed.ProgramLogged)]
     sentences = []
@@ -104,17 +133,24 @@ def list_factors(case: IncidentContext) -> list[Prose]:
             proofs = (*claim.evidence, *(claim.finding.evidence if claim.finding else ()))
             weaker = Statement(word_claim(claim)) if claim.finding and claim not in messages else None
             sentences.append(settle(case, Statement(sentence, list_quotations(sentence, proofs), weaker)))
-    for told in report.decisions:
-        if told.is_shown:
-            settings = told.decision.settings
-            names = [getattr(setting, "name", "") or setting.element for setting in settings]
-            sentence = unmarked(describe_decision(told.decision, told.resources), names)
-            line = next((report.read_line(setting.proof) for setting in settings if setting.proof), None)
-            sentences.append(add_citation(sentence, line))
+    return drop_repeats(sentences)
+
+
+def list_deciding_settings(case: IncidentContext) -> list[Prose]:
+    """Return the unusual settings that decided how the cluster reacted."""
+    sentences = []
+    for told in (told for told in case.report.decisions if told.is_shown):
+        settings = told.decision.settings
+        names = [getattr(setting, "name", "") or setting.element for setting in settings]
+        sentence = unmarked(describe_decision(told.decision, told.resources), names)
+        line = next((case.report.read_line(setting.proof) for setting in settings if setting.proof), None)
+        sentences.append(add_citation(sentence, line))
     return drop_repeats(sentences)
 
 
 def _is_stated(claim: AnyClaim, failures: Sequence[Finding]) -> bool:
+    if isinstance(claim, observed.StopTimedOut):
+        return any(finding.operation == "stop" and claim.resource in finding.resources for finding in failures)
     return isinstance(claim, observed.Found) and any(claim.finding is finding for finding in failures)
 
 
@@ -123,8 +159,8 @@ def word_factor(claim: AnyClaim, line: Evidence | None) -> Prose:
     finding = claim.finding
     if isinstance(claim, observed.Found):
         return add_citation(word_claim(claim), line)
-    if isinstance(claim, observed.RuleStates):
-        sentence = add_citation(unmarked(claim.text, list_names(claim)), line)
+    if isinstance(claim, observed.RuleStates):  # its line shows the finding, and not always this sentence
+        sentence = make_sentence(unmarked(claim.text, list_names(claim)))
     else:
         sentence = add_citation(word_claim(claim, line), line)
     error = finding.quote or finding.extra.get("reason", "") if finding and find_lesson(finding, "repair") else ""

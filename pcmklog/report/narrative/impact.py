@@ -15,6 +15,7 @@ from pcmklog.incidents.claims.observed import (
     ServiceDown,
 )
 from pcmklog.incidents.downtime import was_cut_off
+from pcmklog.incidents.leftovers import lacks_services
 from pcmklog.incidents.outage_sentences import group_alike
 from pcmklog.incidents.sentences import describe_claim
 from pcmklog.report.data.waits import describe_main_wait
@@ -33,7 +34,8 @@ from pcmklog.state.resources.waits import is_stop_unfinished, select_main_waits
 from pcmklog.words import clock, day, display_zone, is_other_day, times
 
 NO_OUTAGE = "The logs show no service outage from this fault."
-OUTAGE_UNKNOWN = "The logs do not show whether a service was down."
+NO_RESOURCES = "The cluster has no resources, so no service was affected."
+OUTAGE_UNKNOWN = "No start or stop of a service was found in the logs, so it is not known whether one was down."
 TOGETHER_S = 2.0  # services that go down and come back within this time share a sentence
 MAX_SENTENCES = 3  # on outages; the table has all
 
@@ -307,12 +309,25 @@ def _describe_no_outage(case: IncidentContext) -> Iterator[Prose]:
         elif claim.open_stops or claim.unplaced or claim.left_stopped or claim.down_meanwhile:
             yield unmarked(describe_claim(replace(claim, effect="")))
         elif not claim.is_vacuous:
-            yield [NO_OUTAGE if claim.are_services_logged else OUTAGE_UNKNOWN]
+            yield [NO_OUTAGE if claim.are_services_logged else _judge_unlogged_services(case)]
         elif not case.is_excerpt:
             lone = (other.alone for other in case.report.impact if isinstance(other, SecondaryMissing))
             for primary in lone:
                 template = "The logs show no outage of the primary of `<name>` on `<node>`"
                 yield say(template, name=primary.resource, node=primary.node)
+
+
+def _judge_unlogged_services(case: IncidentContext) -> str:
+    """Return what the newest CIB shows of the services, for logs that have none of their operations."""
+    placement = read_final_state(case.store).placement
+    if placement is None:
+        return OUTAGE_UNKNOWN
+    if lacks_services(case.store):
+        return NO_RESOURCES
+    services = (
+        state for name, state in placement.resources.items() if not placement.cib.resources[name].is_fence_device
+    )
+    return NO_OUTAGE if all(state.running_on for state in services) else OUTAGE_UNKNOWN
 
 
 def _describe_fencing(case: IncidentContext) -> Iterator[Prose]:
@@ -340,7 +355,8 @@ def list_consequences(case: IncidentContext) -> list[Prose]:
         if isinstance(claim, PrimaryLost | SecondaryMissing | RuleStates):
             sentences.append(unmarked(describe_claim(claim)))
         elif isinstance(claim, NoOutage) and claim.effect and not case.fenced:
-            sentences.append(unmarked(claim.effect))
+            is_known_harmless = not claim.are_services_logged and _judge_unlogged_services(case) != OUTAGE_UNKNOWN
+            sentences.append([] if is_known_harmless else unmarked(claim.effect))
     if report.locked_out:
         template = "These are the outages as Pacemaker saw them. `<name>` may have served clients between its restarts"
         sentences.append(say(template, name=report.locked_out))
@@ -385,6 +401,7 @@ def describe_returned_nodes(case: IncidentContext) -> Iterator[Prose]:
     earlier = (away for claim in case.report.impact if isinstance(claim, NoOutage) for away in claim.absences)
     absences = [one for one in dict.fromkeys((*earlier, *incident.absences)) if (one.rejoined or 0.0) > began]
     over = [one for one in absences if one.rejoined and one.rejoined > one.noticed and one not in bare]
+    over = [one for one in over if one.node not in case.fenced and not one.is_planned]  # the timeline has these
     for node, (_, *others) in [*group_rows(over, "node").items()][:MAX_SENTENCES]:
         if not others and (period := _find_absence_rows(case, node)):
             since, until = period

@@ -15,6 +15,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.report.narrative.brief import name_cause_briefly
 from pcmklog.report.narrative.cause import list_cause_sentences, write_cause
 from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.failures import list_deciding_settings, list_factors
 from pcmklog.report.narrative.final_state import write_final_state
 from pcmklog.report.narrative.impact import list_consequences, write_impact
 from pcmklog.report.narrative.prose import join_sentences, spell
@@ -78,9 +79,10 @@ class PlainNarrative:
 
     @cached_property
     def sentences(self) -> list[str]:
-        """The same, followed by the consequences, the final state and the risk that the fault returns."""
+        """The same, followed by the contributing factors, the consequences, the final state and the risks."""
         state = (f"{STATE_HEADING}: {text}" for text in self.final_state)
-        return [*dict.fromkeys((*self.brief, *self.consequences, *state, *self._spell(list_incident_risks)))]
+        factors = (*self._spell(list_factors), *self._spell(list_deciding_settings))
+        return [*dict.fromkeys((*self.brief, *factors, *self.consequences, *state, *self._spell(list_incident_risks)))]
 
     def _spell(self, write: Callable[[IncidentContext], Iterable[Prose]]) -> list[str]:
         with contain_errors(self.case.store, WORDING), self.case.report.bind_day():

@@ -6,12 +6,15 @@ from collections.abc import Collection, Iterable, Iterator
 
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.cited_events import find_linked_change
-from pcmklog.incidents.claims import concluded
+from pcmklog.incidents.claims import AnyClaim, concluded
 from pcmklog.incidents.claims.observed import Found, NodeEndState
+from pcmklog.incidents.diagnosis.catalogue import get_entry
+from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.leftovers import Leftover, list_leftovers, map_unready_nodes
+from pcmklog.incidents.leftovers import Leftover, lacks_services, list_leftovers, map_unready_nodes
 from pcmklog.incidents.since_success.value import PackageChanged
 from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.model import GRAVE
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.prose import compose, drop_repeats, say
 from pcmklog.report.narrative.types import Prose
@@ -40,8 +43,8 @@ HAZARDS = {
 
 
 def list_cluster_risks(store: Store, reports: Iterable[IncidentReport]) -> list[Prose]:
-    """Return the risks that the final state shows.  An excerpt has no final state."""
-    if is_excerpt(store):
+    """Return the risks that the final state shows.  An excerpt has no final state, and an empty cluster no risk."""
+    if is_excerpt(store) or lacks_services(store):
         return []
     final = read_final_state(store)
     down = list_down_resources(store)
@@ -112,9 +115,11 @@ def _describe_missing_nodes(store: Store, final: FinalState, reports: Iterable[I
 
 def _describe_fencing(store: Store, final: FinalState) -> Iterator[Prose]:
     if final.placement and not final.placement.cib.is_fencing_enabled:
-        yield ["Fencing is disabled, so a service can run on two nodes at once if the nodes lose contact."]
+        yield [
+            "Fencing is disabled, so a service can run on two nodes at once if the nodes lose contact. Set up fencing."
+        ]
     elif final.lacks_fence_device:
-        yield ["The cluster has no fence device, so it cannot recover services after the loss of a node."]
+        yield ["The cluster has no fence device, so it cannot recover services after the loss of a node. Add a device."]
     results = (entry for entry in read_timeline(store) if entry.kind in ("fenced", "fencing-failed") and entry.node)
     last_results = {entry.node or "": entry.kind for entry in results}
     if failed := [node for node, kind in last_results.items() if kind == "fencing-failed"]:
@@ -144,19 +149,32 @@ def list_incident_risks(case: IncidentContext) -> list[Prose]:
 
 def _describe_recurrence(case: IncidentContext) -> Prose:
     report, cause = case.report, case.cause
-    is_lasting = report.incident.is_open and not report.outages  # the final state says so
-    if case.is_excerpt or is_lasting or any(case.is_still_down(claim.outage) for claim in case.main_outages):
-        return []
-    if report.repairs:
+    has_failed = any(finding.severity in GRAVE and not is_setting(finding) for finding in report.findings)
+    if case.is_excerpt or report.repairs or report.diagnosis is None or not (has_failed or report.outages):
         return []
     if cause is None:
-        return ["The failure can recur until its cause is found."] if report.diagnosis else []
+        return ["The failure can recur until its cause is found."]
+    is_down = any(case.is_still_down(claim.outage) for claim in case.main_outages)
     if isinstance(cause, concluded.UnitOutOfOrder):
         return ["No fix is logged, so the next reboot can fail in the same way."]
+    return [] if is_down or _is_passing(cause) else _describe_missing_fix(report, cause)
+
+
+def _describe_missing_fix(report: IncidentReport, cause: AnyClaim) -> Prose:
+    if report.incident.is_open and not report.outages:
+        return ["No fix is logged, so the next start can fail in the same way."]
     is_setting_at_fault = isinstance(cause, Found) and is_setting(cause.finding) and cause.finding.at is None
     if report.is_unrepaired or is_setting_at_fault:
         return ["No fix is logged, so the same failure can happen again."]
+    if any(action.step.effect != "reads" and not action.restores for action in report.plan.actions):
+        return ["No fix was found in the logs, so the failure can recur until the steps below are taken."]
     return []
+
+
+def _is_passing(cause: AnyClaim) -> bool:
+    """Return whether a cause is a single act, such as killing a process, which leaves nothing to repair."""
+    is_sudden = isinstance(cause, concluded.EffectStands) and get_entry(cause.effect).is_sudden
+    return is_sudden or isinstance(cause, ACTS)
 
 
 def _describe_spread(case: IncidentContext) -> Iterator[Prose]:

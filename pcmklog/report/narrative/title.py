@@ -26,7 +26,7 @@ from pcmklog.report.narrative.lengths import measure_outage, spell_outage, spell
 from pcmklog.report.narrative.outages import list_failures
 from pcmklog.report.narrative.prose import be, capitalize, compose, shorten_reason, spell, unmarked
 from pcmklog.report.narrative.types import WORDING, Prose, Span
-from pcmklog.rules.engine.causes import load_graph
+from pcmklog.rules.engine.causes import is_setting, load_graph
 from pcmklog.state.resources.tables import MOVES, Outage
 from pcmklog.words import NOBODY, full_stop, name_this_node, times
 
@@ -137,8 +137,13 @@ def _is_obstacle(case: IncidentContext) -> bool:
     """Return whether the headline is about fencing that a failure made necessary, but did not cause to fail."""
     headline = case.report.headline.finding
     is_explained = headline is case.report.prolonging or (case.cause is not None and case.cause.finding is headline)
-    follows_failure = any(is_symptom(finding) or finding.daemon for finding in case.path[:-1])
+    follows_failure = any(is_symptom(one) or one.daemon or _keeps_node_out(one) for one in case.path[:-1])
     return headline.code in load_finding_roles()["obstacles"] and follows_failure and not is_explained
+
+
+def _keeps_node_out(finding: Finding) -> bool:
+    """Return whether a finding is about the configuration of the membership, and so not about a fence device."""
+    return is_setting(finding) and not finding.resources and not finding.code.startswith(FENCING_RULES)
 
 
 def _is_named(node: str | None, effect: Prose) -> bool:

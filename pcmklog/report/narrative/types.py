@@ -119,12 +119,13 @@ class Narrative(TypedDict):
     longest_outage_s: float | None  # null if an outage has no known end
     fenced: list[str]
     is_established: bool
-    cause_sentences: list[Prose]  # the whole part "Cause"; the next five keys repeat some of its sentences
+    cause_sentences: list[Prose]  # the first paragraph of "Cause"; the next four keys repeat some of its sentences
     cause: Prose  # or else the first failure
     error: Prose  # of that failure
     deciding_error: Prose  # of an established cause
     leading_change: Prose  # the most relevant change, if its link to the failure is strong
-    factors: list[Prose]
+    factors: list[Prose]  # the second paragraph
+    settings: NotRequired[list[Prose]]  # that decided how the cluster reacted
     explanation: Prose  # the general rule; like the next key, it is only for `why`
     usual_causes: list[Prose]
     evidence: list[Prose]  # each is the quotation of a whole line, which also has its time `at`

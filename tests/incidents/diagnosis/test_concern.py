@@ -197,7 +197,7 @@ def test_the_reason_on_the_next_node_is_told_as_that_nodes(tell):
     assert "body_sise" in read(report, "cause")
     assert "on n1" in read(report, "cause")
     assert "no reason was found" not in read_summary(report)
-    assert re.search(r"Root cause [^:]*main\.conf was rejected on n1", read_summary(report))
+    assert re.search(r"Cause: [^:]*main\.conf was rejected on n1", read_summary(report))
     assert "/etc/shopd/main.conf" in " ".join(first(report)["actions"])
 
 
@@ -221,7 +221,7 @@ def test_a_second_service_without_a_reason_does_not_get_that_of_the_first(tell):
     report = tell(*fail_both(), cib=APART)
     assert "because" not in first(report)["title"]["text"]
     sentences = read_summary(report).split(". ")
-    assert any("vip" in sentence and "separate fault" in sentence for sentence in sentences)
+    assert any("vip" in sentence and "was not found" in sentence for sentence in sentences)
     assert [sentence for sentence in sentences if re.search("vip .*because .*extra", sentence)] == []
 
 

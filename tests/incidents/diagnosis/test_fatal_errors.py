@@ -56,7 +56,7 @@ BLAMED = re.compile("on n1 logged|ran into the error")  # how the summary quotes
 
 
 def read_cause(screen):
-    return re.search("Root cause (.*?) (?:Final state|Explanation|Evidence) ", screen)[1]
+    return re.search("Cause: (.*?) (?:Impact:|State at the end|Evidence )", screen)[1]
 
 
 @pytest.mark.parametrize("is_whole", [False, True])
@@ -65,7 +65,7 @@ def test_an_unknown_last_error_is_the_cause(tmp_path, name, is_whole):
     screen = read_screen(tmp_path, GIVING_UP[name], is_whole=is_whole)
     assert REASON in read_cause(screen)
     assert "on n1" in read_cause(screen).lower()
-    assert "Not established" not in screen
+    assert "cause was not found" not in screen
 
 
 @pytest.mark.parametrize("name", INNOCENT)
@@ -86,7 +86,7 @@ def test_the_first_error_of_heartbeat_leads(tmp_path):
 01.0 heartbeat: [44]: ERROR: Heartbeat not started: configuration error.
 """
     screen = read_screen(tmp_path, lines)
-    assert re.search('Evidence - [^"]*"[^"]*Client child command', screen)
+    assert re.search(r"Evidence \S+ \S+ heartbeat: ERROR: Client child command", screen)
     assert "libexec" in screen
     assert "not known to pcmklog" not in screen
 
@@ -123,7 +123,7 @@ def test_an_error_that_a_good_startup_has_too_is_no_reason(tmp_path):
 20.0 corosync[60]:   [MAIN  ] Node was shut down by a signal
 20.1 corosync[60]:   [MAIN  ] Corosync Cluster Engine exiting normally
 {re.sub("(?m)^0", "4", fail_corosync(15, "[KNET  ] Unable to polish the gadget", "[KNET  ] Unable to fold it"))}"""
-    assert re.search("at 14:10:41 [^.]* Unable to fold it", read_screen(tmp_path, good, is_whole=True))
+    assert re.search("14:10:41 corosync: [^.]* Unable to fold it", read_screen(tmp_path, good, is_whole=True))
 
 
 def test_a_process_of_an_earlier_boot_may_have_had_the_same_pid(tmp_path):
