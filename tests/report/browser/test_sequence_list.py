@@ -79,7 +79,7 @@ def test_an_incident_leads_to_the_comparison_of_its_startup(reader):
 
 def test_a_healthy_report_has_a_chart_on_its_first_screen(reader):
     reader.open(render_sample("bundles/corosync3-healthy.tar.gz"), size=(1440, 900))
-    assert reader.locate(".time-chart")["bottom"] < 900
+    assert reader.locate(".time-chart .of-node")["bottom"] < 900
 
 
 def test_the_navigation_is_one_row_at_1400_pixels(browser):
