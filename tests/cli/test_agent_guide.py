@@ -92,7 +92,7 @@ def test_the_size_that_a_cut_summary_suggests_shows_all_sections(run, database):
 def test_the_recommended_actions_are_the_last_section_to_be_omitted(run):
     bundle = next(SAMPLES.glob("lab/*/old_primary_locked/*.tar*"))
     summary = run("evidence", bundle, "--brief", "--size", "7000").stdout
-    assert "\nRecommended actions\n" in summary
+    assert "\nWhat to do\n" in summary
     assert "Omitted sections: " in summary
 
 

@@ -78,7 +78,7 @@ def test_an_event_that_two_rules_find_is_reported_once_with_its_line():
 
 def test_the_remark_on_any_node_goes_with_the_steps_that_it_is_about(tmp_path):
     sample, remark = "procedures/next-node-too-early.tar.xz", 'If a step says "one node"'
-    assert remark in write_postmortem(sample).partition("## Recommended actions")[2]
+    assert remark in write_postmortem(sample).partition("## What to do")[2]
     assert "pcmklog" not in write_postmortem(sample)
     (notes := tmp_path / "notes.md").write_text("Cause: The second node was stopped too early.\nNow: Start prd7a.\n")
     assert remark not in render_bytes(analyze([SAMPLES / sample], notes=notes), "postmortem").decode()
@@ -116,7 +116,7 @@ def test_the_undated_mark_of_a_later_boot_is_no_evidence(run):
 
 
 def test_a_shutdown_that_still_hangs_gets_a_step_before_the_repair_of_its_cause():
-    steps = write_postmortem("bundles/plugin-v0-with-v1.tar.bz2").partition("## Recommended actions")[2]
+    steps = write_postmortem("bundles/plugin-v0-with-v1.tar.bz2").partition("## What to do")[2]
     assert " 1. Pacemaker was still shutting down on node2" in steps
 
 

@@ -15,7 +15,7 @@ from tests.support.paths import SAMPLES
 from tools.score.trials.views.rebuilt import list_asked
 
 pytestmark = pytest.mark.slow
-ACTIONS = "## Recommended actions"
+ACTIONS = "## What to do"
 
 
 @pytest.fixture(scope="module")

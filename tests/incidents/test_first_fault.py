@@ -155,8 +155,8 @@ def test_an_edit_of_another_key_is_not_blamed(tmp_path, error):
     for part in ("title", "trigger", "cause", "suspects", "evidence", "worse", "actions"):
         assert "log_warnings" not in str(first(report)[part])
     summary = render(report, "text")  # it may list the edit as a change that is not proven to be the cause
-    assert "log_warnings" not in cut_section(summary, "Root cause").partition("may be related")[0]
-    assert "log_warnings" not in cut_section(summary, "Recommended actions")
+    assert "log_warnings" not in cut_section(summary, "Cause").partition("may be related")[0]
+    assert "log_warnings" not in cut_section(summary, "What to do")
 
 
 @pytest.mark.parametrize("edit", ["vault_timeout=9/vault_timeout=2", "use_keyring=off/use_keyring=on"])

@@ -72,7 +72,7 @@ def test_a_recorded_takeover_by_hand_is_told_and_maintenance_is_not_ended():
     assert list_takeovers(report) == [("db-frankfurt2", "yes")]
     assert_in_order(screen, "pg_dumpall", "Decide which copy", GUIDE, "Wait until", "end maintenance mode")
     assert "maintenance-mode=false" not in screen
-    assert cut_section(render(report), "Root cause").count("property maintenance-mode is true") <= 1
+    assert cut_section(render(report), "Cause").count("property maintenance-mode is true") <= 1
     assert "Is the server running" not in screen  # that was before the replication worked
 
 

@@ -37,7 +37,7 @@ def test_the_screen_tells_what_the_releases_did(name, said, unsaid):
     [("schema-dropped-rolling", "cibadmin --modify"), ("upgrade-lost-program", "Install the program")],
 )
 def test_the_repair_comes_before_the_next_upgrade(name, repair):
-    steps = cut_section(render_screen(sample_report(SAMPLES / "daemons" / f"{name}.tar.xz")), "Recommended actions")
+    steps = cut_section(render_screen(sample_report(SAMPLES / "daemons" / f"{name}.tar.xz")), "What to do")
     assert repair in steps.partition("to Pacemaker 3.0.0")[0]
 
 

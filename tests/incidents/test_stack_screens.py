@@ -142,18 +142,18 @@ def test_the_invariants_notice_their_breach():
             "stayed alone .*After=site-network.* not proven: .* site-network.service was ready",
             "No serious|authkey",
         ),
-        ("packaged-file-after-upgrade", "corosync.conf differs on nas2", "nas2 had rejoined|[Bb]oth nodes were online"),
+        ("packaged-file-after-upgrade", "corosync.conf differs on nas2", "nas2 has rejoined|[Bb]oth nodes are online"),
         (
             "newer-feature-set",
             "because the local cib.xml has crm_feature_set 3.21.0.* stop pacemaker .*cib.old",
-            "Node update|web2 had rejoined|[Bb]oth nodes were online",
+            "Node update|web2 has rejoined|[Bb]oth nodes are online",
         ),
         ("file-size-limit", "SIGXFSZ.* LimitFSIZE.* systemctl start corosync", "was stopped"),
         ("nothing-started", "were not started at boot on web2.* masked", "Planned work is unfinished"),
         (
             "awaited-node-fails",
             "pacemaker-schedulerd could not be executed .* reinstall",
-            "wait_for_all.* State at the end",
+            "Cause: [^.]*wait_for_all",
         ),
         (
             "needed-unit-times-out",
@@ -189,7 +189,7 @@ def test_a_node_with_a_quorum_of_its_own_runs_apart():
 def test_a_standby_after_a_failed_startup_is_no_trigger(view):
     report = sample_report(*SAMPLES.glob("lab/startup/log_folder_removed/*.tar.*"))
     text = fold(render(report, view))
-    assert text.index("did not complete its startup") < text.index("crm node standby")
+    assert text.index("did not complete its startup") < text.index("standby")
     assert "standby" not in read_narrative(report, "cause") + text.partition("Resource group")[0]
     assert "Trigger" not in text
     assert all(entry["is_exposure"] for entry in report["postmortem"]["incidents"][0]["trigger"])

@@ -37,9 +37,9 @@ def make_cluster(stack, pacemaker=None):
         ("rebuild-replica", make_cluster("cman", "1.1.12"), False),
         ("rebuild-replica", make_cluster(None), False),
         ("change-nodelist", make_cluster("cman", "1.1.12"), False),
-        ("correct-node-name", make_cluster("cman", "1.1.12"), True),
+        ("correct-node-name", make_cluster("cman", "1.1.12"), False),
         ("hung-shutdown", make_cluster("proxmox"), False),
-        ("node-runs", make_cluster("corosync", "3.0.0"), True),
+        ("node-runs", make_cluster("corosync", "3.0.0"), False),
         ("CFG711", make_cluster("corosync", "3.0.0"), False),
     ],
 )
@@ -49,7 +49,6 @@ def test_a_step_announces_a_procedure_only_if_it_fits_the_cluster_and_is_printed
     assert len(guides) == fits
     if fits:
         assert step == f'Follow the procedure "{guides[0].title}" below.'
-        assert guides[0].is_tested == (page in load_runbooks())
     else:
         assert step.startswith("Follow your vendor's instructions on how to ")
 

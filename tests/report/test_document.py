@@ -103,7 +103,7 @@ def test_colour_replaces_the_backticks():
 @pytest.mark.parametrize("bundle", [LATE_DATABASE, FENCED, PLUGIN], ids=lambda path: path.name)
 def test_a_post_mortem_has_the_sections_in_order(bundle):
     headings = [heading.partition(":")[0] for heading in build(bundle)]
-    expected = ["Summary", "Environment", "Impact", "Root cause", "Timeline", "Final state", "Recommended actions"]
+    expected = ["Summary", "Environment", "Impact", "Root cause", "Timeline", "Final state", "What to do"]
     assert headings[: len(expected)] == expected
 
 

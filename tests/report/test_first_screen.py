@@ -21,14 +21,14 @@ CERTIFICATE = SAMPLES / "bundles/corosync3-missing-certificate.tar.xz"
 def test_a_single_fault_has_its_evidence_and_one_list_of_steps(bundle):
     screen = render(sample_report(bundle), "text")
     assert re.search(r"(?s)Impact .*:\d+\)\.\n.*\nTimeline\n.*(Restore the service|Prevent a recurrence)\n", screen)
-    numbers = [*map(int, re.findall(r"(?m)^ +(\d+)\. ", screen.partition("Recommended actions")[2]))]
+    numbers = [*map(int, re.findall(r"(?m)^ +(\d+)\. ", screen.partition("What to do")[2]))]
     assert numbers == [*range(1, max(numbers) + 1)]
     assert re.sub(r"Times are given in .*", "", screen).count("UTC") == 1
 
 
 def test_the_cause_has_its_command_and_is_explained_by_its_mechanism():
     screen = render(sample_report(MASKED), "text")
-    cause = cut_section(screen, "Root cause")
+    cause = cut_section(screen, "Cause")
     assert cause.count("was masked") == 1
     assert all(value in cause for value in ("15:27:57", "px-south", "ops", "systemctl mask squid"))
     assert cut_section(screen, "Explanation").count("A masked unit cannot be started.") == 1
@@ -91,8 +91,8 @@ def test_a_command_in_another_zone_says_so(zone, program, is_marked):
 @pytest.mark.parametrize(
     ("case", "section", "words"),
     [
-        ("network/icmp_dropped", "Root cause", "bans intra from"),
-        ("placement/attribute_until_reboot", "Recommended actions", "can move every resource"),
+        ("network/icmp_dropped", "Cause", "bans intra from"),
+        ("placement/attribute_until_reboot", "What to do", "can move every resource"),
     ],
 )
 def test_a_rule_for_several_nodes_and_a_caution_are_told_once(case, section, words):
@@ -109,7 +109,7 @@ def test_a_node_that_stays_out_after_a_reboot_is_named_beside_another_incident(t
         (480, "n2", "kernel: Linux version 6.1.0 (gcc) #1 SMP"),
     ]
     screen = render(analyze_shop(tmp_path, *FAILED, *reboot), "text")
-    assert re.search(r"n2 had booted but had not rejoined", cut_section(screen, "Final state"))
+    assert re.search(r"n2 has booted but has not rejoined", cut_section(screen, "State at the end of the logs"))
 
 
 @pytest.mark.slow

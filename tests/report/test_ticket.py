@@ -158,7 +158,7 @@ def test_ticket_gives_the_steps_as_a_list_and_always_a_next_one() -> None:
     report = rich()
     report["findings"][3]["advice"] = "1. Look.\n2. Mend it."
     assert "**What to do**\n\n1. Look.\n2. Mend it." in ticket.render(report)
-    assert "## Recommended actions\n\nIf a service failed anyway" in ticket.render(healthy())
+    assert "## What to do\n\nIf a service failed anyway" in ticket.render(healthy())
 
 
 @pytest.mark.slow

@@ -65,7 +65,7 @@ def test_where_the_logs_do_not_tell_no_view_says_that_a_service_runs_nowhere(tmp
 def test_the_summary_has_the_cause_of_the_post_mortem(tmp_path):
     report = report_of(tmp_path, *start(2000, "error", BOUND))
     for text in (report["verdict"]["summary"], " ".join(report["incidents"][0]["sentences"])):
-        assert f"Root cause: {read_narrative(report, 'cause')}" in text
+        assert f"Cause: {read_narrative(report, 'cause')}" in text
         assert "listener 3: Address already in use for 0.0.0.0:8443" in text
 
 
@@ -77,7 +77,7 @@ def test_a_watch_has_one_line_for_the_failure_and_calls_it_no_cause(run):
     log = "".join([*stop, line(2008, lost, "n1"), line(2010, fenced, "n1")])
     shown = run("watch", "-", input=log).stdout
     failure, *others = re.findall(r"(?m)^ +Root cause: .*", shown)
-    assert all("Root cause: Not established." in other for other in others)
+    assert all("Cause: The cause was not found." in other for other in others)
     assert "update, critical: n2 was fenced" in shown  # the title of the incident does not mention that
-    assert failure.lstrip().startswith("Root cause: Not established. The stop of shop on n2 failed")
+    assert failure.lstrip().startswith("Cause: Not established. The stop of shop on n2 failed")
     assert "target is busy" in failure

@@ -10,6 +10,7 @@ SAYS_DOWN = re.compile(
     r"\b(?:is|are|still|be) down\b|no recovery|no later (?:start|promotion)|not started again|removed from the conf"
     r"|(?:without a|no) promoted instance|(?:not|on no) (?:run|running|node)\b|been unavailable|cannot reach"
     r"|not show a (?:later start|recovery)|ha(?:s|ve) been stopped cleanly|lasted until the end of the logs"
+    r"|no node to run on"
 )
 SENTENCE_END = re.compile(r"(?<=\.) ")
 COUNTED = re.compile(r"\b\d+ (?:more|others?)\b")

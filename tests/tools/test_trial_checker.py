@@ -126,7 +126,7 @@ def make_finding(number, code, second, title):
 
 def make_narrative(title, fenced):
     prose = {"title": [title], "impact": ["shop was down"], "downtime": ["shop (40 seconds)"], "cause": ["It hung."]}
-    return prose | {"fenced": fenced, "is_established": False}
+    return prose | {"fenced": fenced, "is_established": False, "violations": [], "brief": {"cause_heading": []}}
 
 
 class Trial:
@@ -184,8 +184,8 @@ class Trial:
         ]
         count = len(self.report["incidents"])
         screen = (
-            "`ash` was\nlost.\n\nImpact      `shop` was down for 40\n            seconds, until noon.\n"
-            "Root cause  Not established. It hung.\n\n"
+            "`ash` was\nlost.\n\nCause: The cause was not found. It hung.\n"
+            "Impact: `shop` was down for 40\n  seconds, until noon.\n\n"
             f"Incident i2 consists of finding f9.\n\nResult: {count} incidents.\n"
         )
         return {
@@ -471,7 +471,7 @@ def test_of_a_partial_bundle_only_false_statements_count(trial):
 @pytest.mark.parametrize(
     ("name", "old"),
     [
-        *(("screen", old) for old in ("2 incidents", "lost", "shop", "40", "established", "hung")),
+        *(("screen", old) for old in ("2 incidents", "lost", "shop", "40", "found", "hung")),
         *(("postmortem", old) for old in ("shop", "40", "`ash`", "established", "hung")),
         *(("page", old) for old in ("shop", "40", "established", "Recovered")),
     ],
@@ -499,7 +499,7 @@ def test_the_readers_understand_the_real_formats(tmp_path):
     report = analyze([logs.bundle(tmp_path, {"ash/messages": logs.text(log)})])
     summary = read_summary(render(report, "text"))
     assert {name: {*shown} for name, shown in summary.items()} == {
-        name: {"Title", "Impact", "Root cause"} for name in ("i1", "i2")
+        name: {"Title", "Impact", "Cause"} for name in ("i1", "i2")
     }
     lengths = [length for shown in summary.values() for length in OUTAGE_LENGTH.findall(shown["Impact"])]
     assert [shows_duration(length, 235) for length in lengths] == [True, True]
@@ -562,3 +562,8 @@ def test_a_trial_that_cannot_be_scored_gets_one_sentence(tmp_path, capsys, text,
     assert main(["trial", str(tmp_path)]) == 2
     (sentence,) = capsys.readouterr().err.splitlines()
     assert reason in sentence
+
+
+def test_a_sentence_that_failed_its_check_is_false(trial):
+    trial.section["narrative"]["violations"] = [{"law": "a quotation occurs in the bundle", "is_left_out": True}]
+    assert {topic for _, topic in trial.find(Verdict.FALSE)} == {Topic.FORMATS}

@@ -40,8 +40,11 @@ UNPROVEN = ("This may be the cause, but it is not proven:", "These may be causes
 UNLINKED = "It is not known whether the following is related to the incident:"
 
 
-def write_cause(account: Account) -> list[Block]:
-    """Return the part "Cause".  Its last paragraph has what made the incident worse."""
+def write_cause(account: Account, *, quotes_proof: bool = False) -> list[Block]:
+    """Return the part "Cause".  Its last paragraph has what made the incident worse.
+
+    `quotes_proof` is for a terminal, where the evidence is far below the first screen.
+    """
     writer, narrative = account.writer, account.narrative
     factors = account.list_unless_overruled(narrative["factors"])
     # Next to an established cause, a customer needs the settings only if they explain why the service moved.
@@ -50,7 +53,26 @@ def write_cause(account: Account) -> list[Block]:
     if narrative["began_with_failback"] and not (factors or account.is_overruled):
         factors += list_responses(writer, has_times=False)[:1]
     kept = (text for text in factors if not account.is_withdrawn(text))
-    return make_part(CAUSE, [*account.cause, *make_paragraphs(join_texts(*kept))])
+    proof = _quote_proof(account) if quotes_proof else []
+    return make_part(CAUSE, [*account.cause, *make_paragraphs(join_texts(proof, *kept))])
+
+
+def _quote_proof(account: Account) -> Text:
+    """Return the line that shows our cause or the first failure, unless the part quotes a message or a command."""
+    narrative, brief = account.narrative, account.narrative.get("brief")
+    spans = (part for sentence in narrative["cause_sentences"] for part in sentence if not isinstance(part, str))
+    if (
+        account.is_overruled
+        or not brief
+        or not brief["line"]
+        or any(span["kind"] in ("quote", "command") for span in spans)
+    ):
+        return []
+    lines = (part["line"] for text in narrative["evidence"] for part in text if not isinstance(part, str))
+    line = next((own for own in lines if facts.format_location(own) == facts.format_location(brief["line"])), None)
+    if line is None or not line["at"]:
+        return []
+    return account.writer.cite([*plain("The log says "), account.writer.quote_line(line)], [line])
 
 
 def write_impact(account: Account) -> list[Block]:

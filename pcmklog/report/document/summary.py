@@ -68,7 +68,7 @@ def _repeat_result(result: Text) -> list[Block]:
 
 
 def _write_answer(account: Account) -> Iterator[Block]:
-    yield from parts.write_cause(account)
+    yield from parts.write_cause(account, quotes_proof=not facts.is_excerpt(account.writer.report))
     yield from parts.write_impact(account)
 
 

@@ -32,7 +32,7 @@ from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.words import clock
 
-MAX_FAILURES = 4
+MAX_FAILURES, MAX_OF_DATA = 4, 2
 MAX_MESSAGES = 2  # of programs, among the contributing factors
 
 
@@ -75,6 +75,7 @@ def list_main_failures(case: IncidentContext) -> list[Finding]:
         report.prolonging,
         report.headline.finding,
         next((finding for finding in report.findings if finding.operation and finding.severity in GRAVE), None),
+        *case.select_findings(graph.of_data)[:MAX_OF_DATA],
         *report.main_facts[:1],
         *case.select_findings(graph.failed_fencings)[:1],
         *case.select_findings([SECOND_COPY])[:1],

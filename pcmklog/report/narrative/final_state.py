@@ -107,8 +107,9 @@ def judge_outcome(store: Store, reports: Sequence[IncidentReport]) -> tuple[Outc
         outcome, verdict = _judge_outages(store, reports, rows)
         lasting = [] if outcome in ("down", "open") else _describe_unreachable(reports) or _describe_lasting(reports)
         return ("open", lasting) if lasting else (outcome, verdict)
-    if any(report.incident.is_open for report in reports):
-        return "open", ["The problem is not resolved."]
+    unreachable = _describe_unreachable([report for report in reports if not _is_seen_recovered(report)])
+    if unreachable or any(report.incident.is_open for report in reports):
+        return "open", unreachable or ["The problem is not resolved."]
     if any(is_setting(report.root) and report.root.at is None for report in reports):
         return "open", ["The problem is not resolved. The configuration in the bundle still has this fault."]
     if _lacks_secondary(reports):

@@ -308,9 +308,9 @@ def _describe_no_outage(case: IncidentContext) -> Iterator[Prose]:
             yield say("A separate outage of `<names>` belongs to another incident", names=claim.down_meanwhile)
         elif claim.open_stops or claim.unplaced or claim.left_stopped or claim.down_meanwhile:
             yield unmarked(describe_claim(replace(claim, effect="")))
-        elif not claim.is_vacuous:
+        elif not (claim.is_vacuous or case.select_findings(load_graph().unreachable)):
             yield [NO_OUTAGE if claim.are_services_logged else _judge_unlogged_services(case)]
-        elif not case.is_excerpt:
+        elif claim.is_vacuous and not case.is_excerpt:
             lone = (other.alone for other in case.report.impact if isinstance(other, SecondaryMissing))
             for primary in lone:
                 template = "The logs show no outage of the primary of `<name>` on `<node>`"

@@ -100,8 +100,8 @@ def test_watch_gives_the_diagnosis_of_analyze(
     assert (event.details["sentences"], event.details["next"]) == (row["sentences"], row["diagnosis"]["fix"])
     assert (event.details["grade"], event.details["read"]) == (report.grade, "all files")
     assert named in text
-    assert "Root cause:" in text
-    assert ("Root cause: Not established." in text) == (report.grade != "cause")
+    assert "Cause:" in text
+    assert ("Cause: The cause was not found." in text) == (report.grade != "cause")
 
 
 def test_the_newest_files_that_fit_are_selected_without_a_gap(tmp_path: Path) -> None:

@@ -70,7 +70,7 @@ def test_summary_why_and_the_sentences_of_watch_have_the_same_chain(tmp_path):
     assert answer["now"] == incident["now"]
     brief = report["incidents"][0]["brief"]
     assert brief[1] == read_narrative(report, "chain")
-    assert brief[2].startswith(f"Root cause: {read_narrative(report, 'cause')}")
+    assert brief[2].startswith(f"Cause: {read_narrative(report, 'cause')}")
     assert incident["cause"][0]["quote"] in brief[2]
 
 
@@ -88,7 +88,7 @@ def test_every_incident_on_the_screen_has_its_cause_and_its_step(tmp_path):
     screen = summary.render(report_of(tmp_path, *(one.replace("widgetd[700]:", "shop[7]:") for one in lines)))
     rows = re.findall(r"i\d \S+ (shop\d) .*? already in use", cut_section(screen, "All incidents"))
     assert rows == [f"shop{number}" for number in range(8)]
-    ports = re.findall(r"sport = :(\d+)", cut_section(screen, "Recommended actions"))
+    ports = re.findall(r"sport = :(\d+)", cut_section(screen, "What to do"))
     assert sorted(ports) == [f"84{number}0" for number in range(8)]
 
 
