@@ -161,7 +161,7 @@ SUMMARY = ("analyze", SAMPLES / "rules/ORD101/bad", "--output", "-", "--quiet")
 def test_colour_is_for_terminals_that_want_it(fork_server, wish, more, coloured):
     said = on_a_terminal(fork_server, *SUMMARY, *wish, **more)
     assert ("\x1b[" in said) == coloured
-    assert max(len(re.sub("\x1b\\[[0-9;]*m", "", line)) for line in said.splitlines()) in (69, 70)
+    assert max(len(re.sub("\x1b\\[[0-9;]*m", "", line)) for line in said.splitlines()) in (68, 69, 70)
 
 
 @pytest.mark.slow

@@ -53,6 +53,11 @@ class HandMadeNarrative(PlainNarrative):
     def title(self):
         return self.case.report.headline.finding.title
 
+    event = harm = title
+
+    def _spell(self, _write):
+        return []
+
     @property
     def impact(self):
         return [NO_OUTAGE if self.case.report.impact[0].are_services_logged else OUTAGE_UNKNOWN]
