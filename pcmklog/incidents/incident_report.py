@@ -32,7 +32,7 @@ from pcmklog.incidents.claims.observed import (
 from pcmklog.incidents.diagnosis.catalogue import get_entry
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.first_failure import find_first_failure, find_second_fault, list_last_repeat, list_main_facts
-from pcmklog.incidents.grades import ACTS, Grade, OpenQuestion, is_symptom, reports_reason
+from pcmklog.incidents.grades import ACTS, Grade, OpenQuestion, is_root_cause, is_symptom, reports_reason
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.impact import get_impact, get_time_of_effect
 from pcmklog.incidents.lessons import describe_risk, find_lesson
@@ -390,14 +390,23 @@ class _Parts:
         return map(told.cite_finding, (*told.earlier, *rest))
 
     def list_prevention(self) -> tuple[str, ...]:
-        """Return how to prevent it; where the cause is known, what a rule says of its symptom is beside the point."""
-        by_chain = [remedy.prevention for remedy in self.told.diagnosis.remedies if remedy.prevention]
-        findings = [] if by_chain else [self.told.prolonging, self.root, self.told.failed_stop]
-        findings += (one.finding for one in self.told.worse if not (by_chain and one.finding is self.told.restart))
-        is_symptom = by_chain and self.headline is self.root
-        findings += [self.headline] if find_lesson(self.headline, "repair") and not is_symptom else []
+        """Return the lessons of the established cause, or else of the first failure, and of what made it worse."""
+        told = self.told
+        by_chain = [remedy.prevention for remedy in told.diagnosis.remedies if remedy.prevention]
+        findings = [] if by_chain else [told.prolonging, self.root, told.failed_stop]
+        findings += (one.finding for one in told.worse if not (by_chain and one.finding is told.restart))
+        if by_chain or any(map(is_root_cause, told.causes)):
+            findings = [one for one in findings if one and not self._is_consequence(one)]
+        if find_lesson(self.headline, "repair") and not (by_chain and self.headline is self.root):
+            findings.append(self.headline)
         lessons = (*by_chain, *(find_lesson(one, "prevent") for one in findings if one))
         return tuple(filter(None, dict.fromkeys(lessons)))[:MAX_PREVENTION]
+
+    def _is_consequence(self, finding: Finding) -> bool:
+        """Return whether a finding only shows the effect of the established cause, and is no weakness of its own."""
+        if finding is self.root:
+            return is_symptom(finding) and not self.told.diagnosis.is_trigger
+        return bool(finding.operation and finding.caused_by)
 
 
 def _hides_downtime(finding: Finding) -> bool:

@@ -103,7 +103,7 @@ def rule_out(store: Store, subject: Subject) -> Iterator[AnyClaim]:
     normal = (one for one in measured if not one.is_abnormal)
     yield from (HostRecorded(text=one.text, **cite("logged", one.proof, one.at, node)) for one in normal)
     if has_system_log(store, subject) and has_left_nothing(store, subject.finding):
-        text = f"the logs of {node} end abruptly and do not show why"
+        text = f"the logs of {node} end abruptly, and the reason was not found"
         yield HostRecorded(text=text, basis="not in the logs", searched=get_log_span(subject), node=node)
     if not has_kernel_log(store, subject):
         return

@@ -7,8 +7,9 @@ from itertools import islice
 from typing import NamedTuple
 
 from pcmklog.incidents.claims.concluded import NodeUnavailable, is_divergence
-from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE
+from pcmklog.incidents.diagnosis.catalogue import FENCE_DEVICE, get_step
 from pcmklog.incidents.diagnosis.result import Diagnosis
+from pcmklog.incidents.diagnosis.ruled_out import has_log
 from pcmklog.incidents.failures.subjects import describe_subject
 from pcmklog.incidents.grades import is_symptom, quotes_program
 from pcmklog.incidents.impact import get_impact
@@ -23,9 +24,11 @@ from pcmklog.incidents.steps.action import (
     list_reading_commands,
     list_started,
     only_runs,
+    render_step,
 )
 from pcmklog.incidents.steps.remedies import (
     apply_remedy,
+    merge_remedies,
 )
 from pcmklog.incidents.steps.stack import advise_after_start
 from pcmklog.incidents.steps.without_cause import (
@@ -38,7 +41,7 @@ from pcmklog.rules.advice.plan import Action, Stage
 from pcmklog.rules.advice.runbook import STARTS
 from pcmklog.rules.engine import causes
 from pcmklog.store import Store
-from pcmklog.words import PLACEHOLDER
+from pcmklog.words import PLACEHOLDER, listing
 
 PARAMETERS = ("show-resource", "show-agent")
 AT_BOOT = ("enable-cluster", "enable-service")
@@ -66,7 +69,8 @@ def choose_most_urgent(headline: Finding, root: Finding) -> Finding:
 def choose_repairs(store: Store, report: IncidentReport) -> list[Action]:
     """Return the remedies of the chains, and the steps of the rules for what these leave open."""
     diagnosis = report.diagnosis or Diagnosis()
-    chosen = [own for remedy in diagnosis.remedies if remedy.step for own in apply_remedy(store, report, remedy)]
+    remedies = merge_remedies(diagnosis.remedies)
+    chosen = [own for remedy in remedies if remedy.step for own in apply_remedy(store, report, remedy)]
     if has_several_harms(report):  # a repair comes before a question
         chosen.sort(key=lambda action: not action.step.commands and not action.restores)
     settled = {remedy.about for remedy in diagnosis.remedies} & {FENCE_DEVICE}
@@ -133,6 +137,16 @@ def _offer_searches(store: Store, report: IncidentReport) -> Iterator[RuleOffer]
         step = advise_without_cause(store, fault, describe_subject(store, fault), is_over=not is_first, is_told=False)
         if step and step.effect == "reads" and not any(map(PLACEHOLDER.search, step.command_lines)):
             yield RuleOffer(Action(drop_searches(store, fault, step)._replace(goals=()), restores=is_first))
+        elif trigger and fault is trigger.finding and not fault.resources:
+            yield from _offer_search_for_loss(store, report, fault)
+
+
+def _offer_search_for_loss(store: Store, report: IncidentReport, fault: Finding) -> Iterator[RuleOffer]:
+    """Yield where to look on the lost nodes of which the bundle has no system log."""
+    lost = dict.fromkeys(away.node for away in report.incident.absences if not away.is_planned)
+    nodes = [node for node in lost if not has_log(store, fault, "system", node)]
+    if nodes and (step := render_step(store, fault, get_step("ask-about-loss"), {"node": listing(nodes)})):
+        yield RuleOffer(Action(step, restores=False))
 
 
 def _offer_others(store: Store, report: IncidentReport) -> Iterator[RuleOffer]:

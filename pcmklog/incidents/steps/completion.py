@@ -9,6 +9,7 @@ from pcmklog.incidents.claims.observed import NodeEndState
 from pcmklog.incidents.diagnosis.catalogue import get_step
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.end_states import has_left_service
+from pcmklog.incidents.grades import is_root_cause
 from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import (
@@ -28,7 +29,7 @@ from pcmklog.incidents.steps.lasting_harms import (
 )
 from pcmklog.incidents.steps.stack import advise_on_hung_shutdown, advise_on_stack
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.model import AdviceStep, Finding
+from pcmklog.model import AdviceStep, Finding, Goal
 from pcmklog.rules.advice.plan import Action, Stage
 from pcmklog.rules.advice.runbook import FAILURE_CLEARED, NODE_RUNS
 from pcmklog.state.host.boots.remote_boots import is_executor_started
@@ -49,7 +50,7 @@ def complete_actions(store: Store, report: IncidentReport, chosen: Sequence[Acti
     if any(one.restores and has_goal(one.step, FAILURE_CLEARED) for one in chosen):
         strays = [one._replace(restores=True) for one in strays]
     chosen = _drop_same_commands(chosen, ways_back)
-    copies = _undo_harms(store, report, list_second_copies(report), chosen)
+    copies = _undo_harms(store, report, list_second_copies(store, report), chosen)
     actions = [*copies, *(one._replace(is_stopgap=True) for one in ways_back), *chosen, *strays]
     started = list_started(actions)
     if not any(one.step.has_guide and one.restores for one in actions):
@@ -65,7 +66,21 @@ def complete_actions(store: Store, report: IncidentReport, chosen: Sequence[Acti
         is_urgent = _is_verification_urgent(actions, barriers, is_unsure=is_unsure)
         closing.append(Action(step, restores=is_urgent and not is_restored(store, report), stage=Stage.FOLLOW_UP))
     waiting = advise_on_hung_shutdown(store, report) if report.diagnosis else ()
-    return [*waiting, *actions, *closing]
+    return _drop_call_for_repair(store, report, [*waiting, *actions, *closing])
+
+
+def _drop_call_for_repair(store: Store, report: IncidentReport, actions: list[Action]) -> list[Action]:
+    """Return the actions so that a cleanup does not ask for a repair if the known cause has left nothing to repair."""
+    has_repair = any(one.step.text and one.stage == Stage.REPAIR for one in actions)
+    if has_repair or not any(map(is_root_cause, report.cause)) or not is_restored(store, report):
+        return actions
+    return [one._replace(step=one.step._replace(goals=tuple(map(_mark_repaired, one.step.goals)))) for one in actions]
+
+
+def _mark_repaired(goal: Goal) -> Goal:
+    if goal.name != FAILURE_CLEARED or goal.get("repaired") or goal.get("when"):
+        return goal
+    return goal._replace(values=(*goal.values, ("repaired", "yes")))
 
 
 def _drop_same_commands(chosen: Sequence[Action], others: Sequence[Action]) -> list[Action]:

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.claims.concluded import EffectStands, ParameterChanged
 from pcmklog.incidents.claims.observed import ServiceEndState
+from pcmklog.incidents.diagnosis.catalogue import get_step
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.main_cause import has_several_harms
@@ -17,7 +18,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.render import GOAL
 from pcmklog.rules.engine.causes import is_service_end
 from pcmklog.state.fencing.requests import read_fencings
-from pcmklog.state.placement.history import find_input, load_placement
+from pcmklog.state.placement.history import find_input, load_cib, load_placement
 from pcmklog.state.resources.outside.strays import list_strays
 from pcmklog.store import Row, Store, once
 from pcmklog.words import listing
@@ -29,10 +30,8 @@ WAY_BACK = (
     "[reads] The quickest way to recover is to let <service> return to <node>, where it last ran. "
     "[premise: can-take-service]"
 )
-SECOND_COPY = (
-    "[reads] Check on <node> itself whether a second copy of <services> is still running. "
-    "The cluster's status cannot show that copy, because Pacemaker has exited on <node>."
-)
+SECOND_COPY_BY_KIND = {"address": "second-address", "mount": "second-mount"}
+"""The catalogue entries that find and end a second copy, by what the resource provides."""
 CLEAR_MOVES = "@clear-moves"
 FAILED = ("fail-count", "hard-error", "fatal-error")
 SWITCHED_OFF = ("standby", "maintenance", "unmanaged", "target-role", "stop-all", "health")
@@ -56,11 +55,22 @@ def list_stray_copies(store: Store, report: IncidentReport) -> Iterator[Harm]:
     )
 
 
-def list_second_copies(report: IncidentReport) -> Iterator[Harm]:
+def list_second_copies(store: Store, report: IncidentReport) -> Iterator[Harm]:
     """Yield a step for each node on which Pacemaker ended and left services running that now run elsewhere too."""
     states = (state for state in report.state if isinstance(state, ServiceEndState) and state.second_copy_on)
     for node, own in group_rows(states, "second_copy_on").items():
-        yield Harm(SECOND_COPY, {"node": node, "services": listing(state.name for state in own)})
+        names = [state.name for state in own]
+        steps = map(get_step, ("second-copy", *_choose_copy_checks(store, names)))
+        yield Harm("\n".join(steps), {"node": node, "services": listing(names)})
+
+
+def _choose_copy_checks(store: Store, services: Sequence[str]) -> list[str]:
+    """Return the catalogue entries for the kinds of resources in some services; all entries if these are unknown."""
+    newest = find_input(store)
+    cib = load_cib(store, newest.source) if newest else None
+    members = [cib.resources[name] for service in services for name in cib.units(service)] if cib else []
+    entries = {SECOND_COPY_BY_KIND.get(member.software.provides, "second-process") for member in members}
+    return [entry for entry in ("second-process", "second-mount", "second-address") if entry in entries or not members]
 
 
 def has_replication_gap(store: Store, report: IncidentReport) -> bool:

@@ -39,7 +39,7 @@ from pcmklog.state.config.origins import find_origin
 from pcmklog.state.disruptions import judge_restart
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.placement.history import find_input, load_cib
-from pcmklog.state.resources.places import read_service_history
+from pcmklog.state.resources.places import find_places, read_service_history
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, listing
 
@@ -50,6 +50,27 @@ CLEANUP, CLEANUP_OF_NODE = "@goal failure-cleared", "@goal failure-cleared form=
 FENCED = "Before the next stop or move,"
 COROSYNC_FILES = "/etc/corosync/"
 MOVE_S = 600.0  # from a move to the operation that fails
+LIST_MOUNT_USERS, FREE_MOUNT = "list-mount-users", "free-mount"
+LOOKS_AT_MOUNT = frozenset((LIST_MOUNT_USERS, "list-loop-devices", "list-mount-tree"))
+"""The commands that show something only on the node on which a file system is mounted."""
+
+
+def merge_remedies(remedies: Sequence[Remedy]) -> list[Remedy]:
+    """Return the remedies, in which a unit that may keep a mount busy is part of the step that frees this mount."""
+    suspects = [remedy for remedy in remedies if FREE_MOUNT in remedy.entries]
+    merged = [remedy for remedy in remedies if remedy not in suspects]
+    for suspect in suspects:
+        host = next((remedy for remedy in merged if _frees_mount(remedy, suspect.values["path"])), None)
+        if host is None:
+            merged.append(suspect)
+        else:
+            values = {**host.values, "holder": suspect.values["holder"]}
+            merged[merged.index(host)] = replace(host, step=f"{host.step}\n{suspect.step}", values=values)
+    return merged
+
+
+def _frees_mount(remedy: Remedy, path: str) -> bool:
+    return LIST_MOUNT_USERS in remedy.commands and remedy.values.get("path") == path and "holder" not in remedy.values
 
 
 def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterator[Action]:
@@ -74,6 +95,7 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
         }
         if _was_ended_by_fencing(store, finding):
             repair, restores = continue_sentence(FENCED, repair) if remedy.restores else repair, False
+            values |= _follow_mount(store, remedy, finding)
         elif is_operation(finding):
             sequels += advise_recovery(store, blocked) if remedy.is_proven else ()
             restores |= bool(sequels)
@@ -100,6 +122,14 @@ def apply_remedy(store: Store, report: IncidentReport, remedy: Remedy) -> Iterat
             origin=origin,
         )
     yield from _advise_clearing(store, finding, left, is_first=clears_first) if left else ()
+
+
+def _follow_mount(store: Store, remedy: Remedy, failure: Finding) -> dict[str, str]:
+    """Return the node on which a mount can be examined, now that the node of its failed stop has been fenced."""
+    if LOOKS_AT_MOUNT.isdisjoint(remedy.commands) or not failure.resources:
+        return {}
+    place = find_places(store).get(strip_instance(failure.resources[0]))
+    return {"node": listing(place.nodes)} if place and place.state == "running" and place.nodes else {}
 
 
 def _starts_node(template: str) -> bool:

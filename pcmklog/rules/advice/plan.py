@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterable, Iterator, Sequence
 from enum import Enum, auto
-from itertools import chain
+from itertools import chain, pairwise
 from math import inf
 from typing import NamedTuple
 
@@ -17,7 +17,7 @@ from pcmklog.model import AdviceStep, Finding, Goal
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.advice.edits import MAY_UNFENCE
 from pcmklog.rules.advice.final_state import FinalState
-from pcmklog.rules.advice.guard import LOSES_DATA
+from pcmklog.rules.advice.guard import CAUTION, LOSES_DATA
 from pcmklog.rules.advice.hazard_steps import get_entry, is_dormant, load_words, summarize_warning, write_warning
 from pcmklog.rules.advice.next_step import join_steps, prefix_step
 from pcmklog.rules.advice.premises import drop_wait_for_work, find_false_premise, write_notice
@@ -49,6 +49,7 @@ from pcmklog.words import listing
 
 LAGS = ("RSC817", "RSC818")  # their findings end when the copy follows again, or its primary is gone
 SUDDEN_ENDS = ("ORD109", "FRK203")  # a node can start again before anyone knows why it or its Corosync ended
+AS_IN_PREVIOUS_STEP = f"{CAUTION} The warning in the previous step also applies to the following change."
 NOTHING_LEFT = AdviceStep(
     "No action is needed, because the problem was over before the end of the logs.", effect="reads"
 )
@@ -78,6 +79,7 @@ class Action(NamedTuple):
     resources: tuple[str, ...] = ()  # to which its effect is confined
     is_preamble: bool = False  # it only leads up to the next step
     warning: str = ""  # if its step warns of a hazard, the same in one sentence
+    refers_back: bool = False  # to the caution of the previous step
 
 
 class Plan(NamedTuple):
@@ -92,6 +94,7 @@ class Plan(NamedTuple):
     def drop_told(self, told: Container[object]) -> Plan:
         """Return the plan without the later steps that the reader has seen already; the required ones stay."""
         kept = [action.step for action in self.actions[: self.required]] + [self.next_step]
+        kept += (one.step for one, later in pairwise(self.actions) if later.refers_back and later.step not in told)
         left = [own for own in self.actions if own.step in kept or own.step not in told or own.stage == Stage.HAZARD]
         while left and left[-1].stage == Stage.HAZARD and left[-1].step not in kept:  # it would guard nothing
             left.pop()
@@ -222,7 +225,22 @@ def _frame(
     distinct: dict[str, Action] = {}
     for action in actions:
         distinct.setdefault(action.step.text, action)
-    return Plan([*_drop_repeated_additions(sorted(distinct.values(), key=lambda action: not action.restores))])
+    ordered = [*_drop_repeated_additions(sorted(distinct.values(), key=lambda action: not action.restores))]
+    return Plan([*ordered[:1], *(_refer_to_caution(action, previous) for previous, action in pairwise(ordered))])
+
+
+def _refer_to_caution(action: Action, previous: Action) -> Action:
+    """Return a repair that refers to the caution of the repair directly before it, instead of repeating that."""
+    if {action.stage, previous.stage} != {Stage.REPAIR} or action.restores != previous.restores:
+        return action
+    lines = action.step.text.split("\n")
+    given = {line.strip() for line in previous.step.text.split("\n")}
+    for place, line in enumerate(map(str.strip, lines)):
+        is_caution = line.startswith(CAUTION) and not line.endswith(":")  # else it also introduces a command
+        if is_caution and line in given and len(line) > len(AS_IN_PREVIOUS_STEP):
+            lines[place] = lines[place].replace(line, AS_IN_PREVIOUS_STEP)
+            return action._replace(step=action.step._replace(text="\n".join(lines)), refers_back=True)
+    return action
 
 
 def _drop_repeated_additions(actions: Iterable[Action]) -> Iterator[Action]:

@@ -39,7 +39,8 @@ from pcmklog.words import clock, times, version_key
 EPISODE = 120.0
 OF_SHELL, OF_SYSTEMD = (126, 127), (200, 203)
 VARIANTS = {
-    "missing": ("No such file", 127),
+    "missing": ("No such file", -1),
+    "status-127": ("(status 127)", 127),
     "not-executable": ("Permission denied", 126),
     "limited": ("Resource temporarily unavailable", -1),
 }
@@ -91,7 +92,7 @@ def exec_failed(store: Store) -> Iterator[Finding]:
                 variant=_choose_variant(first),
                 extra={"program": what, "why": first.why},
                 advice=get_advice("FRK202", "missing-glue")
-                if _choose_variant(first) == "missing" and _is_of_glue(store, node, what)
+                if _choose_variant(first) in ("missing", "status-127") and _is_of_glue(store, node, what)
                 else "",
             )
 

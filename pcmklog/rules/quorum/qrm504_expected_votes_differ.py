@@ -26,6 +26,7 @@ from dataclasses import replace
 
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
+from pcmklog.rules.engine.tables import get_advice
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.store import Store
 from pcmklog.words import listing
@@ -62,7 +63,9 @@ def _report_wrong_total(wrong: list[CorosyncConfig]) -> Finding:
         None if expected > total else "warning",
     )
     variant = "cman-total" if all(config.is_cman for config in wrong) else "wrong-total"
-    return replace(finding, variant=variant, extra={"total": str(total)})
+    is_pair = variant == "cman-total" and total == len(wrong[0].nodes) == 2
+    advice = get_advice("QRM504", "cman-pair") if is_pair else ""
+    return replace(finding, variant=variant, extra={"total": str(total)}, advice=advice)
 
 
 def _get_expected(config: CorosyncConfig) -> int | None:

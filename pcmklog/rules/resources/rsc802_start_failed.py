@@ -12,7 +12,7 @@ to keep the resource off that node until the failure is cleaned up.
 1. [reads] Read what the agent and the service logged during the start:
    @read-log
 2. [reads] For `not installed` or `not configured`, compare packages, files and parameters with a node where it starts.
-3. [reads] If the logs do not show the cause, see `pcmklog explain debug-agent`.
+3. [reads] If the cause was not found, see `pcmklog explain debug-agent`.
 4. @goal failure-cleared form=node
 """
 

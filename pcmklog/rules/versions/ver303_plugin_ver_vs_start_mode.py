@@ -10,7 +10,8 @@ With `ver: 1` and no pacemakerd the node runs no resources. With `ver: 0` the in
 `pacemaker` service does not stop Pacemaker.
 
 ## What to do
-1. With `ver: 0`, Corosync starts Pacemaker itself, so disable Pacemaker's init script on <node>:
+1. With `ver: 0`, Corosync starts Pacemaker itself, so disable Pacemaker's init script on <node>.
+   Do not run that script manually either:
    @disable-service unit=pacemaker
 2. [reads] pacemakerd (recommended) needs `ver: 1` in the `service { name: pacemaker }` block on all nodes, and the init
    script enabled. For that change see `pcmklog explain restart-all-nodes`.

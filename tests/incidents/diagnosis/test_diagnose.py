@@ -146,7 +146,7 @@ def test_after_a_fencing_the_fix_is_for_the_next_stop(tmp_path):
     fenced = "pacemaker-fenced[9]:  notice: Operation 'reboot' targeting n2 by n1 for pacemaker-controld.117@n1: OK"
     (incident,) = report_of(tmp_path, *lines, line(2010, fenced, "n1"))["postmortem"]["incidents"]
     (step,) = incident["fix"]
-    assert step.startswith("Before the next stop or move, list the processes that use /srv/shop")
+    assert step.startswith("Before the next stop or move, make sure that no process outside the cluster uses /srv/shop")
     assert "`systemctl start corosync pacemaker`" in incident["now"][0]
 
 

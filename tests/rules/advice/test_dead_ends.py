@@ -65,7 +65,9 @@ def test_a_partition_names_only_sides_that_exist(running, apart, sides):
 )
 def test_an_edit_is_followed_by_the_restart_that_applies_it(code, sample, guide):
     advice = " ".join(examine_sample(code, sample).advice.split())
-    assert f"{choose_passages(load_guides()[guide]['outline'])} See `pcmklog explain {guide}`." in advice
+    _, outline, rest = advice.partition(choose_passages(load_guides()[guide]["outline"]))
+    assert outline
+    assert f"See `pcmklog explain {guide}`." in rest
 
 
 @pytest.mark.parametrize(("third", "is_silent"), [({}, True), ({"c": "down"}, False)])

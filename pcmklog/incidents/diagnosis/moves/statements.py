@@ -78,6 +78,7 @@ OF_SETTINGS = ("address missing", "name lookup", "timeout", "syntax", None)
 """Those for which the step has to say where the service is configured."""
 OF_NAMES = ("missing file", "missing or unreadable", "missing module")
 """Those that are about something which the configuration names."""
+WITH_LASTING_FIX = ("busy",)  # their step already says what their lesson would say
 OF_ACCESS = ("permission", "owner or mode")
 OF_EXITS = (*OF_ACCESS, "no space", "key mismatch")  # a server that cannot get at its files ends at once
 PACEMAKER_FILES = "/var/lib/pacemaker/"
@@ -279,7 +280,7 @@ def advise_on_line(case: Case, subject: Subject, lines: Sequence[Telling]) -> Re
     is_stuck = is_given_up(case.store, finding)
     steps += ["@goal pacemaker-restarted"] if is_stuck else []
     is_specific = bool(known) or is_stuck or (lines[0].is_fatal and grades.is_symptom(finding))
-    prevention = find_reason_lesson(name, "prevent")
+    prevention = "" if known and name in WITH_LASTING_FIX else find_reason_lesson(name, "prevent")
     return Remedy(name_subject(finding), "\n".join(steps), values, prevention, finding, is_specific=is_specific)
 
 

@@ -64,7 +64,7 @@ def _list_mount_users(failure: Failure, path: str) -> Iterator[Suspect]:
     naming = (one for one in running if any(is_within(own, path) for own in list_absolute_paths([one.description])))
     for unit in _select_foreign(failure, naming)[-MAX_UNITS:]:
         claim = observe("MountUserRan", cite("inferred", unit.proof, unit.ts, unit.node), name=unit.name, path=path)
-        values = {"path": path, "node": unit.node, "unit": unit.name}
+        values = {"path": path, "node": unit.node, "holder": unit.name}
         yield Suspect(NOTED, [claim], [make_remedy("free-mount", unit.name, values)])
 
 

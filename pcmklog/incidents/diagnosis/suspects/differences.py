@@ -31,6 +31,7 @@ from pcmklog.state.host.peers.peer_files import FileDifference, FileLine, compar
 from pcmklog.state.host.peers.peer_lines import locate_line, word_peer_line
 from pcmklog.state.nodes.intervals import group_intervals
 from pcmklog.store import Store
+from pcmklog.words import listing
 
 HOSTS = "/etc/hosts"
 COMPARED = ("address", "port", "path", "device", "host")
@@ -92,8 +93,18 @@ def compare_startup(case: Case, question: WhyNotJoined) -> Suspect | None:
     modified = difference.modified if difference and old and old.ts < (difference.modified or 0) < new.ts else None
     support = cite("inferred", entry.proof, modified, node)
     source = FileDiffers(path=HOSTS, quote=f"{entry.address} {entry.name}", **support)
-    remedy = make_remedy("restore-address" if old else "correct-address", node, values | {"name": entry.name})
-    return Suspect(ruling, [claim, source], [remedy])
+    of_peers = {} if old else _find_address_on_peers(store, node, entry)
+    step = "restore-address" if old else "take-address-of-peers" if of_peers else "correct-address"
+    return Suspect(ruling, [claim, source], [make_remedy(step, node, values | of_peers | {"name": entry.name})])
+
+
+def _find_address_on_peers(store: Store, node: str, entry: HostsEntry) -> dict[str, str]:
+    """Return the other address to which the peers resolve the name of an entry, if they agree on one."""
+    rows = [row for row in store.settings("hosts") if row.node not in (None, node) and row.path == entry.name]
+    addresses = {row.value for row in rows}
+    if len(addresses) != 1 or entry.address in addresses or rows[0].value.startswith(("127.", "::1")):
+        return {}
+    return {"address": rows[0].value, "peers": listing(sorted({row.node for row in rows}))}
 
 
 def _list_joined_runs(store: Store, node: str, bound: Sequence[BoundAddress]) -> list[float | None]:

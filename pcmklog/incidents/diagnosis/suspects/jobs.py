@@ -29,6 +29,7 @@ from pcmklog.state.host.actions.job_run import JobRun
 from pcmklog.state.host.actions.jobs import read_job_runs
 from pcmklog.state.resources.failures import find_failures
 from pcmklog.state.resources.tables import Run, list_runs
+from pcmklog.words import listing
 
 MAX_FAILURES = 50  # of more, the nearest are judged
 MAX_CANDIDATES = 2
@@ -146,8 +147,16 @@ def _list_coinciding(failure: Failure) -> Iterator[Suspect]:
             )
         )
     names = " or ".join(one.runs[0].name for one in found)
-    fix, test = (make_remedy(entry, finding, {"job": names, "node": node or ""}) for entry in ("tame-job", "check-job"))
+    values = {"job": names, "node": node or "", "place": _name_job_hosts(case, found, failures)}
+    fix, test = (make_remedy(entry, finding, values) for entry in ("tame-job", "check-job"))
     yield Suspect(PROVEN if is_proven else POSSIBLE, claims, fix=[fix], test=[test])
+
+
+def _name_job_hosts(case: Case, found: Sequence[Coincidence], failures: Sequence[FailedRun]) -> str:
+    """Return all nodes on which the coinciding jobs ran around the time of the failures."""
+    names = {one.runs[0].name for one in found}
+    runs = (run for span in _merge_ranges(failures, MARGIN_S) for run in read_job_runs(case.store, *span))
+    return listing(sorted({run.node for run in runs if run.node and run.name in names}))
 
 
 def _uses_service(failure: Failure, run: JobRun) -> bool:

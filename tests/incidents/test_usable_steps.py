@@ -1,0 +1,71 @@
+"""A step can be followed as it is written, concerns the established cause, and repeats no other step."""
+
+import pytest
+
+from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
+from pcmklog.incidents.lessons import find_lesson
+from pcmklog.incidents.steps.remedies import merge_remedies
+from pcmklog.model import AdviceStep, Finding
+from pcmklog.rules.advice.environment import Environment, stack_environment
+from pcmklog.rules.advice.final_state import FinalState
+from pcmklog.rules.advice.plan import AS_IN_PREVIOUS_STEP, Action, plan_actions
+from pcmklog.rules.advice.render import render_advice
+
+CAUTION = "Caution: The following change can stop docs, which has already failed to stop on n1 and can do so again."
+RESTART = "1. [goal: restart-all-nodes] all nodes use the new file."
+
+
+@pytest.mark.parametrize(
+    ("code", "variant", "words", "is_given"),
+    [
+        ("ORD104", "by-hand", "also start Pacemaker", True),
+        ("ORD104", "skipped-at-boot", "also start Pacemaker", False),
+        ("ORD104", "both-skipped", "also start Pacemaker", False),
+        ("ORD103", "too-early", "starts Pacemaker last", True),
+        ("ORD103", "turned-away", "starts Pacemaker last", False),
+    ],
+)
+def test_a_lesson_is_given_only_if_its_premise_holds(code, variant, words, is_given):
+    assert (words in find_lesson(Finding("n1", "", code=code, variant=variant), "prevent")) == is_given
+
+
+def plan(*texts):
+    return plan_actions([Action(AdviceStep(text, effect="changes")) for text in texts], FinalState(Environment()))
+
+
+def test_a_step_refers_to_the_caution_of_the_previous_step():
+    first, second = plan(f"{CAUTION}\nSet the option.", f"{CAUTION}\nRemove the constraint.").actions
+    assert first.step.text.startswith(CAUTION)
+    assert second.step.text == f"{AS_IN_PREVIOUS_STEP}\nRemove the constraint."
+
+
+def test_a_caution_is_repeated_if_another_step_comes_in_between():
+    *_, last = plan(f"{CAUTION}\nSet the option.", "Edit the file.", f"{CAUTION}\nRemove the constraint.").actions
+    assert last.step.text.startswith(CAUTION)
+
+
+def test_a_caution_stays_in_a_plan_that_still_refers_to_it():
+    whole = plan("Edit the file.", f"{CAUTION}\nSet the option.", f"{CAUTION}\nRemove the constraint.")
+    assert whole.drop_told({whole.actions[1].step}) == whole
+
+
+@pytest.mark.parametrize(("path", "count"), [("/srv/docs", 1), ("/srv/other", 2)])
+def test_a_suspected_unit_is_part_of_the_step_that_frees_the_same_mount(path, count):
+    freeing = Remedy("docs", "List the processes:\n@list-mount-users mount_point=<path>", {"path": "/srv/docs"})
+    suspect = make_remedy("free-mount", "backup.service", {"path": path, "holder": "backup.service"})
+    merged = merge_remedies([freeing, suspect])
+    assert len(merged) == count
+    assert suspect.step in merged[-1].step
+    assert merged[-1].values["holder"] == "backup.service"
+
+
+def test_a_restart_has_the_commands_of_its_stack():
+    advice = render_advice(RESTART, stack_environment("cman"), {}.get)
+    assert "`service pacemaker stop` and then `service cman stop`" in advice
+    assert "`service cman start` and then `service pacemaker start`" in advice
+
+
+@pytest.mark.parametrize("environment", [Environment(), stack_environment("plugin-v0")])
+def test_a_restart_has_no_commands_if_they_are_unknown_or_may_change(environment):
+    advice = render_advice(RESTART, environment, {}.get)
+    assert advice.endswith("the new file. See `pcmklog explain restart-all-nodes`.")
