@@ -10,6 +10,8 @@ from pcmklog.rules.advice.environment import Environment, stack_environment
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.plan import AS_IN_PREVIOUS_STEP, Action, plan_actions
 from pcmklog.rules.advice.render import render_advice
+from tests.incidents.diagnosis.scenes import operate, ran, tell
+from tests.support.diagnosis import line
 
 CAUTION = "Caution: The following change can stop docs, which has already failed to stop on n1 and can do so again."
 RESTART = "1. [goal: restart-all-nodes] all nodes use the new file."
@@ -69,3 +71,19 @@ def test_a_restart_has_the_commands_of_its_stack():
 def test_a_restart_has_no_commands_if_they_are_unknown_or_may_change(environment):
     advice = render_advice(RESTART, environment, {}.get)
     assert advice.endswith("the new file. See `pcmklog explain restart-all-nodes`.")
+
+
+@pytest.mark.parametrize("is_undone", [False, True])
+def test_a_move_that_led_to_a_full_disk_is_taken_back_unless_that_was_done(tmp_path, is_undone):
+    errors = (line(at, f"widgetd[700]: error: export to /mnt/vault/outbox/{at} failed") for at in range(210, 300, 10))
+    undoing = [ran(2500, "mv /mnt/vault/outbox-old /mnt/vault/outbox")] if is_undone else []
+    told = tell(
+        tmp_path,
+        *operate(100, "start", "ok"),
+        ran(200, "mv /mnt/vault/outbox /mnt/vault/outbox-old"),
+        *errors,
+        *operate(900, "start", "error", "widgetd[700]: fatal: cannot write journal: No space left on device"),
+        *undoing,
+    )
+    assert "df -h" in told.steps
+    assert ("`mv -nT /mnt/vault/outbox-old /mnt/vault/outbox`" in told.steps) != is_undone

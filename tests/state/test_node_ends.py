@@ -110,7 +110,7 @@ def test_a_small_load_or_pause_loses_no_node(tmp_path, load, logged, ms, blamed)
 @pytest.mark.slow
 def test_a_restart_of_cron_is_no_suspect_of_a_node_that_left_nothing():
     (incident,) = sample_report(*SAMPLES.glob("lab/nodes/hypervisor_fails/*.tar*"))["postmortem"]["incidents"]
-    assert "end abruptly and do not show why" in str(incident)
+    assert "end abruptly, and the reason was not found" in str(incident)
     assert "systemctl status cron" not in str(incident)
 
 

@@ -90,7 +90,7 @@ def restart_alone(address, *, has_joined=True):
             "127.0.1.1",
             False,
             "the loopback address 127.0.1.1 at 10:18:20, which no other node can reach",
-            "at which its peers reach it",
+            "resolves to 192.0.2.2, as it does on n1",
         ),
     ],
 )

@@ -101,3 +101,9 @@ def test_more_failures_than_are_judged_keep_their_cause(tmp_path):
     (cause,) = tell(tmp_path, *operate(100, "start", "ok"), *hangs).said("cause")
     assert "/opt/dump" in cause
     assert "nearest 50 of 53" in cause
+
+
+def test_the_job_is_to_be_changed_on_every_node_that_runs_it(tmp_path):
+    on_peer = [text.replace(" n2 ", " n1 ", 1) for second in (1000, 2000) for text in run_job(second)]
+    told = tell(tmp_path, *operate(100, "start", "ok"), *hang(1000), *hang(2000), *on_peer)
+    assert "on n1 and n2 so that shop keeps working" in told.steps
