@@ -42,9 +42,24 @@ class CitedEvent(NamedTuple):
         return isinstance(self.subject, (*ACTS, EffectStands, ParameterChanged, RankedChange))
 
     @property
+    def is_omission(self) -> bool:
+        """Whether it is a finding that something did not happen.  Its lines show only what happened instead."""
+        return isinstance(self.subject, Found) and is_omission(self.subject.finding)
+
+    @property
     def is_of_cause(self) -> bool:
         """Whether it needs a row even if it is routine, or lies outside the period of the incident."""
         return self.role != "fault"
+
+
+def is_inferred(finding: Finding) -> bool:
+    """Return whether the lines of a finding support it, but do not state it."""
+    return finding.code in load_finding_roles()["inferred"] and not finding.is_of_line
+
+
+def is_omission(finding: Finding) -> bool:
+    """Return whether a finding says that a step of a startup or shutdown did not happen."""
+    return is_inferred(finding) and finding.code not in load_finding_roles()["implied"]
 
 
 def list_cited_events(report: IncidentReport) -> list[CitedEvent]:
@@ -79,7 +94,7 @@ def _list_claims(report: IncidentReport) -> Iterator[tuple[Role, AnyClaim]]:
     yield from (("repair", claim) for claim in report.repairs)
     headline = report.headline.finding
     ancestors = list_ancestors(headline, {finding.id: finding for finding in report.findings})
-    milestones = [finding for finding in report.findings if finding.code in load_finding_roles()["milestones"]]
+    milestones = [finding for finding in report.findings if _is_milestone(finding)]
     main_findings = (
         report.root,
         *ancestors,
@@ -91,6 +106,10 @@ def _list_claims(report: IncidentReport) -> Iterator[tuple[Role, AnyClaim]]:
     for finding in {finding.id: finding for finding in main_findings if finding}.values():
         is_cause = finding is report.root and report.grade == "cause" and report.main_cause is None
         yield "cause" if is_cause else "fault", cite_finding(finding)
+
+
+def _is_milestone(finding: Finding) -> bool:
+    return finding.code in load_finding_roles()["milestones"] or (is_omission(finding) and finding.severity != "info")
 
 
 def cite_finding(finding: Finding) -> Found:
@@ -107,34 +126,44 @@ def _is_linked(claim: AnyClaim) -> bool:
 def find_linked_change(report: IncidentReport) -> RankedChange | None:
     """Return the most relevant change since the last success, if it has a strong link to the failure.
 
-    Next to an established cause, any shared object is enough.
+    Next to an established cause, any shared object is enough for a change that a log shows.
     """
-    changes = report.since_success.changes if report.since_success else ()
-    if changes and (changes[0].strength == "strong" or (changes[0].is_linked and report.grade == "cause")):
-        return changes[0]
-    return None
+    if not (report.since_success and report.since_success.changes):
+        return None
+    change = report.since_success.changes[0]
+    supports_cause = change.is_linked and report.grade == "cause" and not change.is_only_file_time
+    return change if change.strength == "strong" or supports_cause else None
 
 
 def is_same_event(event: CitedEvent, entry: Entry) -> bool:
     """Return whether an entry shows a cited event."""
-    subject, kind = event.subject, load_kinds()[entry.kind]
+    if event.is_omission and not load_kinds()[entry.kind].is_fault:
+        return False  # the finding cites the boot or the start after which something failed to happen
     if any(proof in entry.proofs for proof in event.proofs[:1]):
         return True
-    shares_line = not set(event.proofs).isdisjoint(entry.proofs)
+    if isinstance(event.subject, Found):
+        return _is_same_fault(event, event.subject.finding, entry)
     is_same_moment = abs(entry.ts - event.at) <= SAME_ACT_S
-    is_on_node = event.node in (None, entry.node, entry.details.peer, *entry.details.nodes)
-    if (
-        isinstance(subject, Found)
-        and not subject.finding.operation
-        and (event.role == "cause" or subject.finding.daemon)
-    ):
+    shares_line = not set(event.proofs).isdisjoint(entry.proofs)
+    return shares_line or (is_same_moment and _is_same_act(event, entry, is_on_node=_is_on_node(event, entry)))
+
+
+def _is_on_node(event: CitedEvent, entry: Entry) -> bool:
+    return event.node in (None, entry.node, entry.details.peer, *entry.details.nodes)
+
+
+def _is_same_fault(event: CitedEvent, finding: Finding, entry: Entry) -> bool:
+    """Return whether an entry shows what a finding says, although it does not cite the finding's first line."""
+    kind = load_kinds()[entry.kind]
+    shares_line = not set(event.proofs).isdisjoint(entry.proofs)
+    if finding.code in load_finding_roles()["daemon_ends"]:
+        return shares_line and kind.is_fault and entry.details.program == finding.daemon
+    if not finding.operation and (event.role == "cause" or finding.daemon):
         return False  # it says more than the failure of that moment, for example that a daemon could not be executed
-    if isinstance(subject, Found):
-        # The finding that a service ran twice cites the loss of a node, but is another event.
-        is_same_subject = bool(subject.finding.resources) == (kind.subject == "service")
-        is_same_fault = kind.is_fault and is_same_moment and is_on_node
-        return (is_same_subject or kind.subject == "fencing") and (shares_line or is_same_fault)
-    return shares_line or (is_same_moment and _is_same_act(event, entry, is_on_node=is_on_node))
+    # The finding that a service ran twice cites the loss of a node, but is another event.
+    is_same_subject = bool(finding.resources) == (kind.subject == "service")
+    is_simultaneous = kind.is_fault and abs(entry.ts - event.at) <= SAME_ACT_S and _is_on_node(event, entry)
+    return (is_same_subject or kind.subject == "fencing") and (shares_line or is_simultaneous)
 
 
 def _is_same_act(event: CitedEvent, entry: Entry, *, is_on_node: bool) -> bool:

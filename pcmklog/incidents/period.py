@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
+from itertools import pairwise
 from math import floor, inf
 from typing import NamedTuple
 
@@ -17,6 +18,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_bounds import date_entries
 from pcmklog.incidents.planned_work import list_absences_at_begin
 from pcmklog.rules.engine.causes import is_setting
+from pcmklog.state.config.commands import MAX_COMMAND_DELAY_S
 from pcmklog.state.nodes.absences import Absence
 from pcmklog.store import Store
 from pcmklog.timeline.build import read_timeline
@@ -29,6 +31,9 @@ SAME_EVENT_S = 60.0  # by which a claim and an entry that cite the same line can
 JOINING_S = 30.0  # between the start of the cluster software and the return of its node
 SHUTDOWN_S = 180.0  # from the beginning of a shutdown until the node leaves
 SAME_MOMENT_S = 2.0
+SHORT_GAP_S = 600.0  # between a cited event and the period
+MAX_GAP_ENTRIES = 12  # a short gap with so few entries is shown
+MODE_BEGINNINGS = {"maintenance-ended": "maintenance-began", "resource-managed": "resource-unmanaged"}
 PREPARATIONS = frozenset({"host-shutdown", "software-stopping", "software-stopped", "software-started", "booted"})
 """The kinds of entries that lead up to an event on their node, as commands do."""
 
@@ -69,6 +74,8 @@ def select_entries(store: Store, report: IncidentReport) -> list[Entry]:
         in_period = find_places(timeline, period.since, period.until)
         places.update(place for place in in_period if not timeline[place].is_routine)
         places.update(_find_fruitless_starts(timeline, in_period))
+        places.update(_find_mode_beginnings(timeline, period))
+        places.update(_fill_short_gaps(timeline, period, list_cited_events(report)))
     for event in list_cited_events(report):
         matching = find_entries_of(timeline, event)
         if event.is_of_cause and places.isdisjoint(matching):
@@ -78,13 +85,43 @@ def select_entries(store: Store, report: IncidentReport) -> list[Entry]:
     return date_entries(entries, report.incident.outages, (claim.outage for claim in report.outages))
 
 
+def _find_mode_beginnings(timeline: Sequence[Entry], period: Period) -> Iterator[int]:
+    """Yield the places at which the unmanaged states began that ended just before the incident.
+
+    If a command began such a state, the place is that of the command.
+    """
+    for end in _select_between(timeline, period.since, period.began):
+        if end.kind not in MODE_BEGINNINGS:
+            continue
+        earlier = reversed(find_places(timeline, end.ts - MAX_LEAD_S, end.ts))
+        wanted = (MODE_BEGINNINGS[end.kind], end.details)
+        began = next((place for place in earlier if (timeline[place].kind, timeline[place].details) == wanted), None)
+        if began is None:
+            continue
+        recent = range(find_places(timeline, timeline[began].ts - MAX_COMMAND_DELAY_S, end.ts).start, began)
+        commands = [place for place in recent if timeline[place].kind == "command"]
+        yield commands[-1] if commands and timeline[began].is_routine else began
+
+
+def _fill_short_gaps(timeline: Sequence[Entry], period: Period, events: Sequence[CitedEvent]) -> Iterator[int]:
+    """Yield the places of the few entries that lie between the period and a cited event shortly before or after it."""
+    times = [event.at for event in events if event.is_of_cause]
+    before = sorted([period.since, *(at for at in times if at < period.since)])
+    after = sorted([period.until, *(at for at in times if at > period.until)])
+    for since, until in (*pairwise(before), *pairwise(after)):
+        if until - since <= SHORT_GAP_S:
+            between = [place for place in find_places(timeline, since, until) if not timeline[place].is_routine]
+            if len(between) <= MAX_GAP_ENTRIES:
+                yield from between
+
+
 def _find_fruitless_starts(timeline: Sequence[Entry], places: range) -> Iterator[int]:
     """Yield the places of the starts of the cluster software that led to its failure, or not to the node's return."""
     went_well: dict[str | None, bool] = {}
     for place in reversed(places):
         entry = timeline[place]
         if entry.kind in ("node-joined", "node-rejoined"):
-            went_well.setdefault(entry.node, True)
+            went_well.setdefault(entry.node, not entry.details.program)
         elif is_fault(entry) and load_kinds()[entry.kind].subject == "software":
             went_well[entry.node] = False
         elif entry.kind == "booted":

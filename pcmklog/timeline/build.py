@@ -10,7 +10,8 @@ from pcmklog.timeline.administration import list_administration_entries
 from pcmklog.timeline.entry import Entry
 from pcmklog.timeline.fencing import list_fencing_entries
 from pcmklog.timeline.hosts import list_host_entries
-from pcmklog.timeline.membership import list_membership_entries, qualify_joins
+from pcmklog.timeline.joins import qualify_joins
+from pcmklog.timeline.membership import list_membership_entries
 from pcmklog.timeline.order import order_entries
 from pcmklog.timeline.services import list_service_entries
 from pcmklog.timeline.software import list_software_entries
@@ -29,4 +30,4 @@ SUBJECTS: tuple[Callable[[Store], Iterable[Entry]], ...] = (
 def read_timeline(store: Store) -> tuple[Entry, ...]:
     """Return all entries of a cluster in the order in which they happened."""
     entries = [entry for list_entries in SUBJECTS for entry in list_entries(store)]
-    return tuple(qualify_joins([*order_entries(store, entries)]))
+    return tuple(qualify_joins(store, [*order_entries(store, entries)]))

@@ -66,6 +66,7 @@ def _list_request(store: Store, fencing: FencingRow, events: Mapping[int, Event]
 
 def _list_result(fencing: FencingRow, events: Mapping[int, Event]) -> Iterator[Entry]:
     if fencing.ended is None:
+        yield from _list_device_success(fencing, events)
         return
     at_end = [number for number in fencing.events if number in events and events[number].ts == fencing.ended]
     evidence = [*dict.fromkeys((*at_end[:1], *fencing.events))]
@@ -84,6 +85,18 @@ def _list_result(fencing: FencingRow, events: Mapping[int, Event]) -> Iterator[E
     elif fencing.outcome == "failed":
         proofs, reason = cite_reason(evidence, events, [fencing.said])
         yield Entry(fencing.ended, "fencing-failed", fencing.target, proofs, Details(reason=reason))
+
+
+def _list_device_success(fencing: FencingRow, events: Mapping[int, Event]) -> Iterator[Entry]:
+    """Yield the success of the last device, for a request whose result the fencer has not announced.
+
+    The fencer waits for a new membership first, so the logs can end in between.
+    """
+    lines = (events[number] for number in sorted(fencing.events) if number in events)
+    results = [event for event in lines if event.kind in ("fencing.device_result", "fencing.device_failed")]
+    if results and results[-1].fields.get("rc") == "0" and results[-1].ts is not None:
+        proofs, device = cite_reason([results[-1].id], events, [fencing.device])
+        yield Entry(results[-1].ts, "fencing-unconfirmed", fencing.target, proofs, Details(device=device))
 
 
 def _is_failure(event: Event) -> bool:

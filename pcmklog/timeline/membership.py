@@ -10,11 +10,13 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, make_row
 from pcmklog.state.membership.deciding_votes import list_deciding_votes
 from pcmklog.state.membership.member_lines import find_member_line, read_member_lines
+from pcmklog.state.membership.members import map_member_names
 from pcmklog.state.nodes.absences import Absence, find_absence, read_absences, select_departures
 from pcmklog.state.nodes.departures import TRAIL_S
 from pcmklog.state.nodes.intervals import NO_VALUE, group_intervals
-from pcmklog.state.nodes.run_index import group_runs
-from pcmklog.state.sequences.daemon_run import MESSAGING, DaemonRunRow, read_runs
+from pcmklog.state.nodes.returns import name_member
+from pcmklog.state.nodes.run_index import find_last_run, group_runs
+from pcmklog.state.sequences.daemon_run import CONTROLLER, MESSAGING, DaemonRunRow, read_runs
 from pcmklog.store import Row, Store, once
 from pcmklog.timeline.entry import Details, Entry
 from pcmklog.timeline.links import list_link_entries
@@ -22,8 +24,6 @@ from pcmklog.timeline.links import list_link_entries
 SLACK_S = 2.0  # within which the nodes log the same change
 SAME_REFUSAL_S = 10.0
 ELECTION_S = 5.0
-FAILED_JOINS = ("start-stalled", "start-failed", "node-refused")
-JOIN_S = 60.0  # in which Pacemaker follows Corosync into the cluster
 
 
 def list_membership_entries(store: Store) -> Iterator[Entry]:
@@ -53,12 +53,30 @@ def _list_departure(store: Store, absence: Absence) -> Iterator[Entry]:
     ts, event = (line.ts, line.id) if line else (departures[0].ts, departures[0].event)
     is_orderly = absence.lost is None and ts < (absence.fenced or inf) and absence.kind != "failed"
     if is_orderly:
-        yield Entry(ts, "node-left", absence.node, (event,))
+        yield _add_shutdown(store, Entry(ts, "node-left", absence.node, (event,)))
     else:
         reporters = {row.observer for row in lines.between([absence.node], ts - SLACK_S, ts + SLACK_S)}
         yield Entry(
             ts, "node-lost", absence.node, (event,), Details(nodes=tuple(sorted({*absence.observers, *reporters})))
         )
+
+
+def _add_shutdown(store: Store, departure: Entry) -> Entry:
+    """Return a departure with a peer's report of the orderly shutdown, if the node's own log does not show that."""
+    node, ts = departure.node or "", departure.ts
+    if find_last_run(store, node, MESSAGING, ts) or find_last_run(store, node, CONTROLLER, ts):
+        return departure
+    report = _index_reported_shutdowns(store).first(node, ts - SLACK_S, ts + SLACK_S)
+    if report is None:
+        return departure
+    return departure._replace(proofs=(*departure.proofs, report.id), details=Details(operation="shutdown"))
+
+
+@once
+def _index_reported_shutdowns(store: Store) -> TimeIndex:
+    names = map_member_names(store)
+    reports = store.events("corosync.stopped_by_admin", "controller.peer_stopped")
+    return TimeIndex(event._replace(node=name_member(event, names)) for event in reports)
 
 
 def _list_rejoins(store: Store) -> Iterator[Entry]:
@@ -212,16 +230,3 @@ def _list_takeovers(store: Store, reports: Sequence[Row]) -> Iterator[Entry]:
         dc = view.value
         if view.node == view.value:
             was_dc_until[view.node] = view.until
-
-
-def qualify_joins(entries: list[Entry]) -> list[Entry]:
-    """Return ordered entries in which a node has only joined Corosync if its Pacemaker then failed to join."""
-    last_joins: dict[str | None, int] = {}
-    for place, entry in enumerate(entries):
-        if entry.kind in ("node-joined", "node-rejoined"):
-            last_joins[entry.node] = place
-        elif entry.kind in FAILED_JOINS and (joined := last_joins.pop(entry.node, None)) is not None:
-            join = entries[joined]
-            if entry.ts - join.ts <= JOIN_S:
-                entries[joined] = join._replace(details=join.details._replace(program="Corosync"))
-    return entries

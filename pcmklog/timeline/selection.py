@@ -10,6 +10,8 @@ from pcmklog.timeline.entry import Entry, load_kinds
 MAX_CYCLE = 12  # entries
 MIN_CYCLES = 3  # of several entries; a single entry is folded from its first repeat on
 MIN_MILESTONE_CYCLES = 5  # fewer outages or fencings each keep their own rows
+SIDE_EFFECTS = ("software", "membership")  # the subjects of the entries that do not end a loop
+SLACK_S = 2.0
 
 
 class FoldedEntry(NamedTuple):
@@ -41,18 +43,42 @@ def is_about(entry: Entry, names: Collection[str]) -> bool:
 
 
 def fold_repeats(entries: Sequence[Entry]) -> Iterator[FoldedEntry]:
-    """Yield the entries in their order.  A run of entries that is repeated without interruption comes only once."""
+    """Yield the entries in their order.  A run of entries that is repeated comes only once."""
     keys = [_identify(entry) for entry in entries]
     start = 0
     while start < len(entries):
         length, end = _find_cycle(entries, keys, start)
-        for first in range(start, start + length):
-            yield FoldedEntry(entries[first], entries[first + length : end : length])
-        start = end
+        members = [*range(start, end)]
+        if length > 1 and not _has_milestone(entries[start : start + length]):
+            members += _follow_loop(entries, keys, range(start, end), length)
+        for first in range(length):
+            yield FoldedEntry(entries[start + first], [entries[place] for place in members[first + length :: length]])
+        folded = set(members)
+        yield from fold_repeats([entries[place] for place in range(end, members[-1]) if place not in folded])
+        start = members[-1] + 1
 
 
 def _identify(entry: Entry) -> Hashable:
     return entry.kind, entry.node, entry.is_routine, entry.details._replace(pid=None)
+
+
+def _follow_loop(entries: Sequence[Entry], keys: Sequence[Hashable], rounds: range, length: int) -> Iterator[int]:
+    """Yield the places of the entries that continue a loop, after a side effect or in an incomplete last round."""
+    pause_s = max(entries[place].ts - entries[place - 1].ts for place in rounds[1:])
+    cycle, last, count = keys[rounds.start : rounds.start + length], rounds[-1], 0
+    for place in range(rounds.stop, len(entries)):
+        entry = entries[place]
+        if entry.ts - entries[last].ts > 2 * pause_s + SLACK_S or place - last > MAX_CYCLE:
+            return
+        if keys[place] == cycle[count % length]:
+            last, count = place, count + 1
+            yield place
+        elif load_kinds()[entry.kind].subject not in SIDE_EFFECTS or keys[place] in cycle:
+            return
+
+
+def _has_milestone(cycle: Sequence[Entry]) -> bool:
+    return any(load_kinds()[entry.kind].milestone for entry in cycle)
 
 
 def _find_cycle(entries: Sequence[Entry], keys: Sequence[Hashable], start: int) -> tuple[int, int]:
@@ -68,6 +94,6 @@ def _find_cycle(entries: Sequence[Entry], keys: Sequence[Hashable], start: int) 
 
 
 def _count_needed_cycles(cycle: Sequence[Entry]) -> int:
-    if any(load_kinds()[entry.kind].milestone for entry in cycle):
+    if _has_milestone(cycle):
         return MIN_MILESTONE_CYCLES
     return MIN_CYCLES if len(cycle) > 1 else 2

@@ -112,6 +112,14 @@ def test_a_node_whose_pacemaker_stalls_has_only_joined_corosync():
     assert "| `node2` | The node joined the Corosync membership. |" in read_post_mortem("plugin-v0-with-v1")
 
 
+def test_a_missing_quorum_has_an_inferred_row_after_the_steps_of_the_startup():
+    rows = [row for row in list_rows(sample_report(UNSAVED_RULE)) if row["node"] == "cache-c"]
+    texts = [spell_prose(row["text"]) for row in rows]
+    place = texts.index("cache-c did not reach quorum after its startup.")
+    assert rows[place]["is_inferred"]
+    assert place > texts.index("Pacemaker started.")
+
+
 def test_a_later_orderly_shutdown_is_not_part_of_an_incident():
     assert "went down" not in read_post_mortem("plugin-v0-child-killed").partition("## Timeline")[2]
 

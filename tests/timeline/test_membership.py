@@ -51,7 +51,7 @@ def write_corosync_1_logs(*nodes):
 
 
 @pytest.mark.parametrize(
-    ("nodes", "joins"), [(("n1", "n2"), [(61, "n2", "The node joined the cluster.")]), (("n1",), [])]
+    ("nodes", "joins"), [(("n1", "n2"), [(61, "n2", "The node joined the Corosync membership.")]), (("n1",), [])]
 )
 def test_under_cman_the_later_node_joins_when_corosync_first_lists_it(tmp_path, nodes, joins):
     store = loaded(tmp_path, write_corosync_1_logs(*nodes) | write_config())
@@ -97,6 +97,26 @@ def test_a_lost_node_rejoins_and_its_gain_of_quorum_is_routine(tmp_path):
         (410, "n1", "The node rejoined the cluster."),
     ]
     assert list_routine(entries, "quorum-gained") == [True]
+
+
+def test_a_node_without_pacemaker_rejoins_only_the_membership(tmp_path):
+    entries = read(tmp_path, *LOST, *boot(400)[:-1], *join(410, 13))
+    assert list_rows(entries, "node-rejoined") == [(410, "n1", "The node rejoined the Corosync membership.")]
+
+
+def test_a_peer_shows_the_orderly_shutdown_of_a_node_without_logs(tmp_path):
+    entries = read(
+        tmp_path, corosync(100, "n2", "[CFG   ] Node 1 was shut down by sysadmin"), *leave(100), nodes=["n2"]
+    )
+    assert list_rows(entries, "node-left") == [(100, "n1", "The node left the membership after an orderly shutdown.")]
+
+
+def test_the_success_of_a_fence_device_has_an_entry_without_the_final_result(tmp_path):
+    asked = fencer(498, "Requesting peer fencing (reboot) targeting n1")
+    entries = read(tmp_path, asked, fencer(499, "Operation 'reboot' [731] targeting n1 using pdu returned 0"))
+    assert list_rows(entries, "fencing-unconfirmed", "fenced") == [
+        (499, "n1", "The fence device pdu reported success for this node, but the logs do not show the final result.")
+    ]
 
 
 def test_of_two_nodes_that_meet_the_one_that_started_last_joins(tmp_path):

@@ -43,7 +43,7 @@ def test_a_node_joins_after_its_corosync_has_started(tmp_path):
     entries = read_entries(tmp_path, start=start, digits=0, more={"n1/corosync.conf": config})
     assert list_rows(entries, "software-started", "node-joined") == [
         (60, "n2", "Corosync started."),
-        (60, "n2", "The node joined the cluster."),
+        (60, "n2", "The node joined the Corosync membership."),
     ]
 
 
@@ -52,9 +52,23 @@ def test_a_repeated_entry_is_folded_although_its_process_id_differs():
     assert (folded.entry.ts, [entry.ts for entry in folded.repeats]) == (0, [1, 2])
 
 
-def test_a_cycle_is_folded_from_its_third_round_on_and_keeps_its_remainder():
+def test_a_cycle_is_folded_from_its_third_round_on_and_includes_its_remainder():
     assert fold(make_entries(*DAEMON * 2)) == [(kind, 1) for kind in DAEMON * 2]
-    assert fold(make_entries(*DAEMON * 3, DAEMON[0])) == [(DAEMON[0], 3), (DAEMON[1], 3), (DAEMON[0], 1)]
+    assert fold(make_entries(*DAEMON * 3, DAEMON[0])) == [(DAEMON[0], 4), (DAEMON[1], 3)]
+
+
+def test_a_side_effect_does_not_split_a_loop_but_a_command_does():
+    assert fold(make_entries(*DAEMON * 3, "start-stalled", *DAEMON)) == [
+        (DAEMON[0], 4),
+        (DAEMON[1], 4),
+        ("start-stalled", 1),
+    ]
+    assert [count for _, count in fold(make_entries(*DAEMON * 3, "command", *DAEMON))] == [3, 3, 1, 1, 1]
+
+
+def test_a_much_later_failure_is_no_remainder_of_a_loop():
+    *loop, later = make_entries(*DAEMON * 3, DAEMON[0])
+    assert fold([*loop, later._replace(ts=600.0)]) == [(DAEMON[0], 3), (DAEMON[1], 3), (DAEMON[0], 1)]
 
 
 def test_a_few_outages_keep_their_own_rows():

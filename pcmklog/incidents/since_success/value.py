@@ -134,6 +134,11 @@ class RankedChange:
     is_before_success: bool = False  # it is listed because that success does not clear it
 
     @property
+    def is_only_file_time(self) -> bool:
+        """Whether nothing but the modification time of a file shows it, which does not say what was changed."""
+        return isinstance(self.act, FileModified) and not self.tool
+
+    @property
     def is_linked(self) -> bool:
         """Whether it shares an object with the failure, rather than being only recent or in the same subsystem."""
         return self.link.kind not in ("error class", "subsystem", "none")

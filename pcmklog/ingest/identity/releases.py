@@ -43,6 +43,14 @@ where file = 'packages' and path in ('pacemaker', 'corosync', 'cman') and node i
 order by source, line
 """,
 )
+SHARED_PACKAGES = Query(
+    requires="setting:packages",
+    sql="""
+select path as product, min(value) as value from setting
+where file = 'packages' and path in ('pacemaker', 'corosync') and node is null
+group by path having count(distinct value) = 1
+""",
+)
 
 
 class ReleaseRange(NamedTuple):
@@ -69,21 +77,51 @@ def identify_releases(store: Store, catalog: Catalog) -> None:
     stated, used = _read_stated_releases(store), _read_used_wordings(store, catalog)
     ends = _find_known_ranges(catalog)
     rows: dict[str, list[object]] = defaultdict(list)
-    for node, product in sorted({*stated, *used}):
+    estimates = {
+        (node, product): narrow_releases(
+            [ranges(versions) for versions in used.get((node, product), {})], *ends[product]
+        )
+        for node, product in sorted({*stated, *used})
+    }
+    narrowed = _narrow_by_shared_list(store, estimates)
+    for (node, product), estimate in estimates.items():
         wordings = used.get((node, product), {})
-        found = narrow_releases([ranges(versions) for versions in wordings], *ends[product])
         known = stated.get((node, product))
+        found = estimate if known else narrowed[node, product]
         if known is None and found.low is None and found.high is None:
             continue
         row = {
             "node": node, "product": product, "exact": known and known.value, "how": known and known.how,
             "low": found.low, "high": found.high, "wordings": len(wordings), "against": found.against,
-            "event": known.event if known else _find_evidence(wordings, found),
+            "event": known.event if known else _find_evidence(wordings, estimate),
             "package_source": known and known.source, "package_line": known and known.line,
         }  # fmt: skip
         for column, value in row.items():
             rows[column].append(value)
     store.insert("release", rows)
+
+
+def _narrow_by_shared_list(
+    store: Store, estimates: dict[tuple[str, str], ReleaseRange]
+) -> dict[tuple[str, str], ReleaseRange]:
+    """Return the ranges, reduced to the release in a package list for all nodes if no node's wordings contradict it.
+
+    That release remains an estimate, because `crm report` may link all nodes to one list although theirs differed.
+    """
+    narrowed = dict(estimates)
+    for package in store.rows(SHARED_PACKAGES):
+        release = version_key(package.value.partition("-")[0])[:3]
+        own = {key: found for key, found in estimates.items() if key[1] == package.product}
+        if release and all(_includes(found, release) for found in own.values()):
+            version = _format_version(release)
+            narrowed |= {key: found._replace(low=version, high=version) for key, found in own.items()}
+    return narrowed
+
+
+def _includes(found: ReleaseRange, release: Version) -> bool:
+    is_too_old = found.low is not None and release < version_key(found.low)
+    is_too_new = found.high is not None and release > version_key(found.high)
+    return not (is_too_old or is_too_new)
 
 
 def narrow_releases(

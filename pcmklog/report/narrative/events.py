@@ -7,13 +7,12 @@ from datetime import datetime
 from itertools import pairwise
 from typing import NamedTuple
 
-from pcmklog.incidents.cited_events import SAME_ACT_S, CitedEvent
+from pcmklog.incidents.cited_events import SAME_ACT_S, CitedEvent, is_inferred
 from pcmklog.incidents.claims import concluded, observed
-from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.period import find_period, find_places
 from pcmklog.incidents.shown_events import ShownEntry
-from pcmklog.incidents.since_success.value import FileModified, RankedChange
+from pcmklog.incidents.since_success.value import RankedChange
 from pcmklog.model import Evidence, Finding
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.changes import word_change
@@ -22,6 +21,8 @@ from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.entries import limit_rows, write_report_rows
 from pcmklog.report.narrative.prose import locate, make_sentence, quote_line, say
 from pcmklog.report.narrative.types import EventLine, Prose
+from pcmklog.state.host.logs.lines import read_lines
+from pcmklog.state.nodes.absences import find_absence
 from pcmklog.timeline.build import read_timeline
 from pcmklog.timeline.entry import Entry, Proof, load_kinds
 from pcmklog.words import NOBODY, format_iso
@@ -29,6 +30,10 @@ from pcmklog.words import NOBODY, format_iso
 ROLES = ("cause", "repair", "trigger", "exposure", "worse", "change", "fault")
 """A row that shows several cited events gets the first of their roles."""
 DATED_BY_LINE = (*ACTS, observed.Observed, observed.PacemakerStarted, observed.ShutdownRequested)
+COROSYNC_START = ("software-started", "Corosync")
+STARTUP_STEPS = ("booted", "software-started", "node-joined", "node-rejoined", "quorum-gained", "dc-changed")
+STARTUP_STEPS_S = 60.0  # from the first of these steps to the last
+SHUT_DOWN_BUT_UNCLEAN = "The status output listed this node as unclean, although it had shut down in an orderly way"
 
 
 class IncidentRow(NamedTuple):
@@ -37,6 +42,7 @@ class IncidentRow(NamedTuple):
     line: EventLine
     entries: Sequence[Entry]
     cited: Sequence[Proof]
+    is_omission: bool = False  # it says that something did not happen
 
 
 def list_incident_rows(case: IncidentContext) -> list[IncidentRow]:
@@ -45,19 +51,64 @@ def list_incident_rows(case: IncidentContext) -> list[IncidentRow]:
     lines = write_report_rows(case.store, [entry.folded for entry in shown.entries])
     rows = [_mark_entry(line, entry) for line, entry in zip(lines, limit_rows(shown.entries), strict=True)]
     for row in _list_evidence_rows(case, shown.unmatched, rows):
-        # The entries keep their order, which timestamps of whole seconds do not give.
-        later = (place for place, other in enumerate(rows) if _precedes(row.line, other.line))
-        rows.insert(next(later, len(rows)), row)
+        if row.is_omission and (last_step := _find_end_of_startup(row, rows)) is not None:
+            row.line["at"] = rows[last_step].line["at"]
+            rows.insert(last_step + 1, row)
+        else:
+            rows.insert(_find_place(row.line, [other.line for other in rows]), row)
     _count_skipped_events(case, [row.line for row in rows])
     return rows
+
+
+def _find_end_of_startup(omission: IncidentRow, rows: Sequence[IncidentRow]) -> int | None:
+    """Return the place of the last row of the startup that lacks a step; None if no startup dates the omission.
+
+    A finding is dated by the beginning of that startup, but the step is missing only after the other steps.
+    """
+    at, node, last = _parse_time(omission.line["at"]), omission.line["node"], None
+    for place, row in enumerate(rows):
+        if not row.entries or node not in (None, row.line["node"]):
+            continue
+        entry = row.entries[0]
+        if last is None:
+            is_beginning = entry.kind == "booted" or (entry.kind, entry.details.program) == COROSYNC_START
+            if is_beginning and abs(entry.ts - at) <= SAME_ACT_S:
+                last = place
+        elif entry.kind in STARTUP_STEPS and entry.ts - at <= STARTUP_STEPS_S:
+            last = place
+        else:
+            break
+    return last
+
+
+def _find_place(evidence: EventLine, lines: Sequence[EventLine]) -> int:
+    """Return where a row of evidence belongs.  The entries keep their order, which whole seconds do not give."""
+    logged_earlier = [place for place, other in enumerate(lines) if _is_logged_just_before(other, evidence)]
+    first = logged_earlier[-1] + 1 if logged_earlier else 0
+    for place in range(first, len(lines)):
+        if _precedes(evidence, lines[place]) or _is_logged_just_before(evidence, lines[place]):
+            return place
+    return len(lines)
+
+
+def _is_logged_just_before(first: EventLine, second: EventLine) -> bool:
+    """Return whether two rows have the same time, and the line of the first stands before the other in one file."""
+    earlier, later = first["line"], second["line"]
+    if first["at"] != second["at"] or not (earlier and later):
+        return False
+    return earlier["file"] == later["file"] and earlier["line"] < later["line"]
+
+
+def _parse_time(at: str) -> float:
+    return datetime.fromisoformat(at).timestamp()
 
 
 def _count_skipped_events(case: IncidentContext, lines: Sequence[EventLine]) -> None:
     """Note how many events lie between the period and a cited change that was made much earlier or later."""
     period, timeline = find_period(case.store, case.report), read_timeline(case.store)
     for earlier, later in pairwise(lines):
-        since = datetime.fromisoformat(earlier.get("last") or earlier["at"]).timestamp()
-        until = datetime.fromisoformat(later["at"]).timestamp()
+        since = _parse_time(earlier.get("last") or earlier["at"])
+        until = _parse_time(later["at"])
         if period and (since < period.since - 1 or until > period.until + 1):
             between = find_places(timeline, since + SAME_ACT_S + 1, until - SAME_ACT_S - 1)
             if count := sum(not timeline[place].is_routine for place in between):
@@ -91,7 +142,8 @@ def _list_evidence_rows(
     cited = {proof for row in entry_rows for proof in row.cited}
     places = [place for row in entry_rows for place in (row.line["line"], *row.line["further_lines"])]
     acts: list[CitedEvent] = []
-    for event in sorted(events, key=lambda event: not isinstance(event.subject, observed.CommandRun)):
+    others = [event for event in events if not event.is_omission]
+    for event in sorted(others, key=lambda event: not isinstance(event.subject, observed.CommandRun)):
         is_known_act = event.is_act and any(_is_same_act(event, act) for act in acts)
         if is_known_act or not cited.isdisjoint(event.proofs[:1]):
             continue
@@ -101,6 +153,21 @@ def _list_evidence_rows(
             if event.is_act:
                 acts.append(event)
             yield IncidentRow(line, (), event.proofs)
+    yield from _list_omission_rows(case, [event for event in events if event.is_omission], entry_rows)
+
+
+def _list_omission_rows(
+    case: IncidentContext, events: Sequence[CitedEvent], entry_rows: Sequence[IncidentRow]
+) -> Iterator[IncidentRow]:
+    """Yield a row for each step that did not happen, unless the row of a failure already cites the same line."""
+    failures = [row.line for row in entry_rows if row.line["is_fault"]]
+    places = [place for line in failures for place in (line["line"], *line["further_lines"])]
+    shown = {finding for line in failures for finding in line["findings"]}
+    for event in events:
+        line = _write_evidence(case, event)
+        if line and shown.isdisjoint(line["findings"]) and line["line"] not in places:
+            shown.update(line["findings"])
+            yield IncidentRow(line, (), event.proofs, is_omission=True)
 
 
 def _is_same_act(event: CitedEvent, other: CitedEvent) -> bool:
@@ -113,7 +180,7 @@ def _write_evidence(case: IncidentContext, event: CitedEvent) -> EventLine | Non
     line = case.report.read_line(event.proofs[0]) if event.proofs else None
     if isinstance(subject, RankedChange):
         text = word_change(subject)
-        if isinstance(subject.act, FileModified) and not subject.tool:  # only the time of the file shows it
+        if subject.is_only_file_time:
             line = None
     elif isinstance(subject, observed.Found):
         at, line, text = _word_finding(case, subject.finding, event)
@@ -139,17 +206,26 @@ def _write_evidence(case: IncidentContext, event: CitedEvent) -> EventLine | Non
 
 
 def _word_finding(case: IncidentContext, finding: Finding, event: CitedEvent) -> tuple[float, Evidence | None, Prose]:
-    """Return the time, line and text of a finding.  If its line only supports the finding, the line is quoted."""
+    """Return the time, line and text of a finding.  If its line is of another time, the line is quoted."""
     at, line = case.locate_event(finding)
     if at is None or line is None:
         return event.at, None, []
-    is_about_absence = finding.code in load_finding_roles()["inferred"] and not finding.is_of_line
-    is_stated = not is_about_absence and abs(at - event.at) <= SAME_ACT_S
+    if _is_unclean_after_shutdown(case, finding):
+        return at, line, say(SHUT_DOWN_BUT_UNCLEAN)
+    has_own_sentence = is_inferred(finding) or abs(at - event.at) <= SAME_ACT_S
     proof = next(proof for proof in finding.evidence if case.report.read_line(proof) == line)
-    logged = None if is_stated else _find_logged_time(case, proof)
+    logged = None if has_own_sentence else _find_logged_time(case, proof)
     if logged is None:  # status output has one time for all its lines
         return at, line, findings.word_row(finding, finding.node)
     return logged, line, _quote(line)
+
+
+def _is_unclean_after_shutdown(case: IncidentContext, finding: Finding) -> bool:
+    """Return whether a status calls a node unclean only because the restarted cluster has not seen it yet."""
+    if (finding.code, finding.variant) != ("MEM407", "unclean") or finding.node is None:
+        return False
+    absence = find_absence(case.store, finding.node, finding.at)
+    return absence is not None and absence.is_planned and absence.rejoined is None and absence.lost is None
 
 
 def _word_claim(case: IncidentContext, event: CitedEvent, line: Evidence | None) -> Prose:
@@ -162,10 +238,19 @@ def _word_claim(case: IncidentContext, event: CitedEvent, line: Evidence | None)
         return make_sentence(word_entry(claim, "text"))
     if isinstance(claim, concluded.Conclusion) and (text := word_entry(claim, "event")):
         return make_sentence(text)
-    logged = _find_logged_time(case, event.proofs[0]) if event.proofs else None
-    if line and claim is case.cause and logged is not None and abs(logged - event.at) <= SAME_ACT_S:
+    if line and claim is case.cause and _is_logged_at_its_time(case, event):
         return _quote(line)
     return []
+
+
+def _is_logged_at_its_time(case: IncidentContext, event: CitedEvent) -> bool:
+    """Return whether the first line of an event is a log message from the time of that event."""
+    proof = event.proofs[0]
+    if isinstance(proof, int):
+        logged = _find_logged_time(case, proof)
+        return logged is not None and abs(logged - event.at) <= SAME_ACT_S
+    near = read_lines(case.store, event.node, event.at - SAME_ACT_S, event.at + SAME_ACT_S)
+    return any(line.proof == proof for line in near)
 
 
 def _quote(line: Evidence) -> Prose:
@@ -180,7 +265,9 @@ def _find_logged_time(case: IncidentContext, proof: Proof) -> float | None:
 def _is_inferred(case: IncidentContext, event: CitedEvent) -> bool:
     """Return whether an event is only concluded from its line, which is of another time or belongs to a file."""
     proof = event.proofs[0]
-    if isinstance(event.subject, observed.Found | RankedChange):
+    if isinstance(event.subject, observed.Found):  # a line of a status output states its finding
+        return is_inferred(event.subject.finding) and isinstance(proof, int)
+    if isinstance(event.subject, RankedChange):
         return False
     if not isinstance(proof, int):
         return isinstance(event.subject, concluded.EffectStands) and proof.line <= 1

@@ -132,15 +132,15 @@ def read_changes(store: Store) -> tuple[Change, ...]:
 @once
 def list_manual_change_times(store: Store) -> list[float]:
     """Return when a person or a tool changed the configuration.  This reads no log of the hosts."""
-    nodes = {node.name for node in store.table("node")}  # the CIB that a joining node is sent looks like their change
     changes = (change for change, _ in _read_without_commands(store))
-    return sorted(change.ts for change in changes if change.by_hand and change.tool not in nodes)
+    return sorted(change.ts for change in changes if change.by_hand)
 
 
 @once
 def _read_without_commands(store: Store) -> list[tuple[Change, CibUpdate]]:
     users = {f"{row.admin}.{row.epoch}": row for row in store.rows(USERS)}
     nodes = {row.nodeid: row.name for row in store.table("node") if row.nodeid is not None}
+    node_names = {row.name for row in store.table("node")}
     history, seen = ElementHistory(store), set()
     found: list[tuple[Change, CibUpdate]] = []
     for update in list_updates(store):
@@ -149,6 +149,8 @@ def _read_without_commands(store: Store) -> list[tuple[Change, CibUpdate]]:
             continue
         seen.add(key)
         change = _make_change(update, history.apply(update), users.get(key[0]), nodes)
+        if change.tool in node_names:  # the CIB that a joining node is sent looks like a change by that node
+            change = change._replace(by_hand=False)
         if change.differences:
             found.append((change, update))
     return found

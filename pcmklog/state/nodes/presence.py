@@ -28,7 +28,7 @@ ONLINE = ("online", "standby", "maintenance")
 # These daemons learn of a member from its own daemon; the controller hears of it from Corosync alone.
 GREETINGS = """
 select id from event where kind = 'node.state' and role in ('cib', 'fencer', 'attrd')
-  and (fields->>'state') = 'member' and (fields->>'node') = ? and ts >= ? limit 1
+  and (fields->>'state') = 'member' and (fields->>'node') = ? and ts between ? and ? limit 1
 """
 SLACK_S = 2.0
 FENCING_S = 60.0  # the default of stonith-timeout
@@ -109,7 +109,12 @@ def _is_pacemaker_unseen(store: Store, node: str, rejoined: float) -> bool:
     if is_logged or is_pacemaker_seen_by_peer(store, node, since, inf):
         return False
     has_worked = any(row.node == node and row.ts >= since for row in read_witnesses(store).operations)
-    return not has_worked and not store.rows(GREETINGS, node, since)
+    return not has_worked and not was_greeted(store, node, since, inf)
+
+
+def was_greeted(store: Store, node: str, since: float, until: float) -> bool:
+    """Return whether a daemon of Pacemaker heard from its counterpart on a node in a time range."""
+    return bool(store.rows(GREETINGS, node, since, until))
 
 
 def find_lasting_start(store: Store, node: str) -> float | None:

@@ -19,6 +19,7 @@ from pcmklog.state.nodes.absences import find_absence
 from pcmklog.state.nodes.ends.pauses import LOOK_SHARE, Pause, find_pauses
 from pcmklog.state.onset import Onset, Sign
 from pcmklog.state.placement.history import find_input, load_cib
+from pcmklog.state.renames import list_renames
 from pcmklog.state.resources.outage_dating import date_beginnings, date_ends
 from pcmklog.state.resources.outage_reasons import assign_reasons
 from pcmklog.state.resources.removals import is_regrouped_in
@@ -101,7 +102,7 @@ def _write(store: Store, services: list[Course], config: Config, forms: Mapping[
     rows: list[Service] = []
     outages: list[Outage] = []
     for service in services:
-        keys = config.get(service.name) or (_find_former_group(store, service) if config else {})
+        keys = config.get(service.name) or (_find_former_group(store, service, config) if config else {})
         has_copies = any(key in keys for key in WRAPPERS) if keys else len(service.running.nodes) > 1
         form = (
             "promotable" if service.promoted.known else forms.get(service.name, "clone" if has_copies else "primitive")
@@ -148,14 +149,23 @@ def _select_group(store: Store, resource: str, group: str | None, outage: Downti
     return None if group and is_regrouped_in(store, resource, outage.onset.latest + 1, until) else group
 
 
-def _find_former_group(store: Store, service: Course) -> dict[str, str]:
+def _find_former_group(store: Store, service: Course, config: Config) -> dict[str, str]:
     """Return the group that a resource was in when it last went down, for one that the CIB no longer has."""
     used = find_input(store, service.outages[-1].onset.ts - REACTION_S) if service.outages else None
     cib = load_cib(store, used.source) if used else None
     resource = cib.resources.get(service.name) if cib else None
-    if cib is None or resource is None or resource.is_cloned or not resource.parent:
+    if cib is None or resource is None:
+        return _find_group_of_new_name(store, service.name, config)
+    if resource.is_cloned or not resource.parent:
         return {}
     return {"group": resource.parent} if cib.resources[resource.parent].kind == "group" else {}
+
+
+def _find_group_of_new_name(store: Store, resource: str, config: Config) -> dict[str, str]:
+    """Return the group in which a renamed resource is at the end of the logs."""
+    new_names = {rename.old: rename.new for rename in list_renames(store) if rename.kind == "resource"}
+    keys = config.get(new_names.get(resource, ""), {})
+    return {"group": keys["group"]} if "group" in keys and keys.keys().isdisjoint(WRAPPERS) else {}
 
 
 def join_dependents(outages: Sequence[Outage]) -> list[Outage]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from math import inf
 from operator import attrgetter
 from typing import Literal, NamedTuple
@@ -21,6 +21,7 @@ OutageReason = Literal["failure", "fencing", "move", "failback", "stop"]
 """Why a service was down.  `outage_reasons.py` decides it."""
 FAULTS = ("failure", "fencing")
 MOVES = ("failback", "move")
+SAME_STOP_S = 10.0  # from the stop of one member of a group to that of the next
 
 
 class Service(NamedTuple):
@@ -191,11 +192,20 @@ def group_by_service(outages: Iterable[Outage]) -> list[list[Outage]]:
     latest: dict[str, tuple[float, list[Outage]]] = {}
     for row in sorted(outages, key=lambda row: row.began):
         until, rows = latest.get(row.service, (-inf, []))
-        if row.began > until:
-            groups.append(rows := [])
+        if row.began > until or _is_later_failure(row, rows):
+            until, rows = -inf, []
+            groups.append(rows)
         rows.append(row)
         latest[row.service] = max(until, inf if row.ended is None else row.ended), rows
     return groups
+
+
+def _is_later_failure(outage: Outage, earlier: Sequence[Outage]) -> bool:
+    """Return whether a resource failed while its group was complete, except for members that were left stopped."""
+    if outage.reason not in FAULTS or not any(row.is_left_stopped for row in earlier):
+        return False
+    ends = (coalesce(row.stopped, row.began) if row.is_left_stopped else coalesce(row.ended, inf) for row in earlier)
+    return outage.began > max(ends) + SAME_STOP_S
 
 
 @once

@@ -135,6 +135,7 @@ class Course:
     first_result: dict[str, float] = field(default_factory=dict)  # by node: of a start, stop or probe
     started_on: set[str] = field(default_factory=set)  # the nodes that started it under this name
     inherited: set[str] = field(default_factory=set)  # those on which it is only known to run under a former name
+    presumed: set[str] = field(default_factory=set)  # those on which only a failed probe makes it count as active
     configured: float = -inf  # its last start or probe, which a deleted resource does not get
 
     def get_role(self, name: str) -> _Role:
@@ -355,6 +356,7 @@ class Tracker:
             self._place_as_planned(loss, coalesce(loss.onset.noticed, loss.onset.latest))
             self._place_by_takeover(loss, coalesce(loss.onset.noticed, loss.onset.latest))
         for service in self.services.values():
+            service.presumed.discard(loss.node)
             stopping, failed = service.stopping.pop(loss.node, None), service.failed.pop(loss.node, None)
             for role in (role for role in (service.promoted, service.running) if loss.node in role.nodes):
                 if loss.onset is None:
@@ -372,7 +374,7 @@ class Tracker:
             roles = [service.promoted] * bool(WAS_PROMOTED.match(plan.place)) + [service.running] * (not is_copy)
             for role in roles:
                 is_known_down = role.down is not None and loss.node in (role.down.source, role.down.failed_on)
-                if not role.nodes and not is_known_down:
+                if not role.nodes and not is_known_down and not (role.down and loss.node in service.presumed):
                     service.up(role, loss.node, Step(loss.since, plan.id), is_found=True)
 
     def _place_by_takeover(self, loss: NodeLoss, noticed: float) -> None:
@@ -461,6 +463,8 @@ class Tracker:
             service.confirm_stop(row)
         service.monitors[row.node].paused.clear()
         service.inherited.discard(row.node)
+        if row.ok or row.result == "not running":
+            service.presumed.discard(row.node)
 
     def _explain_stop(self, row: ResourceOperation) -> str:
         """Return the cause of an outage that begins with a stop."""
@@ -557,6 +561,9 @@ class Tracker:
             if row.task == "probe" or not row.timed_out:
                 for role in [service.promoted] * service.promoted.known + [service.running]:
                     service.off(role, row.node, onset, "failed")
+        elif row.result != "not running":  # Pacemaker recovers the resource as if it ran on this node too
+            service.presumed.add(row.node)
+            self._recover_from(row.ts)
 
 
 def _make_step(row: ResourceOperation) -> Step:

@@ -1,6 +1,7 @@
 """Who saw the operations of resources, and where nobody could have.
 
-Each operation counts once, by its best witness: its own node, else the DC, else the logged changes of the CIB.
+Each operation counts once, by its best witness: its own node, else the DC, else its executor, else the
+logged changes of the CIB.
 """
 
 from __future__ import annotations
@@ -20,6 +21,7 @@ from pcmklog.state.sequences.coverage import Coverage, Span, find_coverage
 from pcmklog.store import Store, once
 
 OPERATIONS = "kind in ('resource.action_sent', 'resource.execution_requested') or stage in ('result', 'confirmation')"
+EXITS = f"kind = 'executor.operation' and stage = 'exit' and daemon = 'lrmd' and task in {CHANGING_TASKS}"
 SAME_S = 5.0  # between two reports of one result
 DELAY_S = 60.0  # by which a report of another node may be late, or its clock be wrong
 DC_STATES = ("S_IDLE", "S_POLICY_ENGINE", "S_TRANSITION_ENGINE")
@@ -103,6 +105,7 @@ def read_witnesses(store: Store) -> Witnesses:
     # The DC makes up a failure for a node that does not answer, and a syslog may lack good monitors.
     confirmed = select_unreported(results, [row for row in rows if row.stage == "confirmation"])
     added = [row for row in confirmed if is_unlogged(row) or (row.ok and row.task in CHANGING_TASKS)]
+    added += _list_executor_results(store, [*results, *added], nodes)
     requests = [row for row in rows if row.stage == "request"]
     watches, sightings = [*_list_dc_terms(store)], list[Sighting]()
     resumed: list[tuple[str, float, float]] = []
@@ -123,6 +126,20 @@ def read_witnesses(store: Store) -> Witnesses:
     added_at = date_additions(store) if spans else {}
     sight = Sight(nodes, coverage, group_rows(read_absences(store), "node"), tuple(watches), tuple(resumed), added_at)
     return Witnesses(operations, sorted([*sightings, *filter(is_unlogged, _infer_starts(operations))]), sight)
+
+
+def _list_executor_results(
+    store: Store, known: Sequence[ResourceOperation], nodes: Collection[str]
+) -> list[ResourceOperation]:
+    """Return the results that only the executor logged, for the nodes of which no other success is known.
+
+    An old controller logs successes at a lower level than its executor does.
+    """
+    silent = set(nodes) - {row.node for row in known if row.ok}
+    if not silent or not store.has("executor.operation"):
+        return []
+    exits = select_operations(store, EXITS)
+    return select_unreported(known, [row for row in exits if row.node in silent])
 
 
 def select_unreported(

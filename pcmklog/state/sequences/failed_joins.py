@@ -36,7 +36,7 @@ def list_failed_joins(store: Store) -> Iterator[FailedStart]:
         stop = inf if run.parent is None else stops.get(run.parent, inf)
         until = min(coalesce(run.ended, inf), stop if stop >= began else inf, coalesce(log_ends.get(run.node), inf))
         events = index.between([run.node], began, until)
-        if not events or any(map(_shows_join, events)):
+        if not events or any(map(shows_join, events)):
             continue
         if found := _check_connections(events, began) or _check_wait(events, began, until):
             kind, since = found
@@ -48,7 +48,8 @@ def list_failed_joins(store: Store) -> Iterator[FailedStart]:
             )
 
 
-def _shows_join(event: Row) -> bool:
+def shows_join(event: Row) -> bool:
+    """Return whether a message of a controller shows that it has joined the cluster."""
     return event.kind == "join.synced" or (event.kind == "controller.state" and get_first_field(event, "to") in JOINED)
 
 

@@ -131,10 +131,11 @@ def stack_periods(frame: Frame, *layers: Iterable[Period]) -> list[Period]:
     """Return what is visible in a frame if each period is painted over the earlier ones.  Moments cover nothing."""
     periods = [one for layer in layers for one in layer if frame.overlaps(one.began, one.ended)]
     lasting = [one for one in periods if one.began < one.ended]
+    outages = {one.began for one in periods if one.is_moment and one.kind == "fault"}  # of less than a second
     stacked: list[Period] = []
-    for top, began, ended in _list_visible(lasting, frame):
+    for top, began, ended in _list_visible(lasting, frame, outages):
         piece = top._replace(began=began, ended=ended, is_estimate=top.is_estimate and began == top.began)
-        if stacked and _continues(stacked[-1], piece):
+        if stacked and _continues(stacked[-1], piece) and not (piece.kind == "state" and began in outages):
             stacked[-1] = stacked[-1]._replace(ended=ended)
         elif top.kind:
             stacked.append(piece)
@@ -142,9 +143,12 @@ def stack_periods(frame: Frame, *layers: Iterable[Period]) -> list[Period]:
     return sorted((*stacked, *moments.values()), key=lambda one: (one.began, one.ended))
 
 
-def _list_visible(periods: Sequence[Period], frame: Frame) -> Iterator[tuple[Period, float, float]]:
-    """Yield the last of the periods that covers each interval between two of their edges."""
-    edges = sorted({min(max(at, frame.since), frame.until) for one in periods for at in (one.began, one.ended)})
+def _list_visible(
+    periods: Sequence[Period], frame: Frame, cuts: Iterable[float]
+) -> Iterator[tuple[Period, float, float]]:
+    """Yield the last of the periods that covers each interval between two of their edges or the `cuts`."""
+    times = (*cuts, *(at for one in periods for at in (one.began, one.ended)))
+    edges = sorted({min(max(at, frame.since), frame.until) for at in times})
     waiting = sorted(range(len(periods)), key=lambda place: -periods[place].began)
     active: list[int] = []
     for began, ended in pairwise(edges):

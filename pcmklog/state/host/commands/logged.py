@@ -43,8 +43,9 @@ TOOLS = compile_lazily(
     r"(?:^|[/\s])(?:pcs|crm|cibadmin|crm_(?:resource|attribute|standby|node|failcount|master|shadow)|stonith_admin)\s"
 )
 READING = compile_lazily(
-    r"\s(?:status|show|config|list|history|verify|report|describe|help)(?![\w.-])"  # not a resource `report-ip`
-    r"|\s(?:show-property|cluster cib|get[_-]property|--query|-Q|-q|--version|-V|-l)\b"
+    r"\s(?:status|show|config(?! update )|list|history|verify|report|describe|help)"
+    r"(?![\w.-])"  # not a resource `report-ip`
+    r"|\s(?:show-property|cluster cib(?!-)|get[_-]property|--query|-Q|-q|--version|-V|-l)\b"
 )
 ENTERING = compile_lazily(r"crm \w+")  # a command of crmsh that only changes its level, or leaves it
 CONFIGURE = "crm configure# "
