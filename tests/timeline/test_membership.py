@@ -79,7 +79,8 @@ def test_a_link_does_not_come_up_while_corosync_closes_it(tmp_path):
 def test_the_link_to_a_node_that_left_is_routine(tmp_path, nodes):
     shutdown = corosync(101.9, "n2", "[CFG   ] Node 1 was shut down by sysadmin")
     entries = read(tmp_path, shutdown, *stop_cluster(100), *leave(102), link(105, "n2", "down"), nodes=nodes)
-    assert list_rows(entries, *MEMBERSHIP) == [(102, "n1", "The node left the membership.")]
+    shutdown_without_log = "" if "n1" in nodes else " after an orderly shutdown"
+    assert list_rows(entries, *MEMBERSHIP) == [(102, "n1", f"The node left the membership{shutdown_without_log}.")]
     assert list_routine(entries, "link-down") == [True]
 
 
@@ -113,8 +114,8 @@ def test_a_peer_shows_the_orderly_shutdown_of_a_node_without_logs(tmp_path):
 
 def test_the_success_of_a_fence_device_has_an_entry_without_the_final_result(tmp_path):
     asked = fencer(498, "Requesting peer fencing (reboot) targeting n1")
-    entries = read(tmp_path, asked, fencer(499, "Operation 'reboot' [731] targeting n1 using pdu returned 0"))
-    assert list_rows(entries, "fencing-unconfirmed", "fenced") == [
+    entries = read(tmp_path, *LOST, *boot(400), *join(410, 13), asked, fencer(499, "Operation 'reboot' [731] targeting n1 using pdu returned 0"))
+    assert list_rows(entries, "fencing-unconfirmed", "fenced", since=410) == [
         (499, "n1", "The fence device pdu reported success for this node, but the logs do not show the final result.")
     ]
 

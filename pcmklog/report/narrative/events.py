@@ -50,7 +50,7 @@ def list_incident_rows(case: IncidentContext) -> list[IncidentRow]:
     shown = case.shown_events
     lines = write_report_rows(case.store, [entry.folded for entry in shown.entries])
     rows = [_mark_entry(line, entry) for line, entry in zip(lines, limit_rows(shown.entries), strict=True)]
-    for row in _list_evidence_rows(case, shown.unmatched, rows):
+    for row in _list_evidence_rows(case, shown.unmatched, tuple(rows)):
         if row.is_omission and (last_step := _find_end_of_startup(row, rows)) is not None:
             row.line["at"] = rows[last_step].line["at"]
             rows.insert(last_step + 1, row)
