@@ -60,7 +60,12 @@ def find_period(store: Store, report: IncidentReport) -> Period | None:
         later = _select_between(timeline, until + 1, until + MAX_TAIL_S)
         others = (entry for entry in later if is_fault(entry) or load_kinds()[entry.kind].milestone == "down")
         until = next((entry.ts - COMMAND_S for entry in others), until + MAX_TAIL_S)
-    return Period(since, max(until, ended + SAME_MOMENT_S), began)
+        return Period(since, max(until, ended + SAME_MOMENT_S), began)
+    # The allowance for late lines must not take in the beginning of the next outage.
+    last_second = _select_between(timeline, until, until)
+    if any(load_kinds()[entry.kind].milestone == "down" for entry in last_second):
+        until -= 1
+    return Period(since, until, began)
 
 
 def select_entries(store: Store, report: IncidentReport) -> list[Entry]:

@@ -121,7 +121,9 @@ def test_a_missing_quorum_has_an_inferred_row_after_the_steps_of_the_startup():
 
 
 def test_a_later_orderly_shutdown_is_not_part_of_an_incident():
-    assert "went down" not in read_post_mortem("plugin-v0-child-killed").partition("## Timeline")[2]
+    timeline = read_post_mortem("plugin-v0-child-killed").partition("## Timeline")[2].partition("\n## ")[0]
+    assert "was respawned" in timeline
+    assert "went down" not in timeline
 
 
 def test_a_node_that_lost_its_corosync_and_stays_away_is_no_recovery():

@@ -114,7 +114,14 @@ def test_a_peer_shows_the_orderly_shutdown_of_a_node_without_logs(tmp_path):
 
 def test_the_success_of_a_fence_device_has_an_entry_without_the_final_result(tmp_path):
     asked = fencer(498, "Requesting peer fencing (reboot) targeting n1")
-    entries = read(tmp_path, *LOST, *boot(400), *join(410, 13), asked, fencer(499, "Operation 'reboot' [731] targeting n1 using pdu returned 0"))
+    entries = read(
+        tmp_path,
+        *LOST,
+        *boot(400),
+        *join(410, 13),
+        asked,
+        fencer(499, "Operation 'reboot' [731] targeting n1 using pdu returned 0"),
+    )
     assert list_rows(entries, "fencing-unconfirmed", "fenced", since=410) == [
         (499, "n1", "The fence device pdu reported success for this node, but the logs do not show the final result.")
     ]
