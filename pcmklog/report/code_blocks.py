@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterator
 
 BLOCK = re.compile(r"(?ms)\n?^(`{3,})\n(.*?)(?:\n\1$\n?|\Z)")
+LIST_MARKER = re.compile(r"^(?:-|(?P<number>\d{1,3})\.) ")  # of an item in an author's text
 STARTS_WITH_CODE, ENDS_WITH_CODE = re.compile(r"`{3,}\n"), re.compile(r"\n(?:`{3,}|`[^`\n]+`)\Z")
 
 
@@ -27,11 +28,18 @@ def omit_code(text: str) -> str:
     return " ".join(piece for piece, is_code in split_code(text) if piece and not is_code)
 
 
+def extract_opening(text: str) -> str:
+    """Return the first paragraph of a text on one line, without blocks of code and the markers of a list."""
+    lines = omit_code(text).strip().partition("\n\n")[0].split("\n")
+    return " ".join(LIST_MARKER.sub("", line) for line in lines)
+
+
 def join_texts(*texts: str) -> str:
-    """Join texts with blanks, but keep code on lines of its own."""
+    """Join texts with blanks, but keep code and lists on lines of their own."""
     parts: list[str] = []
     for text in filter(None, texts):
         if parts:
-            parts.append("\n" if STARTS_WITH_CODE.match(text) or ENDS_WITH_CODE.search(parts[-1]) else " ")
+            is_apart = STARTS_WITH_CODE.match(text) or LIST_MARKER.match(text) or ENDS_WITH_CODE.search(parts[-1])
+            parts.append("\n" if is_apart else " ")
         parts.append(text)
     return "".join(parts)

@@ -33,10 +33,14 @@ def format_conclusions(notes: CaseNotes, incident: str, width: int) -> Iterator[
 def _list_lines(conclusion: Conclusion) -> Iterator[tuple[str, bool]]:
     fields = {
         "Summary": [conclusion["summary"]],
+        "Question": [conclusion.get("question", "")],
         "Impact": [conclusion.get("impact", "")],
         "Cause": [conclusion["cause"]],
         "pcmklog's cause was rejected": [conclusion["rejected"]],
         "Evidence": [*map(_format_citation, conclusion["evidence"])],
+        "Final state": [conclusion.get("state", "")],
+        "Still at risk": [conclusion.get("risks", "")],
+        "Open questions": [conclusion.get("doubts", "")],
         "Now": conclusion["now"],
         "Fix": conclusion["fix"],
         "Prevent": conclusion["prevention"],

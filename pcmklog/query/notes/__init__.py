@@ -8,6 +8,7 @@ phrases.py    what is a command or a sentence, by its words
 times.py      the time and zone of an entry for the timeline
 entry_keys.py the entry of a timeline that is hidden or reworded
 citations.py  whether a cited line has its quotation
+grouping.py   which incident a section is about
 conclude.py   all of that as the report's key `case_notes`
 draft.py      notes to fill in, and the instructions for a language model
 dialogue.py   a model's answer as checked notes, with one retry

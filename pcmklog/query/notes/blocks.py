@@ -19,6 +19,7 @@ from pcmklog.query.notes.labels import (
     LABELS,
     MODEL_AUTHOR,
     ONE_LINE,
+    PART_LABELS,
     STEPS,
     TIMELINE_EDITS,
     WITHHELD,
@@ -46,6 +47,7 @@ IN_PROSE, IN_EVIDENCE = re.compile(MARKUP), re.compile(rf'{MARKUP}|(?<!\w)["“]
 NESTED_SPAN = re.compile(r"`([^`]+[ =]`[^`\s][^`]*`[^`]*)`\s*")  # a command in backticks that has some itself
 HERE_DOCUMENT = re.compile(r"""(?<!<)<<-? ?['"\\]?(\w+)""")
 WORDS = re.compile(r"[\w ,]+")
+BOLD = re.compile(r"(`[^`]+`)|(?<![\w*/])\*\*(?![\s*/])((?:`[^`]+`|[^`]){1,300}?)(?<![\s/])\*\*(?![\w*])")
 YAML_LIST = re.compile(r"- [a-z_]+:.*\n[a-z_.]+:")
 
 
@@ -56,7 +58,8 @@ class Block(NamedTuple):
     line: int
     text: str
     label: str = ""
-    level: int = 0  # of a heading, or of a label that is written as one
+    level: int = 0  # of a heading, or of a label that is written as one; of an item, how deeply it is nested
+    marker: str = "-"  # of an item; a number has its full stop
     is_apart: bool = False  # it begins a paragraph of its own
 
 
@@ -87,7 +90,8 @@ class _Reader:
         self.blocks = [Block("heading", 0, "")]
         self.warnings: list[Block] = []
         self._is_mail, self._label = is_mail, ""
-        self._end = self._next = self._margin = self._unclosed = 0
+        self._end = self._next = self._margin = self._label_margin = self._unclosed = 0
+        self._marker = "-"
         self._has_gap = self._is_item = self._has_label = self._is_wrapped = self._in_jira_list = False
 
     def read_block(self, state: StateBlock, line: int, end: int, silent: bool) -> bool:  # noqa: FBT001 - markdown-it's call
@@ -104,7 +108,7 @@ class _Reader:
         elif after := self._find_indented_end(line):
             self._add_indented(line, after)
         elif LIST_ITEM.match(text) and state.level < MAX_DEPTH:
-            self._is_item = True
+            self._is_item, self._marker = True, _read_marker(text)
             return False
         else:
             after = self._read_line(line)
@@ -140,7 +144,7 @@ class _Reader:
     def _read_line(self, line: int) -> int:
         """Read a line with the comments and the code that begin in it."""
         first, text, place, kept = line, self._get_text(line), 0, ""
-        label = LABELS.get(split_label(text)[0], self._label)
+        label = self._find_label(line, text) or self._label
         is_literal = is_command(text.removeprefix("# "))
         if label not in ONE_LINE and (nested := NESTED_SPAN.fullmatch(text)):
             self._add_code(line, nested[1])
@@ -225,7 +229,7 @@ class _Reader:
         lines = code.split("\n")
         if filled := [place for place, text in enumerate(lines) if text.strip()]:
             if self._is_item:
-                self._add(Block("item", line, ""))
+                self._add(self._make_item(line, ""))
             self._add(Block("code", line + filled[0], "\n".join(lines[filled[0] : filled[-1] + 1])))
 
     # ------------------------------------------------------------------ code that is not marked
@@ -310,13 +314,31 @@ class _Reader:
         self._has_label |= block.kind == "label" and not block.text.startswith(MODEL_AUTHOR)  # a fence may follow that
         self._in_jira_list = block.kind == "item" and text.startswith("#")
         self._margin = self._state.sCount[line]
+        if block.kind == "label":
+            self._label_margin = self._margin
+        if block.kind != "command" and self._label != "evidence":  # the form decides what is emphasised
+            block = block._replace(text=BOLD.sub(lambda found: found[1] or found[2], block.text))
         self._add(block)
+
+    def _make_item(self, line: int, text: str) -> Block:
+        return Block("item", line, text, level=self._state.level + 1, marker=self._marker if self._is_item else "-")
+
+    def _find_label(self, line: int, text: str) -> str:
+        """Return the field that a line begins with its exact label; nothing for any other line."""
+        name = split_label(text)[0]
+        if name not in PART_LABELS:
+            return LABELS.get(name, "")
+        if split_heading(text)[0] or BULLET.match(text):
+            return ""
+        is_first = self._label in ("", "author") or not self._has_label
+        is_nested = self._state.sCount[line] > self._label_margin
+        is_wrapped = not self._has_gap and text.lstrip("*_")[0].islower()
+        return PART_LABELS[name] if is_first or not (is_nested or is_wrapped) else ""
 
     def _read_label(self, line: int, text: str, level: int) -> Block | None:
         """Return the block of a line with a label that is right or nearly right."""
-        name, value = split_label(text)
-        if name in LABELS:
-            return Block("label", line, value, LABELS[name], level)
+        if label := self._find_label(line, text):
+            return Block("label", line, split_label(text)[1], label, level)
         if not (slip := read_slip(text)):
             return None
         if slip.is_certain:
@@ -331,13 +353,13 @@ class _Reader:
             return labelled
         bullet = None if self._is_item else BULLET.match(text)
         if self._is_item or bullet:
-            return Block("item", line, text[bullet.end() :] if bullet else text)
+            return self._make_item(line, text[bullet.end() :] if bullet else text)
         if level and (is_reference(title) or not self._is_in_value(line, text)):
             return Block("heading", line, title, level=level)
         if level:
             words = text.lstrip("#").strip()
             is_item = level > 1 or self._label in ONE_LINE or is_sentence(words) or words.startswith("`")
-            return Block("item", line, words) if is_item else Block("command", line, text)
+            return self._make_item(line, words) if is_item else Block("command", line, text)
         if self._is_bare_command(line, text):
             return Block("command", line, text)
         is_apart = self._has_gap or (bool(name) and text.lstrip("*_")[0].isupper())
@@ -362,6 +384,11 @@ class _Reader:
         below = self._get_text(line + 1)
         is_alone = self.blocks[-1].kind != "command" and (not below or is_sentence(below))
         return is_command(text) or (is_announced and not (is_sentence(text) or (is_alone and WORDS.fullmatch(text))))
+
+
+def _read_marker(item: str) -> str:
+    number = re.match(r"\d+", item)
+    return f"{number[0]}." if number else "-"
 
 
 def _drop_language(opener: str) -> str:

@@ -7,7 +7,7 @@ from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from itertools import accumulate
+from itertools import accumulate, takewhile
 from math import inf
 
 from pcmklog.automata import AhoCorasick
@@ -27,10 +27,13 @@ QUOTED = re.compile(rf"[-\u2013\u2014>: ]{{0,4}}(?:[\"“„«](.*)[\"”“»]|
 MARK_FAMILIES = ('"“”„«»', "'\u2018\u2019", "`")
 GAP = re.compile(rf"\[(?:\.\.\.|…)\]|\.\.\.|…|{re.escape(HIDDEN)}")
 PROGRAM = re.compile(r"^([\w.()@/-]+): ")  # our lists leave out the pid and the level behind it
-SETTING = re.compile(r"""([\w#.-]+)=([^\s"'…]+)""")
+SETTING = re.compile(r"""([\w#.-]+)(?:=|: )([^\s"'…]+)""")
+ATTRIBUTES = re.compile(r"""[\w-]+=[^\s"'…]+(?: [\w-]+=[^\s"'…]+)+""")
 XML_FORMS = ('name="{0}"…value="{1}"', 'value="{1}"…name="{0}"', '{0}="{1}"')
 SAME_SIGNS = str.maketrans(QUOTES + "\u2010\u2011", '"' * len(QUOTES) + "--")
-MAX_SPAN, BATCH_LINES = 50, 5000
+MAX_SPAN, MAX_SECTION, BATCH_LINES = 50, 300, 5000
+MEMBERSHIP_FILE = re.compile(r"(?:corosync|cluster)\.conf[^/]*$")
+CIB_DIFF = re.compile(r"\b(?:cib|pacemaker-based)\b.*\s(?:Diff: |\+\+? |-- )")
 
 
 class Quotation:
@@ -40,6 +43,8 @@ class Quotation:
         readings = {PROGRAM.sub(r"\1…", reading) for reading in (text, MARKDOWN_ESCAPE.sub("", text))}
         if pair := SETTING.fullmatch(text):  # as our lists print what the CIB has in XML
             readings |= {form.format(*pair.groups()) for form in XML_FORMS}
+        elif ATTRIBUTES.fullmatch(text):
+            readings.add("…".join(f'{name}="{value}"' for name, value in SETTING.findall(text)))
         self._readings = [[*filter(None, map(_normalize, GAP.split(reading)))] for reading in sorted(readings)]
         self.word: str = max(re.findall(r"[^\W_]+", " ".join(self._readings[0])), key=len, default="")
         self.parts = {part for parts in self._readings for part in parts}
@@ -155,12 +160,26 @@ class CitationChecker:
         search.source, search.number = file.source.id, first
         if not 1 <= first <= file.shown.lines:
             raise PcmklogError(f"The file has no line {first + above}.")
-        for number in range(first, min(last, first + MAX_SPAN - 1, file.shown.lines) + 1):
+        last = min(last, first + MAX_SPAN - 1, file.shown.lines)
+        for number in range(first, max(last, self._find_section_end(file, first)) + 1):
             if (text := self._read_if_quoted(search, file, number)) is not None:
                 line = {"node": file.node, "file": file.path, "line": number + above, "text": text}
                 search.citation.update({"verified": True, "line": line, "at": format_iso(self._date(file, number))})
                 return
         raise PcmklogError("That line does not have the quotation.")
+
+    def _find_section_end(self, file: StoredFile, first: int) -> int:
+        """Return the last line of the settings that begin at a line, because `evidence` cites them all by that line."""
+        opening, *lines = self._store.quote_lines(file.source.id, first, min(first + MAX_SECTION, file.shown.lines))
+        if MEMBERSHIP_FILE.search(file.path):
+            section = takewhile(lambda line: not line.startswith("}"), lines)
+        elif CIB_DIFF.search(opening):
+            section = takewhile(CIB_DIFF.search, lines)
+        elif opening.lstrip().startswith("<") and not is_log(file):
+            section = takewhile(lambda line: _measure_indent(line) > _measure_indent(opening), lines)
+        else:
+            return first
+        return first + len([*section])
 
     def _read_if_quoted(self, search: _Search, file: StoredFile, number: int) -> str | None:
         """Return the masked line if it has the quotation; one that has a secret of the line is replaced by it."""
@@ -213,6 +232,10 @@ def _split_quotation(text: str) -> Iterator[tuple[str, str]]:
         elif not after.isalnum() and not (depth := depth - 1):
             yield text[start:place], text[place + 1 :]
             return
+
+
+def _measure_indent(line: str) -> int:
+    return len(line) - len(line.lstrip())
 
 
 def _normalize(text: str) -> str:

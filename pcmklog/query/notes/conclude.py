@@ -9,18 +9,18 @@ from dataclasses import replace
 from pcmklog.model import PcmklogError
 from pcmklog.query.examined import Examined
 from pcmklog.query.notes.citations import CitationChecker, Quotation
-from pcmklog.query.notes.entry_keys import EntryIndex, KeyOfRow, find_keys, is_entry, resolve_entry, split_keys
+from pcmklog.query.notes.entry_keys import BARE_KEY, EntryIndex, KeyOfRow, find_keys, is_entry, resolve_entry, split_keys
 from pcmklog.query.notes.entry_lines import map_other_keys
-from pcmklog.query.notes.labels import CASE_LABELS, HEADER, MODEL_AUTHOR, TIMELINE_EDITS, WITHHELD, split_label
+from pcmklog.query.notes.grouping import Group, group_sections
+from pcmklog.query.notes.labels import CASE_LABELS, MODEL_AUTHOR, TIMELINE_EDITS, WITHHELD, split_label
 from pcmklog.query.notes.parse import UNKNOWN, Field, Section
-from pcmklog.query.notes.times import read_event
+from pcmklog.query.notes.times import TIME, read_event
 from pcmklog.query.show.files import list_files
 from pcmklog.query.show.reader import FileReader
-from pcmklog.report.code_blocks import join_texts
+from pcmklog.report.code_blocks import LIST_MARKER, join_texts
 from pcmklog.report.facts import Report
-from pcmklog.report.postmortem.anchors import has_title, is_reference, resolve_heading
-from pcmklog.report.postmortem.note_phrases import find_misplaced_label, is_agreement, is_denial, is_open
-from pcmklog.report.postmortem.note_types import CaseNotes, CheckedCitation, Conclusion, NotedEvent, NoteWarning
+from pcmklog.report.postmortem.note_phrases import find_misplaced_label, is_agreement, is_denial, is_open, is_removal
+from pcmklog.report.postmortem.note_types import TEXT_PARTS, CaseNotes, CheckedCitation, Conclusion, NotedEvent, NoteWarning
 from pcmklog.report.postmortem.timeline_edits import list_event_keys, list_own_events, list_pinned_events
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.wording import parse_epoch_ms
@@ -30,6 +30,12 @@ from pcmklog.rules.advice.plan import Stage, plan_actions
 MIN_QUOTATION = 6  # characters in a row, as in "ver: 1"; a shorter one fits almost any line
 NO = re.compile(r"(?i)(?:no|none|nothing|n/a|-)\.?")
 OMITTED = "The customer's post-mortem omits this text."
+KEPT_AS_REMARK = "The text is kept as a remark, which the customer will see."
+LOST_RECOVERY = (
+    "Your steps replace all of pcmklog's steps, including those that restore the service. "
+    'This incident is still open, so add a "Now:" step.'
+)
+CITED_EVENT = re.compile(rf"(?s)`?(?P<place>{BARE_KEY})`?[:,]?(?:\s+(?:[-\u2013\u2014] )?(?P<text>.+))?")
 BELOW_HEADING = 'below the heading of an incident of this report, such as "## i1"'
 
 
@@ -48,11 +54,12 @@ def conclude_notes(
     checker = CitationChecker(reader, list_files(done.store, done.bundle.links, list), knows_secrets=knows_secrets)
     writer = _Writer(done, report, checker)
     write = writer.write_for_model if by_model else writer.write
-    conclusions = [write(name, section) for name, section in writer.group(sections)]
+    conclusions = [*map(write, group_sections(report, sections, writer.warn))]
     checker.locate_quotations()
     for number, citation in writer.citations:
         if not citation["verified"]:
-            writer.warn(number, f"{citation['source']} is not verified. {citation['problem']}")
+            omitted = f"{citation['source']} is not verified, so the customer's post-mortem omits it."
+            writer.warn(number, f"{omitted} {citation['problem']}")
     for warning in (warning for section in sections for warning in section.warnings):
         writer.warn(*warning)
     if not conclusions:
@@ -79,65 +86,67 @@ class _Writer:
     def warn(self, line: int, text: str) -> None:
         self.warnings.append({"line": line, "text": text})
 
-    def group(self, sections: Sequence[Section]) -> list[tuple[str | None, Section]]:
-        """Return one section for each incident; without any such heading, a cause is about the only incident."""
-        is_lone = len(self._incidents) == 1 and not any(is_reference(section.heading) for section in sections)
-        groups: dict[tuple[str | None, str], Section] = {}
-        for section in sections:
-            fields = [field for field in section.fields if field.text and field.label not in HEADER]
-            name = next(iter(self._incidents)) if is_lone else resolve_heading(self._report, section.heading)
-            if fields and name is None and is_reference(section.heading):
-                self.warn(
-                    section.line,
-                    "This report has no such incident or finding, so the customer's post-mortem omits this section.",
-                )
-            key = name, "" if name else section.heading
-            is_kept = fields and groups.get(key, section).heading == section.heading
-            if not is_kept and has_title(section.heading):
-                self.warn(
-                    section.line, f'The heading "{section.heading}" has no section in the report, and is left out.'
-                )
-            if fields:
-                groups.setdefault(key, Section(section.heading, section.line)).fields += fields
-        return [(name, section) for (name, _), section in groups.items()]
-
-    def write(self, name: str | None, section: Section) -> Conclusion:
+    def write(self, group: Group) -> Conclusion:
         """Return a conclusion; text without a label becomes a remark, and an instruction that fails is withheld."""
-        withheld = section.select(WITHHELD)
-        section = replace(section, fields=[self._cut_misplaced(field, withheld) for field in section.fields])
-
-        def list_texts(label: str) -> list[str]:
-            return [field.text for field in section.select(label)]
-
-        unread = section.select(UNKNOWN)
-        for field in unread:
-            reason = "This has no known label, such as Cause: or Fix:."
-            if split_label(field.text)[0] in CASE_LABELS:
-                reason = '"Case:" is a label only at the top of the notes, or before a number.'
-            self.warn(field.line, f"{reason} The text is kept as a remark, which the customer will see.")
-        evidence = [*self._check_evidence(section.select("evidence"), withheld)]
-        timeline = [*self._date_events(name, section.select("timeline"), withheld)]
-        cause = join_texts(*list_texts("cause"))
-        rejected = join_texts(*self._select_rejections(name, section.select("rejected"), withheld))
+        name, withheld = group.name, group.section.select(WITHHELD)
+        fields = [self._cut_misplaced(field, withheld) for field in self._settle_title(group.section)]
+        removals = [field for field in fields if field.label in ("evidence", "timeline") and is_removal(field.text)]
+        section = replace(group.section, fields=[field for field in fields if field not in removals])
+        cause = _join_prose(section.select("cause"))
         conclusion: Conclusion = {
             "heading": section.heading,
             "incident": name if name in self._incidents else None,
-            "summary": join_texts(*list_texts("summary")),
+            "summary": join_texts(*_list_texts(section, "summary")),
             "cause": cause,
             "is_established": bool(cause) and not is_open(cause),
-            "rejected": rejected,
-            "evidence": evidence,
-            "timeline": timeline,
-            "now": list_texts("now"),
-            "fix": list_texts("fix"),
-            "prevention": list_texts("prevention"),
-            "actions": list_texts("actions"),
-            "remarks": [*list_texts("remarks"), *(field.text for field in unread)],
+            "rejected": join_texts(*self._select_rejections(name, section.select("rejected"), withheld)),
+            "evidence": [*self._check_evidence(section.select("evidence"), withheld)],
+            "timeline": [*self._date_events(name, section.select("timeline"), withheld)],
+            "now": _list_texts(section, "now"),
+            "fix": _list_texts(section, "fix"),
+            "prevention": _list_texts(section, "prevention"),
+            "actions": _list_texts(section, "actions"),
+            "remarks": self._list_remarks(section),
         }
+        for key in TEXT_PARTS:
+            if text := _join_prose(section.select(key)):
+                conclusion[key] = text
+        if removals:
+            conclusion["removed_parts"] = sorted({field.label for field in removals})
         if withheld:
             conclusion["withheld"] = [field.text for field in withheld]
+        if group.is_whole_case:
+            conclusion["is_whole_case"] = True
         self._add_timeline_edits(conclusion, section)
-        return conclusion | {"impact": impact} if (impact := join_texts(*list_texts("impact"))) else conclusion
+        self._warn_of_lost_recovery(conclusion, section)
+        return conclusion
+
+    def _settle_title(self, section: Section) -> Iterator[Field]:
+        """Yield the fields with `Title` as `Summary`, or as a remark if the section has both."""
+        for field in section.fields:
+            if field.label != "title":
+                yield field
+            elif section.select("summary"):
+                self.warn(field.line, f'"Summary:" already gives the title. {KEPT_AS_REMARK}')
+                yield replace(field, label="remarks")
+            else:
+                yield replace(field, label="summary")
+
+    def _list_remarks(self, section: Section) -> list[str]:
+        for field in section.select(UNKNOWN):
+            reason = "This has no known label, such as Cause: or Fix:."
+            if split_label(field.text)[0] in CASE_LABELS:
+                reason = '"Case:" is a label only at the top of the notes, or before a number.'
+            self.warn(field.line, f"{reason} {KEPT_AS_REMARK}")
+        return [*_list_texts(section, "remarks"), *_list_texts(section, UNKNOWN)]
+
+    def _warn_of_lost_recovery(self, conclusion: Conclusion, section: Section) -> None:
+        """Warn if preventive steps alone replace the steps that would end an open incident."""
+        if not conclusion["prevention"] or conclusion["now"] or conclusion["fix"]:
+            return
+        for incident in self._report["postmortem"]["incidents"]:
+            if incident["id"] == conclusion["incident"] and incident["now"] and self._incidents[incident["id"]]["open"]:
+                self.warn(section.select("prevention")[0].line, LOST_RECOVERY)
 
     def _cut_misplaced(self, field: Field, withheld: list[Field]) -> Field:
         """Return a field without an instruction that begins in the middle of it."""
@@ -156,9 +165,10 @@ class _Writer:
         nodes = self._index_entries(conclusion) if fields else {}
         other_keys = self._map_other_keys(conclusion["incident"]) if fields else {}
         entries = EntryIndex(nodes, other_keys)
+        has_timeline = conclusion["incident"] or (conclusion.get("is_whole_case") and not self._incidents)
         for field in fields:
             try:
-                if not conclusion["incident"]:
+                if not has_timeline:
                     self.warn(field.line, f"This works only {BELOW_HEADING}. The line is ignored.")
                 elif field.label == "hidden_entries":
                     self._hide_entries(conclusion, field, entries)
@@ -191,12 +201,13 @@ class _Writer:
 
     def _index_entries(self, conclusion: Conclusion) -> dict[str, str | None]:
         """Return the keys of the entries that notes can change, each with the node of its line."""
+        postmortem = self._report["postmortem"]
+        incident = next((one for one in postmortem["incidents"] if one["id"] == conclusion["incident"]), None)
+        ours = list_own_events(incident) if incident else postmortem.get("other_events", [])
         nodes = {}
-        for incident in self._report["postmortem"]["incidents"]:
-            if incident["id"] == conclusion["incident"]:
-                for events in (list_own_events(incident), list_pinned_events(conclusion["evidence"])):
-                    for key, event in zip(list_event_keys(events), events, strict=True):
-                        nodes[key] = event["line"]["node"] if event["line"] else None
+        for events in (ours, list_pinned_events(conclusion["evidence"])):
+            for key, event in zip(list_event_keys(events), events, strict=True):
+                nodes[key] = event["line"]["node"] if event["line"] else None
         return nodes
 
     def _map_other_keys(self, incident: str | None) -> dict[str, KeyOfRow]:
@@ -206,15 +217,10 @@ class _Writer:
                 return map_other_keys(store, report)
         return {}
 
-    def write_for_model(self, name: str | None, section: Section) -> Conclusion:
+    def write_for_model(self, group: Group) -> Conclusion:
         """Return a conclusion with the safeguards for data; without a verified quotation it overrules nothing."""
-        fields = []
-        for field in section.fields:
-            if field.label in TIMELINE_EDITS:
-                self.warn(field.line, "A language model cannot change the timeline's entries. The line is ignored.")
-            else:
-                fields.append(replace(field, label="remarks") if field.label in (UNKNOWN, "impact") else field)
-        conclusion = self.write(name, replace(section, fields=fields))  # without a warning for each line of chatter
+        name, section = group.name, group.section
+        conclusion = self.write(group._replace(section=replace(section, fields=[*self._restrict_model(section)])))
         quotations = (Quotation(cited["quote"]) for cited in conclusion["evidence"] if cited["verified"])
         if not any(len(part) >= MIN_QUOTATION for quotation in quotations for part in quotation.parts):
             conclusion["is_established"] = False
@@ -233,6 +239,16 @@ class _Writer:
         conclusion["precautions"] = [step.text for plan in plans for step in plan.select(Stage.HAZARD)]
         conclusion["closing_steps"] = [step.text for plan in plans for step in plan.select(Stage.GOAL)]
         return conclusion
+
+    def _restrict_model(self, section: Section) -> Iterator[Field]:
+        """Yield the fields that a language model may use.  Its chatter is a remark, without a warning for each line."""
+        for field in section.fields:
+            if field.label in TIMELINE_EDITS:
+                self.warn(field.line, "A language model cannot change the timeline's entries. The line is ignored.")
+            elif field.label == UNKNOWN:
+                yield replace(field, label="remarks")
+            elif field.label == "cause" or not is_removal(field.text):
+                yield field
 
     def _select_rejections(self, name: str | None, fields: Sequence[Field], withheld: list[Field]) -> Iterator[str]:
         for field in fields:
@@ -259,8 +275,33 @@ class _Writer:
         near = parse_epoch_ms(self._report["bundle"]["span"][1])
         near = parse_epoch_ms(self._incidents[name]["began"]) or near if name in self._incidents else near
         for field in fields:
+            cited = None if TIME.match(field.text) else CITED_EVENT.fullmatch(field.text)
             try:
-                yield read_event(field.text, near and near / 1000, self._zone)
+                if cited:
+                    yield self._read_cited_event(cited["place"], cited["text"] or "")
+                else:
+                    yield read_event(field.text, near and near / 1000, self._zone)
             except PcmklogError as error:
-                self.warn(field.line, f"{error}. {OMITTED}")
+                self.warn(field.line, f"{str(error).removesuffix('.')}. {OMITTED}")
                 withheld.append(field)
+
+    def _read_cited_event(self, place: str, text: str) -> NotedEvent:
+        """Return an entry with the time and the node of a line; raise PcmklogError if the line gives it no time."""
+        citation = self._checker.check(place)
+        if not (citation and (line := citation["line"])):
+            raise PcmklogError(citation["problem"] if citation else f"{place} is not a line of a file.")
+        if not citation["at"]:
+            raise PcmklogError(f"{place} has no time. Begin the entry with a time such as 14:20 instead.")
+        if not text:
+            raise PcmklogError(f"The text of the entry is missing after {place}.")
+        return {"at": citation["at"], "text": text, "line": {key: line[key] for key in ("node", "file", "line")}}
+
+
+def _list_texts(section: Section, label: str) -> list[str]:
+    return [field.text for field in section.select(label)]
+
+
+def _join_prose(fields: Sequence[Field]) -> str:
+    """Return the values of a repeated label as paragraphs.  A list with a single item is an ordinary sentence."""
+    text = "\n\n".join(field.text for field in fields)
+    return text if "\n" in text else LIST_MARKER.sub("", text)

@@ -13,6 +13,12 @@ LABELS = {
     "remark": "remarks", "remarks": "remarks", "note": "remarks", "impact": "impact",
     "hide entry": "hidden_entries", "reword entry": "reworded_entries",
 }  # fmt: skip
+PART_LABELS = {
+    "title": "title", "question": "question", "final state": "state", "still at risk": "risks",
+    "open questions": "doubts", "open question": "doubts",
+}  # fmt: skip
+"""Stored notes may have these words within a value, so they are labels only where no value can continue."""
+PROSE = ("question", "cause", "impact", "state", "risks", "doubts", "remarks")  # these can have paragraphs and lists
 HEADER = ("author", "case")  # the fields that are about the notes, and not part of a conclusion
 CASE_LABELS = ("case", "case number")  # these are labels only in the header, and ordinary words elsewhere
 TIMELINE_EDITS = ("hidden_entries", "reworded_entries")
@@ -21,7 +27,8 @@ PRIVATE = {"rejected": "Rejected", "hidden_entries": "Hide entry"}  # the custom
 ONE_LINE, STEPS = ("author", "evidence", "timeline", *TIMELINE_EDITS), ("now", "fix", "prevention", "actions")
 BULLET = re.compile(r"(?:[-*+•·◦▪\uf0b7\uf0a7]|\d{1,3}[.)]|[o§](?=\t))\s+")
 LABEL = re.compile(
-    r"(?P<bold>[*_]{0,3})(?P<name>[A-Za-z]{2,20}(?: [A-Za-z]{2,20})?)(?P<closed>[*_]{0,3}) ?[:\uff1a](?!//)"
+    r"(?P<bold>[*_]{0,3})(?P<name>(?i:still at risk)|[A-Za-z]{2,20}(?: [A-Za-z]{2,20})?)"
+    r"(?P<closed>[*_]{0,3}) ?[:\uff1a](?!//)"
 )
 HEADING = re.compile(r"(?:(?P<marks>#{1,6})(?:\s+|(?=[fi]\d))|h(?P<level>[1-6])\.\s+)(?P<title>.*)")
 INCIDENT_LEVEL = 2

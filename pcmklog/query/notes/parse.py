@@ -6,13 +6,14 @@ import re
 import sys
 from dataclasses import dataclass, field
 from itertools import groupby
+from math import inf
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pcmklog.bundle.encodings import MARKS
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
-from pcmklog.query.notes.labels import BULLET, CASE_LABELS, HEADER, ONE_LINE, PRIVATE, STEPS, WITHHELD, split_label
+from pcmklog.query.notes.labels import BULLET, CASE_LABELS, HEADER, ONE_LINE, PRIVATE, PROSE, STEPS, WITHHELD, split_label
 from pcmklog.report.code_blocks import fence_code
 from pcmklog.report.postmortem.anchors import is_reference
 from pcmklog.words import COMMAND, WESTERN
@@ -89,8 +90,12 @@ def parse_notes(text: str) -> list[Section]:
     return parser.sections
 
 
+def _has_unknown_label(text: str) -> bool:
+    return bool(split_label(text)[0]) and text.lstrip("*_")[0].isupper()
+
+
 class _Parser:
-    """Adds blocks to the last field, until a label, a heading or a new paragraph ends that."""
+    """Adds blocks to the last field, until a label or a heading ends it.  Only some fields can have paragraphs."""
 
     def __init__(self) -> None:
         self.sections = [Section()]
@@ -98,6 +103,7 @@ class _Parser:
         self._label: Block | None = None
         self._last: Field | None = None
         self._is_below_title = False
+        self._step_level: float = inf  # items that are nested more deeply are a list within the last step
 
     def add_block(self, block: Block) -> None:
         match block.kind:
@@ -106,7 +112,7 @@ class _Parser:
             case "heading":
                 self._add_heading(block)
             case "label":
-                self._label = block
+                self._label, self._step_level = block, 0 if block.text.endswith(":") else inf
                 bullet = BULLET.match(block.text) if block.label in STEPS else None  # the report numbers the steps
                 self._open(block.label, block.line, block.text[bullet.end() :] if bullet else block.text)
             case "code":
@@ -114,8 +120,10 @@ class _Parser:
             case _ if self._is_case_number(block.text):
                 self._open("case", block.line, split_label(block.text)[1])
                 self._last = None
+            case "item":
+                self._add_item(block)
             case _:
-                self._add_text(block.line, block.text, is_item=block.kind == "item", is_apart=block.is_apart)
+                self._add_text(block.line, block.text, is_apart=block.is_apart)
         self._is_below_title = block.kind == "heading"
 
     def _is_case_number(self, text: str) -> bool:
@@ -158,6 +166,15 @@ class _Parser:
         else:
             self.sections[-1].fields.append(Field("remarks", number, written))
 
+    def _add_item(self, item: Block) -> None:
+        """Add an item to the list in a text or a step.  Any other item is a field of its own."""
+        last = self._last
+        if last is None or not (last.label in PROSE or (last.label in STEPS and item.level > self._step_level)):
+            self._step_level = item.level
+            self._add_text(item.line, item.text, is_item=True)
+        elif item.text:
+            last.text = f"{last.text}\n{item.marker} {item.text}".lstrip()
+
     def _add_text(self, number: int, text: str, *, is_item: bool = False, is_apart: bool = False) -> None:
         last = self._last or self._open(UNKNOWN, number, "")
         is_beside_code = bool(COMMAND.fullmatch(text)) or last.text.endswith("`")
@@ -165,6 +182,8 @@ class _Parser:
             last.line, last.text = number, text
         elif self._is_below_title and not (is_item or is_beside_code):
             last.text = f"{last.text.removesuffix(':')}: {text}"
+        elif is_apart and last.label in (*PROSE, *STEPS) and not (is_beside_code or _has_unknown_label(text)):
+            last.text += f"\n\n{text}"
         elif last.label == "author" or (is_apart and not is_beside_code):
             self._open_unlabelled(number, text)
         elif is_item or (last.label in ONE_LINE and ENTRY.match(text)):

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from pcmklog.report.code_blocks import join_texts, omit_code
-from pcmklog.report.postmortem.note_types import Conclusion
+from pcmklog.report.code_blocks import fence_code, join_texts, omit_code, split_code
+from pcmklog.report.postmortem.note_types import TEXT_PARTS, Conclusion
 from pcmklog.report.postmortem.plan_parts import list_plan_steps
 from pcmklog.report.postmortem.types import NOTES, Entry, Incident, Postmortem, make_entry, select_entries
 from pcmklog.report.wording import describe_open_question, flatten_text
@@ -19,11 +19,14 @@ MAX_REMARK = 600
 def mark_conclusion(conclusion: Conclusion) -> Conclusion:
     """Return a conclusion whose texts name their origin, so that no view can show one without it."""
     marked = conclusion.copy()
-    marked["heading"] = "The answer of a language model"
+    marked["heading"] = "" if conclusion.get("is_whole_case") else "The answer of a language model"
     for key in ("summary", "cause", "rejected"):
         marked[key] = _mark_text(conclusion[key])
+    for part in TEXT_PARTS:
+        if part in conclusion:
+            marked[part] = _mark_text(conclusion[part])
     for steps in ("now", "fix", "prevention", "actions", "remarks"):
-        marked[steps] = [join_texts(UNCHECKED, text) for text in conclusion[steps]]
+        marked[steps] = [_mark_paragraphs(UNCHECKED, text) for text in conclusion[steps]]
     marked["withheld"] = [join_texts(UNCHECKED, text) for text in conclusion.get("withheld", ())]
     marked["timeline"] = [event | {"text": _mark_text(event["text"])} for event in conclusion["timeline"]]
     marked["evidence"] = [cited | {"remark": _mark_text(cited["remark"])} for cited in conclusion["evidence"]]
@@ -31,7 +34,12 @@ def mark_conclusion(conclusion: Conclusion) -> Conclusion:
 
 
 def _mark_text(text: str) -> str:
-    return text and join_texts(UNCHECKED if "`" in text else SAID, text)
+    return text and _mark_paragraphs(UNCHECKED if "`" in text else SAID, text)
+
+
+def _mark_paragraphs(label: str, text: str) -> str:
+    pieces = (fence_code(own) if is_code else own.replace("\n\n", f"\n\n{label} ") for own, is_code in split_code(text))
+    return join_texts(label, "\n".join(filter(None, pieces)))
 
 
 def add_unproven_answer(postmortem: Postmortem, incident: Incident | None, conclusion: Conclusion) -> None:
@@ -56,6 +64,21 @@ def describe_own_finding(incident: Incident) -> Entry:
     return make_entry(text) | {"grade": "cause"}
 
 
+def restore_findings(incident: Incident, own_finding: Entry) -> None:
+    """Put our finding after the cause of a model, and our impact and final state before its texts on them."""
+    incident["cause"].append(own_finding)
+    for key in ("impact", "state"):
+        incident[key] = [*incident["automatic"][key], *(entry for entry in incident[key] if entry["basis"] == NOTES)]
+
+
+def guard_case_steps(postmortem: Postmortem, conclusion: Conclusion) -> None:
+    """Put the safeguards around the steps of a conclusion that is about no incident, which is the last statement."""
+    statement = postmortem["statements"][-1]
+    statement["steps"] = frame_steps(statement["steps"], conclusion)
+    if conclusion.get("is_whole_case") and "steps" in (parts := postmortem["noted"]):
+        parts["steps"] = frame_steps(parts["steps"], conclusion)
+
+
 def frame_steps(steps: Sequence[str], conclusion: Conclusion) -> list[str]:
     """Return steps between the safeguards of a conclusion; any step of a model counts as risky."""
     before, after = conclusion.get("precautions", []), conclusion.get("closing_steps", [])
@@ -70,7 +93,7 @@ def guard_steps(incident: Incident, conclusion: Conclusion) -> None:
         steps = frame_steps([*incident["now"], *incident["fix"], *conclusion["prevention"]], conclusion)
         incident.update({"now": steps, "fix": [], "prevention": [], "required_steps": len(steps)})
         incident.update({"precautions": precautions, "closing_steps": conclusion["closing_steps"]})
-    elif conclusion["now"] or conclusion["fix"]:
+    elif conclusion["now"] or conclusion["fix"] or conclusion["prevention"]:
         incident.update({"now": frame_steps(incident["now"], conclusion), "required_steps": 2})
     incident["actions"] = [*incident["now"], *incident["fix"]]
     incident["plan"] = list_plan_steps(incident["now"], incident["fix"])

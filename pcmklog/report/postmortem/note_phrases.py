@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 
 from pcmklog import packaged
+from pcmklog.report.code_blocks import LIST_MARKER
 
 WORDS = packaged.table("pcmklog.report.postmortem", "note_phrases.toml")
 NAMED_NOTES, UNNAMED_NOTES = "the notes of {}", "the case notes"
@@ -34,7 +35,12 @@ AGREEMENT = re.compile(rf"\W*{_join('agreement')}\W*")
 
 def is_open(cause: str) -> bool:
     """Return whether a cause begins by saying that it is not known."""
-    return bool(OPEN.match(_simplify(cause)))
+    return bool(OPEN.match(_simplify(LIST_MARKER.sub("", cause))))
+
+
+def is_removal(value: str) -> bool:
+    """Return whether the value of a field removes its part."""
+    return value.lower() in ("none", "none.")
 
 
 def is_denial(rejection: str) -> bool:

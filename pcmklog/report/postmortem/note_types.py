@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
-from typing import Any, NotRequired, TypedDict
+from typing import Any, Final, NotRequired, TypedDict
+
+TEXT_PARTS: Final = "question", "impact", "state", "risks", "doubts"  # the optional texts of a conclusion
+STEP_PARTS: Final = "now", "fix", "prevention"
 
 
 class CheckedCitation(TypedDict):
@@ -22,6 +25,7 @@ class NotedEvent(TypedDict):
 
     at: str | None
     text: str
+    line: NotRequired[dict[str, Any]]  # the `node`, `file` and `line` that the entry cites
 
 
 class RewordedEntry(TypedDict):
@@ -32,7 +36,7 @@ class RewordedEntry(TypedDict):
 
 
 class Conclusion(TypedDict):
-    """What notes say about one incident, or about none."""
+    """What notes say about one incident, or about none.  The text `none` removes its part."""
 
     heading: str
     incident: str | None
@@ -47,7 +51,13 @@ class Conclusion(TypedDict):
     prevention: list[str]
     actions: list[str]
     remarks: list[str]
+    question: NotRequired[str]
     impact: NotRequired[str]
+    state: NotRequired[str]
+    risks: NotRequired[str]
+    doubts: NotRequired[str]
+    removed_parts: NotRequired[list[str]]  # `evidence` and `timeline`, if the notes remove pcmklog's
+    is_whole_case: NotRequired[bool]  # it also replaces the parts that a report has only once
     withheld: NotRequired[list[str]]  # text that got a warning, and that the customer does not see
     hidden_entries: NotRequired[list[str]]  # the keys of entries of the timeline
     reworded_entries: NotRequired[list[RewordedEntry]]

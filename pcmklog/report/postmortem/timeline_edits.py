@@ -7,7 +7,7 @@ time.  If several entries share that, the second has the suffix `#2`, and so on.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 
 from pcmklog.report import facts
 from pcmklog.report.narrative.types import EventLine, Place, Prose
@@ -60,21 +60,52 @@ def _make_event(at: str, text: Prose, line: Place | None = None) -> EventLine:
     }  # fmt: skip
 
 
-def edit_timeline(incident: Incident, conclusion: Conclusion) -> None:
-    """Add the author's entries to an incident, and mark the entries that the author has hidden or reworded."""
+def edit_timeline(ours: Sequence[EventLine], conclusion: Conclusion) -> list[EventLine]:
+    """Mark the entries that an author has hidden or reworded, and return the entries that the author adds."""
     pinned = list_pinned_events(conclusion["evidence"])
+    if "timeline" in conclusion.get("removed_parts", ()):
+        ours, pinned = [], []
     hidden = set(conclusion.get("hidden_entries", ()))
     reworded = {one["entry"]: one["text"] for one in conclusion.get("reworded_entries", ())}
-    for events in (list_own_events(incident), pinned):
+    for events in (ours, pinned):
         for key, event in zip(list_event_keys(events), events, strict=True):
             if key in hidden:
                 event["is_hidden"] = True
             if key in reworded:
                 event["noted_text"] = reworded[key]
-    incident["noted_events"] = [*_list_written_events(conclusion), *pinned]
+    written: list[EventLine] = [
+        _make_event(at, [], event.get("line")) | {"noted_text": event["text"]}
+        for event in conclusion["timeline"]
+        if (at := event["at"])
+    ]
+    places = {locate_event(event) for event in written}
+    return [*written, *(event for event in pinned if locate_event(event) not in places)]
 
 
-def _list_written_events(conclusion: Conclusion) -> Iterator[EventLine]:
+def reword_cited_entries(ours: Sequence[EventLine], conclusion: Conclusion) -> Conclusion:
+    """Return a conclusion in which an entry that cites the line of one of our entries is a new wording of ours."""
+    if "timeline" in conclusion.get("removed_parts", ()):
+        return conclusion
+    reworded = [*conclusion.get("reworded_entries", ())]
+    unedited = {*list_event_keys(ours)} - {*conclusion.get("hidden_entries", ()), *(one["entry"] for one in reworded)}
+    added = []
     for event in conclusion["timeline"]:
-        if event["at"]:
-            yield _make_event(event["at"], []) | {"noted_text": event["text"]}
+        key = facts.format_location(event["line"]) if "line" in event else ""
+        if key in unedited:
+            unedited.remove(key)
+            reworded.append({"entry": key, "text": event["text"]})
+        else:
+            added.append(event)
+    return conclusion | {"timeline": added, "reworded_entries": reworded} if reworded else conclusion
+
+
+def locate_event(event: EventLine) -> str:
+    """Return the citation of an event; nothing if it has none."""
+    return facts.format_location(event["line"]) if event["line"] else ""
+
+
+def select_added_events(ours: Sequence[EventLine], added: Sequence[EventLine]) -> list[EventLine]:
+    """Return an author's entries without those that only quote a line which one of our entries cites."""
+    lines = (line for event in ours for line in (event["line"], *event.get("further_lines", ())) if line)
+    cited = {*map(facts.format_location, lines)}
+    return [event for event in added if not (event["text"] and locate_event(event) in cited)]

@@ -287,6 +287,27 @@ class Steps(TypedDict):
     required_steps: NotRequired[int]  # how many of the first `actions` a short view has to show
 
 
+class NotedParts(TypedDict, total=False):
+    """The parts that an author has written, in Markdown.  An empty text removes its part."""
+
+    title: str
+    question: str
+    cause: str
+    impact: str
+    state: str
+    risks: str
+    doubts: str
+    steps: list[str]  # they replace all of pcmklog's steps
+    removed_parts: list[str]  # `evidence` and `timeline`, if pcmklog's are removed
+    # Only for the whole case, because an incident has keys of its own for these:
+    evidence: list[Entry]
+    events: list[EventLine]
+    done: list[Entry]
+    remarks: list[Entry]
+    withheld: list[str]
+    attribution: str
+
+
 class Incident(Steps):
     """The post-mortem of one incident.  Actions are steps as in the advice of a finding."""
 
@@ -332,6 +353,7 @@ class Incident(Steps):
     # Only with notes on the incident:
     attribution: NotRequired[str]  # which parts are the author's, and what was checked
     automatic: NotRequired[dict[str, Any]]  # the keys that notes replace, with the values of the rules
+    noted: NotRequired[NotedParts]
     noted_events: NotRequired[list[EventLine]]  # the author's entries for the timeline of the narrative
     done: NotRequired[list[Entry]]
     withheld: NotRequired[list[str]]  # text of the notes that only an engineer sees
@@ -347,6 +369,7 @@ class Statement(TypedDict):
     steps: list[str]
     withheld: NotRequired[list[str]]  # what only an engineer sees
     is_for_engineer: NotRequired[bool]  # it is about an incident that the report lacks
+    is_whole_case: NotRequired[bool]  # the reports print its parts from `postmortem.noted`
 
 
 class Downtime(TypedDict):
@@ -471,6 +494,8 @@ class Postmortem(TypedDict):
     short_paths: NotRequired[list[ShortPath]]
     narrative: NotRequired[ClusterNarrative]
     statements: NotRequired[list[Statement]]  # only with notes
+    noted: NotRequired[NotedParts]  # what notes say about the whole case
+    automatic: NotRequired[dict[str, Any]]  # the keys that those notes replace, with the values of the rules
 
 
 def list_stop_sections(postmortem: Postmortem) -> list[tuple[str, list[Entry]]]:
@@ -530,8 +555,7 @@ def make_entry(
 
 def has_own_steps(incident: Incident) -> bool:
     """Return whether an author has said what to do, and so also what to send."""
-    ours = incident.get("automatic", incident)
-    return any(step not in (*ours["now"], *ours["fix"]) for step in incident["actions"])
+    return "steps" in incident.get("noted", {})
 
 
 def list_closing_checks(incident: Incident) -> list[str]:

@@ -1,0 +1,65 @@
+"""Replace the parts that a report has only once.  What is replaced stays under `postmortem.automatic`."""
+
+from __future__ import annotations
+
+from copy import deepcopy
+
+from pcmklog.report.postmortem import note_parts
+from pcmklog.report.postmortem.note_incident import replace_steps
+from pcmklog.report.postmortem.note_types import Conclusion
+from pcmklog.report.postmortem.timeline_edits import edit_timeline, select_added_events
+from pcmklog.report.postmortem.types import Incident, NotedParts, Postmortem, Statement, has_own_steps
+
+REPLACED = ("title", "result", "mood", "summary", "actions", "other_events")
+
+
+def lift_from_incident(postmortem: Postmortem, main: Incident) -> None:
+    """Make the final state and the risks that an author gives for the main incident those of the whole report."""
+    _keep_automatic(postmortem)
+    postmortem["noted"] = parts = NotedParts()
+    for key in ("state", "risks"):
+        if key in main["noted"]:
+            parts[key] = main["noted"].pop(key)
+    if has_own_steps(main):
+        parts["steps"] = []
+
+
+def conclude_case(postmortem: Postmortem, conclusion: Conclusion, statement: Statement, source: str) -> None:
+    """Apply a conclusion about the whole of a report that has several incidents, or none."""
+    _keep_automatic(postmortem)
+    postmortem["noted"] = parts = note_parts.write_parts(conclusion)
+    if conclusion["heading"] and not conclusion["summary"]:
+        parts["title"] = conclusion["heading"]
+    parts["evidence"] = [*map(note_parts.write_citation, conclusion["evidence"])]
+    parts["done"] = note_parts.write_entries(*conclusion["actions"])
+    parts["remarks"] = note_parts.write_remarks(conclusion)
+    parts["withheld"] = statement.get("withheld", [])
+    parts["attribution"] = note_parts.write_attribution(conclusion, source)
+    ours = [] if postmortem["incidents"] else postmortem["automatic"].get("other_events", [])
+    added = edit_timeline(ours, conclusion)
+    if "timeline" in conclusion.get("removed_parts", ()):
+        postmortem["other_events"] = ours = []
+    elif ours:
+        shown = (event for event in ours if not event.get("is_hidden"))
+        postmortem["other_events"] = [event | {"text": []} if "noted_text" in event else event for event in shown]
+    parts["events"] = [event for event in select_added_events(ours, added) if not event.get("is_hidden")]
+
+
+def withdraw_replaced(postmortem: Postmortem) -> None:
+    """Remove from the plain keys what an author's parts replace, which includes the steps of all other incidents."""
+    parts = postmortem.get("noted", {})
+    if title := parts.get("title", "").replace("`", "").removesuffix("."):
+        postmortem["title"] = postmortem["result"] = title
+    if "state" in parts:
+        postmortem["summary"] = []
+    if "steps" not in parts:
+        return
+    postmortem["actions"] = parts["steps"]
+    for incident in (*postmortem["incidents"], *postmortem.get("other_incidents", ())):
+        if not has_own_steps(incident):
+            replace_steps(incident)
+            incident.setdefault("noted", {})["steps"] = []
+
+
+def _keep_automatic(postmortem: Postmortem) -> None:
+    postmortem["automatic"] = deepcopy({key: value for key, value in postmortem.items() if key in REPLACED})
