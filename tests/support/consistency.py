@@ -13,6 +13,7 @@ from tests.support.fact_invariants import list_untrue_statements
 from tests.support.plan_invariants import list_plan_faults
 from tests.support.sequence_invariants import list_sequence_contradictions
 from tests.support.stack_invariants import list_mistold
+from tests.support.time_invariants import list_times_after_logs
 from tests.support.verdict_invariants import list_verdict_disagreements
 
 SLACK_S = 1.0
@@ -40,6 +41,7 @@ HIDDEN_IN_PROSE = re.compile(r"\b(?:is|are|was|were|been|not|the) \[hidden by pc
 def list_contradictions(report):
     """Return a sentence for each place where the report contradicts itself."""
     checks = (
+        list_broken_laws,
         _causes_after_effects,
         _returns_before_losses,
         _sequences_that_end_first,
@@ -48,6 +50,7 @@ def list_contradictions(report):
         _unearned_all_clear,
         _all_clear_beside_outage,
         _denied_downtime,
+        list_times_after_logs,
         list_verdict_disagreements,
         list_sequence_contradictions,
         list_plan_faults,
@@ -55,6 +58,17 @@ def list_contradictions(report):
         list_muddled_answers,
     )
     return [text for check in checks for text in check(report)]
+
+
+def list_broken_laws(report):
+    """Return the checks that a sentence of the post-mortem has failed."""
+    postmortem = report.get("postmortem") or {}
+    incidents = (*postmortem.get("incidents", ()), *postmortem.get("other_incidents", ()))
+    return [
+        f"a sentence about {incident['id']} failed the check that {violation['law']}"
+        for incident in incidents
+        for violation in incident.get("narrative", {}).get("violations", ())
+    ]
 
 
 def require_consistent(report):

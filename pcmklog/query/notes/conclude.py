@@ -13,6 +13,7 @@ from pcmklog.query.notes.entry_keys import BARE_KEY, EntryIndex, KeyOfRow, find_
 from pcmklog.query.notes.entry_lines import map_other_keys
 from pcmklog.query.notes.grouping import Group, group_sections
 from pcmklog.query.notes.labels import CASE_LABELS, MODEL_AUTHOR, TIMELINE_EDITS, WITHHELD, split_label
+from pcmklog.query.notes.local_times import describe_local_entry
 from pcmklog.query.notes.parse import UNKNOWN, Field, Section
 from pcmklog.query.notes.times import TIME, read_event
 from pcmklog.query.show.files import list_files
@@ -77,7 +78,7 @@ class _Writer:
     """Writes the conclusions, and collects the warnings."""
 
     def __init__(self, done: Examined, report: Report, checker: CitationChecker) -> None:
-        self._zone, self._report, self._checker = done.store.zone, report, checker
+        self._zone, self._report, self._checker = done.typed_zone or done.store.zone, report, checker
         self._done = done
         self._incidents = {row["id"]: row for row in report["incidents"]}
         self.warnings: list[NoteWarning] = []
@@ -281,6 +282,8 @@ class _Writer:
                     yield self._read_cited_event(cited["place"], cited["text"] or "")
                 else:
                     yield read_event(field.text, near and near / 1000, self._zone)
+                if hint := describe_local_entry(self._done.store, field.text, self._zone):
+                    self.warn(field.line, hint)
             except PcmklogError as error:
                 self.warn(field.line, f"{str(error).removesuffix('.')}. {OMITTED}")
                 withheld.append(field)
