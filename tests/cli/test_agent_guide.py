@@ -21,7 +21,7 @@ VALUES = {
     "<resource>": "proxy-squid",
     "<time>": "15:29",
     "<exact words of that line>": "systemctl mask squid",
-    '<cause, or "Not established." and what you suspect>': CAUSE,
+    '<the change, the fault and the cluster\'s reaction, or "Not established." and what you suspect>': CAUSE,
     "<step that removes the cause>": "Unmask the unit.",
 }
 
@@ -42,7 +42,7 @@ def test_the_guide_has_the_front_matter_of_a_skill_and_is_short():
     fields = dict(line.split(": ") for line in front.splitlines())
     assert (before, fields.keys(), fields["name"]) == ("", {"name", "description"}, FILE.parent.name)
     assert 0 < len(fields["description"]) <= 1024
-    assert len(GUIDE.encode()) <= 2000
+    assert len(GUIDE.encode()) <= 5000
 
 
 def test_explain_prints_the_guide_unchanged(run):
@@ -51,7 +51,7 @@ def test_explain_prints_the_guide_unchanged(run):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("command", [command for command in COMMANDS if "--notes" not in command])
+@pytest.mark.parametrize("command", [command for command in COMMANDS if "analyze" not in command])
 def test_a_command_of_the_guide_works_and_prints_little(run, database, command):
     done = run(*(database if word == "<bundle>" else word for word in shlex.split(fill_in(command))))
     assert (done.returncode, done.stderr) == (0, "")

@@ -126,7 +126,7 @@ class Tools:
         return map(explain.format_explanation, found)
 
     def draft_notes(self) -> Iterable[str]:
-        """Give the format and headings for your conclusion.  Write "Cause: Not established." where that is so."""
+        """Give all fields for a short post-mortem.  Write "Cause: Not established." where that is so."""
         from pcmklog.query.notes.draft import write_draft
 
         yield write_draft(self._report)

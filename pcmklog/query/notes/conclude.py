@@ -9,7 +9,15 @@ from dataclasses import replace
 from pcmklog.model import PcmklogError
 from pcmklog.query.examined import Examined
 from pcmklog.query.notes.citations import CitationChecker, Quotation
-from pcmklog.query.notes.entry_keys import BARE_KEY, EntryIndex, KeyOfRow, find_keys, is_entry, resolve_entry, split_keys
+from pcmklog.query.notes.entry_keys import (
+    BARE_KEY,
+    EntryIndex,
+    KeyOfRow,
+    find_keys,
+    is_entry,
+    resolve_entry,
+    split_keys,
+)
 from pcmklog.query.notes.entry_lines import map_other_keys
 from pcmklog.query.notes.grouping import Group, group_sections
 from pcmklog.query.notes.labels import CASE_LABELS, MODEL_AUTHOR, TIMELINE_EDITS, WITHHELD, split_label
@@ -21,7 +29,14 @@ from pcmklog.query.show.reader import FileReader
 from pcmklog.report.code_blocks import LIST_MARKER, join_texts
 from pcmklog.report.facts import Report
 from pcmklog.report.postmortem.note_phrases import find_misplaced_label, is_agreement, is_denial, is_open, is_removal
-from pcmklog.report.postmortem.note_types import TEXT_PARTS, CaseNotes, CheckedCitation, Conclusion, NotedEvent, NoteWarning
+from pcmklog.report.postmortem.note_types import (
+    TEXT_PARTS,
+    CaseNotes,
+    CheckedCitation,
+    Conclusion,
+    NotedEvent,
+    NoteWarning,
+)
 from pcmklog.report.postmortem.timeline_edits import list_event_keys, list_own_events, list_pinned_events
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.wording import parse_epoch_ms

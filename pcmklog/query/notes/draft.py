@@ -4,27 +4,38 @@ from __future__ import annotations
 
 from importlib.resources import files
 
-from pcmklog.report.document.account import Account, list_accounts
-from pcmklog.report.document.model import end_sentence, spell_plainly
+from pcmklog.report.document.account import Account, list_accounts, split_accounts
+from pcmklog.report.document.model import end_sentence, join_texts, spell_plainly
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
 from pcmklog.report.postmortem.anchors import write_heading
 from pcmklog.report.wording import flatten_text
 
 MAX_INCIDENTS = 30
-FIELDS = ("Summary:", "Impact:", "Cause:", "Evidence:", "Rejected:", "Now:", "Fix:", "Prevent:", "Action:", "Timeline:")
+FIELDS = (
+    "Summary:", "Question:", "Cause:", "Impact:", "Final state:", "Still at risk:", "Timeline:", "Evidence:", "Now:",
+    "Fix:", "Prevent:", "Open questions:", "Action:", "Remark:",
+)  # fmt: skip
 HELP = (
-    "Fill in what you know, then run: pcmklog analyze BUNDLE --notes FILE",
-    "Keep the headings. You can repeat a label. Empty fields and these comments are ignored.",
-    "Author and Case (the number of the support case) appear in the Environment section of the post-mortem.",
-    'Evidence: a1/messages:88213 "released bond slave ens1"',
-    "Timeline: 14:20 the customer called",
-    'To change a timeline entry, cite its source: "Hide entry: FILE:LINE" or "Reword entry: FILE:LINE new text".',
-    "Rejected: why the cause that pcmklog reports is wrong. The customer's post-mortem does not show this field.",
-    'Summary, Impact and Cause replace the text from pcmklog. Begin an unconfirmed cause with "Not established".',
-    "Now restores the service, Fix removes the cause, and Prevent avoids a recurrence. Action is what was done.",
-    "Your steps replace those from pcmklog. If pcmklog found no cause, your Cause also removes its preventive steps.",
+    "Fill in what you know, then run: pcmklog analyze BUNDLE --notes FILE --format postmortem",
+    'Each field replaces one part of the post-mortem. An empty field keeps that part, and "none" removes it.',
+    "Keep the headings. You can repeat a label, and use paragraphs, lists and code blocks. Comments are ignored.",
+    'Author is your name, or "a language model". Case is the number of the support case.',
+    "Summary is the title: what was down and why, in one line. Question is what the customer asked.",
+    'Cause is the change, the fault and the reaction. Begin an unconfirmed cause with "Not established".',
+    "If nothing failed, Cause says what happened. Your Cause also removes pcmklog's evidence and open questions.",
+    "Impact is what was down and for how long. Final state is the state at the end of the logs.",
+    "Still at risk is what would break the next failover, start or reboot. Open questions is what remains unproven.",
+    'Timeline adds an entry: "Timeline: a1/messages:88213 The bond lost its last port." or "Timeline: 14:20 UTC text".',
+    'To change an entry, cite its source: "Hide entry: FILE:LINE" or "Reword entry: FILE:LINE new text".',
+    'Evidence adds a line, which is checked and printed verbatim: a1/messages:88213 "released bond slave" remark',
+    "Now restores the service, Fix removes the cause, and Prevent avoids a recurrence.",
+    "They form one list of steps. If you fill in any of them, all of pcmklog's steps are removed.",
+    "Action is what was already done, and Remark is anything else for the customer.",
+    "Rejected says why the cause that pcmklog reports is wrong. The customer's post-mortem does not show this field.",
+    "For a short post-mortem, state each fact once, and stay below about 400 words.",
 )
+WHOLE_CASE = "The fields before the first heading are about all incidents together."
 QUESTION = "What failed, why, and what should be done?"
 
 
@@ -33,22 +44,28 @@ def write_draft(report: Report) -> str:
     findings = {row["id"]: row for row in report["findings"]}
     accounts = {account.incident["id"]: account for account in list_accounts(Writer(report, "engineer"))}
     lines = [*map(_write_comment, HELP), "", "Author:", "Case:"]
+    if not accounts:
+        lines += FIELDS
+    elif len(split_accounts([*accounts.values()])[0]) > 1:
+        lines += ("", _write_comment(WHOLE_CASE), *FIELDS)
     for row in report["incidents"][:MAX_INCIDENTS]:
         ours = _quote_account(accounts[row["id"]]) if row["id"] in accounts else [row["title"]]
         lines += ("", f"## {write_heading(findings[row['headline']])}")
-        lines += (*(_write_comment(f"pcmklog: {text}") for text in ours), *FIELDS)
+        lines += (*(_write_comment(f"pcmklog: {text}") for text in ours), *FIELDS, "Rejected:")
     if len(report["incidents"]) > MAX_INCIDENTS:
         lines += ("", _write_comment("There are more incidents. Select them with --around or --since."))
-    return "\n".join((*lines, *(() if report["incidents"] else FIELDS), ""))
+    return "\n".join((*lines, ""))
 
 
 def _quote_account(account: Account) -> list[str]:
-    """Return the title, the impact and the cause in the words of the summary."""
+    """Return the parts that the fields replace, in the words of the summary."""
     cause = spell_plainly(account.writer.resolve(account.narrative["cause"]))
     parts = {
         "": spell_plainly(end_sentence(account.title)),
         "Impact: ": spell_plainly(account.impact),
         "Cause: ": cause if account.narrative["is_established"] else f"Not established. {cause}",
+        "Final state: ": spell_plainly(account.writer.resolve(account.narrative["final_state"])),
+        "Still at risk: ": spell_plainly(join_texts(*account.list_unless_overruled(account.narrative["risks"]))),
     }
     return [f"{label}{text}" for label, text in parts.items() if text]
 

@@ -13,7 +13,17 @@ from typing import TYPE_CHECKING
 from pcmklog.bundle.encodings import MARKS
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
-from pcmklog.query.notes.labels import BULLET, CASE_LABELS, HEADER, ONE_LINE, PRIVATE, PROSE, STEPS, WITHHELD, split_label
+from pcmklog.query.notes.labels import (
+    BULLET,
+    CASE_LABELS,
+    HEADER,
+    ONE_LINE,
+    PRIVATE,
+    PROSE,
+    STEPS,
+    WITHHELD,
+    split_label,
+)
 from pcmklog.report.code_blocks import fence_code
 from pcmklog.report.postmortem.anchors import is_reference
 from pcmklog.words import COMMAND, WESTERN
@@ -91,7 +101,8 @@ def parse_notes(text: str) -> list[Section]:
 
 
 def _has_unknown_label(text: str) -> bool:
-    return bool(split_label(text)[0]) and text.lstrip("*_")[0].isupper()
+    """Return whether a line reads like a field.  One that ends at its colon only introduces what follows."""
+    return all(split_label(text)) and text.lstrip("*_")[0].isupper()
 
 
 class _Parser:
@@ -124,6 +135,8 @@ class _Parser:
                 self._add_item(block)
             case _:
                 self._add_text(block.line, block.text, is_apart=block.is_apart)
+                if block.text.endswith(":") and self._step_level == inf:
+                    self._step_level = 0
         self._is_below_title = block.kind == "heading"
 
     def _is_case_number(self, text: str) -> bool:

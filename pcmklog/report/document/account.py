@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from functools import cached_property
 from typing import NamedTuple
 
 from pcmklog.report import facts, wording
+from pcmklog.report.code_blocks import extract_opening
 from pcmklog.report.document.model import (
     Block,
     ListedLine,
@@ -17,14 +18,22 @@ from pcmklog.report.document.model import (
     join_texts,
     make_paragraphs,
     plain,
-    spell_plainly,
 )
+from pcmklog.report.document.withdrawal import restates_any, restates_elsewhere
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Row
 from pcmklog.report.narrative.types import NOT_FOUND, EventLine, Narrative, Prose
 from pcmklog.report.postmortem.restatements import EntryTraces, is_edited, trace_entry
-from pcmklog.report.postmortem.timeline_edits import list_event_keys
-from pcmklog.report.postmortem.types import NOTES, Entry, Incident, is_concluded, select_entries
+from pcmklog.report.postmortem.timeline_edits import list_event_keys, locate_event, select_added_events
+from pcmklog.report.postmortem.types import (
+    NOTES,
+    Entry,
+    Incident,
+    NotedParts,
+    has_own_steps,
+    is_concluded,
+    select_entries,
+)
 
 NO_DETAILS = "This report does not give the details of the cause."
 SMALL_OUTAGE_S = 60.0
@@ -45,8 +54,8 @@ class Account:
         self.writer, self.incident = writer, incident
         self.narrative = incident.get("narrative") or _read_entries(incident)
         self.is_concluded = is_concluded(incident)
-        # The notes on another incident can reject a cause that this one shares.
-        self.is_overruled = self.is_concluded or ("automatic" in incident and "attribution" not in incident)
+        self.noted: NotedParts = incident.get("noted", {})
+        self.is_overruled = "cause" in self.noted  # also if the notes on another incident reject the same cause
         rows = facts.get_rows(writer.report, "incidents")
         self.row: Row = next((row for row in rows[incident["number"] - 1 :] if row["id"] == incident["id"]), {})
 
@@ -79,44 +88,43 @@ class Account:
     @property
     def has_noted_advice(self) -> bool:
         """Whether an author has written something that bears on what to do, unlike a change of the timeline."""
-        ours = self.incident.get("automatic", self.incident)
-        has_steps = any(ours.get(key) != self.incident.get(key) for key in ("now", "fix", "prevention"))
+        has_steps = has_own_steps(self.incident)
         return self.is_concluded or self.has_noted_impact or has_steps or bool(self.incident.get("done"))
 
     @cached_property
     def title(self) -> Text:
         """The title, without a full stop."""
-        if self.incident["title"].get("basis") == NOTES:
-            return drop_full_stop(self.writer.mark(self.incident["title"]["text"]))
+        if noted := self.noted.get("title"):
+            return drop_full_stop(self.writer.read_markup(wording.flatten_text(noted)))
         title = drop_full_stop(self.writer.resolve(self.narrative["title"]))
-        if self.is_overruled or self.is_withdrawn(title):
+        if "title" in self.noted or self.is_overruled or self.is_withdrawn(title):
             return drop_full_stop(self.writer.resolve(self.narrative["event"]))
         return title
 
     @property
     def impact(self) -> Text:
         """The first paragraph."""
-        noted = [entry for entry in self.incident["impact"] if entry.get("basis") == NOTES]
-        if not noted:
-            return self.writer.resolve(self.narrative["impact"])
-        return join_texts(*(self.writer.read_markup(entry["text"]) for entry in noted))
+        if self.has_noted_impact:
+            return self.writer.read_markup(extract_opening(self.noted["impact"]))
+        return self.writer.resolve(self.narrative["impact"])
 
     @property
     def has_noted_impact(self) -> bool:
         """Whether an author's description replaces our outages."""
-        return any(entry.get("basis") == NOTES for entry in self.incident["impact"])
+        return "impact" in self.noted and not self.writer.is_by_model
 
     @property
     def cause(self) -> list[Block]:
         """The paragraphs of the part "Cause"."""
         if not self.is_overruled:
             first, *others = map(self.writer.resolve, self.narrative["cause_sentences"] or [[]])
-            kept = (text for text in others if not self.is_withdrawn(text))
+            kept = self.omit_withdrawn(others)
             return make_paragraphs(join_texts(self.plain_cause if self.is_withdrawn(first) else first, *kept))
-        if not self.is_concluded:
+        if not self.is_concluded and self.writer.reader == "engineer":
             return make_paragraphs(plain(self.incident["not_established"]))
-        texts = (entry for entry in self.incident["cause"] if not _is_citation(entry))
-        return [block for entry in texts for block in self.writer.write_entry(entry)]
+        ours = (entry for entry in self.incident["cause"] if entry.get("basis") != NOTES)  # beside a language model's
+        own_finding = (block for entry in ours for block in self.writer.write_entry(entry))
+        return [*self.writer.write_step(self.noted["cause"]), *own_finding]
 
     @property
     def plain_cause(self) -> Text:
@@ -126,7 +134,7 @@ class Account:
         brief = self.narrative.get("brief")
         heading = end_sentence(self.writer.resolve(brief["cause_heading"])) if brief else []
         entries = [*map(trace_entry, self.narrative["timeline"])]
-        return heading if heading and not _restates_any(heading, entries) else plain(NO_DETAILS)
+        return heading if heading and not restates_any(heading, entries) else plain(NO_DETAILS)
 
     @cached_property
     def withdrawn_entries(self) -> list[EntryTraces]:
@@ -136,7 +144,13 @@ class Account:
 
     def is_withdrawn(self, text: Text) -> bool:
         """Return whether the reader is a customer, and a text of ours restates a withdrawn entry."""
-        return self.writer.reader == "customer" and _restates_any(text, self.withdrawn_entries)
+        if self.writer.reader != "customer":
+            return False
+        return restates_any(text, self.withdrawn_entries) or restates_elsewhere(text, self.writer.edited_entries)
+
+    def omit_withdrawn(self, texts: Iterable[Text]) -> list[Text]:
+        """Return those of our texts that the reader may see."""
+        return [text for text in texts if not self.is_withdrawn(text)]
 
     @property
     def _drops_cause(self) -> bool:
@@ -144,29 +158,28 @@ class Account:
         return self.is_overruled and (is_rejected or not self.is_established)
 
     def list_evidence_lines(self) -> list[ListedLine]:
-        """Return the lines that prove our cause, unless an author has replaced it."""
-        quotations = () if self.is_overruled else self.narrative["evidence"]
-        return [
-            self.writer.list_line(part["line"]) for text in quotations for part in text if not isinstance(part, str)
-        ]
+        """Return the lines that prove our cause, unless an author has replaced or removed them."""
+        if self.is_overruled or "evidence" in self.noted.get("removed_parts", ()):
+            return []
+        spans = (part for text in self.narrative["evidence"] for part in text if not isinstance(part, str))
+        lines = (self.writer.list_line(span["line"]) for span in spans)
+        return [line for line in lines if not self.is_withdrawn([line.citation, *plain(f" {line.text}")])]
 
-    def list_noted_evidence(self) -> Iterator[list[Block]]:
-        """Yield the citations of an author."""
-        noted = (entry for entry in (*self.incident["cause"], *self.incident["evidence"]) if _is_citation(entry))
-        yield from map(self.writer.write_entry, noted)
+    def list_citations(self) -> list[Entry]:
+        """Return the citations of an author."""
+        return [entry for entry in (*self.incident["cause"], *self.incident["evidence"]) if _is_citation(entry)]
 
     def list_nearby_faults(self) -> list[Entry]:
         """Return a first fault that is not known to have led to the incident, with its own cause."""
-        return [] if self.is_overruled else [one for one in self.incident["nearby"] if one["text"] or one["quote"]]
+        entries = (entry for entry in self.incident["nearby"] if entry["text"] or entry["quote"])
+        return [entry for entry in entries if not self._is_entry_withdrawn(entry)]
 
-    def list_noted_blocks(self) -> list[Block]:
-        """Return the cause, the evidence and the rejection that an author has written."""
-        entries = (*self.incident["cause"], *self.incident["evidence"], *self.incident["ruled_out"])
-        return [block for entry in entries if entry.get("basis") == NOTES for block in self.writer.write_entry(entry)]
+    def _is_entry_withdrawn(self, entry: Entry) -> bool:
+        return self.is_withdrawn(self.writer.cite(plain(f"{entry['text']} {entry['quote']}"), entry["lines"]))
 
     def list_unless_overruled(self, sentences: Sequence[Prose]) -> list[Text]:
         """Return sentences that hold only together with our diagnosis."""
-        return [] if self.is_overruled else [*map(self.writer.resolve, sentences)]
+        return [] if self.is_overruled else self.omit_withdrawn(map(self.writer.resolve, sentences))
 
     def list_events(self) -> list[EventLine]:
         """Return the timeline with an author's changes, and without a cause that the author has rejected."""
@@ -174,13 +187,13 @@ class Account:
 
     def list_keyed_events(self) -> list[KeyedEvent]:
         """Return the same with the hidden entries and with our wording, for a reader who wants to edit it."""
-        events = self.narrative["timeline"]
+        events = [] if "timeline" in self.noted.get("removed_parts", ()) else self.narrative["timeline"]
         rows = [*map(KeyedEvent, list_event_keys(events), events)]
         if self._drops_cause:
-            rows = [row for row in rows if not row.event["is_cause"]]
-        cited = {_locate(row.event) for row in rows} - {""}
-        added = (KeyedEvent(_locate(event), event) for event in self.incident.get("noted_events", ()))
-        return sorted((*rows, *(row for row in added if row.key not in cited)), key=lambda row: row.event["at"])
+            rows = [row for row in rows if not row.event["is_cause"] or "noted_text" in row.event]
+        added = select_added_events([row.event for row in rows], self.incident.get("noted_events", ()))
+        rows += (KeyedEvent(locate_event(event) if event["text"] else "", event) for event in added)
+        return sorted(rows, key=lambda row: row.event["at"])
 
 
 def apply_wording(event: EventLine) -> EventLine:
@@ -191,19 +204,6 @@ def apply_wording(event: EventLine) -> EventLine:
     text: Prose = [{"kind": "command" if place % 2 else "unmarked", "text": part} for place, part in parts if part]
     reworded: EventLine = {**event, "text": text}
     return reworded
-
-
-def list_places(text: Text) -> set[str]:
-    """Return the lines that a text cites."""
-    return {facts.format_location(piece.line) for piece in text if piece.line}
-
-
-def _restates_any(text: Text, entries: Sequence[EntryTraces]) -> bool:
-    return any(entry.is_in_passage(spell_plainly(text), list_places(text)) for entry in entries)
-
-
-def _locate(event: EventLine) -> str:
-    return facts.format_location(event["line"]) if event["line"] else ""
 
 
 def _is_citation(entry: Entry) -> bool:

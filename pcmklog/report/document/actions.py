@@ -78,7 +78,8 @@ def split_actions(
 ) -> tuple[list[Block], list[Block]]:
     """Return the steps that restore the service, and those that remove the cause or prevent a recurrence."""
     plan = _Plan(writer, labels or {})
-    restoring: list[Block] = []
+    restoring = plan.add(writer.noted.get("steps", ()))
+    plan.has_introductions = bool(restoring)
     for account in accounts:
         restoring += plan.add(account.incident["now"], account, is_sequence=True)
     open_work = _list_open_work(writer, accounts)
@@ -116,7 +117,11 @@ def _has_our_steps(account: Account) -> bool:
 def _list_tests(account: Account) -> list[str]:
     """Return the steps that would decide between the possible causes; if no step is known, where to look."""
     incident, report = account.incident, account.writer.report
-    if account.is_overruled or (account.is_established and not account.narrative["possible_causes"]):
+    if (
+        account.is_overruled
+        or has_own_steps(incident)
+        or (account.is_established and not account.narrative["possible_causes"])
+    ):
         return []
     tests = [test for entry in incident.get("suspects", ()) if (test := entry.get("test"))]
     has_other_step = incident["actions"] or incident.get("key_lines") or report["postmortem"]["needed"]
@@ -139,7 +144,8 @@ def _list_open_work(writer: Writer, accounts: Sequence[Account]) -> list[str]:
 
 
 def write_review_actions(writer: Writer, steps: Sequence[str]) -> list[Block]:
-    """Return the steps of a report without an incident."""
+    """Return the steps of a report without an incident, or an author's in their place."""
+    steps = writer.noted.get("steps", steps)
     if len(steps) == 1:
         return make_section(HEADING, writer.write_step(steps[0]))
     return make_section(HEADING, _Plan(writer, {}).add(steps))

@@ -17,6 +17,7 @@ from pcmklog.report.document.model import (
     make_section,
     plain,
 )
+from pcmklog.report.document.withdrawal import omit_restatements
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.types import LINES_HEADING, Entry, KnownProblemRow, Note, WorkEntry, list_stop_sections
@@ -30,13 +31,15 @@ CLOCKS_APART_S = 0.05
 def write_statements(writer: Writer) -> Iterator[Block]:
     """Yield what notes say apart from the incidents."""
     for statement in writer.postmortem.get("statements", ()):
-        if writer.reader == "customer" and statement.get("is_for_engineer"):
+        if statement.get("is_whole_case") or (writer.reader == "customer" and statement.get("is_for_engineer")):
             continue
         blocks = [block for entry in statement["entries"] for block in writer.write_entry(entry)]
         blocks += (block for step in statement["steps"] for block in writer.write_step(step))
         blocks += write_withheld(writer, statement.get("withheld", ()))
         if blocks:
-            attribution = make_paragraphs(plain(statement["attribution"]), tone="quiet")
+            attribution = make_paragraphs(
+                plain(statement["attribution"] if writer.reader == "engineer" else ""), tone="quiet"
+            )
             yield from make_section(writer.mark(statement["title"]), [*attribution, *blocks])
 
 
@@ -55,7 +58,8 @@ def write_work(writer: Writer, work: Sequence[WorkEntry], *, has_steps: bool = F
     items = []
     for entry in (entry for entry in work if entry in shown):
         steps = (writer.mark(step["text"]) for step in entry["steps"][:MAX_WORK_STEPS]) if has_steps else ()
-        items.append([*make_paragraphs(writer.mark(wording.date_work(writer.report, entry))), *list_texts(steps)])
+        kept = omit_restatements([writer.mark(wording.date_work(writer.report, entry))], writer.edited_entries)
+        items.append([*make_paragraphs(*kept), *list_texts(steps)])
     more = f"The HTML report has {len(work) - MAX_WORK} more." if work[MAX_WORK:] else ""
     return make_section("Planned work", [*make_list(items), *make_paragraphs(plain(more))])
 

@@ -6,11 +6,11 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from pcmklog.report import facts, wording
+from pcmklog.report.code_blocks import extract_opening
 from pcmklog.report.document.account import Account
 from pcmklog.report.document.environment import name_cluster
 from pcmklog.report.document.model import (
     Block,
-    Paragraph,
     Piece,
     Table,
     TableRow,
@@ -168,7 +168,7 @@ def describe_cause_briefly(account: Account) -> Text:
     """Return the root cause for a table; if it is not established, the first failure after words that say so."""
     text = account.writer.resolve(account.narrative["cause"])
     if account.is_overruled:
-        text = next((block.text for block in account.cause if isinstance(block, Paragraph)), [])
+        text = account.writer.read_markup(extract_opening(account.noted["cause"]))
     elif account.is_withdrawn(text):
         text = account.plain_cause if account.is_established else []
     elif account.is_established and (heading := account.narrative.get("brief", {}).get("cause_heading")):

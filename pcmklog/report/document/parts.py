@@ -5,12 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from pcmklog.report import facts, wording
-from pcmklog.report.document.account import Account
-from pcmklog.report.document.background import list_responses, write_withheld
+from pcmklog.report.document import authored
+from pcmklog.report.document.account import Account, apply_wording
+from pcmklog.report.document.background import list_responses
 from pcmklog.report.document.events import write_event_table
 from pcmklog.report.document.model import (
     Block,
-    Listing,
     Table,
     TableRow,
     Text,
@@ -24,12 +24,13 @@ from pcmklog.report.document.model import (
     plain,
     spell_plainly,
 )
+from pcmklog.report.document.withdrawal import omit_restatements, restates_any, restates_elsewhere
 from pcmklog.report.document.writer import Writer
-from pcmklog.report.narrative.types import STATE_HEADING, OutageLine
-from pcmklog.report.postmortem.types import NOTES, Entry
+from pcmklog.report.narrative.types import STATE_HEADING, EventLine, OutageLine
+from pcmklog.report.postmortem.types import NOTES, Entry, NotedParts
 from pcmklog.words import join_first
 
-CAUSE, WHAT_HAPPENED, IMPACT, RISKS = "Cause", "What happened", "Impact", "Still at risk"
+QUESTION, CAUSE, WHAT_HAPPENED, IMPACT, RISKS = "Question", "Cause", "What happened", "Impact", "Still at risk"
 TIMELINE, EVIDENCE, NOT_ESTABLISHED, OTHER_INCIDENTS = "Timeline", "Evidence", "Not established", "Other incidents"
 
 MAX_TIMES = 4  # in one cell
@@ -41,23 +42,40 @@ UNLINKED = "It is not known whether the following is related to the incident:"
 
 
 def write_cause(account: Account) -> list[Block]:
-    """Return the part "Cause"."""
+    """Return the part "Cause", after the customer's question if the notes have one."""
     blocks = account.cause
     if account.narrative["began_with_failback"] and not (account.narrative["factors"] or account.is_overruled):
-        blocks += make_paragraphs(*list_responses(account.writer, has_times=False)[:1])
-    return make_part(CAUSE, blocks)
+        blocks += make_paragraphs(*account.omit_withdrawn(list_responses(account.writer, has_times=False)[:1]))
+    return [*write_question(account.writer, account.noted), *make_part(CAUSE, blocks)]
+
+
+def write_question(writer: Writer, noted: NotedParts) -> list[Block]:
+    """Return the part "Question"."""
+    return make_part(QUESTION, authored.choose_part(writer, noted, "question"))
+
+
+def write_case_answer(writer: Writer) -> list[Block]:
+    """Return the question and the cause that an author gives for several incidents together."""
+    cause = authored.choose_part(writer, writer.noted, "cause")
+    return [*write_question(writer, writer.noted), *make_part(CAUSE, cause)]
 
 
 def write_impact(account: Account) -> list[Block]:
     """Return the part "Impact"."""
     writer, narrative = account.writer, account.narrative
-    if account.has_noted_impact:
-        return make_part(IMPACT, make_paragraphs(account.impact))
     is_partly_read = facts.has_unread_logs(writer.report) and not _mentions_fencing(writer)
-    consequences = map(writer.resolve, narrative["consequences"])
+    consequences = account.omit_withdrawn(map(writer.resolve, narrative["consequences"]))
     text = join_texts(account.impact, plain(NO_FENCING_READ if is_partly_read else ""), *consequences)
-    table = write_outage_table(writer, narrative["outages"]) if len(narrative["outages"]) >= MIN_TABLE_ROWS else []
-    return make_part(IMPACT, [*make_paragraphs(text), *table])
+    outages = [
+        _drop_reason(line) if account.is_withdrawn(writer.resolve(line["reason"])) else line
+        for line in narrative["outages"]
+    ]
+    table = write_outage_table(writer, outages) if len(outages) >= MIN_TABLE_ROWS else []
+    return make_part(IMPACT, authored.choose_part(writer, account.noted, "impact", [*make_paragraphs(text), *table]))
+
+
+def _drop_reason(line: OutageLine) -> OutageLine:
+    return {**line, "reason": []}
 
 
 def _mentions_fencing(writer: Writer) -> bool:
@@ -83,6 +101,10 @@ def write_outage_table(writer: Writer, lines: Sequence[OutageLine]) -> list[Bloc
 def write_interruptions(writer: Writer, *further: Text) -> list[Block]:
     """Return the outages that belong to no incident as a paragraph with some `further` sentences, or as a table."""
     lines = writer.postmortem["narrative"]["interruptions"] if "narrative" in writer.postmortem else []
+    restates = restates_elsewhere if writer.postmortem["incidents"] else restates_any
+    lines = [
+        _drop_reason(one) if restates(writer.resolve(one["reason"]), writer.edited_entries) else one for one in lines
+    ]
     if len(lines) >= MIN_TABLE_ROWS or not all("sentence" in line for line in lines):
         return [*make_paragraphs(join_texts(*further)), *write_outage_table(writer, lines)]
     sentences = (writer.resolve(prose) for line in lines for prose in (line["sentence"], line["reason"]))
@@ -105,17 +127,31 @@ def describe_final_state(writer: Writer, accounts: Sequence[Account]) -> Text:
 
 def write_final_state(writer: Writer, state: Text) -> list[Block]:
     """Return the part "State at the end of the logs"."""
+    return _label_state(writer, authored.choose_part(writer, writer.noted, "state", make_paragraphs(state)))
+
+
+def write_noted_state(account: Account) -> list[Block]:
+    """Return what an author says about the final state below the heading of one of several incidents."""
+    return _label_state(account.writer, authored.choose_part(account.writer, account.noted, "state"))
+
+
+def _label_state(writer: Writer, blocks: Sequence[Block]) -> list[Block]:
     end = (facts.get_section(writer.report, "bundle").get("span") or (None, None))[1]
     when = f" ({wording.format_short_time(writer.report, end)})" if end else ""
-    return make_part(f"{STATE_HEADING}{when}", make_paragraphs(state))
+    return make_part(f"{STATE_HEADING}{when}", blocks)
 
 
 def write_risks(writer: Writer, accounts: Sequence[Account], *, has_cluster: bool = True) -> list[Block]:
     """Return the part "Still at risk" for some incidents, and with `has_cluster` for the final state."""
-    sentences = [text for account in accounts for text in account.list_unless_overruled(account.narrative["risks"])]
+    ours = (account for account in accounts if "risks" not in account.noted)
+    sentences = [text for account in ours for text in account.list_unless_overruled(account.narrative["risks"])]
     if has_cluster and (narrative := writer.postmortem.get("narrative")):
-        sentences += map(writer.resolve, narrative["risks"])
-    return make_part(RISKS, make_paragraphs(join_texts(*sentences)))
+        sentences += omit_restatements(map(writer.resolve, narrative["risks"]), writer.edited_entries)
+    noted = (block for account in accounts for block in authored.choose_part(writer, account.noted, "risks"))
+    blocks = authored.choose_part(
+        writer, writer.noted if has_cluster else {}, "risks", make_paragraphs(join_texts(*sentences))
+    )
+    return make_part(RISKS, [*noted, *blocks])
 
 
 def write_timeline(account: Account) -> list[Block]:
@@ -128,17 +164,33 @@ def write_timeline(account: Account) -> list[Block]:
 
 def write_other_events(writer: Writer) -> list[Block]:
     """Return the timeline of a bundle without an incident, or else the episodes of fencing outside the incidents."""
-    events = writer.postmortem.get("other_events")
+    events = writer.postmortem.get("other_events", [])
+    if writer.postmortem["incidents"]:
+        return _write_events(writer, "Other fencing operations", events)
+    return _write_events(writer, TIMELINE, [*events, *writer.noted.get("events", ())])
+
+
+def _write_events(writer: Writer, heading: str, events: Sequence[EventLine]) -> list[Block]:
     if not events:
         return []
-    heading = "Other fencing operations" if writer.postmortem["incidents"] else TIMELINE
-    return make_section(heading, [write_event_table(writer, events, wording.find_single_date(writer.report) or "")])
+    worded = sorted(map(apply_wording, events), key=lambda event: event["at"]) if writer.noted else events
+    return make_section(heading, [write_event_table(writer, worded, wording.find_single_date(writer.report) or "")])
+
+
+def write_case_proof(writer: Writer) -> list[Block]:
+    """Return the timeline and the evidence that an author gives for several incidents together."""
+    return [*_write_events(writer, TIMELINE, writer.noted.get("events", ())), *write_case_evidence(writer)]
+
+
+def write_case_evidence(writer: Writer) -> list[Block]:
+    """Return the part "Evidence" of notes that are not about a single incident."""
+    return make_section(EVIDENCE, authored.write_citations(writer, writer.noted.get("evidence", ())))
 
 
 def write_evidence(account: Account) -> list[Block]:
     """Return the part "Evidence": our lines, and then an author's citations."""
-    lines = account.list_evidence_lines()
-    return make_section(EVIDENCE, [*([Listing(lines)] if lines else ()), *make_list(account.list_noted_evidence())])
+    blocks = authored.write_citations(account.writer, account.list_citations(), account.list_evidence_lines())
+    return make_section(EVIDENCE, blocks)
 
 
 def write_doubts(account: Account, *further: Block) -> list[Block]:
@@ -149,20 +201,25 @@ def write_doubts(account: Account, *further: Block) -> list[Block]:
     if nearby := make_list(writer.write_entry(entry) for entry in account.list_nearby_faults()):
         blocks += [*make_paragraphs(plain(UNLINKED)), *nearby]
     blocks += make_paragraphs(join_texts(*account.list_unless_overruled(narrative["doubts"])))
-    return make_section(NOT_ESTABLISHED, [*blocks, *further])
+    is_settled = account.is_concluded and account.is_established and not writer.is_by_model
+    blocks += () if is_settled else further
+    return make_section(NOT_ESTABLISHED, authored.choose_part(writer, account.noted, "doubts", blocks))
+
+
+def write_case_doubts(writer: Writer, *ours: Block) -> list[Block]:
+    """Return the part "Not established" of a report with several incidents, or with none."""
+    return make_section(NOT_ESTABLISHED, authored.choose_part(writer, writer.noted, "doubts", ours))
 
 
 def write_notes_on(account: Account) -> list[Block]:
     """Return what an author has recorded as done, and the author's remarks."""
-    writer, incident = account.writer, account.incident
-    done = make_list(map(writer.write_entry, incident.get("done", ())))
-    remarks = (block for entry in incident.get("remarks", ()) for block in writer.write_entry(entry))
-    withheld = write_withheld(writer, incident.get("withheld", ()))
-    return [*make_section("Actions taken", done), *make_section("Remarks", remarks), *withheld]
+    return authored.write_remarks(account.writer, account.incident)
 
 
 def write_attribution(account: Account) -> list[Block]:
-    """Return the line that says who wrote the conclusion."""
+    """Return the line that says who wrote the conclusion.  For a customer, it covers the whole document."""
+    if account.writer.reader == "customer":
+        return authored.write_byline(account.writer)
     return make_paragraphs(plain(account.incident.get("attribution", "")), tone="quiet")
 
 
@@ -202,6 +259,6 @@ def _describe_small(accounts: Sequence[Account]) -> Text:
 
 
 def _list_lasting_effects(account: Account) -> Iterator[Text]:
-    yield from map(account.writer.resolve, account.narrative["consequences"])
-    if account.is_established:
+    yield from account.omit_withdrawn(map(account.writer.resolve, account.narrative["consequences"]))
+    if account.is_established and "risks" not in account.writer.noted:
         yield from account.list_unless_overruled(account.narrative["risks"])

@@ -6,13 +6,12 @@ from collections.abc import Iterator, Sequence
 
 from pcmklog.report import facts, wording
 from pcmklog.report.customer_steps import adapt_report
-from pcmklog.report.document import background, environment, overview, parts, review
+from pcmklog.report.document import authored, background, environment, overview, parts, review
 from pcmklog.report.document.account import Account, list_accounts, split_accounts
 from pcmklog.report.document.actions import write_actions
 from pcmklog.report.document.excerpt import write_excerpt
 from pcmklog.report.document.guides import write_guides
 from pcmklog.report.document.model import Block, Document, make_paragraphs, make_section, plain
-from pcmklog.report.document.withdrawal import RestatementFinder
 from pcmklog.report.document.writer import Reader, Writer
 from pcmklog.report.facts import Report
 from pcmklog.report.postmortem.scope import list_log_limits
@@ -33,7 +32,7 @@ def build_postmortem(report: Report, reader: Reader = "customer", max_detailed: 
     main, small = split_accounts(accounts)
     if main[1:]:
         label = "Post-mortem: " if reader == "customer" else "Analysis: "
-        title = [*plain(label), *overview.name_incidents(writer)]
+        title = authored.write_title(writer) or [*plain(label), *overview.name_incidents(writer)]
         blocks = [*_write_several(writer, accounts, max_detailed)]
     else:
         title, blocks = [*main[0].title], [*_write_single(main[0], small)]
@@ -50,18 +49,18 @@ def build_outage_list(report: Report) -> Document:
 
 def _write_single(account: Account, small: Sequence[Account]) -> Iterator[Block]:
     writer, accounts = account.writer, [account, *small]
-    finder = RestatementFinder(accounts)
-    yield from finder.withdraw_passages(account, [*parts.write_cause(account), *parts.write_impact(account)])
+    yield from parts.write_cause(account)
+    yield from parts.write_impact(account)
     yield from parts.write_final_state(writer, parts.describe_final_state(writer, [account]))
     yield from parts.write_risks(writer, [account])
     yield from parts.write_attribution(account)
     yield from background.write_statements(writer)
     yield from parts.write_timeline(account)
-    yield from finder.withdraw_passages(account, parts.write_evidence(account))
+    yield from parts.write_evidence(account)
     labels = {own.incident["id"]: _name_small(own) for own in small}
     yield from write_actions(writer, accounts, labels)
     yield from parts.write_notes_on(account)
-    yield from finder.withdraw_passages(account, parts.write_doubts(account, *_write_lacks(writer, [account])))
+    yield from parts.write_doubts(account, *_write_lacks(writer, [account]))
     yield from parts.write_ruled_out(account)
     yield from parts.write_other_incidents(account, small)
     yield from parts.write_other_events(writer)
@@ -75,9 +74,11 @@ def _name_small(account: Account) -> str:
 def _write_overview(writer: Writer, accounts: Sequence[Account]) -> list[Block]:
     totals = overview.summarize_incidents(writer, accounts)
     blocks = [
-        *make_paragraphs(totals),
+        *parts.write_case_answer(writer),
+        *authored.choose_part(writer, writer.noted, "impact", make_paragraphs(totals)),
         *parts.write_final_state(writer, parts.describe_final_state(writer, accounts)),
         *parts.write_risks(writer, []),
+        *authored.write_byline(writer),
         *make_paragraphs(overview.count_causes(accounts), parts.explain_ranges(accounts)),
         *overview.write_incident_table(writer, accounts),
     ]
@@ -88,29 +89,31 @@ def _write_overview(writer: Writer, accounts: Sequence[Account]) -> list[Block]:
 def _write_several(writer: Writer, accounts: Sequence[Account], max_detailed: int) -> Iterator[Block]:
     yield from _write_overview(writer, accounts)
     yield from background.write_statements(writer)
+    yield from parts.write_case_proof(writer)
     detailed = sorted(accounts, key=lambda account: not account.has_notes)[:max_detailed]
-    finder = RestatementFinder(accounts)
     for account in overview.sort_by_time(detailed):
         heading = [*plain(f"Incident {account.incident['id']}: "), *account.title]
-        blocks = finder.withdraw_passages(account, [*_write_one_of_several(account)])
+        blocks = _write_one_of_several(account)
         yield from make_section(heading, [*blocks, *parts.write_ruled_out(account), *parts.write_notes_on(account)])
     if len(detailed) < len(accounts):
         omitted = wording.format_count(len(accounts) - len(detailed), "further incident")
         yield from make_paragraphs(plain(f"This document omits the details of {omitted}."))
     yield from parts.write_other_events(writer)
     yield from write_actions(writer, accounts, overview.label_incidents(accounts))
-    yield from make_section(parts.NOT_ESTABLISHED, _write_lacks(writer, accounts))
+    yield from authored.write_remarks(writer, writer.noted)
+    yield from parts.write_case_doubts(writer, *_write_lacks(writer, accounts))
 
 
 def _write_one_of_several(account: Account) -> Iterator[Block]:
     """Yield the parts of an incident.  The table has its downtime, so the impact is repeated only if there is more."""
     narrative = account.narrative
     yield from parts.write_cause(account)
-    if account.has_noted_impact or narrative["consequences"] or not (narrative["downtime"] or narrative["fenced"]):
+    if "impact" in account.noted or narrative["consequences"] or not (narrative["downtime"] or narrative["fenced"]):
         yield from parts.write_impact(account)
-    if account.is_established:  # the summary says which causes were not found
+    yield from parts.write_noted_state(account)
+    if account.is_established or "risks" in account.noted:  # the summary says which causes were not found
         yield from parts.write_risks(account.writer, [account], has_cluster=False)
-    yield from parts.write_attribution(account)
+    yield from parts.write_attribution(account) if account.writer.reader == "engineer" else ()
     yield from parts.write_timeline(account)
     yield from parts.write_evidence(account)
     yield from parts.write_doubts(account)

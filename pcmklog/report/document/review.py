@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pcmklog.report import facts
-from pcmklog.report.document import background, environment, parts
+from pcmklog.report.document import authored, background, environment, parts
 from pcmklog.report.document.actions import write_review_actions
 from pcmklog.report.document.excerpt import describe_events, write_excerpt
 from pcmklog.report.document.model import (
@@ -19,6 +19,7 @@ from pcmklog.report.document.model import (
     plain,
 )
 from pcmklog.report.document.parts import write_other_events
+from pcmklog.report.document.withdrawal import omit_restatements
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.postmortem.build import suggest_reading
 from pcmklog.report.postmortem.scope import list_usual_limits
@@ -30,15 +31,18 @@ IF_FAILED_ANYWAY = "If a service failed anyway, run `pcmklog evidence`."
 
 def build_review(writer: Writer) -> Document:
     """Return the post-mortem of a report without an incident."""
-    postmortem, report = writer.postmortem, writer.report
+    report = writer.report
+    context, byline = environment.write_context(writer), authored.write_byline(writer)
     statements = [*background.write_statements(writer)]
-    context = environment.write_context(writer)
-    title = plain(facts.format_cluster_name(report)) if statements else name_result(writer)
-    if statements and writer.reader == "customer" and not facts.is_excerpt(report):
-        return Document(title, [*context, *statements])
-    result = make_paragraphs(writer.mark(f"{postmortem['result']}."), tone="strong") if statements else []
-    opening = [*result, *write_opening(writer), *write_answer(writer)]
-    blocks = [*context, *statements, *(make_section("What pcmklog found", opening) if statements else opening)]
+    is_disputed = bool(statements) or not writer.noted.keys().isdisjoint(("title", "cause", "impact", "state"))
+    title = authored.write_title(writer) or (
+        plain(facts.format_cluster_name(report)) if is_disputed else name_result(writer)
+    )
+    if statements and not writer.noted and writer.reader == "customer" and not facts.is_excerpt(report):
+        return Document(title, [*context, *byline, *statements])
+    has_result = is_disputed and writer.reader == "engineer" and not writer.noted.get("title")
+    result = make_paragraphs(writer.mark(f"{writer.postmortem['result']}."), tone="strong") if has_result else []
+    blocks = [*context, *result, *write_opening(writer), *write_answer(writer), *byline, *statements]
     if writer.reader == "engineer" or facts.is_excerpt(report) or facts.has_no_logs(report):
         return Document(title, [*blocks, *write_review(writer, is_complete=True)])
     return Document(title, [*blocks, *_write_for_customer(writer)])
@@ -61,15 +65,20 @@ def _has_answer(writer: Writer) -> bool:
 
 def write_answer(writer: Writer) -> Iterator[Block]:
     """Yield the parts "What happened", "Impact", "State at the end of the logs" and "Still at risk"."""
-    if not _has_answer(writer):
-        return
+    requests, impact, state = _write_own_answer(writer) if _has_answer(writer) else ([], [], [])
+    yield from parts.write_question(writer, writer.noted)
+    yield from make_part(parts.WHAT_HAPPENED, authored.choose_part(writer, writer.noted, "cause", requests))
+    yield from make_part(parts.IMPACT, authored.choose_part(writer, writer.noted, "impact", impact))
+    yield from parts.write_final_state(writer, state)
+    yield from parts.write_risks(writer, []) if _has_answer(writer) or "risks" in writer.noted else ()
+
+
+def _write_own_answer(writer: Writer) -> tuple[list[Block], list[Block], Text]:
+    """Return what happened, the impact and the final state."""
     narrative = writer.postmortem["narrative"]
-    yield from make_part(parts.WHAT_HAPPENED, make_paragraphs(join_texts(*map(writer.resolve, narrative["requests"]))))
-    yield from make_part(
-        parts.IMPACT, parts.write_interruptions(writer, *map(writer.resolve, narrative["other_impact"]))
-    )
-    yield from parts.write_final_state(writer, writer.resolve(narrative["final_state"]))
-    yield from parts.write_risks(writer, [])
+    requests = omit_restatements(map(writer.resolve, narrative["requests"]), writer.edited_entries)
+    impact = parts.write_interruptions(writer, *map(writer.resolve, narrative["other_impact"]))
+    return make_paragraphs(join_texts(*requests)), impact, writer.resolve(narrative["final_state"])
 
 
 def _write_for_customer(writer: Writer) -> Iterator[Block]:
@@ -79,12 +88,23 @@ def _write_for_customer(writer: Writer) -> Iterator[Block]:
         writer, "Findings", [one for one in postmortem["notes"] if one["severity"] != "info"]
     )
     yield from write_other_events(writer)
-    yield from background.write_work(writer, [one for one in postmortem.get("planned_work", ()) if one["deviations"]])
+    yield from parts.write_case_evidence(writer)
+    if not _is_replaced(writer, "cause"):
+        work = [one for one in postmortem.get("planned_work", ()) if one["deviations"]]
+        yield from background.write_work(writer, work)
     yield from write_review_actions(writer, postmortem["actions"])
+    yield from authored.write_remarks(writer, writer.noted)
+    yield from parts.write_case_doubts(writer)
+    if _is_replaced(writer, "cause") or _is_replaced(writer, "doubts"):
+        return
     usual = list_usual_limits(writer.report)
     yield from background.write_limits(writer, [one for one in postmortem["not_covered"] if one["text"] not in usual])
     if any(row["kind"] == "logs" for row in facts.get_rows(writer.report, "lacks")):
         yield from background.write_needed(writer)
+
+
+def _is_replaced(writer: Writer, part: authored.TextPart) -> bool:
+    return part in writer.noted and not writer.is_by_model
 
 
 def write_opening(writer: Writer) -> Iterator[Block]:
@@ -110,7 +130,8 @@ def write_review(writer: Writer, *, is_complete: bool) -> Iterator[Block]:
     yield from background.write_line_meanings(writer)
     yield from background.write_work(writer, postmortem.get("planned_work", []), has_steps=is_complete)
     yield from background.write_stops(writer) if facts.is_excerpt(report) or is_complete else ()
-    yield from () if is_excerpt else _write_timeline(writer, is_complete=is_complete)
+    yield from _write_timeline(writer, is_complete=is_complete) if writer.noted.get("events") or not is_excerpt else ()
+    yield from parts.write_case_evidence(writer)
     yield from background.write_expected(writer)
     yield from background.write_responses(writer)
     if is_complete:
@@ -123,6 +144,8 @@ def write_review(writer: Writer, *, is_complete: bool) -> Iterator[Block]:
     if not is_brief:
         steps = [step for step in postmortem["actions"] if not (is_excerpt and step == suggest_reading(report))]
         yield from write_review_actions(writer, steps)
+    yield from authored.write_remarks(writer, writer.noted)
+    yield from parts.write_case_doubts(writer)
     if not is_brief or any(row["kind"] != "clock" for row in facts.get_rows(report, "lacks")):
         yield from background.write_needed(writer)
     if writer.reader == "engineer" and not is_brief:
@@ -145,5 +168,6 @@ def _is_planned_work(writer: Writer) -> bool:
     work = postmortem.get("planned_work", [])
     is_open = any(entry["outcome"] == "unfinished" for entry in work)
     is_open |= not all(entry.get("is_of_work") for entry in postmortem.get("other_stops", ()))
+    is_open |= "steps" in writer.noted
     has_more = postmortem["summary"] or is_open or facts.get_section(report, "window") or facts.is_excerpt(report)
     return postmortem["mood"] == "healthy" and bool(postmortem["planned"] or work) and not has_more

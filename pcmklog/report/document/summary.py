@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from pcmklog.report import facts
-from pcmklog.report.document import background, environment, overview, parts, review
+from pcmklog.report.document import authored, background, environment, overview, parts, review
 from pcmklog.report.document.account import Account, list_accounts, split_accounts
 from pcmklog.report.document.actions import write_actions
 from pcmklog.report.document.excerpt import drop_explained, write_excerpt
@@ -42,11 +42,12 @@ def build_summary(report: Report, *, details: bool = False) -> Document:
     tone = TONES.get(postmortem["mood"], "strong")
     head = [*environment.write_header(writer), *environment.write_warnings(writer)]
     if not accounts:
-        title = writer.mark(f"{postmortem['result']}.")
+        title = end_sentence(authored.write_title(writer)) or writer.mark(f"{postmortem['result']}.")
         blocks = [
             *head,
             *review.write_opening(writer),
             *review.write_answer(writer),
+            *authored.write_byline(writer),
             *background.write_statements(writer),
         ]
         blocks += review.write_review(writer, is_complete=details)
@@ -57,6 +58,8 @@ def build_summary(report: Report, *, details: bool = False) -> Document:
     if main[1:]:
         body = [*_write_several(writer, accounts, details=details)]
         result = join_texts(overview.name_incidents(writer), title, separator=". The most urgent: ")
+        if noted := end_sentence(authored.write_title(writer)):
+            title = result = noted
     else:
         body, result = [*_write_single(main[0], small, details=details)], title
     closing = [*_write_background(writer, accounts, details=details), *_write_hints(writer, accounts, details=details)]
@@ -112,13 +115,17 @@ def _write_related(account: Account, *, details: bool) -> list[Block]:
 def _write_several(writer: Writer, accounts: Sequence[Account], *, details: bool) -> Iterator[Block]:
     first = accounts[0]
     count = len(facts.get_rows(writer.report, "incidents"))
+    yield from parts.write_case_answer(writer)
+    yield from authored.write_byline(writer)
     yield from make_paragraphs(plain(f"This is incident {first.incident['id']}, the most urgent of {count:,}."))
     yield from _write_answer(first)
     yield from parts.write_final_state(writer, parts.describe_final_state(writer, accounts))
     yield from parts.write_risks(writer, [first])
     yield from parts.write_attribution(first)
     yield from background.write_statements(writer)
+    yield from parts.write_case_proof(writer)
     totals = make_paragraphs(overview.summarize_incidents(writer, accounts))
+    totals = authored.choose_part(writer, writer.noted, "impact", totals)
     yield from make_section("All incidents", [*totals, *overview.write_incident_table(writer, accounts)])
     others = [own for own in accounts[1:] if own.has_notes or own.row.get("open") or count <= MAX_EXPLAINED]
     others.sort(key=lambda account: not account.has_notes)
@@ -129,6 +136,8 @@ def _write_several(writer: Writer, accounts: Sequence[Account], *, details: bool
     yield from () if details else parts.write_other_events(writer)
     yield from write_excerpt(writer)
     yield from write_actions(writer, accounts, overview.label_incidents(accounts))
+    yield from authored.write_remarks(writer, writer.noted)
+    yield from parts.write_case_doubts(writer)
 
 
 def _write_one_of_several(account: Account, *, is_first: bool, details: bool) -> Iterator[Block]:
@@ -137,6 +146,7 @@ def _write_one_of_several(account: Account, *, is_first: bool, details: bool) ->
         yield from _write_answer(account)
         yield from parts.write_risks(account.writer, [account], has_cluster=False)
         yield from parts.write_attribution(account)
+    yield from parts.write_noted_state(account)
     yield from _write_proof(account, has_timeline=is_first and not details)
     yield from _write_related(account, details=details) if is_first else ()
     yield from parts.write_doubts(account)

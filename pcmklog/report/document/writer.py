@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Sequence
+from functools import cached_property
 from itertools import groupby
 from typing import Literal
 
 from pcmklog.report import facts, wording
-from pcmklog.report.code_blocks import split_code
+from pcmklog.report.code_blocks import LIST_MARKER, split_code
 from pcmklog.report.document.model import (
     Block,
     Code,
+    Items,
     ListedLine,
     Paragraph,
     Piece,
@@ -22,9 +24,11 @@ from pcmklog.report.document.model import (
     make_paragraphs,
 )
 from pcmklog.report.document.names import collect_names, mark_names
+from pcmklog.report.document.withdrawal import trace_edited_entries
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.narrative.types import Prose, Span
-from pcmklog.report.postmortem.types import NOTES, Entry, Postmortem
+from pcmklog.report.postmortem.restatements import EntryTraces
+from pcmklog.report.postmortem.types import NOTES, Entry, NotedParts, Postmortem
 from pcmklog.report.quotations import condense_line, describe_command_zone, format_quote, shorten_header
 from pcmklog.words import COMMAND
 
@@ -40,6 +44,12 @@ def _make_quote(message: str) -> Piece:
     return Piece(wording.shorten(text, MAX_QUOTE), "quote")
 
 
+def _classify_line(line: str) -> Literal["paragraph", "numbered", "bulleted"]:
+    if marker := LIST_MARKER.match(line):
+        return "numbered" if marker["number"] else "bulleted"
+    return "paragraph"
+
+
 class Writer:
     """Writes the texts of one report for one reader.  Without `repeats_date`, a heading has the day and the zone."""
 
@@ -50,6 +60,13 @@ class Writer:
         self._repeats_date = repeats_date or not wording.find_single_date(report)
         self._names = collect_names(report)
         self._short_paths = {row["path"]: row["short"] for row in self.postmortem.get("short_paths", ())}
+        self.noted: NotedParts = self.postmortem.get("noted", {})
+        self.is_by_model = bool(facts.get_section(report, "case_notes").get("by_model"))
+
+    @cached_property
+    def edited_entries(self) -> list[EntryTraces]:
+        """The entries that this reader must not find in our sentences, because an author has changed them."""
+        return trace_edited_entries(self.postmortem) if self.reader == "customer" else []
 
     def resolve(self, prose: Prose) -> Text:
         """Return the sentences of a narrative."""
@@ -116,6 +133,8 @@ class Writer:
 
     def write_entry(self, entry: Entry, *, quotes_lines: bool = False) -> list[Block]:
         """Return an entry of the post-mortem with its quotation and citations."""
+        if entry.get("unverified") and self.reader == "customer":
+            return []
         if entry.get("basis") == NOTES and not entry["lines"]:
             return self.write_step(entry["text"])
         words = entry.get("for_customer", entry["text"]) if self.reader == "customer" else entry["text"]
@@ -132,7 +151,7 @@ class Writer:
         return make_paragraphs(self.cite(text, entry["lines"]))
 
     def write_step(self, step: str) -> list[Block]:
-        """Return a step, or an author's text: paragraphs, commands on lines of their own, and fenced code."""
+        """Return a step, or an author's text: paragraphs, lists, commands on lines of their own, and fenced code."""
         blocks: list[Block] = []
         for piece, is_code in split_code(wording.escape_controls(step)):
             blocks += [Code(piece.split("\n"), are_commands=False)] if is_code else self._split_commands(piece)
@@ -145,7 +164,16 @@ class Writer:
             if are_commands:
                 yield self.write_commands(line[1:-1] for line in group)
             else:
-                yield from (Paragraph(self.read_markup(line)) for line in group)
+                yield from self._split_lists(group)
+
+    def _split_lists(self, lines: Iterable[str]) -> Iterator[Block]:
+        for kind, group in groupby(lines, _classify_line):
+            texts = [*group]
+            if kind == "paragraph":
+                yield from (Paragraph(self.read_markup(text)) for text in texts)
+            else:
+                items = [make_paragraphs(self.read_markup(LIST_MARKER.sub("", text))) for text in texts]
+                yield Items(items, int(texts[0].partition(".")[0]) if kind == "numbered" else None)
 
     def write_commands(self, commands: Iterable[str]) -> Code:
         """Return commands.  Only an engineer has the bundle under the name that pcmklog was given."""

@@ -8,11 +8,9 @@ from pcmklog.report import facts, wording
 from pcmklog.report.code_blocks import extract_opening, join_texts, omit_code
 from pcmklog.report.postmortem.note_phrases import is_removal
 from pcmklog.report.postmortem.note_types import STEP_PARTS, TEXT_PARTS, CheckedCitation, Conclusion, NotedEvent
-from pcmklog.report.postmortem.types import NOTES, Entry, NotedParts, Statement, make_entry
+from pcmklog.report.postmortem.types import MAX_WHOLE_MESSAGE, NOTES, Entry, NotedParts, Statement, make_entry
 from pcmklog.report.quotations import format_message
 from pcmklog.words import full_stop, list_first
-
-MAX_WHOLE_MESSAGE = 200  # characters; of a longer one, only the quotation of the notes is shown
 
 
 def write_parts(conclusion: Conclusion) -> NotedParts:

@@ -35,6 +35,7 @@ LABELS: dict[Part, str] = {
 """The parts of an incident in the order of reading, with their headings."""
 PeriodKind = Literal["gap", "change", "planned", "stop", "outage", "fault"]
 WorkOutcome = Literal["finished", "deviated", "unfinished", "incident"]
+MAX_WHOLE_MESSAGE = 200  # characters; of a longer one, only the quotation of the notes is shown
 NOTES = "notes"  # the basis of an author's statement
 LINES_HEADING = "What the warnings and errors mean"
 
