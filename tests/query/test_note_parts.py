@@ -267,7 +267,7 @@ def test_a_hidden_entry_takes_only_its_own_sentence_and_line(one):
 
 def test_the_timeline_of_a_healthy_bundle_can_be_edited(healthy):
     notes = "Hide entry: alpha/pacemaker.log:388\nReword entry: alpha/syslog:140 We began.\n"
- "Timeline: gamma/syslog:182 Gone."
+    notes += "Timeline: gamma/syslog:182 Gone."
     report = healthy(notes)
     timeline = cut(write(report), "Timeline")
     assert list_warnings(report) == []

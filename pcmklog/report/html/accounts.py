@@ -17,7 +17,6 @@ from pcmklog.report.document import actions, overview, parts
 from pcmklog.report.document.account import Account, list_accounts, split_accounts
 from pcmklog.report.document.excerpt import write_excerpt
 from pcmklog.report.document.model import Block, Section, make_list, make_paragraphs, make_part, spell_plainly
-from pcmklog.report.document.withdrawal import RestatementFinder
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
 from pcmklog.report.html.chart import render_chart
@@ -72,7 +71,6 @@ class PageAccounts:
             writer: {account.incident["id"]: account for account in list_accounts(writer)}
             for writer in (self._engineer, self._customer)
         }
-        self._finder = RestatementFinder([*self._accounts[self._customer].values()])
         self._rows: dict[str, list[PageRow]] = {}  # a large page is rendered several times
         main = split_accounts([*self.accounts.values()])[0]
         self.main_incident = main[0].incident["id"] if len(main) == 1 else None
@@ -103,7 +101,7 @@ class PageAccounts:
 
     def _format_account(self, accounts: Mapping[str, Account], incident: str) -> list[PageRow]:
         account = accounts[incident]
-        blocks = [*_write_account(account, self._finder)]
+        blocks = [*_write_account(account)]
         if incident == self.main_incident:
             blocks += parts.write_other_incidents(account, [own for own in accounts.values() if own is not account])
         written = _format_sections(blocks, [*_list_replaceable(account)])
@@ -142,16 +140,17 @@ class PageAccounts:
         return Markup("<div>{}</div>").format(_add_customer_version(own, other)) if own else own
 
 
-def _write_account(account: Account, finder: RestatementFinder) -> Iterator[Block]:
+def _write_account(account: Account) -> Iterator[Block]:
     """Yield the parts about an incident for one reader, except the timeline."""
     writer = account.writer
-    yield from finder.withdraw_passages(account, [*parts.write_cause(account), *parts.write_impact(account)])
+    yield from parts.write_cause(account)
+    yield from parts.write_impact(account)
     yield from parts.write_final_state(writer, parts.describe_final_state(writer, [account]))
     yield from parts.write_risks(writer, [account])
-    yield from finder.withdraw_passages(account, parts.write_evidence(account))
+    yield from parts.write_evidence(account)
     yield from actions.write_actions(writer, [account])
     yield from parts.write_notes_on(account)
-    yield from finder.withdraw_passages(account, parts.write_doubts(account))
+    yield from parts.write_doubts(account)
     yield from parts.write_ruled_out(account)
     if writer.reader == "engineer" and not account.incident["timeline"]:
         yield from parts.write_related(account, account.incident["related"])
