@@ -291,3 +291,21 @@ def test_the_draft_and_the_guide_name_every_field(several):
     for instructions in (guide, write_draft(several("Author: Dana"))):
         named = {field for label, field in labels.items() if f"{label.capitalize()}:" in instructions}
         assert {*labels.values()} - named == {"title"}
+
+
+@pytest.mark.parametrize(("title", "line"), [("A short restart", r"A short restart \(.*\)\."), ("none", "")])
+def test_a_title_replaces_the_line_of_a_small_incident(tmp_path, title, line):
+    recovery = [(at + 3400, own.replace("shopweb", "db")) for at, own in FAILURE[:2]]
+    recovery += [(3461, f"{RESULT} {task} operation for db on alpha1: ok") for task in ("stop", "start")]
+    apply = prepare(analyze.examine([bundle(tmp_path, {"alpha1/messages": text(FAILURE + recovery)})]))
+    assert "`db`" in cut(write(apply("Author: Dana")), "Other incidents")
+    postmortem = write(apply(f"Summary: The title\n## i2\nSummary: {title}"))
+    assert postmortem.startswith("# The title\n")
+    assert re.fullmatch(line, cut(postmortem, "Other incidents"))
+
+
+@pytest.mark.parametrize("kind", ["one", "several", "healthy"])
+def test_the_customers_page_has_each_part(request, kind):
+    shown = fold(render(request.getfixturevalue(kind)(f"Author: Dana\n{ALL_PARTS}Remark: The remark."), "customer"))
+    assert [value for value in re.findall(": (.*)", ALL_PARTS) if value not in shown] == []
+    assert ("The remark." in shown, "Dana wrote" in shown, "No faults found" in shown) == (True, True, False)

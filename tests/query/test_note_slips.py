@@ -10,7 +10,7 @@ from pcmklog.report import render
 from tests.support.page import LATE_DATABASE
 from tests.support.paths import SAMPLES
 
-STARTUP, REBOOT = "Corosync began its startup", "requested a reboot"
+STARTUP, REBOOT = "Pacemaker started", "reboot.target"
 PLACES = ["## i1\n{}", "## i1\nRemark: Thank you.\n{}", "## i1\nFix:\n- Replace the disk.\n{}\nRemark: Thank you."]
 
 
@@ -40,9 +40,9 @@ def list_fields(notes):
     ],
 )  # fmt: skip
 def test_a_label_that_is_nearly_right_hides_its_entry(place, label):
-    fields = list_fields(place.format(f"{label} app2/syslog:531 our own mistake"))
+    fields = list_fields(place.format(f"{label} app2/syslog:575 our own mistake"))
     assert [field for field in fields if "mistake" in field[1]] == [
-        ("hidden_entries", "app2/syslog:531 our own mistake")
+        ("hidden_entries", "app2/syslog:575 our own mistake")
     ]
 
 
@@ -69,14 +69,14 @@ def test_other_forms_of_a_label_are_understood(line, field):
         ("**Rejected** our own mistake\n- and a second mistake", 'Write "Rejected:"'),
         ("Cuase: our own mistake", 'Write "Cause:"'),
         ("Cause - our own mistake", 'Write "Cause:"'),
-        ("Remove entry: app2/syslog:531 our own mistake", 'Write "Hide entry:"'),
-        ("Edit entry app2/syslog:531 our own mistake", 'Write "Reword entry:"'),
+        ("Remove entry: app2/syslog:575 our own mistake", 'Write "Hide entry:"'),
+        ("Edit entry app2/syslog:575 our own mistake", 'Write "Reword entry:"'),
         ("Hide entries: the reboot, our own mistake", "does not begin with the citation"),
-        ("Hide entry: app2/syslog:531\n\nThat was our own mistake.", 'follows "Hide entry:"'),
-        ("Hide entry: app2/syslog:531\n```\nrm our-own-mistake\n```", 'follows "Hide entry:"'),
+        ("Hide entry: app2/syslog:575\n\nThat was our own mistake.", 'follows "Hide entry:"'),
+        ("Hide entry: app2/syslog:575\n```\nrm our-own-mistake\n```", 'follows "Hide entry:"'),
         ("Rejected: It was late.\n\nThat was our own mistake.\n\nAnd a second mistake.", 'follows "Rejected:"'),
         ("Rejected: No, that was our own mistake.", "nothing is rejected"),
-        ("Remark: See below. Hide entry: app2/syslog:531 our own mistake", "beginning of a line"),
+        ("Remark: See below. Hide entry: app2/syslog:575 our own mistake", "beginning of a line"),
         ("Cause: A disk. Rejected: our own mistake", "beginning of a line"),
         ("Evidence: our own mistake", "FILE:LINE"),
         ("Timeline: later our own mistake", "no time"),
@@ -90,7 +90,7 @@ def test_what_is_not_carried_out_is_not_for_the_customer(done, lines, reason):
     assert "Thank you." in postmortem
 
 
-@pytest.mark.parametrize("label", ["Rejected:", "Hide entry: app2/syslog:531", "Reword entry: app2/syslog:531"])
+@pytest.mark.parametrize("label", ["Rejected:", "Hide entry: app2/syslog:575", "Reword entry: app2/syslog:575"])
 def test_an_instruction_outside_its_incident_gets_that_reason(done, label):
     postmortem, warnings = conclude(done, f"{label} our own mistake\n## i1\nRemark: Thank you.")
     assert "below the heading of" in warnings
@@ -100,7 +100,7 @@ def test_an_instruction_outside_its_incident_gets_that_reason(done, label):
 @pytest.mark.parametrize("separator", [", ", ",", " ", " and ", "; ", ", and "])
 def test_several_keys_hide_several_entries(done, separator):
     postmortem, warnings = conclude(
-        done, f"Hide entry: app2/syslog:531{separator}`app2/auth.log:4` 10:52 was a mistake"
+        done, f"Hide entry: app2/syslog:575{separator}`app2/auth.log:4` 10:52 was a mistake"
     )
     assert (warnings, re.findall(f"{STARTUP}|{REBOOT}|mistake", postmortem)) == ("", [])
 
@@ -108,10 +108,10 @@ def test_several_keys_hide_several_entries(done, separator):
 @pytest.mark.parametrize(
     ("line", "reason"),
     [
-        ("Hide entry: app2/auth.log:44, app2/syslog:531", "no entry app2/auth.log:44"),
-        ("Hide entry: app2/syslog:531 a mistake, also app2/auth.log:4", "app2/auth.log:4 is part of the reason"),
-        ("Hide entry: app2/syslog:531, 654", "654 is part of the reason"),
-        ("Hide entry: app2/syslog:531\nReword entry: app2/auth.log:4, app2/syslog:654 New.", "only one entry"),
+        ("Hide entry: app2/auth.log:44, app2/syslog:575", "no entry app2/auth.log:44"),
+        ("Hide entry: app2/syslog:575 a mistake, also app2/auth.log:4", "app2/auth.log:4 is part of the reason"),
+        ("Hide entry: app2/syslog:575, 654", "654 is part of the reason"),
+        ("Hide entry: app2/syslog:575\nReword entry: app2/auth.log:4, app2/syslog:654 New.", "only one entry"),
     ],
 )
 def test_a_further_key_is_never_ignored_silently(done, line, reason):
@@ -122,7 +122,7 @@ def test_a_further_key_is_never_ignored_silently(done, line, reason):
 
 def test_a_case_number_is_accepted_below_a_heading(done):
     postmortem, warnings = conclude(done, "## i1\nCause: A disk.\nCase: 04211337\nFix: Replace it.")
-    assert (warnings, re.findall(".*04211337", postmortem)) == ("", ["- **Case:** 04211337"])
+    assert (warnings, re.findall("[^.]*04211337", postmortem)) == ("", [" This is case 04211337"])
 
 
 @pytest.mark.parametrize(
@@ -140,7 +140,7 @@ def test_prose_stays_for_the_customer(done, prose):
 
 def test_a_model_cannot_publish_an_instruction(done):
     cited = 'Evidence: app2/auth.log:4 "reboot"'
-    notes = f"Author: a language model\nCause: A reboot.\n{cited}\nHide entry: app2/syslog:531 our own mistake"
+    notes = f"Author: a language model\nCause: A reboot.\n{cited}\nHide entry: app2/syslog:575 our own mistake"
     postmortem, warnings = conclude(done, notes)
     assert (STARTUP in postmortem, "mistake" in postmortem, "cannot change" in warnings) == (True, False, True)
 

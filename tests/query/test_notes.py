@@ -104,8 +104,10 @@ def test_each_view_leads_with_the_conclusion_and_the_json_keeps_ours(done):
     for view in ("text", "postmortem", "html"):
         shown = fold(render(report, view))
         assert "bond0 of alpha1 lost its last port" in shown
-        assert "From the notes of Dana" in shown
-        assert "(1 of 1 verified), not the reasoning or the commands" in shown
+        is_for_customer = view == "postmortem"
+        assert ("Dana wrote the conclusion." if is_for_customer else "From the notes of Dana") in shown
+        assert ("(1 of 1 verified), not the reasoning or the commands" in shown) != is_for_customer
+        assert not is_for_customer or "What to ask for" not in shown
     (incident,) = report["postmortem"]["incidents"]
     assert incident["automatic"].items() <= ours["postmortem"]["incidents"][0].items()
     assert all(report[key] == ours[key] for key in ("incidents", "findings", "verdict"))
@@ -133,8 +135,10 @@ def test_what_is_wrong_is_named_with_its_line_and_still_shown(done, old, new, li
     assert found["line"] == line
     assert warning in found["text"]
     assert new in render(report, "md")
-    assert (new in render(report, "postmortem")) == (line == 4 or new == "Repair:")
-    assert ("not verified" in render(report, "postmortem")) == (line == 4)
+    assert ("not verified" in render(report, "md")) == (line == 4)
+    assert "not verified" not in render(report, "postmortem")
+    written = render(report, "postmortem").partition("## Evidence" if line == 4 else "\n")[2]
+    assert (new in written) == (new == "Repair:")
 
 
 def test_a_heading_finds_its_incident_when_another_takes_its_number(tmp_path):
@@ -184,7 +188,7 @@ def test_a_rejected_cause_is_ruled_out_and_loses_its_steps(tmp_path):
         [*SAMPLES.glob("lab/service_start/unit_left_masked/webproxy-report.tar*")], notes=tmp_path / "notes.md"
     )
     assert not re.search("(?i)mask|free again|ruled out", render(report, "postmortem"))
-    assert re.search("### Ruled out\n\n.*The unit squid was masked.*free again", render(report, "md"))
+    assert re.search("## Ruled out\n\n.*The unit squid was masked.*free again", render(report, "md"))
     assert "systemctl unmask squid" in render(report, "json")
 
 
@@ -244,11 +248,11 @@ def test_notes_on_one_incident_leave_another_all_its_steps(tmp_path):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("notes", "is_clear"), [("Cause: A lock.", False), ("Summary: Nothing failed.", True)])
+@pytest.mark.parametrize(("notes", "is_clear"), [("Cause: A lock.", False), ("Question: Did it fail?", True)])
 def test_a_cause_in_the_notes_has_no_all_clear_beside_it(notes, is_clear):
     done = pipeline.explain(analyze.examine([SAMPLES / "bundles/corosync3-healthy.tar.gz"]))
     report = conclude(done, notes, page=False)
     for form in ("text", "md"):
         shown = render(report, form)
         assert ("No faults found" in shown) == ("failed anyway" in shown) == is_clear
-    assert "No faults found" not in render(report, "postmortem")
+    assert ("No faults found" in render(report, "postmortem")) == is_clear

@@ -80,7 +80,7 @@ def test_notes_hide_reword_and_add_entries(done, ours):
 
 def test_a_change_of_the_timeline_leaves_the_advice_alone(done, ours):
     reports = analyze.build_report(done), conclude(done, f"Hide entry: {ours[0][0]}")
-    before, after = (render(report, "postmortem").partition("## Final state")[2] for report in reports)
+    before, after = (render(report, "postmortem").partition("## What to do")[2] for report in reports)
     assert before == after != ""
 
 
@@ -93,6 +93,8 @@ def test_a_key_that_matches_nothing_gets_a_warning(done, ours):
 def test_every_cited_line_is_in_the_timeline_and_can_be_hidden(done, ours):
     findings = conclude(done, "Remark: none")["findings"]
     places = {format_location(line) for finding in findings for line in finding["evidence"]} - dict(ours).keys()
+    events = conclude(done, "Remark: none")["postmortem"]["incidents"][0]["narrative"]["timeline"]
+    places -= {format_location(line) for event in events for line in event.get("further_lines", ())}
     hidden, *shown = sorted(places)
     report = conclude(done, "".join(f"Evidence: {place}\n" for place in places) + f"Hide entry: {hidden}")
     assert dict(list_rows(report)).keys() - dict(ours).keys() == set(shown) != set()

@@ -13,7 +13,8 @@ from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
 from pcmklog.report.postmortem.anchors import has_title, is_reference, resolve_heading
 
-SINGLE_PARTS = ("summary", "title", "question", "cause", "impact", "state", "risks", "doubts")
+TITLES = ("summary", "title")
+SINGLE_PARTS = (*TITLES, "question", "cause", "impact", "state", "risks", "doubts")
 LIST_PARTS = ("evidence", "timeline", *STEPS)
 
 
@@ -32,8 +33,8 @@ def group_sections(report: Report, sections: Sequence[Section], warn: Callable[[
     """Return one group for each incident, and one for each other heading."""
     main = _find_main_incident(report, sections)
     subjects = {resolve_heading(report, section.heading) for section in sections if is_reference(section.heading)}
-    if main and subjects == {main}:
-        sections = _move_below_heading(sections)
+    if main and subjects and subjects <= {row["id"] for row in report["incidents"]}:
+        sections = _move_below_heading(report, sections, main)
     groups: dict[tuple[str | None, str], Section] = {}
     for section in sections:
         name = resolve_heading(report, section.heading) if subjects else main
@@ -63,20 +64,21 @@ def _find_main_incident(report: Report, sections: Sequence[Section]) -> str | No
     """Return the incident that the post-mortem is about; None if it is about several, or if there is none."""
     accounts = list_accounts(Writer(report, "engineer"))
     main, small = split_accounts(accounts)
-    noted = {resolve_heading(report, section.heading) for section in sections if _list_filled(section)}
+    detailed = (own for own in sections if any(field.label not in TITLES for field in _list_filled(own)))
+    noted = {resolve_heading(report, section.heading) for section in detailed}
     if len(main) != 1 or any(account.incident["id"] in noted for account in small):
         return None
     return main[0].incident["id"]
 
 
-def _move_below_heading(sections: Sequence[Section]) -> list[Section]:
+def _move_below_heading(report: Report, sections: Sequence[Section], main: str) -> list[Section]:
     """Return the sections with the parts from before the first heading in the main incident, unless it has its own."""
-    general, *others = sections
-    place = next(place for place, section in enumerate(others) if is_reference(section.heading))
-    taken = {field.label for section in others if is_reference(section.heading) for field in _list_filled(section)}
+    general, *others = (*sections, Section(main))
+    places = [place for place, section in enumerate(others) if resolve_heading(report, section.heading) == main]
+    taken = {field.label for place in places for field in _list_filled(others[place])}
     movable = {*SINGLE_PARTS} - taken | {*LIST_PARTS}
     moved = [field for field in general.fields if field.label in movable]
-    others[place] = replace(others[place], fields=[*moved, *others[place].fields])
+    others[places[0]] = replace(others[places[0]], fields=[*moved, *others[places[0]].fields])
     return [replace(general, fields=[field for field in general.fields if field.label not in movable]), *others]
 
 

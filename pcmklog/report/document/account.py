@@ -70,7 +70,7 @@ class Account:
             self.narrative["fenced"]
             or self.row.get("open")
             or self.incident["severity"] == "critical"
-            or self.has_notes
+            or (self.has_notes and not self.noted.get("is_only_title"))
         ):
             return False
         if not (self.narrative["downtime"] or self.row.get("services")):

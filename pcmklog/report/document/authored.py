@@ -36,6 +36,13 @@ def choose_part(writer: Writer, noted: NotedParts, part: TextPart, ours: Iterabl
     return [*(ours if writer.is_by_model else ()), *writer.write_step(noted[part])]
 
 
+def is_replaced(writer: Writer, part: TextPart) -> bool:
+    """Return whether an author has replaced a part of the whole report, or of each of its incidents."""
+    incidents = writer.postmortem["incidents"]
+    is_in_all = bool(incidents) and all(part in incident.get("noted", {}) for incident in incidents)
+    return (part in writer.noted or is_in_all) and not writer.is_by_model
+
+
 def write_title(writer: Writer) -> Text:
     """Return the author's title for a report with several incidents or none; nothing if the notes have no title."""
     return drop_full_stop(writer.read_markup(wording.flatten_text(writer.noted.get("title", ""))))

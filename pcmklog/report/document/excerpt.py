@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from pcmklog.report import facts, paste_wording
+from pcmklog.report.document.authored import is_replaced
 from pcmklog.report.document.model import (
     Block,
     Piece,
@@ -40,6 +41,8 @@ def write_excerpt(writer: Writer) -> Iterator[Block]:
     others = (_quote_line(writer, paste, row) for row in paste["quoted"] if row["is_apart"])
     yield from make_section(paste_wording.OTHERS_HEADING, list_texts(others))
     yield from make_section("Next step", make_paragraphs(writer.read_markup(paste["step"])))
+    if is_replaced(writer, "doubts") or (is_replaced(writer, "cause") and not writer.postmortem["needed"]):
+        return
     limits = (_write_item(writer, text) for text in paste["cannot_show"])
     yield from make_section("What these lines cannot show", list_texts(limits))
     requests = (_write_item(writer, text) for text in paste_wording.list_requests(writer.report, paste))

@@ -242,7 +242,9 @@ def write_other_incidents(main: Account, small: Sequence[Account]) -> list[Block
     """Return the small incidents and the outages outside all incidents.  Those with the same title share a line."""
     alike: dict[str, list[Account]] = {}
     for account in sorted(small, key=lambda own: own.incident["title"]["at"] or ""):
-        alike.setdefault(spell_plainly(account.title), []).append(account)
+        is_removed = account.noted.get("title") == "" and account.writer.reader == "customer"
+        if not is_removed:
+            alike.setdefault(spell_plainly(account.title), []).append(account)
     interruptions = [] if main.has_noted_impact else write_interruptions(main.writer)
     return make_section(OTHER_INCIDENTS, [*interruptions, *make_paragraphs(*map(_describe_small, alike.values()))])
 
@@ -254,6 +256,8 @@ def _describe_small(accounts: Sequence[Account]) -> Text:
     if writer.reader == "engineer":
         remarks.append(f"incident {join_first([own.incident['id'] for own in accounts], MAX_TIMES)}")
     sentence = end_sentence(join_texts(first.title, plain(f"({'; '.join(remarks)})" if remarks else "")))
+    if "title" in first.noted:
+        return sentence
     doubt = [] if first.is_established else plain("Its cause was not found.")
     return join_texts(sentence, doubt, *([] if accounts[1:] else _list_lasting_effects(first)))
 

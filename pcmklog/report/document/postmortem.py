@@ -135,7 +135,8 @@ def _write_closing(writer: Writer) -> Iterator[Block]:
     yield from write_excerpt(writer)
     work = postmortem.get("planned_work", [])
     if writer.reader == "customer":
-        yield from background.write_work(writer, background.select_unfinished(work))
+        unfinished = [] if authored.is_replaced(writer, "state") else background.select_unfinished(work)
+        yield from background.write_work(writer, unfinished)
         return
     yield from background.write_work(writer, work)
     yield from background.write_line_meanings(writer)

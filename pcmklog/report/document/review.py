@@ -84,27 +84,23 @@ def _write_own_answer(writer: Writer) -> tuple[list[Block], list[Block], Text]:
 def _write_for_customer(writer: Writer) -> Iterator[Block]:
     """Yield the timeline, and what the customer has to know or to do.  Nothing here is about the analysis itself."""
     postmortem = writer.postmortem
-    yield from background.write_notes(
-        writer, "Findings", [one for one in postmortem["notes"] if one["severity"] != "info"]
-    )
+    is_concluded = authored.is_replaced(writer, "cause")
+    findings = [one for one in postmortem["notes"] if one["severity"] != "info"]
+    yield from () if is_concluded else background.write_notes(writer, "Findings", findings)
     yield from write_other_events(writer)
     yield from parts.write_case_evidence(writer)
-    if not _is_replaced(writer, "cause"):
+    if not is_concluded:
         work = [one for one in postmortem.get("planned_work", ()) if one["deviations"]]
         yield from background.write_work(writer, work)
     yield from write_review_actions(writer, postmortem["actions"])
     yield from authored.write_remarks(writer, writer.noted)
     yield from parts.write_case_doubts(writer)
-    if _is_replaced(writer, "cause") or _is_replaced(writer, "doubts"):
+    if is_concluded or authored.is_replaced(writer, "doubts"):
         return
     usual = list_usual_limits(writer.report)
     yield from background.write_limits(writer, [one for one in postmortem["not_covered"] if one["text"] not in usual])
     if any(row["kind"] == "logs" for row in facts.get_rows(writer.report, "lacks")):
         yield from background.write_needed(writer)
-
-
-def _is_replaced(writer: Writer, part: authored.TextPart) -> bool:
-    return part in writer.noted and not writer.is_by_model
 
 
 def write_opening(writer: Writer) -> Iterator[Block]:

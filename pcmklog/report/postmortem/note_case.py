@@ -10,7 +10,7 @@ from pcmklog.report.postmortem.note_types import Conclusion
 from pcmklog.report.postmortem.timeline_edits import edit_timeline, select_added_events
 from pcmklog.report.postmortem.types import Incident, NotedParts, Postmortem, Statement, has_own_steps
 
-REPLACED = ("title", "result", "mood", "summary", "actions", "other_events")
+REPLACED = ("title", "result", "mood", "summary", "actions", "other_events", "paste")
 
 
 def lift_from_incident(postmortem: Postmortem, main: Incident) -> None:
@@ -22,6 +22,8 @@ def lift_from_incident(postmortem: Postmortem, main: Incident) -> None:
             parts[key] = main["noted"].pop(key)
     if has_own_steps(main):
         parts["steps"] = []
+    if "timeline" in main["noted"].get("removed_parts", ()):
+        postmortem["other_events"] = []
 
 
 def conclude_case(postmortem: Postmortem, conclusion: Conclusion, statement: Statement, source: str) -> None:
@@ -54,6 +56,8 @@ def withdraw_replaced(postmortem: Postmortem) -> None:
         postmortem["summary"] = []
     if "steps" not in parts:
         return
+    if paste := postmortem.get("paste"):
+        paste["step"] = ""
     postmortem["actions"] = parts["steps"]
     for incident in (*postmortem["incidents"], *postmortem.get("other_incidents", ())):
         if not has_own_steps(incident):

@@ -30,6 +30,8 @@ def conclude_incident(incident: Incident, conclusion: Conclusion, source: str, e
     """Apply a conclusion.  `source` names the notes, and `event` is the title without our cause."""
     _keep_automatic(incident)
     incident["noted"] = parts = note_parts.write_parts(conclusion)
+    if {key for key, value in conclusion.items() if value} == {"heading", "incident", "summary"}:
+        parts["is_only_title"] = True
     _replace_title(incident, conclusion, parts, event)
     for key in ("impact", "state"):
         if key in parts:

@@ -300,6 +300,7 @@ class NotedParts(TypedDict, total=False):
     doubts: str
     steps: list[str]  # they replace all of pcmklog's steps
     removed_parts: list[str]  # `evidence` and `timeline`, if pcmklog's are removed
+    is_only_title: bool  # so a small incident stays one line
     # Only for the whole case, because an incident has keys of its own for these:
     evidence: list[Entry]
     events: list[EventLine]
