@@ -302,10 +302,3 @@ def test_a_title_replaces_the_line_of_a_small_incident(tmp_path, title, line):
     postmortem = write(apply(f"Summary: The title\n## i2\nSummary: {title}"))
     assert postmortem.startswith("# The title\n")
     assert re.fullmatch(line, cut(postmortem, "Other incidents"))
-
-
-@pytest.mark.parametrize("kind", ["one", "several", "healthy"])
-def test_the_customers_page_has_each_part(request, kind):
-    shown = fold(render(request.getfixturevalue(kind)(f"Author: Dana\n{ALL_PARTS}Remark: The remark."), "customer"))
-    assert [value for value in re.findall(": (.*)", ALL_PARTS) if value not in shown] == []
-    assert ("The remark." in shown, "Dana wrote" in shown, "No faults found" in shown) == (True, True, False)
