@@ -41,8 +41,7 @@ def test_notes_replace_the_impact(tmp_path):
     report = analyze([SAMPLES / "rules/FEN601/bad"], notes=notes)
     assert report["case_notes"]["warnings"] == []
     assert report["postmortem"]["incidents"][0]["automatic"]["impact"]
-    assert "## Summary\n\nNo orders could be placed for a minute.\n\n" in render_bytes(report, "postmortem").decode()
-    assert "## Impact" not in read_postmortem(report)
+    assert "**Impact:** No orders could be placed for a minute.\n\n" in render_bytes(report, "postmortem").decode()
     assert all(b"No orders could be placed" in render_bytes(report, form) for form in ("text", "md", "html"))
 
 
@@ -78,7 +77,7 @@ def test_an_event_that_two_rules_find_is_reported_once_with_its_line():
 
 def test_the_remark_on_any_node_goes_with_the_steps_that_it_is_about(tmp_path):
     sample, remark = "procedures/next-node-too-early.tar.xz", 'If a step says "one node"'
-    assert remark in write_postmortem(sample).partition("## Recommended actions")[2]
+    assert remark in write_postmortem(sample).partition("## What to do")[2]
     assert "pcmklog" not in write_postmortem(sample)
     (notes := tmp_path / "notes.md").write_text("Cause: The second node was stopped too early.\nNow: Start prd7a.\n")
     assert remark not in render_bytes(analyze([SAMPLES / sample], notes=notes), "postmortem").decode()
@@ -100,12 +99,11 @@ def test_a_boot_is_compared_with_one_that_logged_the_late_unit():
     assert "start of cluster-link.service" in [step["step"] for step in waterfall["good"]["steps"]]
 
 
-def test_notes_that_find_no_cause_either_keep_the_headline_and_the_reaction(tmp_path, read_once):
+def test_notes_that_find_no_cause_either_keep_the_headline(tmp_path, read_once):
     (notes := tmp_path / "notes.md").write_text("Cause: Not established. It may have lost power.\n")
     text = read_postmortem(analyze([SAMPLES / RESET], notes=notes, cache=read_once))
-    assert text.startswith("# Post-mortem: tky-kv01 was fenced and kv was down")
-    assert "It may have lost power." in text.partition("## Root cause: not established")[2]
-    assert "had to fence that node" in text
+    assert text.startswith("# tky-kv01 was fenced and kv was down")
+    assert re.search(r"Cause:\W* Not established\. It may have lost power\.\W*Impact:", text)
 
 
 @pytest.mark.usefixtures("read_once")
@@ -151,7 +149,7 @@ def test_lost_links_are_evidence(run):
 def test_a_cited_fragment_is_quoted_with_its_message(tmp_path, read_once):
     (notes := tmp_path / "notes.md").write_text('Cause: Power.\nEvidence: tky-kv02/journal.log:251 "A processor"\n')
     text = render_bytes(analyze([SAMPLES / RESET], notes=notes, cache=read_once), "postmortem").decode()
-    assert "A processor failed, forming new configuration: token timed out" in text.partition("## Timeline")[0]
+    assert "A processor failed, forming new configuration: token timed out" in text.partition("## Evidence")[2]
 
 
 def test_the_rest_of_a_cited_message_shows_no_password(tmp_path):

@@ -295,8 +295,11 @@ def test_the_draft_and_the_guide_name_every_field(several):
 
 @pytest.mark.parametrize(("title", "line"), [("A short restart", r"A short restart \(.*\)\."), ("none", "")])
 def test_a_title_replaces_the_line_of_a_small_incident(tmp_path, title, line):
-    recovery = [(at + 3400, own.replace("shopweb", "db")) for at, own in FAILURE[:2]]
-    recovery += [(3461, f"{RESULT} {task} operation for db on alpha1: ok") for task in ("stop", "start")]
+    results = ("start", "ok"), ("stop", "ok"), ("start", "error"), ("stop", "ok"), ("start", "ok"), ("monitor", "ok")
+    recovery = [
+        (3400 + 2 * place, f"{RESULT} {task} operation for db on alpha1: {result}")
+        for place, (task, result) in enumerate(results)
+    ]
     apply = prepare(analyze.examine([bundle(tmp_path, {"alpha1/messages": text(FAILURE + recovery)})]))
     assert "`db`" in cut(write(apply("Author: Dana")), "Other incidents")
     postmortem = write(apply(f"Summary: The title\n## i2\nSummary: {title}"))

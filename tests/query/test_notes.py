@@ -188,7 +188,7 @@ def test_a_rejected_cause_is_ruled_out_and_loses_its_steps(tmp_path):
         [*SAMPLES.glob("lab/service_start/unit_left_masked/webproxy-report.tar*")], notes=tmp_path / "notes.md"
     )
     assert not re.search("(?i)mask|free again|ruled out", render(report, "postmortem"))
-    assert re.search("## Ruled out\n\n.*The unit squid was masked.*free again", render(report, "md"))
+    assert re.search("## Ruled out\n\n.*had named as the cause.*mask.*free again", render(report, "md"))
     assert "systemctl unmask squid" in render(report, "json")
 
 

@@ -200,7 +200,7 @@ def test_notes_choose_the_story_and_nothing_contradicts_them(trio, whole):
     notes = f"## {name}\nCause: The licence had expired.\nRejected: Nobody did that.\nFix: Renew it."
     report = choose(trio, Wanted(until="02:09"), notes=notes)
     text = render(report, "postmortem")
-    assert "### Root cause\n\nThe licence had expired.\n" in text
+    assert "**Cause:** The licence had expired.\n" in text
     assert re.search(rf"For incident {name}:\n\n\d+\. Renew it\.\n\n", text)
     assert not re.search(r"[Ii]ncident \d", text)
     assert not re.search(r"Rejected|Nobody did|automatic|stopped outside", text)

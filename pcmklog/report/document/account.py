@@ -85,12 +85,6 @@ class Account:
         """Whether an author has written about it."""
         return "attribution" in self.incident
 
-    @property
-    def has_noted_advice(self) -> bool:
-        """Whether an author has written something that bears on what to do, unlike a change of the timeline."""
-        has_steps = has_own_steps(self.incident)
-        return self.is_concluded or self.has_noted_impact or has_steps or bool(self.incident.get("done"))
-
     @cached_property
     def title(self) -> Text:
         """The title, without a full stop."""

@@ -48,7 +48,7 @@ def build_outage_list(report: Report) -> Document:
 
 
 def _write_single(account: Account, small: Sequence[Account]) -> Iterator[Block]:
-    writer, accounts = account.writer, [account, *small]
+    writer = account.writer
     yield from parts.write_cause(account)
     yield from parts.write_impact(account)
     yield from parts.write_final_state(writer, parts.describe_final_state(writer, [account]))
