@@ -30,7 +30,6 @@ from pcmklog.report.postmortem.types import (
     Entry,
     Incident,
     NotedParts,
-    has_own_steps,
     is_concluded,
     select_entries,
 )
