@@ -7,59 +7,25 @@ from which assets/customer.js and customer.py make the customer's copy.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from typing import Any, Literal, NamedTuple
+from functools import cached_property
+from typing import Any
 
-from markupsafe import Markup, escape
+from markupsafe import Markup
 
-from pcmklog.report import paste_wording
+from pcmklog.report import facts, paste_wording, wording
 from pcmklog.report.customer_steps import adapt_report
-from pcmklog.report.document import actions, overview, parts
+from pcmklog.report.document import actions, authored, background, guides, overview, parts, review
 from pcmklog.report.document.account import Account, list_accounts, split_accounts
 from pcmklog.report.document.excerpt import write_excerpt
-from pcmklog.report.document.model import Block, Section, make_list, make_paragraphs, make_part, spell_plainly
-from pcmklog.report.document.withdrawal import RestatementFinder
+from pcmklog.report.document.model import Block, Text, make_list, make_paragraphs, make_part, spell_plainly
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
+from pcmklog.report.html import part_rows
 from pcmklog.report.html.chart import render_chart
-from pcmklog.report.html.document import Classes, format_blocks, format_text
-from pcmklog.report.html.timeline_table import render_timeline
-from pcmklog.report.narrative.types import STATE_HEADING
-from pcmklog.report.postmortem.types import NOTES, Entry, list_closing_checks
-
-HEADINGS = {
-    "of-cause": parts.CAUSE,
-    "of-impact": parts.IMPACT,
-    "of-state": STATE_HEADING,
-    "of-risks": parts.RISKS,
-    "of-timeline": parts.TIMELINE,
-    "of-evidence": parts.EVIDENCE,
-    "actions": actions.HEADING,
-    "of-done": "Actions taken",
-    "of-remarks": "Remarks",
-    "of-doubts": parts.NOT_ESTABLISHED,
-    "ruled-out": "Ruled out",
-    "of-others": parts.OTHER_INCIDENTS,
-}
-"""The parts of an incident in the order of reading, by the classes with which scripts and styles find them."""
-OPENING = ("of-cause", "of-impact", "of-state", "of-risks")
-CLUSTER_RISKS = "cluster-risks"
-"""The class of a hidden row with the risks that remain if an author replaces our cause."""
-STEP_CLASSES: dict[Literal["precautions", "closing_steps", "now", "fix", "prevention"], str] = {
-    "precautions": "precaution",
-    "closing_steps": "closing-step",
-    "now": "now",
-    "fix": "fix",
-    "prevention": "prevention",
-}
-
-
-class PageRow(NamedTuple):
-    """A section as HTML.  One that `is_hidden` is only there for a draft of notes, or for the customer."""
-
-    heading: Markup
-    css_class: str
-    content: Markup
-    is_hidden: bool = False
+from pcmklog.report.html.document import format_blocks
+from pcmklog.report.html.part_rows import PageRow, add_customer_version, format_sections, pair_rows, select_sections
+from pcmklog.report.html.timeline_table import list_case_events, render_timeline
+from pcmklog.report.postmortem.types import Entry
 
 
 class PageAccounts:
@@ -72,11 +38,7 @@ class PageAccounts:
             writer: {account.incident["id"]: account for account in list_accounts(writer)}
             for writer in (self._engineer, self._customer)
         }
-        self._finder = RestatementFinder([*self._accounts[self._customer].values()])
         self._rows: dict[str, list[PageRow]] = {}  # a large page is rendered several times
-        main = split_accounts([*self.accounts.values()])[0]
-        self.main_incident = main[0].incident["id"] if len(main) == 1 else None
-        """The incident next to which all others are small, if there is one."""
 
     @property
     def writer(self) -> Writer:
@@ -88,6 +50,12 @@ class PageAccounts:
         """The incidents that the report describes by their ids, the most urgent first."""
         return self._accounts[self._engineer]
 
+    @cached_property
+    def main_incident(self) -> str | None:
+        """The incident next to which all others are small, if there is one."""
+        main, _ = split_accounts([*self.accounts.values()])
+        return main[0].incident["id"] if len(main) == 1 else None
+
     def render_chart(self, incident: str) -> Markup:
         """Return the chart of an incident; nothing if the report has none."""
         account = self.accounts[incident]
@@ -95,128 +63,124 @@ class PageAccounts:
         return render_chart(self._engineer, chart, account.list_events(), key=incident) if chart else Markup("")
 
     def list_incident_rows(self, incident: str) -> list[PageRow]:
-        """Return a row for each part of an incident, even an empty one, because a draft of notes can fill it."""
+        """Return the parts of an incident."""
         if incident not in self._rows:
             own, other = (self._format_account(accounts, incident) for accounts in self._accounts.values())
-            self._rows[incident] = _pair_sections(own, other)
+            self._rows[incident] = pair_rows(own, other)
         return self._rows[incident]
 
     def _format_account(self, accounts: Mapping[str, Account], incident: str) -> list[PageRow]:
-        account = accounts[incident]
-        blocks = [*_write_account(account, self._finder)]
-        if incident == self.main_incident:
-            blocks += parts.write_other_incidents(account, [own for own in accounts.values() if own is not account])
-        written = _format_sections(blocks, [*_list_replaceable(account)])
-        rows = {name: PageRow(escape(heading), name, Markup(""), is_hidden=True) for name, heading in HEADINGS.items()}
-        rows |= {row.css_class: row for row in written if row.css_class}
-        rows["of-timeline"] = PageRow(rows["of-timeline"].heading, "of-timeline", render_timeline(account))
-        rows["of-cause"] = _mark_sentences(rows["of-cause"], account)
-        remaining = _format_sections(parts.write_risks(account.writer, []))
-        return [
-            *rows.values(),
-            *(row._replace(css_class=CLUSTER_RISKS, is_hidden=True) for row in remaining),
-            *(row for row in written if not row.css_class),
+        account, is_main = accounts[incident], incident == self.main_incident
+        writer, small = account.writer, [own for own in accounts.values() if is_main and own is not account]
+        blocks = [
+            *_write_account(account),
+            *(parts.write_other_incidents(account, small) if is_main else ()),
+            *self._write_guides(writer, [incident]),
         ]
+        return part_rows.arrange_rows(
+            format_sections(blocks, [*part_rows.list_replaceable(account)]),
+            render_timeline(writer, account.list_keyed_events(), account.incident["date"]),
+            [*part_rows.list_cluster_sentences(writer, small), *part_rows.list_incident_sentences(account)],
+        )
+
+    def list_case_rows(self) -> list[PageRow]:
+        """Return the parts that are about the whole case, for a list of incidents or a report without any."""
+        own, other = (self._format_case(writer, [*accounts.values()]) for writer, accounts in self._accounts.items())
+        return pair_rows(own, other)
+
+    def _format_case(self, writer: Writer, accounts: Sequence[Account]) -> list[PageRow]:
+        if accounts:
+            blocks, headings = [*_write_overview(writer, accounts)], part_rows.HEADINGS
+        else:
+            blocks = [*_write_review(writer), *self._write_guides(writer, [])]
+            headings = part_rows.HEADINGS | {"of-cause": parts.WHAT_HAPPENED}
+        timeline = render_timeline(writer, list_case_events(writer), wording.find_single_date(writer.report))
+        sentences = [*part_rows.list_cluster_sentences(writer)]
+        return part_rows.arrange_rows(format_sections(blocks), timeline, sentences, headings)
+
+    def _write_guides(self, writer: Writer, incidents: Sequence[str]) -> list[Block]:
+        """Return the procedures to which the customer's steps refer, either for some incidents or for none."""
+        if writer.reader == "engineer":
+            return []
+        postmortem = self._engineer.postmortem
+        selected = {
+            "incidents": [self.accounts[incident].incident for incident in incidents],
+            "other_incidents": [],
+            "actions": [] if incidents else postmortem["actions"],
+        }
+        return guides.write_guides(writer, {**self._engineer.report, "postmortem": {**postmortem, **selected}})
 
     def list_rows(self, write: Callable[..., Iterable[Block]], *arguments: Any) -> list[PageRow]:
         """Return the sections that a function of the document writes, given a writer and the `arguments`."""
-        own, other = (_format_sections(write(writer, *arguments)) for writer in self._accounts)
-        return _pair_sections(own, other)
+        own, other = (format_sections(write(writer, *arguments)) for writer in self._accounts)
+        return pair_rows(own, other)
 
-    def list_overview_rows(self) -> list[PageRow]:
-        """Return the parts with which a list of incidents opens."""
-        own, other = (
-            _format_sections(_write_overview(writer, [*accounts.values()]))
-            for writer, accounts in self._accounts.items()
-        )
-        return _pair_sections(own, other)
+    def format_blocks(self, write: Callable[..., Iterable[Block]], *arguments: Any) -> Markup:
+        """Return the same for blocks without a heading."""
+        own, other = (format_blocks(write(writer, *arguments)) for writer in self._accounts)
+        return Markup("<div>{}</div>").format(add_customer_version(own, other)) if own or other else own
 
     def format_for_both(self, incident: str, format_account: Callable[[Account], Markup]) -> Markup:
         """Return what a function makes of an incident, with the version for the customer if that differs."""
         own, other = (format_account(accounts[incident]) for accounts in self._accounts.values())
-        return _add_customer_version(own, other)
+        return add_customer_version(own, other)
 
-    def format_blocks(self, write: Callable[..., Iterable[Block]], *arguments: Any) -> Markup:
-        """Return the same as `list_rows` for blocks without a heading."""
-        own, other = (format_blocks(write(writer, *arguments)) for writer in self._accounts)
-        return Markup("<div>{}</div>").format(_add_customer_version(own, other)) if own else own
+    def format_byline(self, incident: str) -> Markup:
+        """Return the line that says who wrote the conclusion on an incident."""
+        return self.format_for_both(incident, lambda account: format_blocks(parts.write_attribution(account)))
 
 
-def _write_account(account: Account, finder: RestatementFinder) -> Iterator[Block]:
+def _write_account(account: Account) -> Iterator[Block]:
     """Yield the parts about an incident for one reader, except the timeline."""
     writer = account.writer
-    yield from finder.withdraw_passages(account, [*parts.write_cause(account), *parts.write_impact(account)])
-    yield from parts.write_final_state(writer, parts.describe_final_state(writer, [account]))
-    yield from parts.write_risks(writer, [account])
-    yield from finder.withdraw_passages(account, parts.write_evidence(account))
+    yield from parts.write_cause(account)
+    yield from parts.write_impact(account)
+    if "state" in account.noted:
+        yield from parts.write_noted_state(account)
+    else:
+        yield from parts.write_final_state(writer, parts.describe_final_state(writer, [account]))
+    yield from parts.write_risks(writer, [account], has_cluster="risks" not in account.noted)
+    yield from parts.write_evidence(account)
     yield from actions.write_actions(writer, [account])
     yield from parts.write_notes_on(account)
-    yield from finder.withdraw_passages(account, parts.write_doubts(account))
+    yield from parts.write_doubts(account)
     yield from parts.write_ruled_out(account)
     if writer.reader == "engineer" and not account.incident["timeline"]:
         yield from parts.write_related(account, account.incident["related"])
 
 
-def _mark_sentences(cause: PageRow, account: Account) -> PageRow:
-    """Give each sentence of our cause an element, because a draft that hides an entry withdraws single sentences."""
-    content = cause.content
-    for prose in filter(None, account.narrative["cause_sentences"]):
-        sentence = format_text(account.writer.resolve(prose))
-        content = content.replace(sentence, Markup('<span class="sentence">{}</span>').format(sentence), 1)
-    return cause._replace(content=content)
-
-
 def _write_overview(writer: Writer, accounts: Sequence[Account]) -> Iterator[Block]:
-    yield from make_part(parts.IMPACT, make_paragraphs(overview.summarize_incidents(writer, accounts)))
+    """Yield the parts around a list of incidents."""
+    totals = make_paragraphs(overview.summarize_incidents(writer, accounts))
+    yield from parts.write_case_answer(writer)
+    yield from make_part(parts.IMPACT, authored.choose_part(writer, writer.noted, "impact", totals))
     yield from parts.write_final_state(writer, parts.describe_final_state(writer, accounts))
     yield from parts.write_risks(writer, [])
+    yield from _write_case_parts(writer, [])
 
 
-def _list_replaceable(account: Account) -> Iterator[tuple[object, str]]:
-    """Yield the steps and citations that a draft of notes can replace, with their classes."""
-    writer, incident = account.writer, account.incident
-    for key, name in STEP_CLASSES.items():
-        yield from ((writer.write_step(step), name) for step in incident.get(key, ()))
-    yield from ((writer.write_step(step), "check") for step in list_closing_checks(incident))
-    for work in writer.postmortem.get("planned_work", ()):
-        yield from ((writer.write_step(step), "open-work") for step in work["actions"])
-    for entry in (*incident["cause"], *incident["evidence"]):
-        if entry.get("unverified"):
-            yield writer.write_entry(entry), "unverified"
-        elif entry.get("basis") == NOTES and entry["lines"]:
-            yield writer.write_entry(entry), "noted-citation"
+def _write_review(writer: Writer) -> Iterator[Block]:
+    """Yield the parts of a report without an incident.  The template adds the sections that only an engineer needs."""
+    if writer.reader == "customer":
+        statements = [*background.write_statements(writer)]
+        yield from (block for block in review.build_review(writer).blocks if block not in statements)
+    else:
+        yield from review.write_answer(writer)
+        yield from _write_case_parts(writer, writer.postmortem["actions"])
 
 
-def _select_sections(blocks: Iterable[Block]) -> list[Section]:
-    return [block for block in blocks if isinstance(block, Section)]
+def _write_case_parts(writer: Writer, steps: Sequence[str]) -> Iterator[Block]:
+    yield from parts.write_case_evidence(writer)
+    yield from actions.write_review_actions(writer, steps)
+    yield from authored.write_remarks(writer, writer.noted)
+    yield from parts.write_case_doubts(writer)
 
 
-def _find_row_class(section: Section) -> str:
-    heading = spell_plainly(section.heading).partition(" (")[0]  # the heading of the final state ends with a time
-    return next((name for name, known in HEADINGS.items() if known == heading), "")
-
-
-def _format_sections(blocks: Iterable[Block], classes: Classes = ()) -> list[PageRow]:
-    return [
-        PageRow(format_text(section.heading), _find_row_class(section), format_blocks(section.blocks, classes=classes))
-        for section in _select_sections(blocks)
-    ]
-
-
-def _pair_sections(own: Sequence[PageRow], for_customer: Sequence[PageRow]) -> list[PageRow]:
-    others: dict[str, list[Markup]] = {}
-    for row in for_customer:
-        others.setdefault(row.css_class or row.heading, []).append(row.content)
-    paired = []
-    for row in own:
-        versions = others.get(row.css_class or row.heading)
-        other = versions.pop(0) if versions else Markup("")
-        paired.append(row._replace(content=_add_customer_version(row.content, other)))
-    return paired
-
-
-def _add_customer_version(own: Markup, for_customer: Markup) -> Markup:
-    return own if own == for_customer else Markup("{}<template>{}</template>").format(own, for_customer)
+def write_case_title(writer: Writer) -> Text:
+    """Return the headline of a list of incidents, or of a report without any."""
+    if facts.get_rows(writer.report, "incidents"):
+        return authored.write_title(writer) or overview.name_incidents(writer)
+    return review.build_review(writer).title
 
 
 def write_entries(writer: Writer, entries: Iterable[Entry]) -> list[Block]:
@@ -226,7 +190,7 @@ def write_entries(writer: Writer, entries: Iterable[Entry]) -> list[Block]:
 
 def write_closing_actions(writer: Writer) -> list[Block]:
     """Return the steps that belong to no incident."""
-    return actions.write_review_actions(writer, writer.postmortem["actions"])
+    return [] if "steps" in writer.noted else actions.write_review_actions(writer, writer.postmortem["actions"])
 
 
 def write_work_actions(writer: Writer, place: int) -> list[Block]:
@@ -238,4 +202,4 @@ def write_excerpt_conclusions(writer: Writer) -> list[Block]:
     """Return the sections on an excerpt except its lines, which the page shows whole and with their links."""
     title = paste_wording.format_title(writer.report, writer.postmortem["paste"])
     quoting = (title, paste_wording.OTHERS_HEADING)
-    return [part for part in _select_sections(write_excerpt(writer)) if spell_plainly(part.heading) not in quoting]
+    return [part for part in select_sections(write_excerpt(writer)) if spell_plainly(part.heading) not in quoting]

@@ -1,4 +1,4 @@
-"""The customer's page, `--format customer`: the first screen of the HTML report, without scripts, logs or files.
+"""The customer's page, `--format customer`: the post-mortem of the HTML report, without scripts, logs or files.
 
 It is made from the markup of the HTML report, by the same rules as assets/customer.js uses for a page that the reader
 saves.  A `<template>` replaces the content of its parent, and an element with `data-internal` is removed.
@@ -13,7 +13,7 @@ from markupsafe import Markup
 
 from pcmklog.report.facts import Report
 from pcmklog.report.html import span
-from pcmklog.report.html.accounts import CLUSTER_RISKS, PageAccounts
+from pcmklog.report.html.accounts import PageAccounts
 from pcmklog.report.html.chart import get_node_colours
 from pcmklog.report.html.packed_accounts import AccountPacker
 from pcmklog.report.html.page import Fragments, make_jinja_environment, read_styles
@@ -26,7 +26,6 @@ form-action 'none'">
 {body}</html>
 """)
 EMPTY_TAGS = ("br", "wbr")
-INTERNAL_CLASSES = frozenset({"is-hidden", CLUSTER_RISKS})
 STYLED_ATTRIBUTE = "data-label"
 
 
@@ -102,8 +101,7 @@ def _list_classes(element: Element) -> list[str]:
 
 
 def _is_internal(element: Element) -> bool:
-    has_internal_class = not INTERNAL_CLASSES.isdisjoint(_list_classes(element))
-    return element.tag == "button" or "data-internal" in element.attrib or has_internal_class
+    return element.tag == "button" or "data-internal" in element.attrib or "is-hidden" in _list_classes(element)
 
 
 def _is_empty_part(element: Element) -> bool:

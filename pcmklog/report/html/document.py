@@ -28,7 +28,7 @@ MAX_SHORT_COMMAND = 80  # characters
 MAX_UNBROKEN = 22  # characters of a name that stays on one line
 LISTED_LINE = Markup('<div class="listed-line">{} <span><span class="listed-time">{}</span> <code>{}</code></span></div>')
 Classes = Sequence[tuple[object, str]]
-"""Paragraphs, sections, list items and table rows that scripts or styles have to find, each with its class."""
+"""Paragraphs, sections, list items, tables and their rows that scripts or styles have to find, each with its class."""
 
 
 def format_text(text: Text) -> Markup:
@@ -119,7 +119,8 @@ def _format_table(table: Table, classes: Classes) -> Markup:
     rows = _join(
         _make_element("tr", _format_cells(row, table.main_column), _find_class(row, classes)) for row in table.rows
     )
-    return Markup('<table class="listing"><thead><tr>{}</tr></thead><tbody>\n{}</tbody></table>\n').format(heads, rows)
+    content = Markup("<thead><tr>{}</tr></thead><tbody>\n{}</tbody>").format(heads, rows)
+    return _make_element("table", content, "listing", _find_class(table, classes))
 
 
 def _format_cells(row: TableRow, main_column: int) -> Markup:

@@ -17,7 +17,6 @@ from pcmklog.report.html.document import format_blocks, format_text
 from pcmklog.report.html.headline import OUTCOMES, Tag, find_outcome
 from pcmklog.report.html.time_scale import TimeScale
 from pcmklog.report.narrative.types import NOT_FOUND
-from pcmklog.report.postmortem.types import NOTES
 
 
 class ListedIncident(NamedTuple):
@@ -68,16 +67,12 @@ def _write_row(document: PageAccounts, account: Account, scale: TimeScale) -> Li
 
 def _split_title(account: Account) -> tuple[Text, Text]:
     """Return what happened, and the cause in few words."""
-    writer, narrative = account.writer, account.narrative
-    brief = narrative.get("brief")
-    if not account.is_established:
-        event, cause = account.title, plain(NOT_FOUND)
-    elif account.is_overruled or account.incident["title"].get("basis") == NOTES or not brief:
-        event, cause = account.title, overview.describe_cause_briefly(account)
+    has_noted_title = account.is_overruled or "title" in account.noted
+    if account.is_established and not has_noted_title:
+        event = account.writer.resolve(account.narrative["event"])
     else:
-        event, cause = writer.resolve(narrative["event"]), writer.resolve(brief["cause_heading"] or brief["cause"])
-        if account.is_withdrawn(cause):
-            cause = account.plain_cause
+        event = account.title
+    cause = overview.describe_cause_briefly(account) if account.is_established else plain(NOT_FOUND)
     cluster = account.incident["cluster"]
     return join_texts(plain(f"Cluster {cluster}:" if cluster else ""), event), end_sentence(cause)
 
@@ -87,11 +82,6 @@ def count_unresolved(document: PageAccounts) -> list[Tag]:
     counts = Counter(map(find_outcome, document.accounts.values()))
     tags = ((counts[outcome], tag) for outcome, tag in OUTCOMES.items() if tag.css_class in ("fault", "caution"))
     return [tag._replace(label=f"{count} {tag.label.lower()}") for count, tag in tags if count]
-
-
-def format_title(document: PageAccounts) -> Markup:
-    """Return the headline of the list."""
-    return format_text(overview.name_incidents(document.writer))
 
 
 def format_incident_title(document: PageAccounts, incident: str) -> Markup:

@@ -2,27 +2,29 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from typing import Any
 
 from pcmklog.report import facts, wording
 from pcmklog.report.chart.marks import MAX_MARKS
 from pcmklog.report.document.account import Account
 from pcmklog.report.document.model import drop_full_stop, spell_plainly
-from pcmklog.report.facts import Report, Row
+from pcmklog.report.facts import Row
+from pcmklog.report.html.accounts import PageAccounts
 from pcmklog.report.html.secret_signs import list_secret_signs
 from pcmklog.report.narrative.types import NOT_FOUND
 from pcmklog.report.postmortem import note_phrases
 from pcmklog.report.postmortem.anchors import is_foreign_reference, write_heading
+from pcmklog.report.postmortem.note_incident import NOT_ESTABLISHED
 from pcmklog.report.postmortem.timeline_edits import QUOTATION_OPENING
-from pcmklog.report.postmortem.types import list_closing_checks
 
 MAX_TITLE = 120  # characters
 WORDS = {
     "noCause": NOT_FOUND,
     "rejectedElsewhere": note_phrases.REJECTED_ELSEWHERE,
-    "namedNotes": f"Parts of this account are from {note_phrases.NAMED_NOTES}.",
-    "unnamedNotes": f"Parts of this account are from {note_phrases.UNNAMED_NOTES}.",
+    "notEstablished": NOT_ESTABLISHED,
+    "concluded": "{} wrote the conclusion.",
+    "concludedSome": "{} wrote the conclusion for {}.",
+    "edited": "{} edited this report.",
     "quotation": QUOTATION_OPENING,
 }
 """Our words around a draft, so that the scripts have none of their own."""
@@ -34,14 +36,17 @@ PHRASES = {
 }
 
 
-def build_notes_form(report: Report, accounts: Mapping[str, Account], limit: int) -> Row:
+def build_notes_form(document: PageAccounts, limit: int) -> Row:
     """Return the author and the sections.  The first is about the case, and each described incident has one."""
+    report, accounts = document.writer.report, document.accounts
     notes = facts.get_section(report, "case_notes")
     findings = {row.get("id"): row for row in facts.get_rows(report, "findings")}
     conclusions = notes.get("conclusions", ())
     noted = {one["incident"]: one for one in conclusions if one["incident"]}
     apart = {one["heading"]: one for one in conclusions if not one["incident"]}
-    sections = [{"heading": "", "title": "The whole case", "notes": apart.pop("", None)}]
+    end = (facts.get_section(report, "bundle").get("span") or (None, None))[1]
+    heading = next((heading for heading, one in apart.items() if one.get("is_whole_case")), "")
+    sections = [{"heading": heading, "title": "The whole case", "began": end, "notes": apart.pop(heading, None)}]
     groups = {name: row["ids"][0] for row in report["postmortem"]["overview"] for name in row["ids"]}
     for number, row in enumerate(facts.get_rows(report, "incidents"), 1):
         if number <= limit or row["id"] in noted or row["id"] in accounts:
@@ -57,21 +62,28 @@ def build_notes_form(report: Report, accounts: Mapping[str, Account], limit: int
     header = {"caseNumber": notes["case"]} if "case" in notes else {}
     phrases = {name: pattern.pattern for name, pattern in PHRASES.items()}
     rules = {"words": WORDS, "phrases": phrases, "maxMarks": MAX_MARKS, "secretSigns": list_secret_signs()}
-    return {"author": notes.get("author", ""), **header, "sections": sections, **rules}
+    return {"author": notes.get("author", ""), **header, "sections": sections, **rules, **_describe_case(document)}
+
+
+def _describe_case(document: PageAccounts) -> Row:
+    writer = document.writer
+    return {
+        "mainIncident": document.main_incident,
+        "isByModel": writer.is_by_model,
+        "disputedTitle": "" if document.accounts else facts.format_cluster_name(writer.report),
+        "shortPaths": {row["path"]: row["short"] for row in writer.postmortem.get("short_paths", ())},
+    }
 
 
 def _describe_incident(account: Account) -> dict[str, Any]:
-    """Return when an incident began, its title without our cause, whether we found a cause, and our last step."""
+    """Return when an incident began, its title without our cause, and whether we found a cause."""
     event = spell_plainly(drop_full_stop(account.writer.resolve(account.narrative["event"])))
     grade = account.incident.get("automatic", account.incident)["grade"]
-    checks = list_closing_checks(account.incident)
     return {
         "title": f"Incident {account.incident['id']}: {wording.shorten(event, MAX_TITLE)}",
         "began": account.row.get("began"),
         "event": event,
         "hasOwnCause": grade == "cause",
-        "chainRestsOnCause": account.narrative["is_established"],
-        "checks": checks,
         "plainCause": "".join(
             f"`{piece.text}`" if piece.kind == "name" else piece.text for piece in account.plain_cause
         ),

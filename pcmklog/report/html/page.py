@@ -26,7 +26,7 @@ from pcmklog.report import (
     upstream,
     wording,
 )
-from pcmklog.report.document import background, review
+from pcmklog.report.document import authored, background, review
 from pcmklog.report.document.model import spell_plainly
 from pcmklog.report.excerpts import EVIDENCE, Excerpt, estimate_html_bytes, list_excerpts
 from pcmklog.report.facts import Report, Row
@@ -38,6 +38,7 @@ from pcmklog.report.html import (
     embedded_lines,
     headline,
     incident_list,
+    part_rows,
     settings,
     span,
     tabs,
@@ -91,7 +92,9 @@ WORDS = (
     action_outline,
     headline,
     incident_list,
+    authored,
     background,
+    part_rows,
     review,
     tables,
     span,
@@ -240,7 +243,7 @@ def _page(
             told_incidents={part.number for part in parts},
             events=facts.get_section(report, "events").get("rows"),
             once=fragments.once,
-            notes_form=build_notes_form(report, document.accounts, limits.cases),
+            notes_form=build_notes_form(document, limits.cases),
             listed=listed,
             proofs=_proofs(report, shown, limits, fragments),
             walks=_walks(fragments.once("walks", caller=partial(list_timed_sequences, report)), limits),

@@ -1,4 +1,4 @@
-"""The timeline of an incident as HTML.  Its numbers are those of the marks in the chart.
+"""A timeline as HTML.  Its numbers are those of the marks in the chart.
 
 The table also has the entries that notes hide, and our words for those that notes reword, so that assets/events.js
 can restore them.
@@ -12,15 +12,17 @@ from markupsafe import Markup
 
 from pcmklog.report import facts
 from pcmklog.report.chart.marks import is_fault_event, number_events
-from pcmklog.report.document.account import Account, KeyedEvent, apply_wording
+from pcmklog.report.document.account import KeyedEvent, apply_wording
 from pcmklog.report.document.events import write_event_table
 from pcmklog.report.document.model import TableRow, end_sentence, spell_plainly
+from pcmklog.report.document.writer import Writer
 from pcmklog.report.html.chart import get_node_colours
 from pcmklog.report.html.document import format_text
 from pcmklog.report.html.prose import format_line_link
 from pcmklog.report.narrative.types import EventLine
 from pcmklog.report.postmortem.restatements import trace_entry
 from pcmklog.report.postmortem.timeline import count_left_out
+from pcmklog.report.postmortem.timeline_edits import list_event_keys, locate_event
 from pcmklog.report.wording import escape_controls, format_count
 
 TABLE = Markup(
@@ -31,7 +33,7 @@ ROW = Markup(
     '<tr {attributes}><td class="event-mark">{mark}</td><td class="event-time">{time}</td>'
     '<td class="event-node">{node}</td><td class="event-text">{text}</td><td class="event-source">{source}</td></tr>\n'
 )
-NO_EVENTS = Markup('<p class="no-events">The input does not show when the events of this incident happened.</p>\n')
+NO_EVENTS = Markup('<p class="no-events">The input does not show when the events happened.</p>\n')
 LEFT_OUT = Markup(
     '<p class="meta">The table omits {} between its rows.'
     "<span data-internal> The command <code>pcmklog timeline</code> lists all events.</span></p>\n"
@@ -39,18 +41,28 @@ LEFT_OUT = Markup(
 FLAGS = ("is_cause", "is_fault", "is_milestone", "is_noted", "is_hidden")
 
 
-def render_timeline(account: Account) -> Markup:
-    """Return the events of an incident in order of time."""
-    events, date = account.list_events(), account.incident["date"]
-    table = write_event_table(account.writer, events, date, marks_gaps=False)
+def list_case_events(writer: Writer) -> list[KeyedEvent]:
+    """Return the timeline of a report without an incident.  That of a list of incidents has only an author's entries."""
+    postmortem = writer.postmortem
+    ours: Sequence[EventLine] = []
+    if not postmortem["incidents"] and "timeline" not in writer.noted.get("removed_parts", ()):
+        ours = postmortem.get("automatic", postmortem).get("other_events", [])
+    added = (KeyedEvent(locate_event(event) if event["text"] else "", event) for event in writer.noted.get("events", ()))
+    return sorted((*map(KeyedEvent, list_event_keys(ours), ours), *added), key=lambda row: row.event["at"])
+
+
+def render_timeline(writer: Writer, keyed_events: Sequence[KeyedEvent], date: str) -> Markup:
+    """Return some events as a table.  A time on `date` needs no date."""
+    events = [apply_wording(keyed.event) for keyed in keyed_events if not keyed.event.get("is_hidden")]
+    table = write_event_table(writer, events, date, marks_gaps=False)
     shown = zip(table.rows, number_events(events), strict=True)
     rows = []
-    for keyed in account.list_keyed_events():
+    for keyed in keyed_events:
         if keyed.event.get("is_hidden"):
-            row, number = write_event_table(account.writer, [apply_wording(keyed.event)], date).rows[0], None
+            row, number = write_event_table(writer, [apply_wording(keyed.event)], date).rows[0], None
         else:
             row, number = next(shown)
-        rows.append(_format_row(account, keyed, row, number))
+        rows.append(_format_row(writer, keyed, row, number))
     heads = (Markup('<th scope="col">{}</th>').format(head) for head in table.heads)
     return TABLE.format(Markup("").join(heads), Markup("").join(rows)) + _format_remark(events, has_rows=bool(rows))
 
@@ -62,14 +74,14 @@ def _format_remark(events: Sequence[EventLine], *, has_rows: bool) -> Markup:
     return Markup("") if has_rows else NO_EVENTS
 
 
-def _format_row(account: Account, keyed: KeyedEvent, row: TableRow, number: int | None) -> Markup:
+def _format_row(writer: Writer, keyed: KeyedEvent, row: TableRow, number: int | None) -> Markup:
     event = keyed.event
     when, node, text, source = row.cells
     words = Markup('<span class="event-words">{}</span>').format(format_text(text))
     if keyed.key and "noted_text" in event:
-        original = format_text(end_sentence(account.writer.resolve(event["text"])))
+        original = format_text(end_sentence(writer.resolve(event["text"])))
         words += Markup('<span class="event-original" hidden data-internal>{}</span>').format(original)
-    colour = get_node_colours(account.writer).get(event["node"] or "", 0)
+    colour = get_node_colours(writer).get(event["node"] or "", 0)
     return ROW.format(
         attributes=_format_attributes(keyed),
         mark=_format_mark(event, number) if number else "",

@@ -1,68 +1,54 @@
-/* Put the reader's draft in the place of our texts, by the rules of `--notes` (postmortem/notes.py).
+/* Put the reader's draft in the place of our texts, by the rule of `--notes`: a field replaces its whole part.
 
    What the draft replaces gets the class `replaced`, and what it adds the class `drafted`, so both can be taken back. */
 import { escapeControls, findAll, make } from "./dom.js";
 import { FORM, draft, keepLetters, readReportNotes } from "./draft.js";
+import { STEP_FIELDS, judgeCause, settleNotes } from "./draft-rules.js";
 import { showEvents } from "./events.js";
-import { drawEvidence, drawValue, drawWords } from "./noted-text.js";
-import { writeActions } from "./noted-steps.js";
-import { LABELS, isBlock, readPlace, splitValues } from "./notes-format.js";
-import { hideChartLabels } from "./restatements.js";
+import { ITEM_MARKER, drawEvidence, drawValues, drawWords } from "./noted-text.js";
+import { LABELS, TEXT_FIELDS, isBlock, isRemoval, splitValues } from "./notes-format.js";
+import { hideChartLabels, removePassage } from "./restatements.js";
 import { listLines } from "./timeline-notes.js";
 
-/** @typedef {import("./table.js").Table | null} Table @typedef {import("./draft.js").Section} Section */
+/** @typedef {import("./table.js").Table | null} Table @typedef {import("./draft.js").Section} Section @typedef {Record<string, string>} Fields */
 
 const { words: WORDS } = FORM;
-const [OPEN, DENIAL, AGREEMENT] = [FORM.phrases.open, FORM.phrases.denial, `${FORM.phrases.agreement}$`].map((pattern) => new RegExp(`^${pattern}`, "u"));
-/** The fields whose text the customer does not see in notes that are about no incident. */
-const INSTRUCTIONS = new Set(["rejected", "hidden_entries", "reworded_entries"]);
 /** The parts of a chart that argue for our cause, as in chart/inferences.py. */
 const ARGUMENTS = ".chart-stem, .chart-elbow, .chart-tip, .chart-label.in-callout, .chart-lane.of-comparison, .chart-row.is-unit, .chart-row:has(.chart-elbow):not(:has(.chart-bar))";
-
-/** @param {string} text */
-const simplify = (text) => text.trim().replace(/[*_"[\]<>)]|^\(/gu, "").replaceAll("’", "'").toLowerCase();
-
-/** What the fields say about our cause. @param {Record<string, string>} fields */
-function judgeCause(fields) {
-  const [cause, rejection] = [simplify(fields.cause), simplify(fields.rejected)];
-  const isRejected = Boolean(rejection) && !DENIAL.test(rejection) && !AGREEMENT.test(rejection);
-  return { isRejected, isEstablished: Boolean(cause) && !OPEN.test(cause), isOverruled: isRejected || Boolean(cause) };
-}
-
-/** @typedef {ReturnType<typeof judgeCause>} Verdict */
+/** The fields that a section on no incident prints behind their labels, in the order of postmortem/note_parts.py. */
+const LABELLED_FIELDS = ["question", "timeline", ...STEP_FIELDS, "actions", "remarks", "impact", "state", "risks", "doubts"];
 
 /** @param {HTMLElement[]} elements */
 function hide(elements) {
   for (const element of elements) element.classList.add("replaced");
 }
 
-/** @template {HTMLElement} Part @param {Part} element */
-function markDrafted(element) {
-  element.classList.add("drafted");
-  return element;
+/** @param {Element} element */
+const copy = (element) => /** @type {HTMLElement} */ (element.cloneNode(true));
+
+/** @param {"ul" | "ol"} tag @param {HTMLElement[]} items */
+const makeList = (tag, items) => (items.length ? [make(tag, "", ...items)] : []);
+
+/** A list with a single item is an ordinary sentence. @param {string} key @param {string} text */
+function drawText(key, text) {
+  if (isRemoval(text)) return [];
+  const values = splitValues(key, text);
+  return drawValues(values.flat().length === 1 ? [[values[0][0].replace(ITEM_MARKER, "")]] : values);
 }
 
-/** @param {string} className @param {string} heading @param {HTMLElement[]} content */
-const makeRow = (className, heading, content) => make("div", `row drafted ${className}`, make("h3", "", heading), make("div", "", ...content));
+/** Return the first paragraph on one line. @param {string[][]} values */
+const spellOpening = ([lines = []]) => lines.filter((line) => !isBlock(line)).map((line) => line.replace(ITEM_MARKER, "")).join(" ");
 
-/** @param {string} heading @param {HTMLElement[]} items */
-const makeList = (heading, items) => (items.length ? [make("div", "subsection", make("h4", "", heading), make("ul", "", ...items))] : []);
-
-/** A line that cites nothing is not for the customer. @param {Table} table @param {string} citation */
-function drawCitation(table, citation) {
-  const item = drawEvidence(table, citation);
-  if (!readPlace(citation)) item.dataset.internal = "";
-  return item;
+/** Return a listing of some of our lines and of those that the author cites, and the remarks on them. @param {HTMLElement[]} ours @param {string} field @param {Table} table */
+function drawListing(ours, field, table) {
+  const cited = listLines(field).filter((line) => !isRemoval(line)).map((citation) => drawEvidence(table, citation));
+  const lines = new Map(ours.map((line) => [findAll("[data-place]", line)[0]?.dataset.place, line]));
+  for (const { place, line } of cited) if (line) lines.set(place, line);
+  const listing = lines.size ? [make("div", "listed-lines", ...lines.values())] : [];
+  return [...listing, ...makeList("ul", cited.flatMap(({ remark }) => remark ?? []))];
 }
 
-/** An entry without a time is not for the customer either. @param {string[]} lines */
-function drawTimedValue(lines) {
-  const blocks = drawValue(lines);
-  if (!/^\d/u.test(lines[0])) for (const block of blocks) block.dataset.internal = "";
-  return blocks;
-}
-
-/** Shows the notes on one incident. */
+/** Shows the notes on one incident, or those on the whole case. */
 class StoryWriter {
   #story;
   #section;
@@ -70,13 +56,13 @@ class StoryWriter {
   #table;
   #verdict;
 
-  /** @param {HTMLElement} story @param {Section} section @param {Record<string, string>} reported the fields with which the report was written @param {Table} table */
+  /** @param {HTMLElement} story @param {Section} section @param {Fields} reported the fields with which the report was written @param {Table} table */
   constructor(story, section, reported, table) {
     this.#story = story;
     this.#section = section;
     this.#reported = reported;
     this.#table = table;
-    this.#verdict = judgeCause(section.fields);
+    this.#verdict = judgeCause(section.incident ? section.fields : { ...section.fields, rejected: "" });
   }
 
   /** @param {string[]} keys */
@@ -89,142 +75,150 @@ class StoryWriter {
     return findAll(selector, this.#story).filter((element) => !element.closest(".drafted"));
   }
 
-  /** @param {string} key */
-  #readLines(key) {
-    return splitValues(key, this.#section.fields[key]).flat();
+  /** Replace the content of a part; without any, remove the part. @param {string} name the class of its row @param {HTMLElement[]} blocks */
+  #fill(name, blocks, className = "") {
+    const [row] = this.#find(`.row.${name}`);
+    if (!row) return; /* The account is still packed. */
+    hide([row]);
+    if (blocks.length) row.after(make("div", `row drafted ${name} ${className}`, copy(row.children[0]), make("div", "", ...blocks)));
   }
 
-  /** @param {string} selector @param {HTMLElement[]} elements */
-  #replace(selector, ...elements) {
-    const old = this.#find(selector);
-    hide(old);
-    if (old.length) old[0].after(...elements.map(markDrafted));
-    else this.#find(".below-timeline")[0]?.append(...elements.map(markDrafted));
+  /** Remove some pieces of our own part. @param {string} name @param {string} selector */
+  #thinOut(name, selector) {
+    const [content] = this.#find(`.row.${name} > div:has(${selector})`).map(copy);
+    if (!content) return;
+    findAll(selector, content).forEach(removePassage);
+    for (const button of findAll(".unfold", content)) button.remove();
+    for (const folded of findAll("[data-folded]", content)) delete folded.dataset.folded;
+    let number = 1;
+    for (const list of findAll(":scope > ol", content)) {
+      list.setAttribute("start", String(number));
+      number += list.children.length;
+    }
+    this.#fill(name, findAll(":scope > :not(template)", content), "has-ours");
   }
 
-  /** @param {string} selector @param {string} heading @param {HTMLElement[]} blocks */
-  #answer(selector, heading, blocks) {
-    hide(this.#find(`.answer${selector} > :not(h3)`));
-    this.#find(`.answer${selector} > h3`)[0]?.after(make("div", "drafted", heading && make("p", "heading", heading), ...blocks));
-  }
-
-  /** @param {ParentNode} root the verdict, which may have a list of incidents */
-  write(root) {
+  /** @param {ParentNode} root the verdict, which may have a list of incidents @param {string} byline */
+  write(root, byline) {
+    const { fields } = this.#section;
     const { isRejected, isOverruled, isEstablished } = this.#verdict;
     const replacesCause = isOverruled && this.#hasChanged("cause", "rejected");
-    if (this.#hasChanged("summary", "cause", "rejected")) this.#writeHeadline(root, replacesCause);
-    if (this.#hasChanged("impact") && this.#readLines("impact").length) this.#writeImpact();
-    if (replacesCause) this.#writeCause();
-    else if (this.#hasChanged("evidence")) this.#writeEvidence();
-    if (this.#hasChanged("cause", "rejected", "now", "fix", "prevention", "impact", "actions")) this.#writeActions();
-    if (this.#hasChanged("actions")) this.#writeDone();
+    if (this.#hasChanged("summary", "rejected", ...TEXT_FIELDS)) this.#writeTitle(root, replacesCause);
+    for (const key of TEXT_FIELDS) if (this.#hasChanged(key)) this.#fill(`of-${key}`, drawText(key, fields[key]));
+    if (replacesCause) this.#withdrawDiagnosis();
+    if (replacesCause || this.#hasChanged("evidence")) this.#writeEvidence();
+    if (replacesCause || this.#hasChanged(...STEP_FIELDS)) this.#writeSteps(root);
+    if (this.#hasChanged("actions")) this.#fill("of-done", makeList("ul", splitValues("actions", fields.actions).map((lines) => make("li", "", ...drawValues([lines])))));
     if (this.#hasChanged("remarks", "summary")) this.#writeRemarks();
-    showEvents(this.#story, this.#section, this.#table, isRejected || (isOverruled && !isEstablished));
+    this.#withdrawRepetitions(root);
+    showEvents(this.#story, this.#section, this.#table, Boolean(this.#section.incident) && (isRejected || (isOverruled && !isEstablished)));
     hideChartLabels(this.#story);
-    if (this.#hasChanged(...Object.keys(LABELS))) this.#writeAttribution();
+    this.#writeByline(byline);
   }
 
-  #writeAttribution() {
-    const author = escapeControls(draft.author.trim());
-    hide(this.#find(".attribution"));
-    this.#find(".row.of-summary > div")[0]?.append(make("p", "quiet attribution drafted", author ? WORDS.namedNotes.replace("{}", () => author) : WORDS.unnamedNotes));
+  /** @param {string} byline */
+  #writeByline(byline) {
+    if (JSON.stringify(draft) === JSON.stringify(readReportNotes())) return;
+    const [old] = this.#find(".attribution");
+    if (old) hide([old]);
+    if (byline) old?.after(make("div", "attribution drafted", make("p", "quiet", byline)));
     const tag = make("span", "tag caution drafted", "Your draft");
     tag.dataset.internal = "";
-    this.#find(".story-tools")[0]?.before(tag);
+    if (this.#hasChanged(...Object.keys(LABELS))) this.#find(".story-tools")[0]?.before(tag);
+  }
+
+  /** Return the author's title, or else what remains of ours; nothing if ours stays. */
+  #chooseTitle() {
+    const { fields, incident, event = "" } = this.#section;
+    const summary = splitValues("summary", fields.summary).flat().filter((line) => !isBlock(line)).join(" ");
+    const cause = this.#verdict.isEstablished ? spellOpening(splitValues("cause", fields.cause)) : "";
+    const own = isRemoval(summary) ? "" : summary || cause;
+    if (incident) return own || (summary || this.#verdict.isOverruled ? event : "");
+    const isDisputed = ["summary", "cause", "impact", "state"].some((key) => fields[key].trim());
+    return own || this.#section.heading || (isDisputed ? FORM.disputedTitle : "");
   }
 
   /** @param {ParentNode} root @param {boolean} replacesCause */
-  #writeHeadline(root, replacesCause) {
-    const [summary, cause] = ["summary", "cause"].map((key) => this.#readLines(key).filter((line) => !isBlock(line)).join(" "));
-    const { isEstablished, isOverruled } = this.#verdict;
-    const title = (summary || (isEstablished && cause) || (isOverruled && this.#section.event) || "").replace(/\.$/u, "");
-    if (!title) return;
-    this.#replace(".headline", make("span", "headline", ...drawWords(title)));
-    const { incident } = this.#section;
-    for (const old of findAll(`[data-title-of="${incident}"], .of-urgent:has(> [data-choice="${incident}"]) .heading`, root)) {
+  #writeTitle(root, replacesCause) {
+    const title = this.#chooseTitle().replace(/\.$/u, "");
+    const { incident, fields } = this.#section;
+    for (const old of title ? [...this.#find(".headline"), ...findAll(`[data-title-of="${incident}"]`, root)] : []) {
       hide([old]);
-      old.after(old.matches("p") ? make("p", "heading drafted", ...drawWords(title)) : make("span", "drafted", ...drawWords(title)));
+      old.after(make("span", `${old.matches(".headline") ? "headline " : ""}drafted`, ...drawWords(title)));
     }
     for (const old of replacesCause ? findAll(`[data-cause-of="${incident}"]`, root) : []) {
+      const cause = this.#verdict.isEstablished ? spellOpening(splitValues("cause", fields.cause)) : WORDS.noCause;
       hide([old]);
-      if (!isEstablished || summary) old.after(make("p", "incident-cause drafted", ...drawWords(isEstablished ? cause : WORDS.noCause)));
+      old.after(make("p", "incident-cause drafted", ...drawWords(/[.?!…:]$/u.test(cause) ? cause : `${cause}.`)));
     }
   }
 
-  #writeImpact() {
-    this.#answer(".of-impact", "", drawValue(this.#readLines("impact")));
-    this.#replace(".of-summary .impact", ...drawValue(this.#readLines("impact")));
-    hide(this.#find(".row.of-impact"));
+  /** Remove what holds only together with our cause. */
+  #withdrawDiagnosis() {
+    const { fields, incident } = this.#section;
+    if (!incident) return hide(this.#find(".row:is(.of-work, .of-limits)"));
+    if (!fields.cause.trim()) this.#fill("of-cause", [make("p", "", WORDS.notEstablished)]);
+    if (!fields.doubts.trim()) this.#fill("of-doubts", []);
+    if (!fields.risks.trim()) this.#thinOut("of-risks", ".of-diagnosis");
+    return hide([...this.#find(".waterfall .order"), ...findAll(ARGUMENTS, this.#story)]);
   }
 
-  #drawEvidence() {
-    return listLines(this.#section.fields.evidence).map((citation) => drawCitation(this.#table, citation));
-  }
-
-  #writeCause() {
-    const { isEstablished, isRejected } = this.#verdict;
-    const drawCause = () => drawValue(this.#readLines("cause").length ? this.#readLines("cause") : [`${WORDS.notEstablished}.`]);
-    const kept = this.#find(`.of-cause :is(${isEstablished ? "" : ".changes,"} ${this.#section.hasOwnCause ? "" : ".factors"})`);
-    const [changes, factors] = [".changes", ".factors"].map((kind) => kept.filter((part) => part.matches(kind)).map((part) => /** @type {HTMLElement} */ (part.cloneNode(true))));
-    const ruledOut = makeList(WORDS.ruledOut, isRejected ? [make("li", "", ...drawValue(this.#readLines("rejected")))] : []);
-    for (const part of ruledOut) part.dataset.internal = "";
-    const content = [...drawCause(), ...changes, ...makeList(WORDS.evidence, this.#drawEvidence()), ...ruledOut, ...factors];
-    this.#replace(".row.of-cause", makeRow("of-cause", isEstablished ? WORDS.cause : WORDS.openCause, content));
-    this.#answer(".of-cause", isEstablished ? WORDS.authorsCause : WORDS.notEstablished, drawCause().slice(0, 1));
-    hide([...this.#find(".waterfall .order"), ...findAll(ARGUMENTS, this.#story)]);
-    if (isEstablished || this.#section.chainRestsOnCause) hide(this.#find(".of-summary .is-cause"));
+  /** Remove what says elsewhere what a replaced part has said. @param {ParentNode} root */
+  #withdrawRepetitions(root) {
+    const { fields, incident } = this.#section;
+    if (fields.doubts.trim()) hide(this.#find(".row.of-limits"));
+    const selectors = [fields.impact.trim() && ".interruptions", fields.risks.trim() && ".of-risk"].filter(Boolean);
+    if (!this.#section.keepsOthers) hide(this.#find(".row.of-others"));
+    else if (selectors.length) this.#thinOut("of-others", selectors.join(", "));
+    for (const downtime of fields.impact.trim() ? findAll(`[data-downtime-of="${incident}"]`, root) : []) {
+      hide([downtime]);
+      downtime.after(make("span", "drafted", "–"));
+    }
   }
 
   #writeEvidence() {
-    const [list] = this.#find(".of-cause .cited > ul");
-    hide(this.#find(".of-cause :is(.noted-citation, .unverified)"));
-    if (list) list.append(...this.#drawEvidence().map(markDrafted));
-    else this.#find(".row.of-cause > div")[0]?.append(...makeList(WORDS.evidence, this.#drawEvidence()).map(markDrafted));
+    const { evidence } = this.#section.fields;
+    const keepsOurs = !this.#verdict.isOverruled && !listLines(evidence).some(isRemoval);
+    const earlier = listLines(this.#reported.evidence).map((citation) => drawEvidence(this.#table, citation).place);
+    const isOurs = (/** @type {HTMLElement} */ line) => !earlier.includes(findAll("[data-place]", line)[0]?.dataset.place ?? "");
+    this.#fill("of-evidence", drawListing(keepsOurs ? this.#find(".listed-line").filter(isOurs).map(copy) : [], evidence, this.#table));
   }
 
-  #writeActions() {
-    const parts = writeActions(this.#story, this.#section, this.#reported, this.#verdict);
-    hide(this.#find(".row.actions"));
-    if (parts.length) this.#find(".beside-timeline")[0]?.append(makeRow("actions", WORDS.actions, parts));
-    const part = parts.find((one) => one.querySelector("li"));
-    const step = part?.querySelector("li");
-    const heading = step?.matches(".precaution") ? WORDS.readWarning : part?.querySelector("h4")?.textContent;
-    this.#answer(".of-action", heading ?? WORDS.noStep, step ? [/** @type {HTMLElement} */ (step.children[0].cloneNode(true))] : []);
-    if (step) this.#find(".answer.of-action > .onto")[0]?.classList.remove("replaced");
-  }
-
-  #writeDone() {
-    const items = splitValues("actions", this.#section.fields.actions).map((lines) => make("li", "", ...drawValue(lines)));
-    this.#replace(".row.of-done", ...(items.length ? [makeRow("of-done", WORDS.done, [make("ul", "", ...items)])] : []));
+  /** Any step of the author replaces all of ours, and so does a rejection of our cause. @param {ParentNode} root */
+  #writeSteps(root) {
+    const { fields, incident, hasOwnCause } = this.#section;
+    const { isRejected, isEstablished } = this.#verdict;
+    hide([...this.#find(".key-steps"), ...findAll(`[data-steps-of="${incident}"]`, root)]);
+    const values = STEP_FIELDS.flatMap((key) => splitValues(key, fields[key]));
+    const steps = [...new Map(values.map((lines) => [String(lines), lines])).values()].filter((lines) => !isRemoval(lines.join("\n")));
+    const isAboutSymptom = isEstablished && !hasOwnCause;
+    if (!incident && steps.length === 1) this.#fill("actions", drawValues(steps));
+    else if (values.length || isRejected || this.#hasChanged(...STEP_FIELDS)) this.#fill("actions", makeList("ol", steps.map((lines) => make("li", "", ...drawValues([lines])))));
+    else if (incident) this.#thinOut("actions", isAboutSymptom ? "li.test, li.prevention" : "li.test");
+    else if (isEstablished && this.#story.closest(".healthy")) this.#fill("actions", []);
   }
 
   /** A headline has no code, so a summary with code is repeated here. */
   #writeRemarks() {
-    const summary = this.#readLines("summary");
-    const blocks = [...(summary.some(isBlock) ? [summary] : []), ...splitValues("remarks", this.#section.fields.remarks)].flatMap(drawValue);
-    this.#replace(".row.of-remarks", ...(blocks.length ? [makeRow("of-remarks", WORDS.remarks, blocks)] : []));
+    const { summary, remarks } = this.#section.fields;
+    const lines = splitValues("summary", summary).flat();
+    this.#fill("of-remarks", drawValues([...(lines.some(isBlock) ? [lines] : []), ...splitValues("remarks", remarks)]));
   }
 }
 
-/** Return notes that are about no incident, with their labels. @param {Section} section @param {Table} table */
+/** Return notes that are about no incident and replace no part, with their labels. @param {Section} section @param {Table} table */
 function drawStatement({ heading, fields, isForEngineer }, table) {
-  const rows = Object.entries(LABELS).filter(([key]) => fields[key].trim()).map(([key, label]) => {
-    const values = splitValues(key, fields[key]);
-    const blocks = key === "evidence" ? [make("ul", "", ...values.map(([line]) => drawCitation(table, line)))] : values.flatMap(drawValue);
-    const row = makeRow("", label, key === "timeline" ? values.flatMap(drawTimedValue) : blocks);
-    if (isForEngineer || INSTRUCTIONS.has(key)) row.dataset.internal = "";
-    return row;
-  });
-  return make("article", "postmortem statement drafted", make("h2", "", escapeControls(heading) || "Notes"), ...rows);
+  const drawLabelled = (/** @type {string} */ key) => splitValues(key, fields[key]).flatMap(([first, ...rest]) => drawValues([[`${LABELS[/** @type {"cause"} */ (key)]}:`, first, ...rest]]));
+  const blocks = [...drawValues(splitValues("summary", fields.summary)), ...drawLabelled("cause"), ...drawListing([], fields.evidence, table), ...LABELLED_FIELDS.flatMap(drawLabelled)];
+  const statement = make("article", "postmortem statement drafted", make("h2", "", escapeControls(heading) || "Notes"), make("div", "", ...blocks));
+  if (isForEngineer) statement.dataset.internal = "";
+  return blocks.length ? [statement] : [];
 }
 
 /** Return the notes with a title that the report shows before the incidents. @param {HTMLElement} root @param {string} title */
 export function findStatements(root, title) {
   return findAll(".statement:not(.drafted)", root).filter((one) => keepLetters(one.querySelector("h2")?.textContent ?? "") === keepLetters(title));
 }
-
-/** Return the groups of incidents whose common cause the notes reject. @param {Section[]} sections */
-const listRejectedGroups = (sections) => new Set(sections.filter((one) => one.causeGroup && judgeCause(one.fields).isRejected).map((one) => one.causeGroup));
 
 /** Take back what an earlier draft has changed. @param {ParentNode} root */
 export function withdrawDraft(root) {
@@ -235,18 +229,15 @@ export function withdrawDraft(root) {
 /** Notes with which the report was written are part of it already. @param {HTMLElement} root the verdict or a copy of it @param {Table} table */
 export function applyDraft(root, table) {
   withdrawDraft(root);
-  const reported = readReportNotes().sections;
+  const [drafted, reported] = [draft, readReportNotes()].map(settleNotes);
   const stories = new Map(findAll("[data-story]", root).map((story) => [story.dataset.story, story]));
-  const [rejected, rejectedInReport] = [draft.sections, reported].map(listRejectedGroups);
-  draft.sections.forEach((section, at) => {
-    const story = section.incident && stories.get(section.incident);
-    if (story) {
-      const sharesRejection = rejected.has(section.causeGroup) && !rejectedInReport.has(section.causeGroup) && !judgeCause(section.fields).isOverruled;
-      const fields = sharesRejection ? { ...section.fields, rejected: WORDS.rejectedElsewhere } : section.fields;
-      new StoryWriter(story, { ...section, fields }, reported[at].fields, table).write(root);
-    } else if (!section.incident && JSON.stringify(section.fields) !== JSON.stringify(reported[at].fields)) {
-      hide(findStatements(root, section.heading || "Notes"));
-      root.prepend(drawStatement(section, table));
-    }
+  drafted.stories.forEach((section, at) => {
+    const story = stories.get(section.incident ?? "all");
+    if (story) new StoryWriter(story, section, reported.stories[at].fields, table).write(root, drafted.byline);
+  });
+  drafted.statements.forEach((section, at) => {
+    if (JSON.stringify(section.fields) === JSON.stringify(reported.statements[at].fields)) return;
+    hide(findStatements(root, section.heading || "Notes"));
+    (stories.values().next().value ?? root.lastElementChild)?.before(...drawStatement(section, table));
   });
 }

@@ -4,10 +4,9 @@ import { applyDraft, findStatements, withdrawDraft } from "./conclusion.js";
 import { byId, findAll, make } from "./dom.js";
 import { draft, findSection } from "./draft.js";
 import { withdrawRestatements } from "./restatements.js";
-import { findStory } from "./story.js";
 
 const EDITOR = ".timeline-tools, .event-tools, .event-origin, .event-original, .event-status, .event-editor, tr.is-hidden";
-const INTERNAL = `${EDITOR}, .replaced, .cluster-risks, [data-internal], button, .chart-label[hidden]`;
+const INTERNAL = `${EDITOR}, .replaced, [data-internal], button, .chart-label[hidden]`;
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'";
 
 /** @param {HTMLElement} element */
@@ -28,6 +27,14 @@ function removeOtherIncidents(verdict) {
   }
 }
 
+/** A procedure is printed only while a step refers to it by its title. @param {HTMLElement} verdict */
+function removeUnusedGuides(verdict) {
+  const steps = verdict.querySelector(".row.actions")?.textContent ?? "";
+  for (const guide of findAll(".row.guide", verdict)) {
+    if (!steps.includes(guide.firstElementChild?.textContent?.replace(/^\w+: /u, "") ?? "")) guide.remove();
+  }
+}
+
 /** Return the verdict in the words for a customer.  Nothing that the author has hidden or replaced is left in it. @param {import("./table.js").Table | null} table */
 export function prepareCustomerCopy(table) {
   const verdict = copy(byId("verdict"));
@@ -35,8 +42,9 @@ export function prepareCustomerCopy(table) {
   for (const step of verdict.querySelectorAll("template")) step.parentElement?.replaceChildren(step.content);
   applyDraft(verdict, table);
   withdrawRestatements(verdict);
-  if (findStory()) removeOtherIncidents(verdict);
+  removeOtherIncidents(verdict);
   removeAll(INTERNAL, verdict);
+  removeUnusedGuides(verdict);
   removeAll(".row.of-timeline:not(:has(tbody tr))", verdict);
   for (const row of findAll(".row", verdict)) {
     row.hidden = false;

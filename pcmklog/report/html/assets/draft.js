@@ -6,7 +6,7 @@ import { findStory } from "./story.js";
 
 /**
  * @typedef {{heading: string, title: string, incident?: string, began?: string, event?: string, hasOwnCause?: boolean,
- *   chainRestsOnCause?: boolean, checks?: string[], plainCause?: string, causeGroup?: string, isForEngineer?: boolean,
+ *   plainCause?: string, causeGroup?: string, isForEngineer?: boolean, keepsOthers?: boolean,
  *   withheld?: string[], fields: Record<string, string>}} Section
  * @typedef {{author: string, caseNumber?: string, sections: Section[]}} Draft
  */
@@ -15,6 +15,7 @@ import { findStory } from "./story.js";
  * What notes_form.py has written.
  * @type {{author: string, caseNumber?: string, sections: (Section & {notes: Record<string, string | string[]> | null})[],
  *   words: Record<string, string>, phrases: Record<string, string>, maxMarks: number,
+ *   mainIncident: string | null, isByModel: boolean, disputedTitle: string, shortPaths: Record<string, string>,
  *   secretSigns: {names: string, commands: {program: string, before: string, flags: string}[], mask: string}}}
  */
 export const FORM = JSON.parse(byId("notes").dataset.form ?? "");
@@ -29,7 +30,10 @@ let pendingWrites = 0;
 /** The notes with which the report was written; the first section is about the whole case. @returns {Draft} */
 export function readReportNotes() {
   const sections = FORM.sections.map(({ notes, ...section }) => {
-    const fields = Object.keys(LABELS).map((key) => [key, [notes?.[key] ?? []].flat().map(formatValue).join("\n")]);
+    const fields = Object.keys(LABELS).map((key) => {
+      const removal = [notes?.removed_parts].flat().includes(key) ? ["none"] : [];
+      return [key, [...removal, ...[notes?.[key] ?? []].flat().map((value) => formatValue(key, value))].join("\n")];
+    });
     return { ...section, withheld: [notes?.withheld ?? []].flat(), fields: Object.fromEntries(fields) };
   });
   return { author: FORM.author, caseNumber: FORM.caseNumber, sections };

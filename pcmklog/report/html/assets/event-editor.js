@@ -4,6 +4,7 @@ import { findAll, formatCount, make, makeButton } from "./dom.js";
 import { storeDraft } from "./draft.js";
 import { listRows, readMoment, readNode } from "./events.js";
 import { makeIcon } from "./menus.js";
+import { isRemoval } from "./notes-format.js";
 import { readRuns } from "./outline.js";
 import { ZONE, formatTime } from "./time.js";
 import { findEdits, formatTimedLine, listLines, readEdit, readTimedLine, replaceLine } from "./timeline-notes.js";
@@ -130,7 +131,7 @@ export class EventEditor {
   /** Return a sentence for each line of the draft that has no effect here. @param {HTMLElement[]} rows */
   #listProblems(rows) {
     const fields = this.#fields;
-    const untimed = listLines(fields.timeline).filter((line) => !rows.some((row) => row.dataset.line === line));
+    const untimed = listLines(fields.timeline).filter((line) => !isRemoval(line) && !rows.some((row) => row.dataset.line === line));
     const hidden = listLines(fields.hidden_entries).flatMap((line) => {
       const { keys } = readEdit(line, true);
       return keys.length > 1 ? keys : [line];

@@ -2,10 +2,11 @@
 import { redrawMarks } from "./chart.js";
 import { findAll, make } from "./dom.js";
 import { FORM } from "./draft.js";
-import { drawQuotation, drawSource, drawWords, readCitation } from "./noted-text.js";
-import { readPlace } from "./notes-format.js";
+import { drawQuotation, drawSource, drawWords, findCitedRow, readCitation } from "./noted-text.js";
+import { isRemoval } from "./notes-format.js";
+import { formatPlace } from "./table.js";
 import { formatIso, formatReportTime, formatTime } from "./time.js";
-import { findEdits, listLines, readTimedLine } from "./timeline-notes.js";
+import { findEdits, listLines, readEdit, readTimedLine } from "./timeline-notes.js";
 
 /** @typedef {import("./table.js").Table | null} Table @typedef {import("./draft.js").Section} Section */
 
@@ -33,22 +34,37 @@ function makeRow(at, words, node = "", source = "") {
 /** @param {string} text */
 const endSentence = (text) => (/[.?!…:]$/u.test(text) ? text : `${text}.`);
 
-/** Return the rows of the field Timeline.  Those that are there already keep their highlighted names. @param {HTMLElement[]} old @param {Section} section */
-function listWrittenRows(old, { fields, began }) {
-  return listLines(fields.timeline).flatMap((line) => {
-    const { at, text } = readTimedLine(line, formatReportTime, Date.parse(began ?? ""));
+/** Read an entry that begins with a citation instead of a time. @param {string} line @param {Table} table */
+function readCitedEntry(line, table) {
+  const { keys: [place = ""], text } = readEdit(line);
+  const row = table && place && !/^\d/u.test(line) ? findCitedRow(table, place) : -1;
+  return table?.at[row] && text ? { row, place: formatPlace(table, row), text: text.replace(/^[-–—] /u, "") } : null;
+}
+
+/** Return the rows of the field Timeline.  Those that are there already keep their highlighted names. @param {HTMLElement[]} old @param {string[]} lines @param {number} near @param {Table} table */
+function listWrittenRows(old, lines, near, table) {
+  return lines.flatMap((line) => {
+    const cited = readCitedEntry(line, table);
+    const { at, text } = cited && table ? { at: table.at[cited.row], text: cited.text } : readTimedLine(line, formatReportTime, near);
     if (Number.isNaN(at) || !text) return [];
     const place = old.findIndex((row) => !row.dataset.key && row.dataset.noted === text && readMoment(row) === at);
-    const row = place < 0 ? makeRow(at, drawWords(endSentence(text))) : old.splice(place, 1)[0];
+    const origin = cited && table ? drawOrigin(table, cited.row, cited.place) : [];
+    const row = place < 0 ? makeRow(at, drawWords(endSentence(text)), ...origin) : old.splice(place, 1)[0];
     Object.assign(row.dataset, { noted: text, line });
     return [row];
   });
 }
 
+/** Return the node and the citation of a line. @param {import("./table.js").Table} table @param {number} row @param {string} place */
+function drawOrigin(table, row, place) {
+  const node = table.nodes[table.node[row]];
+  return [node ? make("code", `node ${table.colours[table.node[row]]}`, node) : "", drawSource(table, row, place)];
+}
+
 /** Return the rows of the field Evidence, except for the `cited` lines. @param {HTMLElement[]} old @param {Section} section @param {Table} table @param {Set<string>} cited */
 function listPinnedRows(old, { fields }, table, cited) {
   return listLines(fields.evidence).flatMap((citation) => {
-    const place = readPlace(citation);
+    const { place } = readCitation(table, citation);
     if (!place || cited.has(place)) return [];
     cited.add(place);
     const kept = old.find((row) => row.dataset.key === place && (row.dataset.line ?? citation) === citation);
@@ -62,9 +78,7 @@ function listPinnedRows(old, { fields }, table, cited) {
 function drawPinnedRow(table, citation) {
   const { place, quote, row } = readCitation(table, citation);
   if (!table.at[row]) return null;
-  const node = table.nodes[table.node[row]];
-  const name = node ? make("code", `node ${table.colours[table.node[row]]}`, node) : "";
-  return makeRow(table.at[row], [FORM.words.quotation, ...drawQuotation(quote), "."], name, drawSource(table, row, place));
+  return makeRow(table.at[row], [FORM.words.quotation, ...drawQuotation(quote), "."], ...drawOrigin(table, row, place));
 }
 
 /** Show an author's text in a row, or without one its original text. @param {HTMLElement} row @param {string} text */
@@ -122,15 +136,30 @@ export function showEvents(story, section, table, dropsCause) {
   const [chart] = findAll(".account > .time-chart", story);
   if (chart) chart.dataset.marks ??= identifyMarks(story);
   const [ours, noted] = [":not(.is-noted)", ".is-noted"].map((kind) => listRows(story).filter((row) => row.matches(kind)));
-  for (const row of ours) row.classList.toggle("replaced", dropsCause && row.matches(".is-cause"));
-  const cited = new Set(ours.filter((row) => !row.matches(".replaced")).map(readSource));
-  const rows = [...ours, ...listWrittenRows(noted, section), ...listPinnedRows(noted, section, table, cited)];
-  rows.sort((one, other) => readMoment(one) - readMoment(other));
-  for (const row of rows.filter((one) => one.dataset.key)) {
+  const lines = listLines(section.fields.timeline);
+  const isRemoved = lines.some(isRemoval);
+  /* An entry that cites the line of one of ours is a new wording of ours. */
+  const findRewording = (/** @type {HTMLElement} */ row) => (isRemoved ? undefined : lines.find((line) => readCitedEntry(line, table)?.place === row.dataset.key));
+  const rewordings = new Map(ours.map((row) => [row, findRewording(row)]));
+  const applyEdits = (/** @type {HTMLElement} */ row) => {
     const find = (/** @type {string} */ name) => findEdits(section.fields, name, row.dataset.key ?? "", readNode(row));
-    row.classList.toggle("is-hidden", find("hidden_entries").length > 0);
-    reword(row, find("reworded_entries").at(-1)?.text ?? "");
+    const [isHidden, reworded] = [find("hidden_entries").length > 0, find("reworded_entries").at(-1)?.text];
+    if (isHidden || reworded) rewordings.delete(row);
+    if (!row.matches(".is-noted")) row.dataset.line = rewordings.get(row) ?? "";
+    row.classList.toggle("is-hidden", isHidden);
+    reword(row, reworded ?? readCitedEntry(rewordings.get(row) ?? "", table)?.text ?? "");
+  };
+  for (const row of ours) {
+    applyEdits(row);
+    row.classList.toggle("replaced", isRemoved || (dropsCause && row.matches(".is-cause") && !row.dataset.noted));
+    row.classList.toggle("is-dropped", dropsCause && row.matches(".is-cause"));
   }
+  const near = Date.parse(section.began ?? "");
+  const written = listWrittenRows(noted, lines.filter((line) => ![...rewordings.values()].includes(line)), near, table);
+  const sources = [...ours.filter((row) => !row.matches(".replaced")), ...written].flatMap((row) => findAll(".event-source [data-place]", row));
+  const pinned = isRemoved ? [] : listPinnedRows(noted, section, table, new Set(sources.map((link) => link.dataset.place ?? "")));
+  pinned.forEach(applyEdits);
+  const rows = [...ours, ...written, ...pinned].sort((one, other) => readMoment(one) - readMoment(other));
   body.replaceChildren(...rows);
   const shown = rows.filter((row) => !row.matches(".is-hidden, .replaced"));
   for (const some of [rows, shown]) writeTimes(some, Date.parse(story.dataset.at ?? ""));

@@ -55,14 +55,15 @@ function selectAuthorsWords(key, line, table) {
   if (key === "reworded_entries") return readEdit(line).text;
   if (key !== "evidence") return line;
   const { row, remark } = readCitation(table, line);
-  return row < 0 ? line : remark;
+  return row < 0 ? "" : remark; /* The customer does not see a citation that is not verified. */
 }
 
 /** The lines with which the report was written have been checked by pcmklog. @param {Table} table */
 function listObjections(table) {
   const reported = readReportNotes().sections;
   const chosen = findSection().incident;
-  const objections = [];
+  const isChanged = JSON.stringify(draft) !== JSON.stringify(readReportNotes());
+  const objections = FORM.isByModel && isChanged ? ["A language model wrote these notes, so only pcmklog can apply your changes with the necessary warnings."] : [];
   for (const [at, { incident, fields }] of draft.sections.entries()) {
     if (chosen && incident && incident !== chosen) continue;
     for (const [key, label] of Object.entries(LABELS).filter(([name]) => !PRIVATE_FIELDS.has(name))) {

@@ -1,10 +1,12 @@
 /* Notes as the text of their fields, and as a file for `analyze --notes` (docs/reference/notes.md). */
 
 export const LABELS = {
-  cause: "Cause", evidence: "Evidence", summary: "Summary", impact: "Impact", rejected: "Rejected", now: "Now", fix: "Fix",
-  prevention: "Prevent", actions: "Action", remarks: "Remark", timeline: "Timeline", hidden_entries: "Hide entry",
-  reworded_entries: "Reword entry",
+  cause: "Cause", evidence: "Evidence", summary: "Summary", question: "Question", impact: "Impact", state: "Final state",
+  risks: "Still at risk", rejected: "Rejected", now: "Now", fix: "Fix", prevention: "Prevent", doubts: "Open questions",
+  actions: "Action", remarks: "Remark", timeline: "Timeline", hidden_entries: "Hide entry", reworded_entries: "Reword entry",
 };
+/** The fields that are the whole text of a part.  Each of their lines is a paragraph. */
+export const TEXT_FIELDS = ["question", "cause", "impact", "state", "risks", "doubts"];
 /** The fields in which each line is a value, and those whose values the report shows as a list. */
 const ONE_LINE = new Set(["evidence", "timeline", "hidden_entries", "reworded_entries"]);
 const LISTS = new Set(["now", "fix", "prevention", "actions"]);
@@ -21,10 +23,14 @@ export const isBlock = (line) => line.includes("\n");
 /** @param {string} line */
 export const isCommand = (line) => /^\s*`[^`\n]+`\s*$/u.test(line);
 
-/** A value of the report's key `case_notes` as text. @param {string | Record<string, any>} one */
-export function formatValue(one) {
-  if (typeof one === "string") return splitLines(one).map((line, at) => (at && !isBlock(line) ? `  ${line}` : line)).join("\n");
-  if (!one.source) return `${one.entry ?? one.at} ${one.text}`;
+/** Whether a text only removes its part. @param {string} text */
+export const isRemoval = (text) => /^none\.?$/iu.test(text.trim());
+
+/** A value of the report's key `case_notes` as text. @param {string} key @param {string | Record<string, any>} one */
+export function formatValue(key, one) {
+  const indent = TEXT_FIELDS.includes(key) || key === "remarks" ? "" : "  ";
+  if (typeof one === "string") return splitLines(one).map((line, at) => (at && !isBlock(line) ? indent + line : line)).join("\n");
+  if (!one.source) return `${one.line ? `${one.line.file}:${one.line.line}` : one.entry ?? one.at} ${one.text}`;
   const place = one.line ? `${one.line.file}:${one.line.line}` : one.source;
   return [place, one.quote && `"${one.quote}"`, one.remark].filter(Boolean).join(" ");
 }
@@ -39,15 +45,16 @@ export function formatCitation(place, text) {
 export const readPlace = (citation) => /^\s*(.+?:\d+)(?!\S)/u.exec(citation)?.[1] ?? "";
 
 /**
- * Return the values of a field, each as its lines.  Code, a command and indented prose continue a value.
+ * Return the values of a field, each as its lines.  Code, a command, indented prose and the list in a step continue a value.
  * @param {string} key @param {string} text
  */
 export function splitValues(key, text) {
   /** @type {string[][]} */
   const values = [];
   for (const line of splitLines(text)) {
-    const continues = isBlock(line) || (!ONE_LINE.has(key) && (isCommand(line) || /^ +(?!\w+(?: \w+)?[*_]* ?:)\p{L}/u.test(line)));
-    const words = isBlock(line) ? line : (LISTS.has(key) ? line.replace(LIST_MARKER, "") : line).trim();
+    const isNested = LISTS.has(key) && /^ +(?:-|\d{1,3}\.) /u.test(line) && Boolean(values.at(-1)?.[0].endsWith(":"));
+    const continues = isNested || isBlock(line) || (!ONE_LINE.has(key) && (isCommand(line) || /^ +(?!\w+(?: \w+)?[*_]* ?:)\p{L}/u.test(line)));
+    const words = isBlock(line) ? line : (LISTS.has(key) && !isNested ? line.replace(LIST_MARKER, "") : line).trim();
     if (continues && values.length) values.at(-1)?.push(words);
     else values.push([words]);
   }
@@ -69,7 +76,7 @@ export function writeNotes({ author, caseNumber, sections }) {
     /* What pcmklog did not understand has no field, and must not get lost. */
     lines.push(...withheld.map((text) => `<!-- ${text.replaceAll("-->", "-- >")} -->`));
     /* Without any heading, notes on the case would pass for notes on its only incident. */
-    return at === 1 || (at && lines.length) ? ["", `## ${heading}`, ...lines] : lines;
+    return at === 1 || (heading && lines.length) ? ["", `## ${heading}`, ...lines] : lines;
   });
   return [`Author: ${author}`, ...(caseNumber ? [`Case: ${caseNumber}`] : []), ...written, ""].join("\n");
 }

@@ -5,7 +5,7 @@ import { byId, findAll, findTarget, getField, make, makeButton, saveFile } from 
 import { draft, edited, findSection, followDraft, isDraftPending, isDraftStored, loadDraft, readReportNotes, storeDraft } from "./draft.js";
 import { EventEditor } from "./event-editor.js";
 import { checkExport } from "./export-check.js";
-import { LABELS, writeNotes } from "./notes-format.js";
+import { LABELS, TEXT_FIELDS, writeNotes } from "./notes-format.js";
 import { makeStoryMenu, makeTimelineMenu, saveCustomerPage } from "./sharing.js";
 import { followUnpacking, unpackStory } from "./story.js";
 import { REPORT_ZONE } from "./time.js";
@@ -13,14 +13,16 @@ import { REPORT_ZONE } from "./time.js";
 /** @type {Record<string, string>} */
 const HINTS = {
   cause: 'Begin an unconfirmed cause with "Not established"', summary: "The headline; without it, the cause is the headline",
-  impact: "Who was affected, and how", now: "Steps that restore the service, one on each line", fix: "Steps that remove the cause",
+  question: "What the customer asked", state: "The nodes and services at the end of the logs",
+  risks: "What would break the next failover, start or reboot", doubts: 'Replaces "Not established"',
+  impact: "Who was affected, and how", now: "Steps that restore the service, one on each line. Any step of yours replaces all of pcmklog's", fix: "Steps that remove the cause",
   prevention: "Steps that avoid a recurrence", actions: "What was done or agreed",
   evidence: 'FILE:LINE "quotation", or pin a line in the log', rejected: "Why pcmklog's cause is wrong",
   timeline: `14:20 the customer called (times are in ${REPORT_ZONE})`, hidden_entries: "FILE:LINE, or use the buttons in the timeline",
   reworded_entries: "FILE:LINE and the new text",
 };
 /** If the report was written with these fields, it no longer has our own texts for them. */
-const IRREVERSIBLE = ["cause", "rejected", "summary", "impact"];
+const IRREVERSIBLE = [...TEXT_FIELDS, "rejected", "summary", "now", "fix", "prevention"];
 /** @type {EventEditor[]} */
 const editors = [];
 const about = getField("notes-about");
@@ -71,7 +73,7 @@ function discardDraft() {
 function addTimelineTools(root, table) {
   for (const row of findAll("[data-story] .row.of-timeline", root)) {
     const story = /** @type {HTMLElement} */ (row.closest("[data-story]"));
-    const place = draft.sections.findIndex((section) => section.incident === story.dataset.story);
+    const place = draft.sections.findIndex((section) => (section.incident ?? "all") === story.dataset.story);
     const tools = make("div", "timeline-tools", makeTimelineMenu(table));
     row.firstElementChild?.after(tools);
     if (place >= 0) editors.push(new EventEditor(story, () => draft.sections[place], tools));
@@ -117,7 +119,7 @@ export async function connectNotes(table) {
   });
   byId("notes-page").addEventListener("click", () => {
     if (!saveCustomerPage(table)) return;
-    status.textContent = "The saved page has the story in view and its cited lines. Read it before you send it.";
+    status.textContent = "The saved page has the post-mortem that is in view. Read it before you send it.";
   });
   /* A picture of a chart has the author's entries as labels. */
   byId("verdict").addEventListener("click", (event) => { if (findTarget(event, ".chart-save") && !checkExport(table)) event.stopPropagation(); });

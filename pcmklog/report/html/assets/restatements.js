@@ -9,8 +9,8 @@ import { formatReportTime, formatTime } from "./time.js";
 /** @typedef {{place: string, at: number, clocks: string[], phrases: string[], isEdited: boolean}} Traces */
 
 const SAME_MOMENT_MS = 1000;
-const PASSAGES = ".row:is(.of-cause, .of-evidence, .of-doubts) :is(p, .listed-line), .row.of-impact td.main";
-const KEPT = ".drafted, .replaced, .noted-citation, .unverified";
+/** The classes of a sentence are those of part_rows.py. */
+const PASSAGES = ".sentence, .listed-line:not(.noted-citation), .of-doubts li, .of-work li";
 
 /** @param {string} text */
 const joinWords = (text) => ` ${(text.toLowerCase().match(/[\p{L}\p{N}_]+/gu) ?? []).join(" ")} `;
@@ -19,7 +19,7 @@ const joinWords = (text) => ` ${(text.toLowerCase().match(/[\p{L}\p{N}_]+/gu) ??
 function listWithdrawn(story) {
   return listRows(story).flatMap((row) => {
     const isEdited = row.matches(".is-hidden") || Boolean(row.dataset.noted);
-    if (!row.dataset.phrases || !(isEdited || row.matches(".replaced"))) return [];
+    if (!row.dataset.phrases || !(isEdited || row.matches(".is-dropped"))) return [];
     const at = readMoment(row);
     const clocks = [formatTime, formatReportTime].map((format) => format(at).slice(11, 19));
     return [{ place: readSource(row), at, clocks, phrases: row.dataset.phrases.split(","), isEdited }];
@@ -35,9 +35,10 @@ const hasClock = (text, entry) => entry.clocks.some((clock) => text.includes(clo
 /** @param {HTMLElement} passage @param {Traces[]} own the entries of its incident @param {Traces[]} edited those of all incidents */
 function isRestatement(passage, own, edited) {
   const text = passage.textContent ?? "";
-  if (passage.closest(KEPT) || isAuthorsText(text)) return false;
+  if (passage.closest(".replaced, .drafted:not(.of-evidence, .has-ours)") || isAuthorsText(text)) return false;
   const places = new Set(findAll("[data-place]", passage).map((link) => link.dataset.place));
-  const isOwn = own.some((entry) => places.has(entry.place) || hasClock(text, entry) || hasPhrase(text, entry));
+  const suspected = passage.matches(".anywhere") ? edited : own;
+  const isOwn = !passage.matches(".elsewhere") && suspected.some((entry) => places.has(entry.place) || hasClock(text, entry) || hasPhrase(text, entry));
   return isOwn || edited.some((entry) => places.has(entry.place) || (hasClock(text, entry) && hasPhrase(text, entry)));
 }
 
@@ -63,29 +64,30 @@ export function hideChartLabels(story) {
   }
 }
 
-/** Remove a passage, and the item or list that it leaves empty. @param {HTMLElement} passage */
-function removePassage(passage) {
-  if (passage.matches("td")) return passage.replaceChildren();
+/** Remove a passage, and the paragraph, item or list that it leaves empty. @param {HTMLElement} passage */
+export function removePassage(passage) {
   let part = passage;
-  while (part.parentElement?.matches("li, ul, .listed-lines") && part.parentElement.children.length === 1) part = part.parentElement;
-  return part.remove();
+  const isAlone = (/** @type {HTMLElement} */ child) => child.parentElement?.textContent?.trim() === child.textContent?.trim();
+  while (part.parentElement?.matches("p, li, ul, ol, .listed-lines") && isAlone(part)) part = part.parentElement;
+  if (part.matches(".of-doubts ul")) part.previousElementSibling?.remove(); /* It introduces the list. */
+  part.remove();
 }
 
 /** @param {HTMLElement} root @param {HTMLElement} story @param {Traces[]} own @param {Traces[]} edited */
 function withdrawFromStory(root, story, own, edited) {
   const { incident, event = "", plainCause = "" } = draft.sections.find((one) => one.incident === story.dataset.story) ?? {};
-  const select = (/** @type {string} */ selector, /** @type {HTMLElement} */ parent) => findAll(selector, parent).filter((part) => isRestatement(part, own, []));
-  for (const title of [...select(".headline", story), ...select(`[data-title-of="${incident}"]`, root)]) title.replaceChildren(...drawWords(event));
-  for (const cause of [...select(".of-cause .sentence", story), ...select(`[data-cause-of="${incident}"]`, root)]) {
-    cause.replaceChildren(...(cause.matches(".sentence + *") ? [] : drawWords(plainCause)));
+  const select = (/** @type {string} */ selector, /** @type {HTMLElement} */ parent) => findAll(selector, parent).filter((part) => isRestatement(part, own, edited));
+  if (incident) {
+    for (const title of [...select(".headline", story), ...select(`[data-title-of="${incident}"]`, root)]) title.replaceChildren(...drawWords(event));
+    for (const cause of [...select(".leading", story), ...select(`[data-cause-of="${incident}"]`, root)]) cause.replaceChildren(...drawWords(plainCause));
   }
-  findAll(PASSAGES, story).filter((part) => isRestatement(part, own, edited)).forEach(removePassage);
+  select(PASSAGES, story).forEach(removePassage);
   for (const bar of listShowingBars(story, own.filter((entry) => entry.isEdited))) bar.removeAttribute("title");
 }
 
 /** Change a copy of the verdict, which has all incidents and the draft. @param {HTMLElement} root */
 export function withdrawRestatements(root) {
-  const stories = findAll("article[data-story]", root).map((story) => ({ story, own: listWithdrawn(story) }));
+  const stories = findAll("[data-story]", root).map((story) => ({ story, own: listWithdrawn(story) }));
   const edited = stories.flatMap(({ own }) => own.filter((entry) => entry.isEdited));
   for (const { story, own } of stories) if (own.length || edited.length) withdrawFromStory(root, story, own, edited);
 }
