@@ -33,6 +33,8 @@ CLASSES = {heading: name for name, heading in HEADINGS.items()} | {
     parts.OTHER_INCIDENTS: "of-others",
     "Ruled out": "ruled-out",
     "Planned work": "of-work",
+    "Findings": "of-findings",
+    "What these lines cannot show": "of-limits",
     "Not covered": "of-limits",
     "Still needed": "of-limits",
     "Procedure": "guide",
@@ -91,8 +93,9 @@ def _mark_sentences(row: PageRow, sentences: Sentences) -> Markup:
 def list_incident_sentences(account: Account) -> Iterator[tuple[Text, str]]:
     """Yield our sentences about an incident.  The first of the cause is replaced instead of being left out."""
     narrative, resolve = account.narrative, account.writer.resolve
-    facts = (*narrative["consequences"], *(line["reason"] for line in narrative["outages"]))
-    yield from ((resolve(prose), "own") for prose in (*facts, *narrative["cause_sentences"], *narrative["doubts"]))
+    impact = (*narrative["consequences"], *(line["reason"] for line in narrative["outages"]))
+    cause = (*narrative["cause_sentences"], *narrative["factors"], *narrative.get("settings", ()))
+    yield from ((resolve(prose), "own") for prose in (*impact, *cause, *narrative["doubts"]))
     yield from ((text, "own") for text in background.list_responses(account.writer, has_times=False)[:1])
     yield from ((resolve(prose), "own leading") for prose in narrative["cause_sentences"][:1])
     yield from ((resolve(prose), "own of-diagnosis") for prose in narrative["risks"])
@@ -101,6 +104,7 @@ def list_incident_sentences(account: Account) -> Iterator[tuple[Text, str]]:
 def list_cluster_sentences(writer: Writer, small: Sequence[Account] = ()) -> Iterator[tuple[Text, str]]:
     """Yield our sentences about the whole cluster, and about some small incidents."""
     for account in small:
+        yield account.title, f"elsewhere title-of-{account.incident['id']}"
         yield from ((writer.resolve(prose), "elsewhere") for prose in account.narrative["consequences"])
         yield from ((writer.resolve(prose), "elsewhere of-risk") for prose in account.narrative["risks"])
     if narrative := writer.postmortem.get("narrative"):
@@ -125,9 +129,8 @@ def pair_rows(own: Sequence[PageRow], for_customer: Sequence[PageRow]) -> list[P
         place = next((place for place, other in enumerate(others) if other.heading == row.heading), None)
         version = Markup("") if place is None else others.pop(place).content
         paired.append(row._replace(content=add_customer_version(row.content, version)))
-    for row in others:
-        paired.append(row._replace(content=add_customer_version(Markup(""), row.content), is_hidden=True))
-    return paired
+    added = (row._replace(content=add_customer_version(Markup(""), row.content), is_hidden=True) for row in others)
+    return [*paired, *added]
 
 
 def add_customer_version(own: Markup, for_customer: Markup) -> Markup:

@@ -33,7 +33,7 @@ ROW = Markup(
     '<tr {attributes}><td class="event-mark">{mark}</td><td class="event-time">{time}</td>'
     '<td class="event-node">{node}</td><td class="event-text">{text}</td><td class="event-source">{source}</td></tr>\n'
 )
-NO_EVENTS = Markup('<p class="no-events">The input does not show when the events happened.</p>\n')
+NO_EVENTS = Markup('<p class="no-events" data-internal>The input does not show when the events happened.</p>\n')
 LEFT_OUT = Markup(
     '<p class="meta">The table omits {} between its rows.'
     "<span data-internal> The command <code>pcmklog timeline</code> lists all events.</span></p>\n"
@@ -42,12 +42,14 @@ FLAGS = ("is_cause", "is_fault", "is_milestone", "is_noted", "is_hidden")
 
 
 def list_case_events(writer: Writer) -> list[KeyedEvent]:
-    """Return the timeline of a report without an incident.  That of a list of incidents has only an author's entries."""
+    """Return the timeline of a report without an incident.  A list of incidents has only an author's entries."""
     postmortem = writer.postmortem
     ours: Sequence[EventLine] = []
     if not postmortem["incidents"] and "timeline" not in writer.noted.get("removed_parts", ()):
         ours = postmortem.get("automatic", postmortem).get("other_events", [])
-    added = (KeyedEvent(locate_event(event) if event["text"] else "", event) for event in writer.noted.get("events", ()))
+    added = (
+        KeyedEvent(locate_event(event) if event["text"] else "", event) for event in writer.noted.get("events", ())
+    )
     return sorted((*map(KeyedEvent, list_event_keys(ours), ours), *added), key=lambda row: row.event["at"])
 
 

@@ -59,7 +59,7 @@ def choose_fields(rng, entries):
         "hidden_entries": [key],
         "reworded_entries": [f"{other} Our own `words`."],
         "timeline": [f"{at}Z The customer called", f"{pinned} We saw this.", "none"],
-        "evidence": [f"{pinned} The first sign", f'{pinned} "not in this line"', f"{file}:{int(line) - 1}", "none"],
+        "evidence": [f'{pinned} ":" The first sign', f'{pinned} "not in this line"', f"{file}:{int(line) - 1}", "none"],
     }
     share = rng.choice((0.15, 0.4))
     return {name: rng.choice(texts) if rng.random() < share else "" for name, texts in (VALUES | edits).items()}

@@ -146,6 +146,11 @@ class StoryWriter {
       hide([old]);
       old.after(make("span", `${old.matches(".headline") ? "headline " : ""}drafted`, ...drawWords(title)));
     }
+    for (const old of this.#hasChanged("summary") ? findAll(`p:has(> .title-of-${incident})`, root) : []) {
+      const [time = ""] = /^ \([^)]*\)/u.exec(old.firstElementChild?.nextSibling?.textContent ?? "") ?? [];
+      hide([old]);
+      if (!isRemoval(fields.summary)) old.after(make("p", "drafted", ...drawWords(title), `${time}.`));
+    }
     for (const old of replacesCause ? findAll(`[data-cause-of="${incident}"]`, root) : []) {
       const cause = this.#verdict.isEstablished ? spellOpening(splitValues("cause", fields.cause)) : WORDS.noCause;
       hide([old]);
@@ -156,7 +161,7 @@ class StoryWriter {
   /** Remove what holds only together with our cause. */
   #withdrawDiagnosis() {
     const { fields, incident } = this.#section;
-    if (!incident) return hide(this.#find(".row:is(.of-work, .of-limits)"));
+    if (!incident) return hide(this.#find(".row:is(.of-work, .of-findings, .of-limits)"));
     if (!fields.cause.trim()) this.#fill("of-cause", [make("p", "", WORDS.notEstablished)]);
     if (!fields.doubts.trim()) this.#fill("of-doubts", []);
     if (!fields.risks.trim()) this.#thinOut("of-risks", ".of-diagnosis");
@@ -191,10 +196,10 @@ class StoryWriter {
     hide([...this.#find(".key-steps"), ...findAll(`[data-steps-of="${incident}"]`, root)]);
     const values = STEP_FIELDS.flatMap((key) => splitValues(key, fields[key]));
     const steps = [...new Map(values.map((lines) => [String(lines), lines])).values()].filter((lines) => !isRemoval(lines.join("\n")));
-    const isAboutSymptom = isEstablished && !hasOwnCause;
+    const keepsPrevention = isEstablished && hasOwnCause;
     if (!incident && steps.length === 1) this.#fill("actions", drawValues(steps));
     else if (values.length || isRejected || this.#hasChanged(...STEP_FIELDS)) this.#fill("actions", makeList("ol", steps.map((lines) => make("li", "", ...drawValues([lines])))));
-    else if (incident) this.#thinOut("actions", isAboutSymptom ? "li.test, li.prevention" : "li.test");
+    else if (incident) this.#thinOut("actions", keepsPrevention ? "li.test" : "li.test, li.prevention");
     else if (isEstablished && this.#story.closest(".healthy")) this.#fill("actions", []);
   }
 

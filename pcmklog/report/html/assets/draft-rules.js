@@ -57,7 +57,7 @@ function writeByline(author, noted, hasMain) {
 export function settleNotes({ author, sections: [general, ...others] }) {
   let incidents = others.filter((section) => section.incident);
   const main = incidents.find((section) => section.incident === FORM.mainIncident);
-  const hasMain = Boolean(main) && incidents.every((section) => section === main || !isFilled(section));
+  const hasMain = Boolean(main) && incidents.every((section) => section === main || !isFilled({ ...section, fields: { ...section.fields, summary: "" } }));
   let [caseFields, apartFields] = [general.fields, NO_FIELDS];
   if (main && hasMain) {
     const { moved, kept } = moveIntoMain(general.fields, main.fields);

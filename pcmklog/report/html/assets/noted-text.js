@@ -1,7 +1,7 @@
 /* Draw an author's text as the report would: paragraphs, lists, commands, blocks of code and cited lines. */
 import { escapeControls, make, makeCitation } from "./dom.js";
 import { FORM } from "./draft.js";
-import { isBlock, isCommand, readPlace } from "./notes-format.js";
+import { dropTimestamp, isBlock, isCommand, readPlace } from "./notes-format.js";
 import { findMessageStart, findRow, formatPlace } from "./table.js";
 import { formatTime } from "./time.js";
 
@@ -53,12 +53,22 @@ export function drawValues(values) {
 
 /** @param {string} message */
 export function drawQuotation(message) {
-  const text = message.replace(/(?<!\.)\.$/u, "");
+  const text = dropTimestamp(message).replace(/(?<!\.)\.$/u, "");
   return ['"', make("span", "quote", escapeControls(text.length > MAX_QUOTE ? `${text.slice(0, MAX_QUOTE - 1)}…` : text)), '"'];
 }
 
 /** @param {string} text */
-const simplify = (text) => text.toLowerCase().replace(/[^\p{L}\d]/gu, "");
+const simplify = (text) => text.replace(/\s+/gu, " ").trim().replace(/['`“”„‘’«»]/gu, '"').toLowerCase();
+
+/** Whether a line has a quotation, which may omit some words and the pid of its program. @param {string} line @param {string} quote */
+function hasQuotation(line, quote) {
+  let rest = simplify(line);
+  return quote.replace(/^([\w.()@/-]+): /u, "$1…").split(/\[(?:\.\.\.|…)\]|\.\.\.|…/u).map(simplify).every((part) => {
+    const place = rest.indexOf(part);
+    rest = rest.slice(place + part.length);
+    return place >= 0;
+  });
+}
 
 /** Return the row of `file:line`, whose path may be as short as in the post-mortem; -1 if no single file fits. @param {import("./table.js").Table} table @param {string} place */
 export function findCitedRow(table, place) {
@@ -71,10 +81,12 @@ export function findCitedRow(table, place) {
 /** Read a value of Evidence.  Its `row` is -1 unless the page has that line with that quotation. @param {Table} table @param {string} citation */
 export function readCitation(table, citation) {
   const place = readPlace(citation);
-  const [, quote = "", remark = ""] = /^\s*(?:"(.*)")?\s*(.*)$/su.exec(citation.slice(place.length)) ?? [];
+  const words = citation.slice(citation.indexOf(place) + place.length).trim();
+  /* Words without quotation marks are a quotation too. */
+  const [, quote = words, remark = ""] = /^["“](.*)["”][\s:,.–—-]*(.*)$/su.exec(words) ?? /^['`](.*)['`][\s:,.–—-]*(.*)$/su.exec(words) ?? [];
   const row = table && place ? findCitedRow(table, place) : -1;
   const line = table?.texts[row] ?? "";
-  const isVerified = row >= 0 && quote.split(/\.\.\.|…/u).every((part) => simplify(line).includes(simplify(part)));
+  const isVerified = row >= 0 && hasQuotation(line, quote);
   return { place: table && row >= 0 ? formatPlace(table, row) : place, quote: quote || line, remark, row: isVerified ? row : -1 };
 }
 

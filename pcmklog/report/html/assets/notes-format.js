@@ -35,6 +35,9 @@ export function formatValue(key, one) {
   return [place, one.quote && `"${one.quote}"`, one.remark].filter(Boolean).join(" ");
 }
 
+/** Return a message or a whole line without the time with which it begins. @param {string} text */
+export const dropTimestamp = (text) => text.replace(OWN_PREFIX, "").replace(/^[A-Z][a-z]{2} +\d\d? [\d:.]{8,} +/u, "").replace(/\s+/gu, " ").trim();
+
 /** @param {string} place @param {string} text */
 export function formatCitation(place, text) {
   const quote = text.replace(OWN_PREFIX, "").replace(/ … \(cut\)$/u, "").replace(/\s+/gu, " ").replace(/\p{C}/gu, "...").trim();

@@ -34,7 +34,7 @@ const hasClock = (text, entry) => entry.clocks.some((clock) => text.includes(clo
 
 /** @param {HTMLElement} passage @param {Traces[]} own the entries of its incident @param {Traces[]} edited those of all incidents */
 function isRestatement(passage, own, edited) {
-  const text = passage.textContent ?? "";
+  const text = (passage.matches(".listed-line") ? passage.querySelector("code") : passage)?.textContent ?? "";
   if (passage.closest(".replaced, .drafted:not(.of-evidence, .has-ours)") || isAuthorsText(text)) return false;
   const places = new Set(findAll("[data-place]", passage).map((link) => link.dataset.place));
   const suspected = passage.matches(".anywhere") ? edited : own;
