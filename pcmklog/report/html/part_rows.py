@@ -35,6 +35,7 @@ CLASSES = {heading: name for name, heading in HEADINGS.items()} | {
     "Planned work": "of-work",
     "Findings": "of-findings",
     "What these lines cannot show": "of-limits",
+    "What to ask for": "of-limits",
     "Not covered": "of-limits",
     "Still needed": "of-limits",
     "Procedure": "guide",

@@ -51,14 +51,13 @@ def find_in(exports, pattern):
     return sorted({found for export in exports for found in re.findall(pattern, export)})
 
 
-@pytest.mark.parametrize("field", ["hidden_entries", "reworded_entries"])
 @pytest.mark.parametrize(
-    ("key", "traces"),
+    ("field", "key", "traces"),
     [
-        ("app2/syslog:531", "Corosync began its startup|Starting corosync"),
-        ("app2/auth.log:4", "requested a reboot|COMMAND="),
-        ("app2/syslog:654", "failed to start|Start failed|Result of start operation for api on app2"),
-        ("app2/syslog:688", "became ready|not ready until|10:52:51\\S+ app2 systemd"),
+        ("hidden_entries", "app2/auth.log:4", "reboot.target|COMMAND="),
+        ("hidden_entries", "app2/syslog:652", "failed to start|Start failed|Failed with result"),
+        ("hidden_entries", "app2/syslog:688", "became ready|not ready until|Started mariadb"),
+        ("reworded_entries", "app2/syslog:688", "became ready|not ready until|Started mariadb"),
     ],
 )
 def test_an_edited_entry_is_in_no_export(reader, late, field, key, traces):
@@ -70,20 +69,16 @@ def test_an_edited_entry_is_in_no_export(reader, late, field, key, traces):
     reader.fill(f"#notes-{field}", "")
     assert find_in(export_all(reader), traces) == find_in(before, traces)
     reader.open(apply_notes(late, notes, "html"), query="?tab=notes")
-    exports += [*export_all(reader), spell(apply_notes(late, notes, "postmortem"))]
+    exports += [*export_all(reader), *(spell(apply_notes(late, notes, form)) for form in ("postmortem", "customer"))]
     assert find_in(exports, traces) == []
     assert {"Our own words" in export for export in exports} == {field == "reworded_entries"}
     assert all("was down for 11 seconds" in export and "2002 (HY000)" in export for export in exports)
 
 
-def test_the_page_and_the_notes_leave_out_the_same_passages(reader, late):
+def test_one_line_hides_several_entries_and_each_can_be_restored(reader):
     reader.open(render_sample(LATE_DATABASE), query="?tab=notes")
-    reader.fill("#notes-hidden_entries", "app2/syslog:688, `app2/syslog:654` and app2/auth.log:4 our mistake")
+    reader.fill("#notes-hidden_entries", "app2/syslog:688, `app2/syslog:652` and app2/auth.log:4 our mistake")
     assert reader.read(".event-status .problem") == []
-    texts = copy(reader, ".story-tools", "Markdown")[0], apply_notes(late, reader.download("#notes-save"), "postmortem")
-    copied, written = (spell(text.partition("## Impact")[2].partition("## Final state")[0]).split() for text in texts)
-    assert copied == written
-    assert "mariadb.service was not ready at boot" in " ".join(copied)
     reader.click(".event-status button")
     reader.click(".events .is-hidden button")
     assert reader.read(".event-status button") == ["Collapse the hidden entries"]

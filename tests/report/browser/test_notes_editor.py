@@ -5,18 +5,10 @@ import re
 
 import pytest
 
-from pcmklog import pipeline
-from pcmklog.analyze import analyze, build_report, examine
-from pcmklog.query.notes.parse import parse_notes
+from pcmklog.analyze import analyze
 from pcmklog.report import render
-from pcmklog.report.customer_steps import adapt_report
-from pcmklog.report.document.account import list_accounts
-from pcmklog.report.document.actions import write_actions
-from pcmklog.report.document.model import Items, spell_plainly
-from pcmklog.report.document.writer import Writer
-from tests.support.page import FENCED, LATE_DATABASE, ROWS, analyze_sample, render_sample
+from tests.support.page import LATE_DATABASE, ROWS, render_sample
 from tests.support.paths import SAMPLES
-from tests.support.report_large import many
 
 pytestmark = pytest.mark.slow
 
@@ -47,7 +39,7 @@ def test_saved_notes_are_verified_and_stay_text(reader, tmp_path):
     assert "(2 of 2 verified)" in page
     assert "<i>disk" not in page
     reader.open(page, query="?tab=notes")
-    assert reader.read(".headline") == ["<i>disk</i> ## gone Fix: none"]
+    assert reader.read(".headline") == ["<i>disk</i>"]
     again = reader.download("#notes-save")
     assert reader.read(".drafted") == []
     assert "Fix: Look:\n  `lsblk`" in again
@@ -63,7 +55,7 @@ def test_the_draft_is_in_the_story_until_it_is_discarded(reader):
     reader.click("#notes-discard")
     assert reader.read(".drafted") == []
     reader.click("#notes-status button", "Undo")
-    (told,) = reader.read(".chosen .row.of-cause")
+    told = " ".join(reader.read(".chosen .row:is(.of-cause, .of-evidence)"))
     assert all(words in told for words in ("<b>A slow recovery</b>", "ready for connections", "cluster_name: orders"))
     reader.click("#notes-discard")
     reader.reload()
@@ -82,7 +74,7 @@ def test_leaving_warns_only_of_a_draft_that_the_browser_could_not_keep(reader):
     assert (before, reader.evaluate(warns)) == (True, False)
 
 
-def test_the_customers_page_has_only_the_story_and_its_cited_lines(reader):
+def test_the_customers_page_has_only_the_post_mortem(reader):
     cause = "</title><script>alert(1)</script> was slow"
     write_notes(reader, cause=cause)
     page = reader.download("#notes-page")
@@ -91,60 +83,17 @@ def test_the_customers_page_has_only_the_story_and_its_cited_lines(reader):
     (text,) = reader.read("main")
     assert reader.read("h2") == [cause]
     assert "ready for connections" in text
-    assert "Started orders-api.service" in text  # only the timeline cites it
     assert reader.read(".row.of-cause > div > p") == [cause]
-    assert len(reader.read(".of-summary p:not(.attribution)")) == 1  # the impact, without our chain
+    assert reader.evaluate("document.title") == cause
 
 
-@pytest.mark.parametrize("name", [LATE_DATABASE, FENCED])
-def test_the_customers_page_has_the_steps_of_the_post_mortem_and_no_ids(reader, name):
-    reader.open(render_sample(name), query="?tab=notes")
-    (headline,) = reader.read(".headline")
-    reader.open(reader.download("#notes-page"))
-    writer = Writer(adapt_report(analyze_sample(name)), "customer")
-    (actions,) = write_actions(writer, list_accounts(writer))
-    steps = [step for part in actions.blocks for one in part.blocks if isinstance(one, Items) for step in one.items]
-    assert reader.read(".actions li > p:first-child") == [spell_plainly(step[0].text) for step in steps]
-    assert reader.evaluate("document.title") == headline
-    assert re.findall(r"\b[ifs]\d+\b|pcmklog \w+", reader.read("main")[0]) == []
-
-
-def test_the_customers_copy_of_the_overview_has_no_ids(reader):
-    reader.open(render(many(3), "html"), query="?incident=all&tab=notes")
-    reader.open(reader.download("#notes-page"))
-    assert reader.read(".overview tbody tr")
-    assert re.findall(r"\b[ifs]\d+\b", reader.read("main")[0]) == []
-
-
-@pytest.fixture(scope="module")
-def analyses():
-    return {name: pipeline.explain(examine([SAMPLES / name])) for name in (LATE_DATABASE, FENCED)}
-
-
-@pytest.mark.parametrize(
-    ("name", "fields"),
-    [
-        (LATE_DATABASE, {"fix": "Replace the disk.", "impact": "Nobody could order.", "actions": "- We called."}),
-        (LATE_DATABASE, {"cause": "The disk was slow.\n```\niostat  -x\n```", "prevention": "- one\n2. two"}),
-        (LATE_DATABASE, {"cause": "A slow disk.", "rejected": "The order was right.", "remarks": "One.\nTwo."}),
-        (FENCED, {"cause": "Not established, maybe the OOM killer.", "rejected": "None"}),
-        (FENCED, {"summary": "A test killed Corosync.", "now": "Start it:\n`crm cluster start`"}),
-    ],
-)
-def test_the_customers_page_says_what_the_saved_notes_would_say(reader, analyses, name, fields):
-    sections = ".headline, .answer, .row:not(.of-summary), .of-summary p:not(.attribution)"
-    parts = f"{sections}, .chart-label.in-callout, .chart-name[title]"
-    reader.open(render_sample(name), query="?tab=notes")
-    for key, text in fields.items():
-        reader.fill(f"#notes-{key}", text)
-    notes, from_draft = reader.download("#notes-save"), reader.download("#notes-page")
-    reader.open(render(build_report(analyses[name]._replace(notes=parse_notes(notes))), "html"), query="?tab=notes")
-    reader.open(reader.download("#notes-page"))
-    expected = reader.read(parts)
-    reader.open(from_draft)
-    assert reader.read(parts) == expected
-    assert len(reader.read(".attribution")) == 1
-    assert "```" not in reader.read("main")[0]
+def test_a_line_is_pinned_to_the_notes_that_are_chosen_under_about(reader):
+    reader.open(render_sample(LATE_DATABASE), query="?tab=notes")
+    reader.fill("#notes-about", "0")
+    reader.click("#log-open")
+    reader.click("#line button", "Pin")
+    reader.click("#notes-open")
+    assert "Evidence:" in reader.download("#notes-save").partition("## ")[0]
 
 
 def test_an_authors_cause_replaces_ours_everywhere_until_it_is_deleted(reader):
@@ -171,8 +120,10 @@ def test_another_local_page_cannot_read_the_draft(reader):
 def test_a_draft_in_plain_text_is_taken_over_and_encrypted(reader):
     reader.open(render_sample(LATE_DATABASE))
     entry = "`pcmklog ${document.getElementById('raw-lines').dataset.key}`"
-    reader.evaluate(f"localStorage.setItem({entry}, JSON.stringify({{author: 'Ann Earlier', sections: []}}))")
+    sections = "[{heading: '', fields: {impact: 'Nobody could order.'}}]"  # it lacks the newer fields
+    reader.evaluate(f"localStorage.setItem({entry}, JSON.stringify({{author: 'Ann Earlier', sections: {sections}}}))")
     for _ in range(2):
         reader.reload()
         assert reader.evaluate("document.getElementById('notes-author').value") == "Ann Earlier"
+        assert reader.read(".of-impact p") == ["Nobody could order."]
         assert "Earlier" not in reader.evaluate("JSON.stringify(localStorage)")

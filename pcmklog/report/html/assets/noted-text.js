@@ -107,7 +107,7 @@ function shortenLine(table, row, quote) {
   const text = table.texts[row];
   if (!table.at[row]) return flatten(text);
   const [header, message] = [text.slice(0, findMessageStart(table, row)), text.slice(findMessageStart(table, row))];
-  const [, program, afterProgram = ""] = /(\S+?) *(?:\[\d+\])?: (.*)$/u.exec(header) ?? [];
+  const [, program, afterProgram = ""] = /(\S+)\[\d+\]: (.*)$/u.exec(header) ?? [];
   const whole = flatten(`${program ?? table.daemons[table.daemon[row]]}: ${afterProgram}${message}`);
   if (whole.length <= MAX_WHOLE_MESSAGE && quote !== text && whole.includes(quote)) return whole;
   if (quote === text || !whole.includes(quote)) return whole.replace(DETAIL, " ...");

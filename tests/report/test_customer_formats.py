@@ -1,0 +1,31 @@
+"""The customer's page and the list of outages have nothing that only an engineer can use."""
+
+import re
+from html import unescape
+
+import pytest
+
+from pcmklog.report import render
+from tests.support.page import FENCED, LATE_DATABASE, analyze_sample
+from tests.support.paths import SAMPLES
+from tests.support.reports import write_views
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.mark.parametrize("name", [LATE_DATABASE, FENCED, "bundles/corosync3-healthy.tar.gz"])
+def test_the_customers_page_has_no_scripts_ids_or_commands_of_ours(name):
+    body = render(analyze_sample(name), "customer").partition("</style>")[2]
+    assert re.findall(r"<(?:script|button|template)| data-(?!label)[\w-]+| hidden\b", body) == []
+    text = unescape(re.sub(r"<[^>]*>", "", body.partition("<main")[2]))
+    assert re.findall(r"\b[ifs]\d+\b|pcmklog \w+", text) == []
+    assert "State at the end of the logs" in text
+
+
+def test_both_formats_list_several_incidents(run, tmp_path):
+    views = write_views(run, SAMPLES / "outages/three-silent-outages.tar.xz", tmp_path, ["customer", "outages"])
+    assert views["outages"].startswith("# Outages in cluster `silent`\n")
+    assert len(re.findall(r"(?m)^\| i\d ", views["outages"])) == 3
+    assert "## What to do" not in views["outages"]
+    assert "<title>3 incidents in cluster silent</title>" in views["customer"]
+    assert views["customer"].count('class="incident-title"') == 3
