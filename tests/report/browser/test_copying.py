@@ -11,7 +11,7 @@ from tests.support.page import LATE_DATABASE, ROWS, analyze_sample, render_sampl
 
 pytestmark = pytest.mark.slow
 
-HOSTILE = "# <img src=x onerror=alert(1)> **a** | [b](c) _d_ &amp;"
+HOSTILE = "# <img src=x onerror=alert(1)> *a* | [b](c) _d_ &amp;"
 
 
 def test_the_copied_markdown_has_the_parts_of_the_post_mortem(reader):
@@ -19,7 +19,7 @@ def test_the_copied_markdown_has_the_parts_of_the_post_mortem(reader):
     text, html = copy(reader, ".story-tools", "Markdown")
     markdown = MarkdownIt("commonmark").enable("table")
     copied, written = (
-        re.sub(' class="language-sh"|\n', "", markdown.render(own[own.index("**Cause:**") :]))
+        re.sub(r' class="language-\w+"|\n', "", markdown.render(own[own.index("**Cause:**") :]))
         for own in (text, render(analyze_sample(LATE_DATABASE), "postmortem"))
     )
     assert copied.startswith(written)

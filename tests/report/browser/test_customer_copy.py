@@ -55,7 +55,7 @@ def find_in(exports, pattern):
     ("field", "key", "traces"),
     [
         ("hidden_entries", "app2/auth.log:4", "reboot.target|COMMAND="),
-        ("hidden_entries", "app2/syslog:652", "failed to start|Start failed|Failed with result"),
+        ("hidden_entries", "app2/syslog:654", "failed to start|Start failed|Failed with result"),
         ("hidden_entries", "app2/syslog:688", "became ready|not ready until|Started mariadb"),
         ("reworded_entries", "app2/syslog:688", "became ready|not ready until|Started mariadb"),
     ],
@@ -77,7 +77,7 @@ def test_an_edited_entry_is_in_no_export(reader, late, field, key, traces):
 
 def test_one_line_hides_several_entries_and_each_can_be_restored(reader):
     reader.open(render_sample(LATE_DATABASE), query="?tab=notes")
-    reader.fill("#notes-hidden_entries", "app2/syslog:688, `app2/syslog:652` and app2/auth.log:4 our mistake")
+    reader.fill("#notes-hidden_entries", "app2/syslog:688, `app2/syslog:654` and app2/auth.log:4 our mistake")
     assert reader.read(".event-status .problem") == []
     reader.click(".event-status button")
     reader.click(".events .is-hidden button")
@@ -89,7 +89,7 @@ def test_a_hidden_command_is_in_no_export_of_its_incident_or_of_the_list(reader)
     reader.open(render_sample(TRIO), query="?incident=all&tab=notes")
     reader.click(".overview tr:nth-child(10) [data-choice]")
     assert find_in(export_all(reader), "kill -9 2785")
-    reader.click(".chosen .events tbody tr:nth-child(1) [title^=Hide]")
+    reader.click(".chosen .events [data-key$='bern/var/log/auth.log:248'] [title^=Hide]")
     exports = export_all(reader)
     reader.click(".chosen .neighbours [data-choice=all]")
     assert find_in([*exports, *export_all(reader)], "kill -9 2785") == []

@@ -66,7 +66,8 @@ def test_an_edited_timeline_is_the_same_after_a_round_trip_through_notes(reader,
     report = build_report(done._replace(notes=parse_notes(notes := reader.download("#notes-save"))))
     assert report["case_notes"]["warnings"] == []
     table = render(report, "postmortem").partition("## Timeline")[2].partition("##")[0].strip().splitlines()[2:]
-    assert [line.split(" | ")[0].strip("| ") for line in table] == [row[1] for row in edited]
+    times = (line.split(" | ")[0].strip("| ") for line in table)
+    assert [*filter(None, times)] == [row[1] for row in edited]  # a row without a time marks a long gap
     page = render(report, "html")
     reader.open(page, query="?tab=notes")
     assert read_timeline(reader) == edited
@@ -140,6 +141,8 @@ def test_the_editor_and_the_menus_are_accessible(reader, dark):
 
 def test_the_chart_drops_our_words_for_an_entry_that_was_reworded(reader):
     reader.open(render_sample(LATE_DATABASE))
-    assert "Corosync began its startup" in reader.read(".chosen .chart-label")
-    reword_entry(reader, 2, "The node came back")
-    assert "Corosync began its startup" not in reader.read(".chosen .chart-label")
+    assert "Start failed" in reader.read(".chosen .chart-label")
+    reader.click(".events [data-key$=':654'] [title^=Reword]")
+    reader.fill(".event-what input", "The service had a problem")
+    reader.press("Enter")
+    assert "Start failed" not in reader.read(".chosen .chart-label")
