@@ -30,7 +30,6 @@ from pcmklog.report.postmortem.types import (
     Entry,
     Incident,
     NotedParts,
-    has_own_steps,
     is_concluded,
     select_entries,
 )
@@ -84,12 +83,6 @@ class Account:
     def has_notes(self) -> bool:
         """Whether an author has written about it."""
         return "attribution" in self.incident
-
-    @property
-    def has_noted_advice(self) -> bool:
-        """Whether an author has written something that bears on what to do, unlike a change of the timeline."""
-        has_steps = has_own_steps(self.incident)
-        return self.is_concluded or self.has_noted_impact or has_steps or bool(self.incident.get("done"))
 
     @cached_property
     def title(self) -> Text:
