@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from datetime import datetime
 
 from pcmklog.report import facts, wording
 from pcmklog.report.document.account import Account
@@ -42,6 +43,14 @@ def find_incident_day(account: Account) -> str:
     """Return a moment of the day on which the times without a date in the sentences about an incident are."""
     headline = account.writer.findings.get(account.row.get("headline"), {})
     return str(headline.get("at") or account.row.get("began") or "")
+
+
+def format_local_beginning(account: Account) -> str:
+    """Return when an incident began in the zone of its node; nothing if the report is in that zone."""
+    began, local = account.row.get("began"), account.writer.findings.get(account.row.get("headline"), {}).get("local")
+    if not (began and local and account.incident["title"].get("local_time")):
+        return ""
+    return f"{datetime.fromisoformat(began).astimezone(datetime.fromisoformat(local).tzinfo):%H:%M:%S}"
 
 
 def list_quoted_times(report: Report) -> list[str]:
