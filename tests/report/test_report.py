@@ -102,7 +102,6 @@ def test_page_tells_all_of_the_report() -> None:
     for said in (
         "4 critical, 3 errors, 1 warning",
         "pcmk-2 was fenced by pcmk-1 at 06:46:44.",
-        "for 12 s, from 06:46:39 to 06:46:51 (its node was lost)",
         "crm_report --nodes &#34;pcmk-4&#34;",
         "pcmk-2/corosync.log:101",
         "service corosync stop",

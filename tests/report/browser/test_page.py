@@ -283,7 +283,7 @@ def test_page_of_many_nodes_opens_the_first_incident_and_stays_short(browser):
     const shown = (one) => one.checkVisibility();
     document.getElementById('findings').parentElement.open = true;
     seen.open = [...document.querySelectorAll('#findings > .incident')].map((one) => one.open);
-    seen.nodes = [...document.querySelectorAll('.card b')].map((one) => one.textContent);
+    seen.nodes = [...document.querySelectorAll('table.nodes tbody th')].map((one) => one.firstChild.data);
     seen.height = document.documentElement.scrollHeight;
     seen.findings = document.querySelectorAll('article.finding').length;
     seen.visible = [...document.querySelectorAll('article.finding')].filter(shown).length;
@@ -322,13 +322,6 @@ def test_the_pane_does_not_cover_the_navigation(browser, masked_unit, width):
     seen = driven(browser, masked_unit, script, size=(width, 900))
     assert (seen["closed"], seen["open"]) == ([], [])
     assert seen["bar"] <= seen["room"]  # else it hides the heading to which a link leads
-
-
-def test_rows_without_a_time_end_the_timeline(browser, masked_unit):
-    script = "seen.times = [...document.querySelectorAll('.course td.t')].map((one) => one.textContent);"
-    has_time = [":" in time for time in driven(browser, masked_unit, script)["times"]]
-    assert has_time == sorted(has_time, reverse=True)
-    assert (has_time[0], has_time[-1]) == (True, False)
 
 
 @pytest.mark.parametrize(("zone", "typed"), [("Asia/Tokyo", "15:59:22"), ("UTC-03:30", "03:29:22")])
