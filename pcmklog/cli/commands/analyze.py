@@ -79,7 +79,7 @@ def analyze(  # noqa: PLR0913 - one parameter an option
             "--format",
             "-f",
             metavar="FORMAT",
-            help="html, json (defaults), postmortem, customer, outages, md, text, svg, png.",
+            help="html and json (the defaults), postmortem, customer, outages, md, text, svg or png.",
         ),
     ] = [],  # noqa: B006 - typer copies it
     output: Annotated[

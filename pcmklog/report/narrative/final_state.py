@@ -21,6 +21,7 @@ from pcmklog.report.narrative.types import Outcome, Prose
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.causes import is_setting, load_graph
 from pcmklog.state.nodes.roster import list_standby_nodes
+from pcmklog.state.resources.cut_off import EITHER_END
 from pcmklog.state.resources.left_down import list_down_services
 from pcmklog.state.resources.places import Place
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, index_services
@@ -130,8 +131,9 @@ def _describe_lasting(reports: Sequence[IncidentReport]) -> Prose:
 def _describe_unreachable(reports: Sequence[IncidentReport]) -> Prose:
     """Return that the problem continues if a service is running where clients do not reach it."""
     faults = [one for report in reports for one in report.findings if one.code in load_graph().unreachable]
-    names = [name for finding in faults for name in finding.resources]
-    verb = "cannot" if all(finding.severity in GRAVE for finding in faults) else "may be unable to"
+    names = [finding.extra.get("service") or name for finding in faults for name in finding.resources]
+    is_certain = all(finding.severity in GRAVE and finding.variant != EITHER_END for finding in faults)
+    verb = "cannot" if is_certain else "may be unable to"
     return say(f"The problem is not resolved, because clients {verb} reach `<names>`", names=names) if names else []
 
 

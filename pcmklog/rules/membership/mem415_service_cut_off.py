@@ -11,7 +11,7 @@ it is configured. Without a connectivity check nothing moves the service.
 
 ## What to do
 1. [changes] Repair the link of <interface> on <node>. Check its cable, switch port or virtual network.
-   [goal: work-on-node] until then, <service> runs on another node.
+   [goal: work-on-node] <service> runs on another node until the link is repaired.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from collections.abc import Iterator
 
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.state.resources.cut_off import find_cut_off_addresses
+from pcmklog.state.resources.cut_off import EITHER_END, find_cut_off_addresses
 from pcmklog.store import Store
 from pcmklog.words import clock
 
@@ -47,7 +47,7 @@ def service_cut_off(store: Store) -> Iterator[Finding]:
             title,
             at=one.since,
             evidence=(*one.proofs, *filter(None, [one.run.since_event])),
-            variant="" if one.interface else "either-end",
+            variant="" if one.interface else EITHER_END,
             extra={
                 "service": one.service,
                 "address": one.address,

@@ -14,6 +14,7 @@ from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.tables import Run, list_runs
 from pcmklog.store import Store
 
+EITHER_END = "either-end"  # the variant of a finding if the link may have failed at the other node instead
 ASSUMED_PREFIX = "24"  # of an address resource without cidr_netmask
 
 
