@@ -21,6 +21,7 @@ from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.entries import limit_rows, write_report_rows
 from pcmklog.report.narrative.prose import locate, make_sentence, quote_line, say
 from pcmklog.report.narrative.types import EventLine, Prose
+from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.nodes.absences import find_absence
 from pcmklog.timeline.build import read_timeline
@@ -222,7 +223,7 @@ def _word_finding(case: IncidentContext, finding: Finding, event: CitedEvent) ->
 
 def _is_unclean_after_shutdown(case: IncidentContext, finding: Finding) -> bool:
     """Return whether a status calls a node unclean only because the restarted cluster has not seen it yet."""
-    if (finding.code, finding.variant) != ("MEM407", "unclean") or finding.node is None:
+    if finding.code not in load_graph().node_losses or finding.variant != "unclean" or finding.node is None:
         return False
     absence = find_absence(case.store, finding.node, finding.at)
     return absence is not None and absence.is_planned and absence.rejoined is None and absence.lost is None

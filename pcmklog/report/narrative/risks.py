@@ -19,7 +19,7 @@ from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.prose import compose, drop_repeats, say
 from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.advice.final_state import FinalState, read_final_state
-from pcmklog.rules.engine.causes import is_setting
+from pcmklog.rules.engine.causes import is_setting, load_graph
 from pcmklog.state.nodes.roster import list_standby_nodes
 from pcmklog.state.resources.left_down import list_down_services
 from pcmklog.store import Store
@@ -155,6 +155,7 @@ def _describe_recurrence(case: IncidentContext) -> Prose:
     if cause is None:
         return ["The failure can recur until its cause is found."]
     is_down = any(case.is_still_down(claim.outage) for claim in case.main_outages)
+    is_down = is_down or bool(case.select_findings(load_graph().unreachable))
     if isinstance(cause, concluded.UnitOutOfOrder):
         return ["No fix is logged, so the next reboot can fail in the same way."]
     return [] if is_down or _is_passing(cause) else _describe_missing_fix(report, cause)

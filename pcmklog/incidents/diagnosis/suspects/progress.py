@@ -18,6 +18,7 @@ from pcmklog.incidents.failures.tied_lines import reports_trouble
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.programs import is_kind
+from pcmklog.state.resources.failures import Failure as FailedOperation
 from pcmklog.state.resources.failures import find_failures
 
 MIN_STEPS = 3
@@ -29,6 +30,7 @@ WAITING = compile_lazily(
 )
 PASSING = compile_lazily(r"\d+:\d\d(?::\d\d)?[\d.]*|\d[\d.]* ?(?:m?s|sec\w*|min\w*)\b|(?i:\bpid)\W{1,2}\d+")
 """What changes from line to line without any work: times, durations and process ids."""
+ANNOUNCED_WAIT = compile_lazily(r"(?i)\bwait(?:ing)?(?: for| up to| at most)* (\d{1,6}) ?(?:s|secs?|seconds)\b")
 NUMBER = compile_lazily(r"\d+")
 USUAL_S = 600.0  # before an operation, in which a running service shows its ordinary work
 
@@ -53,6 +55,15 @@ def select_progress(
     return [*steps.values()] if is_steady and len(steps) >= MIN_STEPS else []
 
 
+def find_longer_wait(lines: Sequence[LogLine], began: float, ended: float) -> LogLine | None:
+    """Return the line in which a service announces a wait that is longer than all the time that its operation had."""
+    for line in lines:
+        match = ANNOUNCED_WAIT.search(line.message)
+        if match and _is_of_service(line) and began <= line.ts < ended and int(match[1]) > ended - began:
+            return line
+    return None
+
+
 def list_slow_operations(failed: Failure) -> Iterator[Suspect]:
     """Yield that the timeout of an operation is too short, if the service made progress to the end."""
     case, subject, finding = failed.case, failed.subject, failed.finding
@@ -70,22 +81,10 @@ def list_slow_operations(failed: Failure) -> Iterator[Suspect]:
     steps = select_progress(lines, began, failure.ts, usual)
     if not steps:
         own = [line for line in lines if _is_of_service(line) and line.ts < failure.ts - SLACK_S]
-        work = subject.software.wordings.get("last_work") if failure.task == "stop" else None
-        announced = [line for line in own if not line.continues][-1:]
-        if work and announced and work in announced[0].message:
-            yield _blame_last_work(failed, announced[0], timeout.seconds)
-        elif not any(reports_trouble(line) or WAITING.search(line.message) for line in own[-1:]):
-            support = cite("inferred", None, failure.ts, failure.node)
-            doubt = conclude(
-                "SlowOrStuck",
-                support,
-                resource=failed.name,
-                operation=failure.task,
-                seconds=timeout.seconds,
-                has_logged=bool(own),
-            )
-            remedy = make_remedy("time-operation" if own else "check-progress", finding, {"task": failure.task})
-            yield Suspect(POSSIBLE, [doubt], [remedy])
+        if failure.task == "stop" and (wait := find_longer_wait(own, began, failure.ts)):
+            yield _blame_line(failed, "stop-waits-longer", wait, timeout.seconds)
+        else:
+            yield from _judge_silence(failed, failure, own, timeout.seconds)
         return
     last = steps[-1]
     claim = OperationWasSlow(
@@ -103,12 +102,29 @@ def list_slow_operations(failed: Failure) -> Iterator[Suspect]:
     yield Suspect(PROVEN, [claim], [make_remedy(entry, finding, values)])
 
 
-def _blame_last_work(failed: Failure, line: LogLine, seconds: float) -> Suspect:
-    """Return that a stop ran out of time in the work that its service had announced last."""
+def _judge_silence(
+    failed: Failure, failure: FailedOperation, own: Sequence[LogLine], seconds: float
+) -> Iterator[Suspect]:
+    """Yield what the last of a service's `own` lines suggests, if they show no progress."""
+    work = failed.subject.software.wordings.get("last_work") if failure.task == "stop" else None
+    announced = [line for line in own if not line.continues][-1:]
+    if work and announced and work in announced[0].message:
+        yield _blame_line(failed, "stop-unfinished", announced[0], seconds)
+    elif not any(reports_trouble(line) or WAITING.search(line.message) for line in own[-1:]):
+        support = cite("inferred", None, failure.ts, failure.node)
+        doubt = conclude(
+            "SlowOrStuck", support, resource=failed.name, operation=failure.task, seconds=seconds, has_logged=bool(own)
+        )
+        remedy = make_remedy("time-operation" if own else "check-progress", failed.finding, {"task": failure.task})
+        yield Suspect(POSSIBLE, [doubt], [remedy])
+
+
+def _blame_line(failed: Failure, kind: str, line: LogLine, seconds: float) -> Suspect:
+    """Return that a stop ran out of time in the work or the wait that its service had announced."""
     values = {"resource": failed.name, "seconds": str(round(seconds)), "quote": line.message.rstrip(".")}
     support = cite("inferred", line.proof, line.ts, line.node)
-    claim = Concluded(kind="stop-unfinished", values=tuple(values.items()), **support)
-    return Suspect(PROVEN, [claim], [make_remedy("stop-unfinished", failed.finding)], gives_way=True)
+    claim = Concluded(kind=kind, values=tuple(values.items()), **support)
+    return Suspect(PROVEN, [claim], [make_remedy(kind, failed.finding)], gives_way=True)
 
 
 def _is_of_service(line: LogLine) -> bool:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog.incidents.diagnosis.suspects.progress import select_progress
+from pcmklog.incidents.diagnosis.suspects.progress import find_longer_wait, select_progress
 from tests.incidents.diagnosis.scenes import (
     make_line,
     operate,
@@ -61,3 +61,18 @@ def test_the_report_raises_the_timeout_and_never_lowers_it(tmp_path, operation, 
     progress = "widgetd on n2 was still making progress at 10:34:15: replayed segment 55 of 90"
     assert told.said("cause") == [f"the start timeout of shop, 60 s, is too short; {progress}"]
     assert step in told.steps
+
+
+@pytest.mark.parametrize(
+    ("message", "is_longer"),
+    [
+        ("Waiting 90 seconds for sessions to end", True),
+        ("will wait up to 120s for the workers", True),
+        ("Waiting 45 seconds for sessions to end", False),
+        ("waiting for 90 sessions to end", False),
+        ("waited 90 seconds", False),
+    ],
+)
+def test_an_announced_wait_explains_a_timeout_only_if_it_is_longer(message, is_longer):
+    lines = [make_line(1, message, "widgetd"), make_line(2, "closing the listener", "widgetd")]
+    assert find_longer_wait(lines, 0, 60) == (lines[0] if is_longer else None)
