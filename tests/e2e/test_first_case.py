@@ -84,8 +84,9 @@ def test_the_steps_for_the_open_cause_work_in_a_browser(reader, folder):
     reader.click("#pane button", find_labels(leads)[0])
     check_quotations(leads)
 
-    reader.click(".chosen [data-place]", find_typed(suspect))
+    reader.click(".chosen .event-source [data-place]", find_typed(suspect))
     check_quotations(suspect)
+    reader.click(ROWS, re.findall(r'"(.+?)"', suspect)[0])
     reader.click("#line button", find_labels(suspect)[-1])
 
     reader.press("/")
