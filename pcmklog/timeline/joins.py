@@ -22,6 +22,7 @@ MEMBERSHIP_CHANGES = (*JOINS, "node-left", "node-lost")
 FAILED_JOINS = ("start-stalled", "start-failed", "node-refused")
 SLACK_S = 2.0
 JOIN_S = 120.0  # in which Pacemaker follows Corosync into the cluster, including the wait for a DC
+LATE_START_S = 15.0  # after a join, from which a start of Pacemaker is a separate act
 
 
 def qualify_joins(store: Store, entries: Sequence[Entry]) -> Iterator[Entry]:
@@ -29,6 +30,7 @@ def qualify_joins(store: Store, entries: Sequence[Entry]) -> Iterator[Entry]:
     changes = _index([entry for entry in entries if entry.kind in MEMBERSHIP_CHANGES])
     failures = _index([entry for entry in entries if entry.kind in FAILED_JOINS])
     stops = _index([entry for entry in entries if _is_stop_of_pacemaker(entry)])
+    starts = _index([entry for entry in entries if _is_start_of_pacemaker(entry)])
     for entry in entries:
         if entry.kind not in JOINS or entry.node is None:
             yield entry
@@ -38,7 +40,10 @@ def qualify_joins(store: Store, entries: Sequence[Entry]) -> Iterator[Entry]:
         soon = min(until, entry.ts + JOIN_S)
         failure = failures.first(entry.node, entry.ts, until)
         work = _index_work(store).first(entry.node, entry.ts - SLACK_S, soon)
-        if work is not None:
+        late = entry.ts + LATE_START_S
+        if starts.has(entry.node, late, soon) and not _has_pacemaker_run(store, entry.node, entry.ts, late):
+            has_joined = False
+        elif work is not None:
             has_joined = failure is None or work.ts < failure.ts
         elif failure is not None or stops.has(entry.node, entry.ts, soon):
             has_joined = False
@@ -49,6 +54,10 @@ def qualify_joins(store: Store, entries: Sequence[Entry]) -> Iterator[Entry]:
 
 def _index(entries: Sequence[Entry]) -> TimeIndex:
     return TimeIndex(make_row(id=0, node=entry.node, ts=entry.ts) for entry in entries)
+
+
+def _is_start_of_pacemaker(entry: Entry) -> bool:
+    return entry.kind == "software-started" and entry.details.program == PACEMAKER
 
 
 def _is_stop_of_pacemaker(entry: Entry) -> bool:

@@ -127,9 +127,10 @@ def test_the_mark_between_two_boots_is_no_last_line():
 
 def test_a_node_whose_pacemaker_did_not_start_has_not_recovered():
     (incident,) = load_report("startup/sbd_startmode_clean")["postmortem"]["incidents"]
-    (row,) = (row for row in incident["timeline"] if "maple1 booted" in row["text"])
-    assert row["text"].endswith("with Corosync only: Pacemaker did not start.")
-    assert row["kind"] == "booted"
+    rows = [(row["kind"], row["text"]) for row in incident["timeline"] if row["node"] == "maple1"]
+    after_boot = rows[rows.index(("booted", "The node booted.")) :]
+    assert [text for kind, text in after_boot if kind == "up"] == ["The node rejoined the Corosync membership."]
+    assert "maple1 is running Corosync but not Pacemaker" in " ".join(entry["text"] for entry in incident["state"])
 
 
 def test_a_constraint_of_drbd_that_outlasted_the_resync_has_its_command_in_the_report_only():

@@ -31,9 +31,9 @@ def test_services_that_planned_work_left_down_are_the_impact():
 
 def test_a_service_that_could_not_be_stopped_is_nowhere_said_to_be_down():
     text = write_postmortem("daemons/agent-fork-fails.tar.gz")
-    assert "vip was blocked and possibly still running on kvm-2." in text
+    assert "vip is blocked and possibly still running on kvm-2." in text
     assert "vip may have gone down" in text
-    assert "vip was not running" not in text
+    assert not re.search("vip (is|was) (not running|(still )?down)", text)
 
 
 def test_notes_replace_the_impact(tmp_path):
@@ -53,10 +53,13 @@ def list_events(sample):
 
 
 def test_the_timeline_has_the_step_that_broke_the_order_and_the_move_back():
-    events = list_events("ordering/mount-gone.tar.xz")
+    events, text = list_events("ordering/mount-gone.tar.xz"), write_postmortem("ordering/mount-gone.tar.xz")
     assert events[1] == ("10:48:44", "systemd stopped srv-spool.mount.")
-    assert (events[-1][0], "move back" in events[-1][1]) == ("10:49:21", True)
-    assert re.search(r"\| 10:49:21[^|]*\| 3 seconds", write_postmortem("ordering/mount-gone.tar.xz"))
+    assert events[-2:] == [
+        ("10:49:21", "**mail went down for the move to mq2.**"),
+        ("10:49:24", "**mail was running again.**"),
+    ]
+    assert re.search(r"\| 10:49:21[^|]*\| 3 seconds[^|]*\| The service moved back", text)
 
 
 def test_a_shutdown_is_compared_with_one_that_stopped_the_same_resource():
@@ -66,12 +69,13 @@ def test_a_shutdown_is_compared_with_one_that_stopped_the_same_resource():
 
 def test_the_timeline_has_every_failure_that_the_text_names():
     events = list_events("daemons/agent-fork-fails.tar.gz")
-    assert [time for time, event in events if "could not create a process" in event] == ["20:08:08", "20:08:23"]
+    failed_forks = [time for time, event in events if re.search("could not (create a process|fork)", event)]
+    assert failed_forks == ["20:08:08", "20:08:23"]
 
 
 def test_an_event_that_two_rules_find_is_reported_once_with_its_line():
     sample = "old_stacks/pacemakerd-beside-v0.tar.gz"
-    assert "(ha-1/messages:109)" in write_postmortem(sample).partition("## Evidence")[2].partition("##")[0]
+    assert write_postmortem(sample).partition("## Evidence")[2].partition("##")[0].count("ha-1/messages:109 ") == 1
     assert len(list_events(sample)) == 1
 
 
@@ -84,7 +88,9 @@ def test_the_remark_on_any_node_goes_with_the_steps_that_it_is_about(tmp_path):
 
 
 def test_a_node_that_left_before_it_was_fenced_is_out_since_it_left():
-    assert "out of the cluster from 06:33:41 to" in write_postmortem("procedures/maintenance-ended-early.tar.xz")
+    events = list_events("procedures/maintenance-ended-early.tar.xz")
+    departures = [(time, event) for time, event in events if re.search("left the membership|lost this node", event)]
+    assert departures == [("06:33:41", "The node left the membership.")]
 
 
 def test_the_move_for_an_earlier_reboot_is_no_impact_of_the_next():
@@ -138,7 +144,7 @@ def test_no_caution_warns_of_a_failed_stop_that_the_input_does_not_show(tmp_path
 
 def test_the_summary_has_the_longest_downtime_of_other_work():
     text = render_bytes(sample_report(SAMPLES / "procedures/maintenance-ended-early.tar.xz"), "text").decode()
-    assert "portal 06:29:39 5 seconds" in cut_section(text, "Outages")
+    assert "portal was down for 5 seconds, from 06:29:39" in cut_section(text, "Other incidents")
 
 
 @pytest.mark.usefixtures("read_once")

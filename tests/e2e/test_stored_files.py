@@ -89,7 +89,7 @@ def test_a_fleet_archive_still_has_its_notes(run, tmp_path, release):
 def test_notes_still_edit_the_timeline(run):
     bundle = STORED.parent / "bundles/corosync3-missing-certificate.tar.xz"
     done = run("analyze", bundle, "--notes", STORED / "0.9.0/notes.md", "--format", "postmortem", "--output", "-")
-    timeline = done.stdout.partition("## Timeline")[2].partition("## Final state")[0]
+    timeline = done.stdout.partition("## Timeline")[2].partition("## Evidence")[0]
     assert done.stderr == ""
     assert "04211337" in done.stdout
     assert "for a kernel update" in timeline

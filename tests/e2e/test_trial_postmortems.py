@@ -41,13 +41,18 @@ def cut(text, heading):
     return text.partition(f"## {heading}")[2].partition("##")[0]
 
 
+def cut_answer(text, label):
+    """Return a part of the short answer, such as "Cause", up to the next part or heading."""
+    return re.search(rf"\*\*{label}[^*]*:\*\*(.*?)(?:\*\*|##)", text)[1]
+
+
 def test_a_node_without_pacemaker_is_told_before_the_finished_outage_of_another_incident(read):
     text = read("trio9102", 3)
-    assert "| books-db | between 13:16:57 and 13:17:05 |" in text  # not before its stop
+    assert "books-db went down (between 13:16:57 and 13:17:05)" in text  # not before its stop
     assert "Incident i1: kyiv is out of the cluster because pacemaker was not enabled" in text
-    assert "kyiv was running Corosync but not Pacemaker" in cut(text, "Summary")
+    assert "kyiv is running Corosync but not Pacemaker" in cut(text, "Summary")
     assert "A separate outage of books belongs to another incident" in text
-    assert "no service can fail over to kyiv" in text
+    assert "No service can fail over to kyiv" in cut_answer(text, "Still at risk")
     assert "| planned | 13:15:53 | books (5 seconds) and shop (9 seconds) |" in cut(text, "Summary")
 
 
@@ -56,10 +61,10 @@ def test_a_node_that_stopped_itself_is_started_after_the_repair(read):
 
 
 def test_a_killed_service_is_not_blamed_on_the_corosync_of_another_node(read):
-    first, _, other = read("trio9102", 9).partition("## Other incidents")
-    assert "shop-web" not in first
-    assert "shop-web was down for 13 seconds" in other.partition("##")[0]
-    assert "stop Pacemaker before Corosync" in other.partition(ACTIONS)[2]
+    text = read("trio9102", 9)
+    assert "shop-web" not in text.partition("## Timeline")[0] + cut(text, "Evidence")
+    assert "shop-web was down for 13 seconds" in cut(text, "Other incidents")
+    assert "stop Pacemaker before Corosync" in cut(text, "What to do")
 
 
 def test_an_earlier_stop_on_another_node_is_not_asked_about(read):
@@ -76,7 +81,7 @@ def test_full_shared_memory_explains_why_pacemaker_keeps_failing(read):
 def test_all_misnamed_nodes_are_listed_and_the_loss_of_a_node_is_examined(read):
     text = read("trio9102", 14)
     assert "doha.corp.example doha kyiv lima'" in text
-    assert "do not show why doha went down" in cut(text, "Summary")
+    assert "was not found: doha went down" in cut(text, "Not established")
     assert "Find out why doha stopped responding" in text
     assert "Node doha went down uncleanly" in read("trio9102", 14, view="text")
 
@@ -86,7 +91,9 @@ def test_a_stale_health_attribute_is_deleted_on_every_node(read):
     assert text.count("'#health-backup' --delete") == 3
     assert text.count("Repair what the health attribute reports") == 1
     assert text.index("node-health-strategy=none") < text.index("--delete")
-    assert re.search(r"13:38:38[^.]*node-health-strategy", cut(text, "Summary"))  # the attributes did nothing before
+    cause = cut_answer(text, "Cause")
+    assert re.search(r"13:38:38[^.]*node-health-strategy", cause)  # the attributes did nothing before
+    assert re.search(r"13:38:18[^.]*Ansible[^.]*#health-backup", cause)  # although an agent could set this attribute
 
 
 def test_no_service_is_sent_back_to_a_node_with_the_same_fault(read):
@@ -97,9 +104,9 @@ def test_no_service_is_sent_back_to_a_node_with_the_same_fault(read):
 
 def test_the_return_of_another_service_does_not_end_a_hung_shutdown(read):
     text = read("pair9108", 8)
-    assert "has not fully recovered" in cut(text, "Final state")
-    assert "had recovered" not in text
-    assert "lima was running Corosync but no working Pacemaker" in text
+    assert "not resolved: the shutdown of Pacemaker stalled on lima" in cut_answer(text, "State at the end")
+    assert not re.search("(has|had) recovered|was over", text)
+    assert "lima is running Corosync but no working Pacemaker" in text
     assert "systemctl restart pacemaker" in text  # a start would do nothing
     assert "Check that all nodes are online" in text
 
@@ -136,7 +143,8 @@ def test_the_node_whose_shutdown_exposed_a_ban_is_started_again(read):
 
 def test_the_move_before_a_failed_restart_has_its_length_and_corosync_its_own_prevention(read):
     text = read("pair9113", 1)
-    assert re.search(r"cache \| 16:07:24 \| 8 seconds \| The service moved [^|]*prd7a", cut(text, "Impact"))
+    move = r"cache was down for 8 seconds, from 16:07:24 [^.]*\. The service moved [^.]*prd7a"
+    assert re.search(move, cut(text, "Other incidents"))
     assert "Keep the configuration of Corosync the same" in text
 
 
@@ -155,22 +163,24 @@ def test_an_old_change_is_not_why_a_node_is_out_after_a_later_fault(read):
     text = read("trio9102", 14, since=4)
     assert "doha was out of the cluster from 13:18:38 to 13:19:08" in text
     assert "is out of the cluster because" not in text
+    assert "reset-failed" not in " ".join(re.findall(r"\*\*Cause:\*\*.*?\*\*", text))  # it was part of a repair
 
 
 def test_an_outage_may_begin_with_the_stop_whose_unit_ends_later(read):
     text = read("pair9108", 3)
-    assert "| shop-web | between 13:13:52 and 13:13:57 |" in text
+    assert "shop-web went down (between 13:13:52 and 13:13:57)" in text
     assert "nrpe" not in text
 
 
 def test_the_move_of_a_reboot_is_told_beside_the_outage_that_its_boot_caused(read):
-    assert re.search(r"\| 13:19:5\d \|[^|]*\| The service moved [^|]*kyiv", cut(read("trio9102", 5), "Impact"))
+    others = cut(read("trio9102", 5), "Other incidents")
+    assert re.search(r"from 13:19:5\d [^.]*\. The service moved [^.]*kyiv", others)
 
 
 def test_a_boot_comes_before_the_start_that_failed_in_it(read):
     text = read("pair9113", 9)
-    assert re.search("systemctl reboot.*Corosync began.*Corosync could not resolve", cut(text, "Timeline"))
-    assert "cannot resolve a name in corosync.conf" in text
+    assert re.search("systemctl reboot.*booted.*Corosync started.*Corosync failed to start", cut(text, "Timeline"))
+    assert "could not resolve an address in its configuration" in cut_answer(text, "Cause")
 
 
 def test_a_node_that_had_a_newer_release_may_have_booted_an_old_image(read):
@@ -185,30 +195,31 @@ def test_a_recovery_that_waited_for_another_service_says_so(read):
 
 def test_of_two_edits_only_that_of_the_login_rules_explains_a_refused_login(read):
     text = read("pair9121", 4)
-    assert "authentication_timeout" not in text
+    assert "authentication_timeout" not in text.replace(cut(text, "Timeline"), "")
     assert "s/trust/scram-sha-256/" in text  # a method is no secret
     assert "Revert the edit of /srv/books/data/pg_hba.conf on the node that has books-fs mounted (last: prd7a)" in text
     assert 'change "scram-sha-256" back to "trust"' in text
-    assert "may have served clients" in cut(text, "Impact")
+    assert "may have served clients" in cut_answer(text, "Impact")
 
 
 def test_the_removed_address_of_a_service_does_not_explain_a_partition(read):
     text = read("pair9121", 11)
-    assert re.search("Link 0 [^.]* may be a separate fault", cut(text, "Summary"))
-    assert not re.search(r"was removed on prd7a\. As a result, the cluster split", text)
+    assert "was not found: a network link of prd7b and prd7a failed" in cut(text, "Not established")
+    assert "because" not in text.partition("Cluster trial9121")[0]
     assert text.index("what took the link down") < text.index("Start the cluster on prd7b")
 
 
 def test_a_stop_by_hand_is_the_trigger_even_if_its_unit_then_timed_out(read):
     text = read("pair9128", 2)
-    assert re.search("20:07:44[^.]*nginx -s quit", cut(text, "Summary"))
+    assert re.search("20:07:44[^.]*nginx -s quit", cut_answer(text, "Cause"))
     assert "between 20:07:44 and 20:07:49" in text
 
 
 def test_a_failure_after_a_good_failover_is_not_blamed_on_the_lost_node(read):
     text = read("pair9128", 7)
-    assert re.search("books was down for 3 seconds.*shop was down for 3 seconds", cut(text, "Summary"))
-    assert re.search("books-db failed [^.]* may be a separate fault", cut(text, "Summary"))
+    assert "books and shop were down for 3 seconds" in cut_answer(text, "Impact")
+    assert "was not found: books-db failed a health check on prd7b" in cut(text, "Not established")
+    assert "Its last clean stop" not in text  # that stop took as long as the one that was cut short
     assert "books-db ended there, and the cause was not found" in text.partition(ACTIONS)[2]
 
 
@@ -221,7 +232,7 @@ def test_a_node_whose_fatal_shutdown_took_long_is_not_taken_for_stopped_on_purpo
 def test_a_sandbox_of_systemd_explains_a_read_only_log(read):
     text = read("four9130", 11)
     assert "sets ProtectSystem=strict" in text
-    assert "hardening.conf:3)" in cut(text, "Evidence")
+    assert "hardening.conf:3 ProtectSystem=strict" in cut(text, "Evidence")
     assert "corosync -t" not in text  # it would pass outside the sandbox
 
 
@@ -238,15 +249,15 @@ def test_a_file_that_came_without_a_logged_command_is_reverted_on_all_nodes_that
     ],
 )
 def test_a_last_command_without_a_time_is_the_cause_of_its_own_error(read, trial, number, command):
-    cause = cut(read(trial, number), "Root cause")
-    assert command in cause
-    assert "The time of the command is not certain" in cause
+    text = read(trial, number)
+    assert command in cut_answer(text, "Cause")
+    assert "The time of the command is not certain" in cut(text, "Not established")
 
 
 def test_a_last_route_without_a_time_is_a_suspect_for_a_fencing(read):
     text = read("pair9121", 11)
-    assert re.match("# Post-mortem: prd7b was fenced", text)
-    assert "10.20.0.8/29" in cut(text, "Possible causes")
+    assert re.match("# prd7b was fenced", text)
+    assert re.search("may be the cause[^.]*10.20.0.8/29", cut(text, "Not established"))
 
 
 def test_a_stop_of_pacemaker_is_told_before_the_reboot(read):
@@ -255,14 +266,19 @@ def test_a_stop_of_pacemaker_is_told_before_the_reboot(read):
 
 
 def test_a_slow_stop_of_a_unit_is_downtime_from_its_begin(read):
-    assert "| cache-kv | 20:44:12 |" in read("four9130", 4)
+    assert "cache-kv was down for 19 seconds, from 20:44:12" in cut_answer(read("four9130", 4), "Impact")
+
+
+def test_a_command_that_is_both_a_linked_change_and_the_trigger_is_quoted_once(read):
+    assert cut_answer(read("four9130", 4), "Cause").count("systemctl stop redis-server") == 1
 
 
 def test_a_pacemaker_that_was_just_disabled_is_told_even_if_it_is_soon_started_by_hand(read):
     text = read("four9130", 4)
     assert "systemctl enable pacemaker" in text
     assert "fir was out of the cluster from 20:43:50 to 20:44:48" in text
-    assert "The logs show no repair of the cause" in text
+    assert "No fix is logged" in cut(text, "Other incidents")
+    assert "| 20:44:21 | fir | The node rejoined the Corosync membership." in text
 
 
 def test_the_unit_that_holds_a_port_is_stopped_and_the_result_is_checked(read):
@@ -273,19 +289,19 @@ def test_the_unit_that_holds_a_port_is_stopped_and_the_result_is_checked(read):
 def test_a_fencing_is_in_the_headline_and_the_impact(read):
     text = read("pair9128", 9)
     assert "prd7a was fenced" in text.partition("##")[0]
-    assert "prd7a was fenced at 20:18:43" in cut(text, "Summary")
+    assert "prd7a was fenced at 20:18:43" in cut_answer(text, "Impact")
 
 
 def test_a_removed_address_is_down_from_its_removal(read):
-    assert "| cache | about 17:47:41 |" in read("pair9121", 11)
+    assert "| about 17:47:41 | prd7a | **cache went down.** |" in read("pair9121", 11)
 
 
 def test_an_interface_that_goes_down_takes_the_addresses_of_its_network_along(read):
-    assert "| shop | about 13:12:57 |" in read("trio9102", 1)
+    assert "| about 13:12:57 | lima | **shop went down.** |" in read("trio9102", 1)
 
 
 def test_a_rule_for_the_port_of_corosync_cuts_no_clients_off(read):
-    assert "| cache | between 13:36:07 and 13:36:11 |" in read("pair9108", 15)
+    assert "cache went down (between 13:36:07 and 13:36:11)" in read("pair9108", 15)
 
 
 def test_a_start_by_hand_that_failed_is_told(read):
@@ -301,10 +317,11 @@ def test_login_rules_are_loosened_only_where_they_were_tightened(read):
 def test_what_nodes_and_services_share_is_told_once_on_the_screen(read):
     text = read("trio9102", 15, view="text")
     assert "are down because node-health-strategy treats doha, kyiv and lima as unhealthy" in text
-    assert "Impact Resource group books went down at 13:38:38" in text
-    assert "Resource group shop went down at 13:38:39" in text
+    assert "Impact: Resource groups books and shop went down at about 13:38:38" in text
+    assert "13:38:38 kyiv books went down" in text
+    assert "13:38:39 lima shop went down" in text
     assert "doha, kyiv and lima have #health-backup=yellow" in text
-    assert "node-health-strategy" in cut(read("trio9102", 15), "Summary")
+    assert "node-health-strategy" in cut_answer(read("trio9102", 15), "Cause")
 
 
 def test_what_may_move_a_running_service_is_a_step_of_its_own(read):
@@ -315,7 +332,7 @@ def test_what_may_move_a_running_service_is_a_step_of_its_own(read):
 
 
 def test_the_screen_names_a_fencing_before_what_led_to_it(read):
-    assert "was fenced" in read("trio9102", 8, view="text").partition("Root cause")[0]
+    assert "was fenced" in read("trio9102", 8, view="text").partition("Cause:")[0]
 
 
 def test_the_screen_says_that_a_service_which_refuses_its_monitor_may_serve_clients(read):

@@ -66,7 +66,7 @@ def test_repeats_are_folded_and_quiet_periods_are_marked(run, tmp_path):
     rows = run("timeline", logs, "--format", "md").stdout.splitlines()
     assert [row.split(" | ")[2] for row in rows if row.startswith("| ")][-3:] == [
         "`web` failed to start. This happened 4 times, the last time at 10:03:00.",
-        "(The next event is 3 days 4 hours later.)",
+        "(The next row is 3 days 4 hours later.)",
         "User `ann` ran `pcs resource cleanup web`.",
     ]
     assert "| 2026-03-05 14:03:00 |" in rows[-1]

@@ -53,11 +53,14 @@ def cite_update(change: Change, role: Role | None, support: Support) -> Configur
 def cite_change(store: Store, change: Change, role: Role, basis: Basis) -> AnyClaim:
     """Return the command behind a change, with its user if a log has it; or else the change itself."""
     support = cite(basis, change.proof, change.ts, change.node)
-    if change.program:  # a command that somebody typed at that time did not make it
-        return cite_update(change, role, support)
     terms = set(WORD.findall(" ".join(change.list_terms(MAX_EDITS)))) - {"node", "resource", "group"}
     since = min(change.ts - REACTION_S, change.typed.ts if change.typed else change.ts)
     typed = read_typed_commands(store, since, change.ts + SLACK_S, {change.node})
+    if change.program:  # a command at that time made the change only if it sets the same attribute
+        names = [value.name for value in change.values] if change.is_of_agent else []
+        setters = (one for one in typed if changes_cluster(one.subject) and any(name in one.subject for name in names))
+        setter = next(setters, None)
+        return cite_activity(setter, role, basis) if setter else cite_update(change, role, support)
     shared = {
         one: len(terms.intersection(WORD.findall(one.subject)[1:])) for one in typed if changes_cluster(one.subject)
     }

@@ -222,7 +222,7 @@ def _read_command(change: RankedChange, record: Record, activity: Activity) -> C
     script = parse_script(command, activity.folder)
     if script is None or load_lead_pattern("runs_module").search(command):
         return None
-    if is_command_of_kind(command, "stops_cluster", "starts_cluster"):
+    if is_command_of_kind(command, "stops_cluster", "starts_cluster", "clears_unit_failure"):
         return None
     if changes_cluster(command) or CLUSTER_TOOL.match(command):  # only a reason for a placement can match these words
         return Candidate(change, record, list_cluster_words(command), weigh_command(command, ()), needs_link=True)

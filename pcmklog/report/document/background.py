@@ -65,8 +65,11 @@ def write_work(writer: Writer, work: Sequence[WorkEntry], *, has_steps: bool = F
 
 
 def select_unfinished(work: Sequence[WorkEntry]) -> list[WorkEntry]:
-    """Return the planned work that an account of an incident shows."""
-    return [entry for entry in work if entry["outcome"] == "unfinished" and not entry["is_minor"]]
+    """Return the planned work that is unfinished, or that deviated from its procedure and ended in an incident."""
+    relevant = (entry for entry in work if not entry["is_minor"])
+    return [
+        entry for entry in relevant if entry["outcome"] == "unfinished" or (entry["deviations"] and entry["incidents"])
+    ]
 
 
 def write_stops(writer: Writer) -> Iterator[Block]:

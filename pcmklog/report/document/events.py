@@ -62,7 +62,9 @@ def _write_event(writer: Writer, event: Mapping[str, Any], day: str) -> Text:
     if latest := event.get("latest"):
         earliest = event["earliest"]
         when = f"between {spell_time(earliest)} and {spell_time(latest)}" if earliest else f"by {spell_time(latest)}"
-        text = join_texts(drop_full_stop(text), plain(f"({when})"))
+        is_within_one_second = bool(earliest) and spell_time(earliest) == spell_time(latest)
+        if not is_within_one_second:
+            text = join_texts(drop_full_stop(text), plain(f"({when})"))
     if last := event.get("last"):
         repeats = f"This happened {event['count']} times, the last time at {spell_time(last)}."
         return join_texts(end_sentence(text), plain(repeats))

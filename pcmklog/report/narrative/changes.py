@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from pcmklog.incidents.cited_events import find_linked_change
+from pcmklog.incidents.claims.observed import CommandRun
 from pcmklog.incidents.since_success import sentences
 from pcmklog.incidents.since_success.value import CommandRan, JobRan, NodeRebooted, RankedChange, SinceSuccess
 from pcmklog.report.narrative.claims import word_command
@@ -36,12 +37,21 @@ def describe_linked_changes(case: IncidentContext) -> Iterator[Prose]:
     if since is None:
         return
     yield from (_word_statement(case, error) for error in sentences.describe_errors(since))
-    changes = sorted(list_linked_changes(case), key=lambda change: change.at or 0.0)
+    changes = [change for change in list_linked_changes(case) if not _is_stated_as_trigger(case, change)]
+    changes.sort(key=lambda change: change.at or 0.0)
     for place, change in enumerate(changes, 1):
         has_own_link = all(later.link != change.link for later in changes[place:])
         yield _describe_change(case, since, change, has_link=has_own_link)
     if case.cause is None and all(change.link.kind != "difference" for change in changes):
         yield from (_word_statement(case, difference) for difference in sentences.describe_differences(since))
+
+
+def _is_stated_as_trigger(case: IncidentContext, change: RankedChange) -> bool:
+    """Return whether the sentence on the trigger of an outage quotes the same command."""
+    if case.cause is None or not case.main_outages:
+        return False
+    commands = [claim for claim in case.report.first_triggers if isinstance(claim, CommandRun) and claim.at]
+    return any(change.proof in trigger.evidence for trigger in commands[-1:])
 
 
 def list_linked_changes(case: IncidentContext) -> list[RankedChange]:

@@ -28,9 +28,11 @@ from pcmklog.report.narrative.prose import be, compose, date, drop_repeats, join
 from pcmklog.report.narrative.types import Prose
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.causes import load_graph
+from pcmklog.state.nodes.absences import Absence
 from pcmklog.state.resources.operation_spans import list_operation_spans
 from pcmklog.state.resources.tables import NO_WRITES, Outage
 from pcmklog.state.resources.waits import is_stop_unfinished, select_main_waits
+from pcmklog.state.sequences.start_failure import PACEMAKER
 from pcmklog.words import clock, day, display_zone, is_other_day, times
 
 NO_OUTAGE = "The logs show no service outage from this fault."
@@ -58,7 +60,7 @@ def _describe_cut_operations(case: IncidentContext) -> Iterator[Prose]:
             return
         seconds = count_seconds(own[-1].first, outage.fenced or 0.0)
         good = [span.seconds for span in own if span.outcome == "ok"]
-        if good and good[-1] > seconds:
+        if good and good[-1] > seconds and spell_duration(good[-1]) != spell_duration(seconds):
             template = "The fencing came <cut> after the stop of `<name>` had begun. Its last clean stop took <whole>"
             yield say(template, name=outage.resource, cut=spell_duration(seconds), whole=spell_duration(good[-1]))
 
@@ -123,7 +125,7 @@ def _state_outages(sentence: Prose, rows: Sequence[Outage]) -> Statement:
 
 
 def _join_simultaneous(claims: Sequence[ServiceDown]) -> list[list[ServiceDown]]:
-    """Return the outages in groups that can share a sentence, although their times may differ by a moment."""
+    """Return the outages in groups that can share a sentence, although their times may differ slightly."""
     groups: list[list[ServiceDown]] = []
     for alike in group_alike(claims):
         recent = groups[-MAX_SENTENCES:]
@@ -401,7 +403,7 @@ def describe_returned_nodes(case: IncidentContext) -> Iterator[Prose]:
     earlier = (away for claim in case.report.impact if isinstance(claim, NoOutage) for away in claim.absences)
     absences = [one for one in dict.fromkeys((*earlier, *incident.absences)) if (one.rejoined or 0.0) > began]
     over = [one for one in absences if one.rejoined and one.rejoined > one.noticed and one not in bare]
-    over = [one for one in over if one.node not in case.fenced and not one.is_planned]  # the timeline has these
+    over = [one for one in over if _is_due_to_fault(case, one)]  # the timeline has the others
     for node, (_, *others) in [*group_rows(over, "node").items()][:MAX_SENTENCES]:
         if not others and (period := _find_absence_rows(case, node)):
             since, until = period
@@ -411,11 +413,27 @@ def describe_returned_nodes(case: IncidentContext) -> Iterator[Prose]:
             yield settle(case, Statement(sentence, [NodeCameBack(node, until)], weaker))
 
 
+def _is_due_to_fault(case: IncidentContext, absence: Absence) -> bool:
+    """Return whether a node that was not fenced left by accident, or left as planned and at first failed to return."""
+    if absence.node in case.fenced:
+        return False
+    if not absence.is_planned:
+        return True
+    failure = case.first_failure
+    if case.fenced or failure.at is None or failure.node != absence.node or absence.node in name_nodes_out(case):
+        return False
+    return not failure.resources and absence.noticed < failure.at <= (absence.rejoined or 0.0)
+
+
 def _find_absence_rows(case: IncidentContext, node: str) -> tuple[float, float] | None:
     """Return when a node left and fully rejoined according to the timeline, if it has one row for each."""
     own = [entry for entry in case.entries if entry.node == node] if case.has_timeline else []
     departures = [entry.ts for entry in own if entry.kind in ("node-left", "node-lost")]
-    returns = [entry.ts for entry in own if entry.kind == "node-rejoined" and not entry.details.program]
+    joins = [entry for entry in own if entry.kind == "node-rejoined"]
+    returns = [entry.ts for entry in joins if not entry.details.program]
+    if len(joins) == 1 and not returns and not case.report.incident.is_open:  # Pacemaker was started after the join
+        starts = (entry for entry in own if (entry.kind, entry.details.program) == ("software-started", PACEMAKER))
+        returns = [entry.ts for entry in starts if entry.ts > joins[0].ts]
     if len(departures) == len(returns) == 1 and departures < returns:
         return departures[0], returns[0]
     return None

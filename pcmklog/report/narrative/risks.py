@@ -150,7 +150,9 @@ def list_incident_risks(case: IncidentContext) -> list[Prose]:
 def _describe_recurrence(case: IncidentContext) -> Prose:
     report, cause = case.report, case.cause
     has_failed = any(finding.severity in GRAVE and not is_setting(finding) for finding in report.findings)
-    if case.is_excerpt or report.repairs or report.diagnosis is None or not (has_failed or report.outages):
+    if case.is_excerpt or report.repairs or report.diagnosis is None:
+        return []
+    if not (has_failed or report.outages or report.is_unrepaired):
         return []
     if cause is None:
         return ["The failure can recur until its cause is found."]
