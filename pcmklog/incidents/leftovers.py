@@ -31,7 +31,7 @@ class Leftover(NamedTuple):
     resource: str
     node: str | None
     constraint: str = ""
-    count: int = 0
+    failures: int = 0
     threshold: int = 0
     members: tuple[str, ...] = ()  # of a group or a clone
 
@@ -100,7 +100,7 @@ def _list_failures(placement: Placement) -> Iterator[Leftover]:
         threshold = parse_score(placement.cib.resources[name].meta.text("migration-threshold"), INFINITY)
         for node, failures in placement.status.fail_counts.get(name, {}).items():
             if 0 < failures.count < threshold < INFINITY and node not in barred:
-                yield Leftover("fail count", name, node, count=failures.count, threshold=threshold)
+                yield Leftover("fail count", name, node, failures=failures.count, threshold=threshold)
 
 
 def _list_logged_bars(entries: Sequence[Entry]) -> Iterator[Leftover]:

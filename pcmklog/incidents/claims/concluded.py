@@ -119,6 +119,7 @@ class UnitOutOfOrder(Claim):
     unit: str
     resource: str
     good_orders: int = 0
+    was_in_order_later: bool = False
 
 
 class UnitStoppedFirst(UnitOutOfOrder):

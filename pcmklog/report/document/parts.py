@@ -38,6 +38,7 @@ MIN_TABLE_ROWS = 3  # fewer outages are sentences
 RANGE_REMARK = "A duration is given as a range if the logs do not show exactly when the service went down."
 NO_FENCING_READ = "The readable part of the logs shows no fencing."
 UNPROVEN = ("This may be the cause, but it is not proven:", "These may be causes, but none of them is proven:")
+BOOT_MARKER = "-- Boot "  # journalctl inserts this line, which is not a message
 UNLINKED = "It is not known whether the following is related to the incident:"
 
 
@@ -71,7 +72,7 @@ def _quote_proof(account: Account) -> Text:
         return []
     lines = (part["line"] for text in narrative["evidence"] for part in text if not isinstance(part, str))
     line = next((own for own in lines if facts.format_location(own) == facts.format_location(brief["line"])), None)
-    if line is None or not line["at"]:
+    if line is None or not line["at"] or line["text"].startswith(BOOT_MARKER):
         return []
     return account.writer.cite([*plain("The log says "), account.writer.quote_line(line)], [line])
 

@@ -102,13 +102,12 @@ class PageAccounts:
         """Return the procedures to which the customer's steps refer, either for some incidents or for none."""
         if writer.reader == "engineer":
             return []
-        postmortem = self._engineer.postmortem
-        selected = {
-            "incidents": [self.accounts[incident].incident for incident in incidents],
-            "other_incidents": [],
-            "actions": [] if incidents else postmortem["actions"],
-        }
-        return guides.write_guides(writer, {**self._engineer.report, "postmortem": {**postmortem, **selected}})
+        selected = self._engineer.postmortem.copy()
+        selected["incidents"] = [self.accounts[incident].incident for incident in incidents]
+        selected["other_incidents"] = []
+        if incidents:
+            selected["actions"] = []
+        return guides.write_guides(writer, {**self._engineer.report, "postmortem": selected})
 
     def list_rows(self, write: Callable[..., Iterable[Block]], *arguments: Any) -> list[PageRow]:
         """Return the sections that a function of the document writes, given a writer and the `arguments`."""

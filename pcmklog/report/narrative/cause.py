@@ -17,7 +17,7 @@ from pcmklog.incidents.main_cause import has_several_harms, name_cause
 from pcmklog.model import Finding
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.changes import describe_linked_changes
-from pcmklog.report.narrative.claims import ANONYMOUS, list_names, word_claim, word_mechanism
+from pcmklog.report.narrative.claims import ANONYMOUS, list_names, word_claim, word_entry, word_mechanism
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.failures import DatedSentence, list_course, list_main_failures
 from pcmklog.report.narrative.laws import Precedes, Statement, holds, list_quotations, settle
@@ -195,7 +195,8 @@ def _credit_change(case: IncidentContext, change: concluded.EffectStands) -> Pro
 def _describe_mechanism(cause: AnyClaim) -> Prose:
     """Return how the cause broke what failed, or else what the line of a finding shows."""
     if not isinstance(cause, observed.Found):
-        return word_mechanism(cause)
+        is_restatement = bool(word_entry(cause, "mechanism"))  # the catalogue's short form of the same conclusion
+        return [] if is_restatement else word_mechanism(cause)
     if is_symptom(cause.finding) or findings.word_lesson(cause.finding, "cause"):  # that sentence has the mechanism
         return []
     mechanism = word_mechanism(cause)

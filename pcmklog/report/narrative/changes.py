@@ -38,7 +38,7 @@ def describe_linked_changes(case: IncidentContext) -> Iterator[Prose]:
     yield from (_word_statement(case, error) for error in sentences.describe_errors(since))
     changes = sorted(list_linked_changes(case), key=lambda change: change.at or 0.0)
     for place, change in enumerate(changes, 1):
-        has_own_link = all(later.link != change.link for later in changes[place:])
+        has_own_link = case.cause is None and all(later.link != change.link for later in changes[place:])
         yield _describe_change(case, since, change, has_link=has_own_link)
     if case.cause is None and all(change.link.kind != "difference" for change in changes):
         yield from (_word_statement(case, difference) for difference in sentences.describe_differences(since))

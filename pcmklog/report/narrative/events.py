@@ -97,7 +97,7 @@ def _is_logged_just_before(first: EventLine, second: EventLine) -> bool:
     earlier, later = first["line"], second["line"]
     if first["at"] != second["at"] or not (earlier and later):
         return False
-    return earlier["file"] == later["file"] and earlier["line"] < later["line"]
+    return bool(earlier["file"] == later["file"] and earlier["line"] < later["line"])
 
 
 def _parse_time(at: str) -> float:

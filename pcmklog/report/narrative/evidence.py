@@ -8,7 +8,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce
-from pcmklog.incidents.cited_events import cite_finding
+from pcmklog.incidents.cited_events import SAME_ACT_S, cite_finding
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS
@@ -21,6 +21,7 @@ from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.failures import list_main_failures
 from pcmklog.report.narrative.types import Prose
 from pcmklog.report.postmortem.types import Waterfall, WaterfallSequence, WaterfallStep
+from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.timeline.entry import Proof
 from pcmklog.words import format_iso
 
@@ -121,7 +122,12 @@ def _date_line(case: IncidentContext, claim: AnyClaim, proof: Proof) -> float | 
     is_dated_by_line = isinstance(claim, (*ACTS, observed.ProgramLogged, concluded.EffectStands))
     source = case.store.find_source(proof.source)
     is_log = source is not None and (source.role == "log" or source.format == "journal")
-    return claim.at if is_dated_by_line and is_log and proof == claim.evidence[0] else None
+    if not is_log or claim.at is None:
+        return None
+    if is_dated_by_line and proof == claim.evidence[0]:
+        return claim.at
+    near = read_lines(case.store, claim.node, claim.at - SAME_ACT_S, claim.at + SAME_ACT_S)
+    return next((line.ts for line in near if line.proof == proof), None)
 
 
 def _list_boot_lines(case: IncidentContext, waterfall: Waterfall | None) -> Iterator[_Proof]:

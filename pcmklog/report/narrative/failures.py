@@ -7,6 +7,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce
+from pcmklog.incidents.cited_events import is_inferred
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.conclusions import select_reactions
 from pcmklog.incidents.decision_sentences import describe_decision
@@ -47,11 +48,12 @@ def list_course(case: IncidentContext, stated: Sequence[Finding]) -> list[DatedS
     """Return the sentences on the trigger, the main failures and the reaction.  Some failures are `stated` already."""
     failures = [failure for failure in list_main_failures(case) if not any(_is_same(failure, one) for one in stated)]
     is_in_title = not (case.main_outages or case.fenced) and case.first_failure is not case.report.headline.finding
-    if is_in_title and case.cause is not None:
+    if is_in_title and case.cause is not None and not case.report.headline.finding.quote:
         failures = [failure for failure in failures if failure is not case.report.headline.finding]
-    sentences = [
-        DatedSentence(coalesce(case.date_finding(own), -inf), _describe_failure(case, own)) for own in failures
-    ]
+    times = [coalesce(case.date_finding(failure), -inf) for failure in failures]
+    if failures and failures[0] is case.first_failure:  # the crash of a node is logged only at its next boot
+        times[0] = min(*times, *(entry.ts for entry in case.fencing_entries), inf)
+    sentences = [DatedSentence(at, _describe_failure(case, own)) for at, own in zip(times, failures, strict=True)]
     return [*_describe_trigger(case), *sentences, *_describe_reaction(case)]
 
 
@@ -159,7 +161,7 @@ def word_factor(claim: AnyClaim, line: Evidence | None) -> Prose:
     """Return a contributing factor, with the error of what has to be repaired."""
     finding = claim.finding
     if isinstance(claim, observed.Found):
-        return add_citation(word_claim(claim), line)
+        return add_citation(word_claim(claim), None if is_inferred(claim.finding) else line)
     if isinstance(claim, observed.RuleStates):  # its line shows the finding, and not always this sentence
         sentence = make_sentence(unmarked(claim.text, list_names(claim)))
     else:

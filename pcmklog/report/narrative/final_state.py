@@ -143,7 +143,7 @@ def _judge_without_recovery(store: Store, reports: Sequence[IncidentReport]) -> 
     states = (report.headline.finding for report in reports if report.headline.finding.code in load_graph().lasting)
     if any(lasts_to_end(store, finding) for finding in states):
         return "open", ["The problem is not resolved."]
-    return "unknown", ["The logs do not show whether the problem is resolved."]
+    return "unknown", ["No recovery was found in the logs."]
 
 
 def _judge_outages(store: Store, reports: Sequence[IncidentReport], rows: Sequence[Outage]) -> tuple[Outcome, Prose]:
@@ -160,7 +160,7 @@ def _judge_outages(store: Store, reports: Sequence[IncidentReport], rows: Sequen
             return "down", say("`<names>` <is> still down", _conjugate(lasting), names=lasting)
         return "down", say(f"{outage} is not over", names=lasting)
     if unknown := [row.resource for row in unfinished if not running.issuperset(row.resources)]:
-        return "unknown", say(f"The logs do not show whether {outage} is over", names=unknown)
+        return "unknown", say(f"No end of {outage} was found in the logs", names=unknown)
     if down or list_down_services(store):
         noun = "outages" if is_several else "outage"
         return "ended", [f"The {noun} ended, but not all services were running afterwards."]

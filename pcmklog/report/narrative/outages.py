@@ -244,7 +244,8 @@ def list_interruptions(stops: Sequence[Stops]) -> tuple[list[OutageLine], Prose]
 
 def _complete_line(line: OutageLine, rows: Sequence[Outage]) -> OutageLine:
     """Return a row with its services, and with its sentence if it stands for one interruption."""
-    line = line | {"service": _name_rows(rows)}
+    line = line.copy()
+    line["service"] = _name_rows(rows)
     if line["times"][1:]:
         return line
     row, was = rows[0], be([*{row.resource for row in rows}])
@@ -256,7 +257,8 @@ def _complete_line(line: OutageLine, rows: Sequence[Outage]) -> OutageLine:
         period = "at <began>" if int(row.began) == int(row.ended) else period
         template = f"<service> {was} down for <length>, {period}"
     values = {"begin": spell_begin(row), "began": clock(row.began), "ended": clock(row.ended)}
-    return line | {"sentence": say(template, values, service=line["service"], length=line["duration"])}
+    line["sentence"] = say(template, values, service=line["service"], length=line["duration"])
+    return line
 
 
 def _summarize_lasting(rows: Sequence[Outage]) -> Prose:

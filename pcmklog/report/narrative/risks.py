@@ -82,7 +82,7 @@ def describe_leftovers(leftovers: Iterable[Leftover]) -> Iterator[Prose]:
     for first, *others in [*groups.values()][:MAX_LEFTOVERS]:
         nodes = [leftover.node for leftover in (first, *others)]
         place = ["any node"] if None in nodes else compose("`<nodes>`", nodes=[*filter(None, nodes)])
-        values = {"constraint": first.constraint, "count": str(first.count), "threshold": str(first.threshold)}
+        values = {"constraint": first.constraint, "count": str(first.failures), "threshold": str(first.threshold)}
         yield say(LEFTOVERS[first.kind], values, resources=[one.resource for one in (first, *others)], place=place)
     if rest := [group[0].resource for group in groups.values()][MAX_LEFTOVERS:]:
         yield say("Similar restrictions remain for `<resources>`", resources=rest)
@@ -157,6 +157,8 @@ def _describe_recurrence(case: IncidentContext) -> Prose:
     is_down = any(case.is_still_down(claim.outage) for claim in case.main_outages)
     is_down = is_down or bool(case.select_findings(load_graph().unreachable))
     if isinstance(cause, concluded.UnitOutOfOrder):
+        if cause.was_in_order_later:
+            return ["A later reboot had the correct order. No fix is logged, so that may have been chance."]
         return ["No fix is logged, so the next reboot can fail in the same way."]
     return [] if is_down or _is_passing(cause) else _describe_missing_fix(report, cause)
 

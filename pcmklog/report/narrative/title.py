@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.incidents.claims import concluded
-from pcmklog.incidents.claims.observed import Found, NodeEndState, NoPlace
+from pcmklog.incidents.claims.observed import Found, NodeEndState, NoPlace, RuleStates
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.first_failure import is_restated
 from pcmklog.incidents.grades import is_symptom
@@ -160,6 +160,8 @@ def _name_harm(case: IncidentContext, *, has_extent: bool = True) -> TitlePart:
     if report.headline.finding.code in load_graph().of_data or (report.outages and is_fault_in_move(report)):
         return NOTHING
     cause = case.cause.finding if case.cause else None
+    if isinstance(case.cause, RuleStates) and case.first_failure is report.headline.finding:
+        cause = case.first_failure
     if cause and not case.fenced and _follows_moves(case, cause):
         return NOTHING
     outage = _name_outage(case, has_extent=has_extent)

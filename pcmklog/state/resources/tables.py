@@ -205,7 +205,8 @@ def _is_later_failure(outage: Outage, earlier: Sequence[Outage]) -> bool:
     if outage.reason not in FAULTS or not any(row.is_left_stopped for row in earlier):
         return False
     ends = (coalesce(row.stopped, row.began) if row.is_left_stopped else coalesce(row.ended, inf) for row in earlier)
-    return outage.began > max(ends) + SAME_STOP_S
+    last_end: float = max(ends)
+    return outage.began > last_end + SAME_STOP_S
 
 
 @once

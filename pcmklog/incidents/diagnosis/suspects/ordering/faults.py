@@ -252,17 +252,19 @@ def _misses_address_later(store: Store, phase: Phase, ready: float) -> bool:
 
 def _suspect_units(failure: Failure, need: Need, phase: Phase, name: str, lack: Lack | None) -> Suspect:
     kind = UnitStartedLate if phase.kind == "boot" else UnitStoppedFirst
+    was_in_order_later = need.is_proven and _was_in_order_later(failure, need.jobs[0], phase, name)
     claims = tuple(
         kind(
             unit=job.step.name,
             resource=name,
             good_orders=0 if place else need.good,
+            was_in_order_later=was_in_order_later,
             **cite("inferred", job.step.proof, job.step.ts, job.step.node),
         )
         for place, job in enumerate(need.jobs)
     )
     remedy = _choose_remedy(failure.store, need, phase, failure.finding, lack)
-    if need.is_proven and _was_in_order_later(failure, need.jobs[0], phase, name):
+    if was_in_order_later:
         remedy = replace(remedy, step=continue_sentence(UNLESS_REPAIRED.format(phase=phase.kind), remedy.step))
     return Suspect(PROVEN if need.is_proven else POSSIBLE, claims, [remedy])
 
