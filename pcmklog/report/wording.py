@@ -230,9 +230,8 @@ def date_work(report: Mapping[str, Any], work: Mapping[str, Any], key: str = "te
     return f"On {format_timestamp(work['began'])[:10]}, {text[:1].lower()}{text[1:]}"
 
 
-def describe_open_question(question: str | None, *, has_label: bool = False) -> str:
-    """Return what is not known of a cause, without a full stop; it `has_label` where "Cause" stands before it."""
+def describe_open_question(question: str | None) -> str:
+    """Return what is not known of a cause, without a full stop."""
     if question == "origin":
-        return "The reported reason is above; what led to it is not established"
-    lack = "Not established" if has_label else "The cause is not established"
-    return f"{lack} for the first failure" if question == "first failure" else lack
+        return "A reason was reported, but its cause was not found"
+    return "The cause of the first failure was not found" if question == "first failure" else "The cause was not found"

@@ -39,10 +39,12 @@ Open questions: The doubt.
 """
 
 
-def prepare(done):
+def prepare(done, edit=None):
     """Return a function that applies notes to one analysis."""
     done = pipeline.explain(done)
     ours = analyze.build_report(done, page=False)
+    for incident in ours["postmortem"]["incidents"] if edit else ():
+        edit(incident)
 
     @cache
     def apply(notes):
@@ -65,11 +67,36 @@ def healthy():
 
 
 @pytest.fixture(scope="module")
-def several(tmp_path_factory):
+def two_failures(tmp_path_factory):
     later = [(at + 3400, line.replace("shopweb", "db")) for at, line in FAILURE]
-    return prepare(
-        analyze.examine([bundle(tmp_path_factory.mktemp("two"), {"alpha1/messages": text(FAILURE + later)})])
-    )
+    return analyze.examine([bundle(tmp_path_factory.mktemp("two"), {"alpha1/messages": text(FAILURE + later)})])
+
+
+@pytest.fixture(scope="module")
+def several(two_failures):
+    return prepare(two_failures)
+
+
+def give_each_kind(incident):
+    incident.update({kind: [f"Our {kind} for {incident['id']}."] for kind in ("now", "fix", "prevention")})
+    incident["actions"] = [*incident["now"], *incident["fix"]]
+    incident["narrative"]["is_established"] = True
+
+
+def give_warning(incident):
+    give_each_kind(incident)
+    incident["precautions"] = ["Our warning."]
+    incident["now"].insert(0, "Our warning.")
+
+
+@pytest.fixture(scope="module")
+def planned(two_failures):
+    return prepare(two_failures, give_each_kind)
+
+
+@pytest.fixture(scope="module")
+def guarded(two_failures):
+    return prepare(two_failures, give_warning)
 
 
 def write(report):
@@ -134,7 +161,7 @@ def test_what_is_replaced_is_in_no_plain_key(one):
     ("label", "part"),
     [
         ("Cause", "**Cause:"), ("Impact", "**Impact:"), ("Final state", "**State at"), ("Still at risk", "**Still at"),
-        ("Timeline", "## Timeline"), ("Evidence", "## Evidence"), ("Now", "## What to do"),
+        ("Timeline", "## Timeline"), ("Evidence", "## Evidence"), ("Now: none\nPrevent", "## What to do"),
         ("Open questions", "## Not established"), ("Summary", " because "),
     ],
 )  # fmt: skip
@@ -152,15 +179,47 @@ def test_a_cause_removes_our_diagnosis_but_not_the_risks_of_the_final_state(one)
     assert "**Still at risk:** A node is in standby mode.\n" in write(report)
 
 
-@pytest.mark.parametrize("kind", ["one", "several"])
-@pytest.mark.parametrize("label", ["Now", "Fix", "Prevent"])
-def test_any_step_replaces_all_of_ours(request, kind, label):
-    assert cut(write(request.getfixturevalue(kind)(f"{label}: Call us.")), "What to do") == "1. Call us."
+@pytest.mark.parametrize("heading", ["", "## i1\n"])
+@pytest.mark.parametrize(
+    ("label", "kept"), [("Now", ["fix", "prevention"]), ("Fix", ["now", "prevention"]), ("Prevent", ["now"])]
+)
+def test_a_step_replaces_only_its_kind(planned, heading, label, kept):
+    steps = cut(write(planned(f"{heading}{label}: Call us.")), "What to do")
+    ours = [f"Our {kind} for i1." for kind in kept]
+    assert re.findall(r"Our \w+ for i1\.", steps) == ours
+    assert ("Our now for i2." in steps) == (bool(heading) or label != "Now")
+    assert steps.count("Call us.") == 1
 
 
-def test_prevention_alone_gets_a_warning_while_the_service_is_down(several):
-    assert 'add a "Now:" step' in list_warnings(several("## i1\nPrevent: Call us."))[0]
-    assert list_warnings(several("## i1\nNow: Start it.\nPrevent: Call us.")) == []
+@pytest.mark.parametrize("kind", ["one", "several", "healthy"])
+@pytest.mark.parametrize(
+    "notes",
+    ["Cause: A cable.\nNow: Call us.", "Cause: A cable.\nFix: Call us.", "Now: none\nFix: Call us.\nPrevent: none"],
+)
+def test_an_author_can_replace_all_steps(request, kind, notes):
+    assert cut(write(request.getfixturevalue(kind)(notes)), "What to do") in ("1. Call us.", "Call us.")
+
+
+def test_prevention_follows_the_steps_that_restore_the_service(several):
+    report = several("Cause: A cable.\nPrevent: Call us.")
+    before = several("Remark: x")["postmortem"]["incidents"]
+    assert all(incident["now"] for incident in before)
+    assert [one["now"] for one in report["postmortem"]["incidents"]] == [one["now"] for one in before]
+    assert re.search(r"\n\nFor all incidents:\n\n\d+\. Call us\.$", cut(write(report), "What to do"))
+    assert list_warnings(report) == []
+
+
+@pytest.mark.parametrize("heading", ["", "## i1\n"])
+@pytest.mark.parametrize("label", ["Now", "Prevent"])
+def test_our_fix_stays_with_the_warning_that_protects_the_data(guarded, heading, label):
+    steps = cut(write(guarded(f"{heading}{label}: Call us.")), "What to do")
+    assert steps.index("Our warning.") < steps.index("Call us.")
+    assert steps.index("Our warning.") < steps.index("Our fix for i1.")
+
+
+def test_our_words_for_an_open_cause_establish_nothing(one):
+    (conclusion,) = one("Cause: The cause was not found. It may be the cable.")["case_notes"]["conclusions"]
+    assert not conclusion["is_established"]
 
 
 def test_the_fields_of_one_of_several_incidents_stay_in_its_section(several):

@@ -47,10 +47,6 @@ MIN_QUOTATION = 6  # characters in a row, as in "ver: 1"; a shorter one fits alm
 NO = re.compile(r"(?i)(?:no|none|nothing|n/a|-)\.?")
 OMITTED = "The customer's post-mortem omits this text."
 KEPT_AS_REMARK = "The text is kept as a remark, which the customer will see."
-LOST_RECOVERY = (
-    "Your steps replace all of pcmklog's steps, including those that restore the service. "
-    'This incident is still open, so add a "Now:" step.'
-)
 CITED_EVENT = re.compile(rf"(?s)`?(?P<place>{BARE_KEY})`?[:,]?(?:\s+(?:[-\u2013\u2014] )?(?P<text>.+))?")
 BELOW_HEADING = 'below the heading of an incident of this report, such as "## i1"'
 
@@ -134,7 +130,6 @@ class _Writer:
         if group.is_whole_case:
             conclusion["is_whole_case"] = True
         self._add_timeline_edits(conclusion, section)
-        self._warn_of_lost_recovery(conclusion, section)
         return conclusion
 
     def _settle_title(self, section: Section) -> Iterator[Field]:
@@ -155,14 +150,6 @@ class _Writer:
                 reason = '"Case:" is a label only at the top of the notes, or before a number.'
             self.warn(field.line, f"{reason} {KEPT_AS_REMARK}")
         return [*_list_texts(section, "remarks"), *_list_texts(section, UNKNOWN)]
-
-    def _warn_of_lost_recovery(self, conclusion: Conclusion, section: Section) -> None:
-        """Warn if preventive steps alone replace the steps that would end an open incident."""
-        if not conclusion["prevention"] or conclusion["now"] or conclusion["fix"]:
-            return
-        for incident in self._report["postmortem"]["incidents"]:
-            if incident["id"] == conclusion["incident"] and incident["now"] and self._incidents[incident["id"]]["open"]:
-                self.warn(section.select("prevention")[0].line, LOST_RECOVERY)
 
     def _cut_misplaced(self, field: Field, withheld: list[Field]) -> Field:
         """Return a field without an instruction that begins in the middle of it."""

@@ -8,6 +8,7 @@ from pcmklog.report.document.account import Account, list_accounts, split_accoun
 from pcmklog.report.document.model import end_sentence, join_texts, spell_plainly
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
+from pcmklog.report.narrative.types import NOT_FOUND
 from pcmklog.report.postmortem.anchors import write_heading
 from pcmklog.report.wording import flatten_text
 
@@ -30,7 +31,8 @@ HELP = (
     'To change an entry, cite its source: "Hide entry: FILE:LINE" or "Reword entry: FILE:LINE new text".',
     'Evidence adds a line, which is checked and printed verbatim: a1/messages:88213 "released bond slave" remark',
     "Now restores the service, Fix removes the cause, and Prevent avoids a recurrence.",
-    "They form one list of steps. If you fill in any of them, all of pcmklog's steps are removed.",
+    "Each replaces pcmklog's steps of its kind. Prevent also replaces pcmklog's fix, unless data is at risk.",
+    'With a Cause, a Now or Fix replaces all steps. So do all three fields together, even if some are "none".',
     "Action is what was already done, and Remark is anything else for the customer.",
     "Rejected says why the cause that pcmklog reports is wrong. The customer's post-mortem does not show this field.",
     "For a short post-mortem, state each fact once, and stay below about 400 words.",
@@ -63,7 +65,7 @@ def _quote_account(account: Account) -> list[str]:
     parts = {
         "": spell_plainly(end_sentence(account.title)),
         "Impact: ": spell_plainly(account.impact),
-        "Cause: ": cause if account.narrative["is_established"] else f"Not established. {cause}",
+        "Cause: ": cause if account.narrative["is_established"] else f"{NOT_FOUND} {cause}",
         "Final state: ": spell_plainly(account.writer.resolve(account.narrative["final_state"])),
         "Still at risk: ": spell_plainly(join_texts(*account.list_unless_overruled(account.narrative["risks"]))),
     }

@@ -4,17 +4,21 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from itertools import groupby
+from typing import Any
 
 from pcmklog.report import facts
 from pcmklog.report.document.account import Account
 from pcmklog.report.document.model import Block, Items, make_paragraphs, make_section, plain
 from pcmklog.report.document.writer import Writer
-from pcmklog.report.postmortem.types import has_own_steps, list_closing_checks
+from pcmklog.report.postmortem.note_steps import list_noted_steps
+from pcmklog.report.postmortem.types import Incident, list_closing_checks, replaces_steps
 from pcmklog.words import COMMAND, join_in_order
 
 HEADING = "What to do"
 READ_EVIDENCE = "Look for the cause among the changes and unusual log messages from that period:"
 OPEN_WORK = "Finish the planned work:"
+LATE_WORK = f"Only after the steps above, {OPEN_WORK.lower()}"
+FINALLY, WHOLE_CASE = "Finally:", "For all incidents:"
 MAX_OPEN_WORK = 3
 
 
@@ -50,6 +54,11 @@ class _Plan:
         self._count = first + len(items) - 1
         return [*make_paragraphs(plain(self._introduce(subject))), Items(items, first)]
 
+    def add_case_steps(self, kind: str) -> list[Block]:
+        """Return an author's steps of one kind for the whole case."""
+        steps = self._writer.noted.get("steps", {}).get(kind, ())
+        return self.add(steps, WHOLE_CASE if self._labels and self.has_introductions else "")
+
     def _introduce(self, subject: Account | str) -> str:
         lead = subject if isinstance(subject, str) else self._name_incident(subject)
         is_continued, self._lead = lead == self._lead, lead
@@ -74,9 +83,9 @@ def write_actions(
     plan = _Plan(writer, labels or {})
     restoring, preventing = _add_steps(plan, writer, accounts)
     for name, account in (minor or {}).items():
-        steps = [*account.incident["actions"], *_list_tests(account), *_list_prevention(account, is_minor=True)]
+        steps = [*account.incident["actions"], *list_tests(account), *_list_prevention(account, is_minor=True)]
         preventing += plan.add(steps, f"For {name}:", is_sequence=bool(account.incident.get("precautions")))
-    remarks = (account.incident.get("steps_remark", "") for account in accounts if _has_our_steps(account))
+    remarks = (account.incident.get("steps_remark", "") for account in accounts if account.incident["actions"])
     closing = make_paragraphs(plain(next(filter(None, remarks), "")), tone="quiet")
     blocks = _join_lists([*restoring, *preventing])
     return make_section(HEADING, [*blocks, *closing] if blocks else [])
@@ -88,25 +97,46 @@ def split_actions(writer: Writer, accounts: Sequence[Account]) -> tuple[list[Blo
 
 
 def _add_steps(plan: _Plan, writer: Writer, accounts: Sequence[Account]) -> tuple[list[Block], list[Block]]:
-    restoring = plan.add(writer.noted.get("steps", ()))
-    plan.has_introductions = bool(restoring)
-    for account in accounts:
-        restoring += plan.add(account.incident["now"], account, is_sequence=True)
-    open_work = _list_open_work(writer, accounts)
-    if not any(account.incident["fix"] for account in accounts):  # else the work could repeat the fault on a good node
+    restoring = _add_first_steps(plan, accounts)
+    open_work = list_open_work(writer, accounts)
+    if not has_fix(writer, accounts):  # else the work could repeat the fault on a good node
         restoring += plan.add(open_work, OPEN_WORK)
     checks = [check for account in accounts for check in list_closing_checks(account.incident)][:1]
     if restoring:
-        restoring += plan.add(checks, "Finally:" if plan.has_introductions else "")
+        restoring += plan.add(checks, FINALLY if plan.has_introductions else "")
     if restoring or writer.postmortem.get("narrative", {}).get("is_restored", False):
         checks = []
-    preventing: list[Block] = []
+    preventing = plan.add_case_steps("fix")
     for account in accounts:
-        steps = [*account.incident["fix"], *_list_tests(account), *checks, *_list_prevention(account)]
+        steps = [*account.incident["fix"], *list_tests(account), *checks, *_list_prevention(account)]
         is_sequence = bool(account.incident.get("precautions"))
         preventing += plan.add(steps if steps != checks else (), account, is_sequence=is_sequence)
-    preventing += plan.add(open_work, f"Only after the steps above, {OPEN_WORK.lower()}")
+    preventing += plan.add_case_steps("prevention")
+    preventing += plan.add(open_work, LATE_WORK)
     return restoring, preventing
+
+
+def _add_first_steps(plan: _Plan, accounts: Sequence[Account]) -> list[Block]:
+    """Return the steps that restore the service.  Those for the whole case come first, unless we have a warning."""
+    incidents = [account.incident for account in accounts]
+    is_guarded = any(step in incident.get("precautions", ()) for incident in incidents for step in incident["now"])
+    blocks = [] if is_guarded else plan.add_case_steps("now")
+    for account in accounts:
+        blocks += plan.add(account.incident["now"], account, is_sequence=True)
+    return [*blocks, *plan.add_case_steps("now")]
+
+
+def has_fix(writer: Writer, accounts: Sequence[Account]) -> bool:
+    """Return whether we or an author know a step that removes a cause, even if notes have replaced ours."""
+    is_ours = any(list_our_steps(account.incident, "fix") for account in accounts)
+    is_noted = any(account.incident["fix"] for account in accounts) or writer.noted.get("steps", {}).get("fix")
+    return is_ours or bool(is_noted)
+
+
+def list_our_steps(incident: Incident, kind: str) -> list[str]:
+    """Return the steps of one kind that an incident has without notes."""
+    ours: Mapping[str, Any] = incident.get("automatic", incident)
+    return [*ours.get(kind, ())]
 
 
 def _list_prevention(account: Account, *, is_minor: bool = False) -> list[str]:
@@ -129,16 +159,12 @@ def _join_lists(blocks: Sequence[Block]) -> list[Block]:
     return joined
 
 
-def _has_our_steps(account: Account) -> bool:
-    return bool(account.incident["actions"]) and not has_own_steps(account.incident)
-
-
-def _list_tests(account: Account) -> list[str]:
+def list_tests(account: Account) -> list[str]:
     """Return the steps that would decide between the possible causes; if no step is known, where to look."""
     incident, report = account.incident, account.writer.report
     if (
         account.is_overruled
-        or has_own_steps(incident)
+        or replaces_steps(incident, "fix")
         or (account.is_established and not account.narrative["possible_causes"])
     ):
         return []
@@ -149,22 +175,27 @@ def _list_tests(account: Account) -> list[str]:
     return [f"{READ_EVIDENCE}\n`pcmklog evidence <bundle> {incident['id']}`"]
 
 
-def _list_open_work(writer: Writer, accounts: Sequence[Account]) -> list[str]:
+def list_open_work(writer: Writer, accounts: Sequence[Account]) -> list[str]:
     """Return the steps that finish planned work, unless an author or a risk to the data decides what to do."""
     incidents = [account.incident for account in accounts]
-    if any(incident.get("precautions") or has_own_steps(incident) for incident in incidents):
+    if any(list_our_steps(incident, "precautions") or replaces_steps(incident, "now") for incident in incidents):
         return []
     work = [
         entry for entry in writer.postmortem.get("planned_work", ()) if entry["deviations"] and not entry["is_minor"]
     ]
-    advised = {command for incident in incidents for step in incident["actions"] for command in COMMAND.findall(step)}
+    ours = (step for incident in incidents for kind in ("now", "fix") for step in list_our_steps(incident, kind))
+    advised = {command for step in ours for command in COMMAND.findall(step)}
     steps = (step for entry in work[-MAX_OPEN_WORK:] for step in entry["actions"])
     return [step for step in steps if advised.isdisjoint(COMMAND.findall(step))]
 
 
 def write_review_actions(writer: Writer, steps: Sequence[str]) -> list[Block]:
-    """Return the steps of a report without an incident, or an author's in their place."""
-    steps = writer.noted.get("steps", steps)
+    """Return the steps of a report without an incident, followed by an author's steps for the whole case."""
+    return write_steps(writer, [*dict.fromkeys((*steps, *list_noted_steps(writer.noted)))])
+
+
+def write_steps(writer: Writer, steps: Sequence[str]) -> list[Block]:
+    """Return a section with some steps.  A single step has no number."""
     if len(steps) == 1:
         return make_section(HEADING, writer.write_step(steps[0]))
     return make_section(HEADING, _Plan(writer, {}).add(steps))

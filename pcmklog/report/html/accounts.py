@@ -190,7 +190,7 @@ def write_entries(writer: Writer, entries: Iterable[Entry]) -> list[Block]:
 
 def write_closing_actions(writer: Writer) -> list[Block]:
     """Return the steps that belong to no incident."""
-    return [] if "steps" in writer.noted else actions.write_review_actions(writer, writer.postmortem["actions"])
+    return actions.write_steps(writer, writer.postmortem["actions"])
 
 
 def write_work_actions(writer: Writer, place: int) -> list[Block]:

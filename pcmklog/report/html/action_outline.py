@@ -13,7 +13,6 @@ from pcmklog.report.document.model import Block, Items, Paragraph, Text, make_pa
 from pcmklog.report.html.document import format_blocks, format_text
 from pcmklog.report.html.headline import find_outcome
 from pcmklog.report.postmortem.plan_parts import PREVENT, RESTORE
-from pcmklog.report.postmortem.types import has_own_steps
 from pcmklog.words import join_in_order
 
 FIND_CAUSE, REMOVE_CAUSE = "Find the cause", "Remove the cause"
@@ -56,7 +55,7 @@ def _number_steps(part: str, half: Sequence[Block]) -> Iterator[_Step]:
 
 def _summarize_key_steps(account: Account, steps: Sequence[_Step]) -> list[_Step]:
     """Return the summaries of the key steps; nothing if the plan is no longer the one for which they were chosen."""
-    if account.is_overruled or has_own_steps(account.incident):
+    if account.is_overruled:
         return []
     writer, summaries = account.writer, []
     for key_step in account.incident.get("key_steps", ()):

@@ -6,6 +6,7 @@ from typing import Any
 
 from pcmklog.report import facts, wording
 from pcmklog.report.chart.marks import MAX_MARKS
+from pcmklog.report.document import actions
 from pcmklog.report.document.account import Account
 from pcmklog.report.document.model import drop_full_stop, spell_plainly
 from pcmklog.report.facts import Row
@@ -26,6 +27,9 @@ WORDS = {
     "concludedSome": "{} wrote the conclusion for {}.",
     "edited": "{} edited this report.",
     "quotation": QUOTATION_OPENING,
+    "openWork": actions.OPEN_WORK,
+    "lateWork": actions.LATE_WORK,
+    "finally": actions.FINALLY,
 }
 """Our words around a draft, so that the scripts have none of their own."""
 PHRASES = {

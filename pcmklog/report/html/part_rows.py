@@ -13,6 +13,8 @@ from pcmklog.report.document.model import Block, Section, Text, spell_plainly
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.html.document import Classes, format_blocks, format_text
 from pcmklog.report.narrative.types import STATE_HEADING
+from pcmklog.report.postmortem.note_types import STEP_PARTS
+from pcmklog.report.postmortem.types import list_closing_checks
 
 HEADINGS = {
     "of-question": parts.QUESTION,
@@ -116,11 +118,22 @@ def list_cluster_sentences(writer: Writer, small: Sequence[Account] = ()) -> Ite
 
 def list_replaceable(account: Account) -> Iterator[tuple[object, str]]:
     """Yield the steps and the outages that a draft can withdraw without replacing their whole part."""
-    writer, incident = account.writer, account.incident
-    yield from ((writer.write_step(step), "prevention") for step in incident["prevention"])
-    tests = (entry.get("test", "") for entry in incident.get("suspects", ()))
-    yield from ((writer.write_step(test), "test") for test in tests if test not in incident["actions"])
+    writer = account.writer
+    yield from ((writer.write_step(step), name) for step, name in _classify_steps(account))
     yield from ((block, "interruptions") for block in parts.write_interruptions(writer))
+
+
+def _classify_steps(account: Account) -> Iterator[tuple[str, str]]:
+    """Yield our steps, each with the classes by which assets/draft-steps.js decides whether it stays."""
+    writer, incident = account.writer, account.incident
+    roles = dict.fromkeys(incident.get("closing_steps", ()), "follow-up")
+    roles |= dict.fromkeys(incident.get("precautions", ()), "precaution")
+    for kind in STEP_PARTS:
+        yield from ((step, f"{kind} {roles.get(step, '')}".strip()) for step in actions.list_our_steps(incident, kind))
+    yield from ((step, "test") for step in actions.list_tests(account))
+    yield from ((step, "check") for step in list_closing_checks(incident))
+    work = "open-work late" if actions.has_fix(writer, [account]) else "open-work"
+    yield from ((step, work) for step in actions.list_open_work(writer, [account]))
 
 
 def pair_rows(own: Sequence[PageRow], for_customer: Sequence[PageRow]) -> list[PageRow]:

@@ -203,7 +203,7 @@ def _describe_lack(report: IncidentReport) -> str:
     if report.open_question is None or report.diagnosis is None:
         return ""
     searched = report.diagnosis.nothing_found
-    lack = wording.describe_open_question(report.open_question, has_label=True)
+    lack = wording.describe_open_question(report.open_question)
     if report.diagnosis.is_incomplete:
         return f"{lack}: the analysis is incomplete."
     return f"{lack}: {describe_claim(searched)}." if searched else f"{lack}."

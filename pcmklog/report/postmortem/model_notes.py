@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from pcmklog.report.code_blocks import fence_code, join_texts, omit_code, split_code
+from pcmklog.report.postmortem.note_steps import list_noted_steps
 from pcmklog.report.postmortem.note_types import TEXT_PARTS, Conclusion
 from pcmklog.report.postmortem.plan_parts import list_plan_steps
 from pcmklog.report.postmortem.types import NOTES, Entry, Incident, Postmortem, make_entry, select_entries
@@ -76,7 +77,7 @@ def guard_case_steps(postmortem: Postmortem, conclusion: Conclusion) -> None:
     statement = postmortem["statements"][-1]
     statement["steps"] = frame_steps(statement["steps"], conclusion)
     if conclusion.get("is_whole_case") and "steps" in (parts := postmortem["noted"]):
-        parts["steps"] = frame_steps(parts["steps"], conclusion)
+        parts["steps"], parts["replaced_steps"] = {"now": frame_steps(list_noted_steps(parts), conclusion)}, []
 
 
 def frame_steps(steps: Sequence[str], conclusion: Conclusion) -> list[str]:

@@ -5,23 +5,25 @@ from __future__ import annotations
 from copy import deepcopy
 
 from pcmklog.report.postmortem import note_parts
-from pcmklog.report.postmortem.note_incident import replace_steps
+from pcmklog.report.postmortem.note_incident import withdraw_steps
+from pcmklog.report.postmortem.note_steps import list_replaced_kinds
 from pcmklog.report.postmortem.note_types import Conclusion
 from pcmklog.report.postmortem.timeline_edits import edit_timeline, select_added_events
-from pcmklog.report.postmortem.types import Incident, NotedParts, Postmortem, Statement, has_own_steps
+from pcmklog.report.postmortem.types import Incident, NotedParts, Postmortem, Statement
 
 REPLACED = ("title", "result", "mood", "summary", "actions", "other_events", "paste")
 
 
-def lift_from_incident(postmortem: Postmortem, main: Incident) -> None:
+def lift_from_incident(postmortem: Postmortem, main: Incident, conclusion: Conclusion) -> None:
     """Make the final state and the risks that an author gives for the main incident those of the whole report."""
     _keep_automatic(postmortem)
     postmortem["noted"] = parts = NotedParts()
     for key in ("state", "risks"):
         if key in main["noted"]:
             parts[key] = main["noted"].pop(key)
-    if has_own_steps(main):
-        parts["steps"] = []
+    if "steps" in main["noted"]:  # they also replace our steps for the small incidents
+        parts["steps"] = {kind: [] for kind in main["noted"]["steps"]}
+        parts["replaced_steps"] = list_replaced_kinds(conclusion)
     if "timeline" in main["noted"].get("removed_parts", ()):
         postmortem["other_events"] = []
 
@@ -48,7 +50,7 @@ def conclude_case(postmortem: Postmortem, conclusion: Conclusion, statement: Sta
 
 
 def withdraw_replaced(postmortem: Postmortem) -> None:
-    """Remove from the plain keys what an author's parts replace, which includes the steps of all other incidents."""
+    """Remove from the plain keys what an author's parts replace, which includes steps of all incidents."""
     parts = postmortem.get("noted", {})
     if title := parts.get("title", "").replace("`", "").removesuffix("."):
         postmortem["title"] = postmortem["result"] = title
@@ -56,13 +58,12 @@ def withdraw_replaced(postmortem: Postmortem) -> None:
         postmortem["summary"] = []
     if "steps" not in parts:
         return
-    if paste := postmortem.get("paste"):
-        paste["step"] = ""
-    postmortem["actions"] = parts["steps"]
+    if "now" in parts["replaced_steps"]:  # the steps that belong to no incident are of this kind
+        postmortem["actions"] = []
+        if paste := postmortem.get("paste"):
+            paste["step"] = ""
     for incident in (*postmortem["incidents"], *postmortem.get("other_incidents", ())):
-        if not has_own_steps(incident):
-            replace_steps(incident)
-            incident.setdefault("noted", {})["steps"] = []
+        withdraw_steps(incident, parts)
 
 
 def _keep_automatic(postmortem: Postmortem) -> None:

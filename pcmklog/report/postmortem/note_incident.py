@@ -10,9 +10,9 @@ from pcmklog.report.chart.inferences import drop_inferences
 from pcmklog.report.code_blocks import join_texts
 from pcmklog.report.postmortem import note_parts
 from pcmklog.report.postmortem.note_phrases import REJECTED_ELSEWHERE
+from pcmklog.report.postmortem.note_steps import list_replaced_kinds, replace_steps
 from pcmklog.report.postmortem.note_timeline import merge_plain_timeline
 from pcmklog.report.postmortem.note_types import STEP_PARTS, Conclusion
-from pcmklog.report.postmortem.plan_parts import list_plan_steps
 from pcmklog.report.postmortem.restatements import withdraw_chart_labels
 from pcmklog.report.postmortem.timeline_edits import edit_timeline, list_own_events
 from pcmklog.report.postmortem.types import NOTES, Entry, Incident, NotedParts, make_entry
@@ -42,8 +42,10 @@ def conclude_incident(incident: Incident, conclusion: Conclusion, source: str, e
     else:
         is_removed = "evidence" in parts.get("removed_parts", ())
         incident["evidence"] = cited if is_removed else [*incident["evidence"], *cited]
-    if "steps" in parts or conclusion["rejected"]:
-        replace_steps(incident, *(note_parts.select_steps(conclusion[kind]) for kind in STEP_PARTS))
+    if conclusion["rejected"]:
+        replace_steps(incident, STEP_PARTS)
+    elif kinds := list_replaced_kinds(conclusion):
+        replace_steps(incident, kinds)
     incident["done"] = note_parts.write_entries(*conclusion["actions"])
     incident["remarks"] = note_parts.write_remarks(conclusion)
     incident["withheld"] = conclusion.get("withheld", [])
@@ -62,21 +64,15 @@ def withdraw_cause(incident: Incident, event: str) -> None:
     incident["not_established"] = REJECTED_ELSEWHERE
     incident["timeline"] = [row for row in incident["timeline"] if row["kind"] not in ("cause", "repair")]
     _clear_diagnosis(incident)
-    replace_steps(incident)
+    replace_steps(incident, STEP_PARTS)
 
 
-def replace_steps(
-    incident: Incident, now: Sequence[str] = (), fix: Sequence[str] = (), prevention: Sequence[str] = ()
-) -> None:
-    """Replace all of our steps, together with their outline, their warnings and their closing check."""
+def withdraw_steps(incident: Incident, case: NotedParts) -> None:
+    """Take from an incident those of our steps that the steps for the whole case replace."""
     _keep_automatic(incident)
-    incident["now"], incident["fix"], incident["prevention"] = [*now], [*fix], [*prevention]
-    incident["actions"], incident["plan"] = [*now, *fix], list_plan_steps(now, fix)
-    for key in ABOUT_STEPS:
-        incident[key] = []
-    incident["verification"] = incident["steps_remark"] = ""
-    incident["required_steps"], incident["steps_of"] = len(now), None
-    incident.pop("same_steps_as", None)
+    noted = incident.setdefault("noted", {})
+    noted["steps"] = {kind: [] for kind in case["steps"]} | noted.get("steps", {})
+    replace_steps(incident, case["replaced_steps"])
 
 
 def _keep_automatic(incident: Incident) -> None:

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from pcmklog.report import facts, wording
 from pcmklog.report.code_blocks import extract_opening, join_texts, omit_code
 from pcmklog.report.postmortem.note_phrases import is_removal
+from pcmklog.report.postmortem.note_steps import list_replaced_kinds, read_steps
 from pcmklog.report.postmortem.note_types import STEP_PARTS, TEXT_PARTS, CheckedCitation, Conclusion, NotedEvent
 from pcmklog.report.postmortem.types import MAX_WHOLE_MESSAGE, NOTES, Entry, NotedParts, Statement, make_entry
 from pcmklog.report.quotations import format_message
@@ -23,16 +24,11 @@ def write_parts(conclusion: Conclusion) -> NotedParts:
     for key in ("cause", *TEXT_PARTS):
         if text := conclusion.get(key):
             parts[key] = "" if is_removal(text) else text
-    if steps := [step for kind in STEP_PARTS for step in conclusion[kind]]:
-        parts["steps"] = select_steps(steps)
+    if steps := read_steps(conclusion):
+        parts["steps"], parts["replaced_steps"] = steps, list_replaced_kinds(conclusion)
     if "removed_parts" in conclusion:
         parts["removed_parts"] = conclusion["removed_parts"]
     return parts
-
-
-def select_steps(steps: Sequence[str]) -> list[str]:
-    """Return an author's steps without the value that only removes ours."""
-    return [step for step in steps if not is_removal(step)]
 
 
 def write_entries(*texts: str) -> list[Entry]:

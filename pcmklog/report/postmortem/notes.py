@@ -3,6 +3,7 @@
 note_parts.py     a conclusion as parts, entries and statements
 note_incident.py  what it replaces in an incident
 note_case.py      what it replaces in the report as a whole
+note_steps.py     which of our steps it replaces
 model_notes.py    what differs for a language model
 """
 
@@ -73,7 +74,7 @@ def _add_conclusion(report: Report, incident: Incident | None, conclusion: Concl
     if incident:
         conclude_incident(incident, conclusion, source, event)
         if conclusion.get("is_whole_case"):
-            note_case.lift_from_incident(postmortem, incident)
+            note_case.lift_from_incident(postmortem, incident, conclusion)
         return
     statement = write_statement(conclusion, source, event)
     if conclusion.get("is_whole_case"):

@@ -298,7 +298,8 @@ class NotedParts(TypedDict, total=False):
     state: str
     risks: str
     doubts: str
-    steps: list[str]  # they replace all of pcmklog's steps
+    steps: dict[str, list[str]]  # by kind: now, fix and prevention
+    replaced_steps: list[str]  # the kinds of pcmklog's steps that are removed
     removed_parts: list[str]  # `evidence` and `timeline`, if pcmklog's are removed
     is_only_title: bool  # so a small incident stays one line
     # Only for the whole case, because an incident has keys of its own for these:
@@ -557,10 +558,15 @@ def make_entry(
 
 def has_own_steps(incident: Incident) -> bool:
     """Return whether an author has said what to do, and so also what to send."""
-    return "steps" in incident.get("noted", {})
+    return not incident.get("noted", {}).get("steps", {}).keys().isdisjoint(("now", "fix"))
+
+
+def replaces_steps(incident: Incident, kind: str) -> bool:
+    """Return whether notes have removed our steps of a kind."""
+    return kind in incident.get("noted", {}).get("replaced_steps", ())
 
 
 def list_closing_checks(incident: Incident) -> list[str]:
     """Return the check that follows our own steps, where none of them has it."""
     check = incident.get("verification")
-    return [check] if check and incident["actions"] and not has_own_steps(incident) else []
+    return [check] if check and incident["actions"] else []

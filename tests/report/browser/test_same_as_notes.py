@@ -12,12 +12,14 @@ from pcmklog import pipeline
 from pcmklog.analyze import build_report, examine
 from pcmklog.query.notes.parse import parse_notes
 from pcmklog.report import render
+from pcmklog.report.postmortem.note_types import STEP_PARTS
 from tests.support.page import FENCED, LATE_DATABASE, render_sample
 from tests.support.paths import SAMPLES
 
 pytestmark = pytest.mark.slow
 
 HEALTHY, SEVERAL = "bundles/corosync3-healthy.tar.gz", "outages/three-silent-outages.tar.xz"
+DATA_AT_RISK = "rules/RSC821/bad"
 SEEDS = range(3)
 PROSE = [
     "The disk of `db` was **very** slow.",
@@ -85,6 +87,13 @@ def test_random_edits_give_the_same_page(reader, name):
     entries = reader.evaluate(READ_ENTRIES % ".chosen")
     for seed in SEEDS:
         compare_exports(reader, name, choose_fields(random.Random(f"{name} {seed}"), entries))
+
+
+@pytest.mark.parametrize("name", [FENCED, DATA_AT_RISK])
+def test_each_kind_of_step_gives_the_same_page(reader, name):
+    reader.open(render_sample(name), query="?tab=notes")
+    for kind in STEP_PARTS:
+        compare_exports(reader, name, dict.fromkeys(STEP_PARTS, "") | {kind: "Call us."})
 
 
 def test_random_edits_of_an_incident_and_of_the_case_give_the_same_list(reader):

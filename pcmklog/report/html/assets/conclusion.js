@@ -3,7 +3,8 @@
    What the draft replaces gets the class `replaced`, and what it adds the class `drafted`, so both can be taken back. */
 import { escapeControls, findAll, make } from "./dom.js";
 import { FORM, draft, keepLetters, readReportNotes } from "./draft.js";
-import { STEP_FIELDS, judgeCause, settleNotes } from "./draft-rules.js";
+import { STEP_FIELDS, judgeCause, listReplacedKinds, settleNotes } from "./draft-rules.js";
+import { drawCaseSteps, drawIncidentSteps } from "./draft-steps.js";
 import { showEvents } from "./events.js";
 import { ITEM_MARKER, drawEvidence, drawValues, drawWords } from "./noted-text.js";
 import { LABELS, TEXT_FIELDS, isBlock, isRemoval, splitValues } from "./notes-format.js";
@@ -48,19 +49,24 @@ function drawListing(ours, field, table) {
   return [...listing, ...makeList("ul", cited.flatMap(({ remark }) => remark ?? []))];
 }
 
+/** Return a text that changes whenever some fields have another effect on the steps. @param {Fields | undefined} fields */
+const spellSteps = (fields) => fields && JSON.stringify([listReplacedKinds(fields), STEP_FIELDS.map((kind) => fields[kind].trim())]);
+
 /** Shows the notes on one incident, or those on the whole case. */
 class StoryWriter {
   #story;
   #section;
   #reported;
+  #hasNewCaseSteps;
   #table;
   #verdict;
 
-  /** @param {HTMLElement} story @param {Section} section @param {Fields} reported the fields with which the report was written @param {Table} table */
+  /** @param {HTMLElement} story @param {Section} section @param {Section} reported the notes with which the report was written @param {Table} table */
   constructor(story, section, reported, table) {
     this.#story = story;
     this.#section = section;
-    this.#reported = reported;
+    this.#reported = reported.fields;
+    this.#hasNewCaseSteps = spellSteps(section.caseFields) !== spellSteps(reported.caseFields);
     this.#table = table;
     this.#verdict = judgeCause(section.incident ? section.fields : { ...section.fields, rejected: "" });
   }
@@ -83,19 +89,20 @@ class StoryWriter {
     if (blocks.length) row.after(make("div", `row drafted ${name} ${className}`, copy(row.children[0]), make("div", "", ...blocks)));
   }
 
-  /** Remove some pieces of our own part. @param {string} name @param {string} selector */
-  #thinOut(name, selector) {
-    const [content] = this.#find(`.row.${name} > div:has(${selector})`).map(copy);
-    if (!content) return;
-    findAll(selector, content).forEach(removePassage);
+  /** Return a copy of the content of our own part, with nothing folded. @param {string} name */
+  #copyContent(name) {
+    const [content = make("div")] = this.#find(`.row.${name} > div`).map(copy);
     for (const button of findAll(".unfold", content)) button.remove();
     for (const folded of findAll("[data-folded]", content)) delete folded.dataset.folded;
-    let number = 1;
-    for (const list of findAll(":scope > ol", content)) {
-      list.setAttribute("start", String(number));
-      number += list.children.length;
-    }
-    this.#fill(name, findAll(":scope > :not(template)", content), "has-ours");
+    return content;
+  }
+
+  /** Remove some pieces of our own part. @param {string} name @param {string} selector */
+  #thinOut(name, selector) {
+    const content = this.#copyContent(name);
+    const passages = findAll(selector, content);
+    passages.forEach(removePassage);
+    if (passages.length) this.#fill(name, findAll(":scope > :not(template)", content), "has-ours");
   }
 
   /** @param {ParentNode} root the verdict, which may have a list of incidents @param {string} byline */
@@ -107,7 +114,7 @@ class StoryWriter {
     for (const key of TEXT_FIELDS) if (this.#hasChanged(key)) this.#fill(`of-${key}`, drawText(key, fields[key]));
     if (replacesCause) this.#withdrawDiagnosis();
     if (replacesCause || this.#hasChanged("evidence")) this.#writeEvidence();
-    if (replacesCause || this.#hasChanged(...STEP_FIELDS)) this.#writeSteps(root);
+    if (replacesCause || this.#hasNewCaseSteps || this.#hasChanged(...STEP_FIELDS)) this.#writeSteps(root);
     if (this.#hasChanged("actions")) this.#fill("of-done", makeList("ul", splitValues("actions", fields.actions).map((lines) => make("li", "", ...drawValues([lines])))));
     if (this.#hasChanged("remarks", "summary")) this.#writeRemarks();
     this.#withdrawRepetitions(root);
@@ -189,18 +196,13 @@ class StoryWriter {
     this.#fill("of-evidence", drawListing(keepsOurs ? this.#find(".listed-line").filter(isOurs).map(copy) : [], evidence, this.#table));
   }
 
-  /** Any step of the author replaces all of ours, and so does a rejection of our cause. @param {ParentNode} root */
+  /** @param {ParentNode} root */
   #writeSteps(root) {
-    const { fields, incident, hasOwnCause } = this.#section;
-    const { isRejected, isEstablished } = this.#verdict;
+    const { fields, incident } = this.#section;
     hide([...this.#find(".key-steps"), ...findAll(`[data-steps-of="${incident}"]`, root)]);
-    const values = STEP_FIELDS.flatMap((key) => splitValues(key, fields[key]));
-    const steps = [...new Map(values.map((lines) => [String(lines), lines])).values()].filter((lines) => !isRemoval(lines.join("\n")));
-    const keepsPrevention = isEstablished && hasOwnCause;
-    if (!incident && steps.length === 1) this.#fill("actions", drawValues(steps));
-    else if (values.length || isRejected || this.#hasChanged(...STEP_FIELDS)) this.#fill("actions", makeList("ol", steps.map((lines) => make("li", "", ...drawValues([lines])))));
-    else if (incident) this.#thinOut("actions", keepsPrevention ? "li.test" : "li.test, li.prevention");
-    else if (isEstablished && this.#story.closest(".healthy")) this.#fill("actions", []);
+    const isDisproved = !incident && this.#verdict.isEstablished && this.#story.closest(".healthy");
+    const content = isDisproved ? make("div") : this.#copyContent("actions");
+    this.#fill("actions", incident ? drawIncidentSteps(this.#section, content) : drawCaseSteps(fields, this.#reported, content));
   }
 
   /** A headline has no code, so a summary with code is repeated here. */
@@ -238,7 +240,7 @@ export function applyDraft(root, table) {
   const stories = new Map(findAll("[data-story]", root).map((story) => [story.dataset.story, story]));
   drafted.stories.forEach((section, at) => {
     const story = stories.get(section.incident ?? "all");
-    if (story) new StoryWriter(story, section, reported.stories[at].fields, table).write(root, drafted.byline);
+    if (story) new StoryWriter(story, section, reported.stories[at], table).write(root, drafted.byline);
   });
   drafted.statements.forEach((section, at) => {
     if (JSON.stringify(section.fields) === JSON.stringify(reported.statements[at].fields)) return;

@@ -19,6 +19,13 @@ export function judgeCause(fields) {
   return { isRejected, isEstablished: Boolean(cause) && !OPEN.test(cause), isOverruled: isRejected || Boolean(cause) };
 }
 
+/** Return the kinds of our steps that the steps in some fields replace. @param {Fields} fields */
+export function listReplacedKinds(fields) {
+  const written = STEP_FIELDS.filter((kind) => fields[kind].trim());
+  const hasOwnPlan = fields.cause.trim() && written.some((kind) => kind !== "prevention");
+  return hasOwnPlan ? STEP_FIELDS : written;
+}
+
 /** @param {Section} section */
 const isFilled = ({ fields }) => Object.values(fields).some((text) => text.trim());
 
@@ -33,10 +40,9 @@ function moveIntoMain(general, own) {
   return { moved, kept };
 }
 
-/** A report has one final state and one list of risks, and steps for the whole case replace ours everywhere. @param {Fields} fields @param {Fields} general */
+/** A report has one final state and one list of risks. @param {Fields} fields @param {Fields} general */
 function inheritFromCase(fields, general) {
-  const steps = joinLines(...STEP_FIELDS.map((key) => general[key]));
-  return { ...fields, state: fields.state.trim() || general.state, risks: fields.risks.trim() || general.risks, now: joinLines(steps, fields.now) };
+  return { ...fields, state: fields.state.trim() || general.state, risks: fields.risks.trim() || general.risks };
 }
 
 /** Return the line that says who wrote the conclusion, as in document/authored.py. @param {string} author @param {Section[]} noted @param {boolean} hasMain */
@@ -62,8 +68,8 @@ export function settleNotes({ author, sections: [general, ...others] }) {
   if (main && hasMain) {
     const { moved, kept } = moveIntoMain(general.fields, main.fields);
     incidents = incidents.map((section) => (section === main ? { ...section, fields: moved } : section));
-    const hasSteps = STEP_FIELDS.some((key) => moved[key].trim());
-    [caseFields, apartFields] = [{ ...NO_FIELDS, state: moved.state, risks: moved.risks, now: hasSteps ? "none" : "" }, kept];
+    const removals = Object.fromEntries(listReplacedKinds(moved).map((kind) => [kind, "none"]));
+    [caseFields, apartFields] = [{ ...NO_FIELDS, state: moved.state, risks: moved.risks, ...removals }, kept];
   }
   const statements = [{ ...general, fields: apartFields }, ...others.filter((section) => !section.incident)];
   const noted = [...incidents, { ...general, fields: hasMain ? NO_FIELDS : caseFields }].filter(isFilled);
@@ -72,7 +78,7 @@ export function settleNotes({ author, sections: [general, ...others] }) {
   const repeats = incidents.filter((section) => section.causeGroup && rejected.has(section.causeGroup) && !judgeCause(section.fields).isOverruled);
   const stories = incidents.map((section) => {
     const fields = repeats.includes(section) ? { ...section.fields, rejected: FORM.words.rejectedElsewhere } : section.fields;
-    return { ...section, fields: inheritFromCase(fields, caseFields), keepsOthers: hasMain && !repeats.length };
+    return { ...section, fields: inheritFromCase(fields, caseFields), caseFields, keepsOthers: hasMain && !repeats.length };
   });
   const byline = writeByline(author, hasStatement ? [...noted, { ...general, fields: NO_FIELDS }] : noted, hasMain);
   return { stories: [{ ...general, fields: caseFields }, ...stories], statements, byline };

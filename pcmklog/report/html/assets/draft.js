@@ -5,7 +5,7 @@ import { LABELS, formatCitation, formatValue, readPlace } from "./notes-format.j
 import { findStory } from "./story.js";
 
 /**
- * @typedef {{heading: string, title: string, incident?: string, began?: string, event?: string, hasOwnCause?: boolean,
+ * @typedef {{heading: string, title: string, incident?: string, began?: string, event?: string, hasOwnCause?: boolean, caseFields?: Record<string, string>,
  *   plainCause?: string, causeGroup?: string, isForEngineer?: boolean, keepsOthers?: boolean,
  *   withheld?: string[], fields: Record<string, string>}} Section
  * @typedef {{author: string, caseNumber?: string, sections: Section[]}} Draft

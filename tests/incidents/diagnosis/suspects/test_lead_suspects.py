@@ -35,7 +35,7 @@ def test_an_unknown_command_is_a_suspect_only_if_it_names_what_failed(tmp_path):
     commands = line(1190, f"{SUDO}frobnicate widgetd"), line(1197, f"{SUDO}tidy --all")
     report = report_of(tmp_path, *start(300, "ok"), *commands, *start(1200, "error"))
     incident = get_incident(report)
-    assert incident["not_established"].startswith("Not established")
+    assert incident["not_established"].startswith("The cause was not found")
     assert ["frobnicate" in entry["text"] + entry["quote"] for entry in incident["suspects"]] == [True]
     assert said(report, "cause") == []
 
