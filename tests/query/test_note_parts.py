@@ -242,7 +242,7 @@ def test_a_text_keeps_its_paragraphs_lists_and_code(one):
 
 @pytest.mark.parametrize("steps", ["Fix: Check:\n- a\n- b\nFix: Wait.", "Fix:\n1. Check:\n   - a\n   - b\n2. Wait."])
 def test_a_step_can_have_a_list(one, steps):
-    assert cut(write(one(steps)), "What to do") == "1. Check:\n\n   - a\n   - b\n\n2. Wait."
+    assert cut(write(one(f"Cause: A cable.\n{steps}")), "What to do") == "1. Check:\n\n   - a\n   - b\n\n2. Wait."
 
 
 @pytest.mark.parametrize(
