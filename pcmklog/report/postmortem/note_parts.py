@@ -21,7 +21,9 @@ def write_parts(conclusion: Conclusion) -> NotedParts:
         parts["title"] = "" if is_removal(summary) else summary
     elif conclusion["is_established"] and (opening := extract_opening(conclusion["cause"])):
         parts["title"] = opening
-    for key in ("cause", *TEXT_PARTS):
+    if cause := conclusion["cause"]:
+        parts["cause"] = "" if is_removal(cause) else cause
+    for key in TEXT_PARTS:
         if text := conclusion.get(key):
             parts[key] = "" if is_removal(text) else text
     if steps := read_steps(conclusion):
