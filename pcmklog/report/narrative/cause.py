@@ -172,8 +172,10 @@ def _word_cause(case: IncidentContext, claim: AnyClaim) -> Prose:
 
 def _explain_by_error(case: IncidentContext, error: observed.ProgramLogged) -> Prose:
     """Return the first failure with the reason that its own error gives; nothing if the error explains another one."""
-    event, reason = findings.word_lesson(case.first_failure, "event"), unmarked(name_cause(error))
-    if event and reason and is_symptom(case.first_failure) and not case.report.open_failures:
+    failure = case.first_failure
+    event, reason = findings.word_lesson(failure, "event"), unmarked(name_cause(error))
+    is_on_other_node = bool(error.node and failure.node) and error.node != failure.node
+    if event and reason and is_symptom(failure) and not (case.report.open_failures or is_on_other_node):
         return say("<event> because <reason>", event=event, reason=shorten_reason(event, reason))
     return []
 

@@ -47,6 +47,8 @@ class DatedSentence(NamedTuple):
 def list_course(case: IncidentContext, stated: Sequence[Finding]) -> list[DatedSentence]:
     """Return the sentences on the trigger, the main failures and the reaction.  Some failures are `stated` already."""
     failures = [failure for failure in list_main_failures(case) if not any(_is_same(failure, one) for one in stated)]
+    if case.cause is not None:
+        failures = [failure for failure in failures if failure.code not in load_finding_roles()["coincidences"]]
     is_in_title = not (case.main_outages or case.fenced) and case.first_failure is not case.report.headline.finding
     if is_in_title and case.cause is not None and not case.report.headline.finding.quote:
         failures = [failure for failure in failures if failure is not case.report.headline.finding]

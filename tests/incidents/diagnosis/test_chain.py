@@ -62,16 +62,16 @@ def test_commands_are_those_of_the_shell_that_people_used(tmp_path):
 
 
 @pytest.mark.slow
-def test_summary_why_and_the_sentences_of_watch_have_the_same_chain(tmp_path):
+def test_summary_why_and_the_sentences_of_watch_have_the_same_cause(tmp_path):
     report = report_of(tmp_path, *LOST, *start(2000, "error", BOUND))
     (incident,), answer = report["postmortem"]["incidents"], why([tmp_path], "shop")["incident"]
     for part in ("trigger", "cause"):
         assert texts(answer, part) == texts(incident, part) != ""
     assert answer["now"] == incident["now"]
     brief = report["incidents"][0]["brief"]
-    assert brief[1] == read_narrative(report, "chain")
-    assert brief[2].startswith(f"Cause: {read_narrative(report, 'cause')}")
-    assert incident["cause"][0]["quote"] in brief[2]
+    assert brief[1] == f"Cause: {read_narrative(report, 'cause_sentences')}"
+    assert incident["cause"][0]["quote"] in brief[1]
+    assert "dropped out of the cluster because" not in brief[1]  # the error of n2 explains only the failed start
 
 
 def test_an_error_that_gives_its_reason_needs_no_grounds(tmp_path):

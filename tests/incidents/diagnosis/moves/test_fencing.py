@@ -12,6 +12,7 @@ from tests.incidents.diagnosis.scenes import (
 )
 from tests.rules.checks.cibs import primitive
 from tests.support.diagnosis import line
+from tests.support.documents import read_narrative
 from tests.support.reports import analyze_briefly
 
 FIRST, SECOND = Side("n1", frozenset({"n2"}), 100, 101), Side("n2", frozenset({"n1"}), 101, 102)
@@ -79,6 +80,6 @@ def test_the_report_advises_a_delay_only_where_there_is_none(tmp_path, devices, 
 
 def test_a_race_does_not_explain_the_failure_that_led_to_it(tmp_path):
     tell(tmp_path, *list_race_lines(), resources=None, files=write_corosync_conf())
-    chain = analyze_briefly([tmp_path], jobs=1)["postmortem"]["incidents"][0]["narrative"]["chain"]
-    words = "".join(part if isinstance(part, str) else part["text"] for part in chain)
-    assert "The root cause was that n1 and n2 fenced each other." in words
+    words = read_narrative(analyze_briefly([tmp_path], jobs=1), "cause_sentences")
+    assert words.startswith("Nodes n1 and n2 fenced each other, and both went down.")
+    assert "because" not in words

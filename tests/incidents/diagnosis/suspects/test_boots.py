@@ -66,7 +66,7 @@ def test_a_boot_that_does_not_start_the_remote_executor(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("lines", "label"), [(LISTED + LEFT, "Root cause"), (LEFT, "Possible causes -")], ids=["listed", "unlisted"]
+    ("lines", "label"), [(LISTED + LEFT, "Cause:"), (LEFT, "it is not proven: -")], ids=["listed", "unlisted"]
 )
 def test_a_stop_of_corosync_explains_an_orphan(tmp_path, lines, label):
     assert f"{label} Corosync on n1 was stopped by a signal" in read_screen(tmp_path, lines)

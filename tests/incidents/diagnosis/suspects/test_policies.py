@@ -73,7 +73,7 @@ def analyze_case(name):
 def test_the_policy_is_the_cause_and_a_change_near_in_time_is_not():
     report = analyze_case("placement/on_fail_block")
     summary = " ".join(report["incidents"][0]["sentences"])
-    assert "Cause: The monitor operation of shop-db has on-fail=block" in summary
+    assert "on-fail=block` on maria-1. The monitor operation of shop-db has on-fail=block" in summary
     assert "after its configuration was changed by" not in report["incidents"][0]["brief"][-1]
     *_, repair, cleanup = report["postmortem"]["incidents"][0]["now"]
     assert 'on-fail="restart"' in repair
