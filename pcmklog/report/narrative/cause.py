@@ -17,7 +17,7 @@ from pcmklog.incidents.main_cause import has_several_harms, name_cause
 from pcmklog.model import Finding
 from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.changes import describe_linked_changes
-from pcmklog.report.narrative.claims import ANONYMOUS, list_names, word_claim, word_mechanism
+from pcmklog.report.narrative.claims import ANONYMOUS, list_names, word_claim, word_entry, word_mechanism
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.failures import DatedSentence, list_course, list_main_failures
 from pcmklog.report.narrative.laws import Precedes, Statement, holds, list_quotations, settle
@@ -172,8 +172,10 @@ def _word_cause(case: IncidentContext, claim: AnyClaim) -> Prose:
 
 def _explain_by_error(case: IncidentContext, error: observed.ProgramLogged) -> Prose:
     """Return the first failure with the reason that its own error gives; nothing if the error explains another one."""
-    event, reason = findings.word_lesson(case.first_failure, "event"), unmarked(name_cause(error))
-    if event and reason and is_symptom(case.first_failure) and not case.report.open_failures:
+    failure = case.first_failure
+    event, reason = findings.word_lesson(failure, "event"), unmarked(name_cause(error))
+    is_on_other_node = bool(error.node and failure.node) and error.node != failure.node
+    if event and reason and is_symptom(failure) and not (case.report.open_failures or is_on_other_node):
         return say("<event> because <reason>", event=event, reason=shorten_reason(event, reason))
     return []
 
@@ -195,7 +197,8 @@ def _credit_change(case: IncidentContext, change: concluded.EffectStands) -> Pro
 def _describe_mechanism(cause: AnyClaim) -> Prose:
     """Return how the cause broke what failed, or else what the line of a finding shows."""
     if not isinstance(cause, observed.Found):
-        return word_mechanism(cause)
+        is_restatement = bool(word_entry(cause, "mechanism"))  # the catalogue's short form of the same conclusion
+        return [] if is_restatement else word_mechanism(cause)
     if is_symptom(cause.finding) or findings.word_lesson(cause.finding, "cause"):  # that sentence has the mechanism
         return []
     mechanism = word_mechanism(cause)
