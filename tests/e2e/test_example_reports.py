@@ -33,6 +33,6 @@ def test_a_post_mortem_is_what_its_input_gives(name):
 def test_a_page_is_of_this_release_and_has_the_headline_and_the_commands_of_its_post_mortem(name):
     markup, postmortem = (REPORTS / f"{name}.html").read_text("utf-8"), read_postmortem(name)
     page = html.unescape(re.sub(r"</?code\b[^>]*>", "", markup))
-    headline, commands = fold(re.match(r"# Post-mortem: (.+)", postmortem)[1]), re.findall(r"```sh\n *(.+)", postmortem)
+    headline, commands = fold(re.match(r"# (.+)", postmortem)[1]), re.findall(r"```sh\n *(.+)", postmortem)
     assert commands
     assert [text for text in (f"pcmklog {__version__} ", headline, *commands) if text not in page] == []

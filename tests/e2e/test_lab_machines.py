@@ -10,6 +10,7 @@ from tests.support.reports import sample_report
 from tools.score.runner import render_output
 
 pytestmark = [pytest.mark.slow, pytest.mark.needs("journalctl")]
+UNPROVEN = "proven:"  # ends the sentence that introduces one or more possible causes
 
 
 def load_report(case):
@@ -68,12 +69,12 @@ def test_a_group_that_is_stopped_for_its_first_member_is_the_impact_of_that_inci
 @pytest.mark.parametrize(
     ("case", "said", "unsaid"),
     [
-        ("startup/watchdog_module_blacklisted", "that module is blacklisted", "Possible causes"),
-        ("storage/iscsi_startup_manual", "node.startup = manual", "Possible causes"),
+        ("startup/watchdog_module_blacklisted", "that module is blacklisted", UNPROVEN),
+        ("storage/iscsi_startup_manual", "node.startup = manual", UNPROVEN),
         ("shutdown/volume_mounted_by_hand", "because the volume vgbooks/copy", "namei"),
         ("storage/lun_scanned_on_one_node", "iscsiadm -m session --rescan", "ocf-exit-reason"),
-        ("storage/export_fills_disk", "daily-export", "Possible causes"),
-        ("storage/multipath_claims_lun", "multipath map mpatha on alder1 holds the disk sda", "Possible causes"),
+        ("storage/export_fills_disk", "daily-export", UNPROVEN),
+        ("storage/multipath_claims_lun", "multipath map mpatha on alder1 holds the disk sda", UNPROVEN),
         ("storage/drbd_fence_constraint_left", "only if both copies are connected and UpToDate", "not in sync"),
         ("shutdown/pacemaker_stop_cut_short", "TimeoutStopSec=15", "Not established"),
         (
@@ -81,14 +82,14 @@ def test_a_group_that_is_stopped_for_its_first_member_is_the_impact_of_that_inci
             "was too short for the stop of cedar-app",
             "root was logged in",
         ),
-        ("service_start/strict_overcommit", "because memory overcommit is disabled on elm2", "Possible causes"),
+        ("service_start/strict_overcommit", "because memory overcommit is disabled on elm2", UNPROVEN),
         ("storage/file_system_left_frozen", "volume-copy.service", "Not established"),
         ("storage/file_system_left_frozen", "because a failed job left /srv/larch frozen", "Check load"),
         ("startup/sbd_startmode_clean", "sbd -d /dev/ubdb message maple1 clear", "systemctl enable"),
         ("startup/sbd_startmode_clean", "32 to 89 seconds", "uncleanly at 13:58:49"),
         ("storage/drbd_backing_disk_renamed", "Do not run create-md", "Correct what the agent"),
-        ("storage/gfs2_too_few_journals", "gfs2_jadd -j 1 /srv/oak", "Possible causes"),
-        ("storage/nfs_reload_drops_export", "because a reload of the NFS server", "Possible causes"),
+        ("storage/gfs2_too_few_journals", "gfs2_jadd -j 1 /srv/oak", UNPROVEN),
+        ("storage/nfs_reload_drops_export", "because a reload of the NFS server", UNPROVEN),
     ],
 )
 def test_the_first_screen_has_what_the_storage_lacked_and_no_guess_beside_it(case, said, unsaid):

@@ -132,8 +132,10 @@ def test_pacemaker_gets_its_files_back(read):
 def test_separate_causes_are_told_apart_and_the_repair_comes_first(read):
     text = read("pair622", 12)
     assert "separate causes" in text
-    assert "As a result, cache-kv" not in text
-    assert "Contributing factors" not in text  # the stop that timed out is the failure
+    assert "timeout of cache-kv was changed from 100s to 3s" in cut_answer(text, "Cause")
+    assert not re.search(
+        "stop of cache-kv[^.]*timed out", cut_answer(text, "Cause")
+    )  # the stop that timed out is the failure
     assert text.index("back to 100 s") < text.index("why books-db")
 
 

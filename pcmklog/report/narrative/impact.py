@@ -37,7 +37,7 @@ from pcmklog.words import clock, day, display_zone, is_other_day, times
 
 NO_OUTAGE = "The logs show no service outage from this fault."
 NO_RESOURCES = "The cluster has no resources, so no service was affected."
-OUTAGE_UNKNOWN = "No start or stop of a service was found in the logs, so it is not known whether any service was down."
+OUTAGE_UNKNOWN = "No resource operation was found in the logs, so it is not known whether any service was down."
 TOGETHER_S = 2.0  # services that go down and come back within this time share a sentence
 MAX_SENTENCES = 3  # on outages; the table has all
 
