@@ -39,7 +39,7 @@ def test_what_another_program_logs_all_the_time_is_not_the_cause(tmp_path):
 
 def test_where_no_line_stands_out_that_is_said_and_the_log_is_not_asked_for(tmp_path):
     report = report_of(tmp_path, *start(2000, "error"))
-    assert "do not show why shop failed to start on n2" in read_summary(report)
+    assert "Cause: The cause was not found." in read_summary(report)
     assert "journalctl" not in report["verdict"]["next"]
 
 
@@ -88,7 +88,7 @@ def test_the_line_of_a_cause_stays_text_and_keeps_no_secret(tmp_path):
     page = html.render(report)
     assert "<script>x" not in page
     assert 'class="row of-cause"' in page
-    assert "# Root cause\n" in ticket.render(report)
+    assert "\n**Cause:** " in ticket.render(report)
 
 
 @pytest.mark.parametrize(

@@ -25,12 +25,16 @@ def report(folder):
 
 
 @pytest.mark.parametrize("view", ["text", "postmortem", "html"])
-def test_a_cause_comes_with_its_grounds_and_its_author(report, view):
+def test_a_cause_comes_with_its_link_and_its_author(report, view):
     printed = render_details(report) if view == "text" else render(report, view)
     text = fold(re.sub("<[^>]*>", "", printed) if view == "html" else printed)
-    assert "ops ran" in text
+    assert "User ops did this with the command" in text
     assert "shop needs /srv/shop/data." in text
-    assert "had worked before" in text
+
+
+def test_the_json_report_has_the_grounds_of_a_cause(report):
+    (grounds,) = report["postmortem"]["incidents"][0]["grounds"]
+    assert "had worked before" in grounds["text"]
 
 
 def test_the_nearer_change_is_only_among_those_without_a_link(report, folder, run):
