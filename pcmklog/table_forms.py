@@ -202,7 +202,9 @@ FORMS: dict[str, Form] = {
     "report/postmortem/note_phrases.toml": Keys("empty undecided qualifiers denial agreement"),
     "query/timeline/topics.toml": WORDS,
     "report/data/expected_messages.toml": Names(Keys("kinds when text")),
-    "report/customer_steps.toml": Keys("printed guide other-guide unprinted untitled", commands=WORDS, titles=WORDS),
+    "report/customer_steps.toml": Keys(
+        "printed further-reading guide other-guide unprinted untitled", commands=WORDS, titles=WORDS
+    ),
     "report/postmortem/paste.toml": Keys(
         "routine_kinds routine_lines plain_kinds tied_lines starts deaths fence_agent_errors usual_warnings",
         shows=WORDS,
@@ -242,11 +244,11 @@ FORMS: dict[str, Form] = {
         lag=CheckedByLoader(guide_for=WORDS, until_for=WORDS),
         loop=CheckedByLoader(guide_for=WORDS, until_for=WORDS),
         until=WORDS,
-        replication=Keys("roles backup rivals writers off stopped"),
+        replication=Keys("roles backup rivals split writers off stopped"),
         caution=Keys("plug outage taken monitor split urgent"),
         premise=WORDS,
         withheld=Keys(
-            "until until-also until-hazard until-unseen until-later until-stopped "
+            "until until-also until-hazard until-unseen until-later until-stopped once-later "
             "hazard unseen unseen-note unspelled guides runbooks"
         ),
         standing=WORDS,

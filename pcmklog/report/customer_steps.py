@@ -2,8 +2,8 @@
 
 A step that runs one of our commands is left out.  A reference to one is resolved like a link, and the sentence with its
 conditions stays whole.  If a guide or runbook fits the cluster, the reference points to its text, which `list_guides`
-provides for the end of the post-mortem.  Any other reference promises nothing.  Only code in backticks is looked at,
-never the words around it.  Notes are never changed.
+provides for the end of the post-mortem.  Any other reference promises nothing.  A bare pointer to a guide that is only
+further reading is left out.  Apart from that, only code in backticks is looked at.  Notes are never changed.
 """
 
 from __future__ import annotations
@@ -19,6 +19,7 @@ from pcmklog.report.facts import Report, Row
 from pcmklog.report.postmortem.plan_parts import list_plan_steps
 from pcmklog.report.postmortem.types import Incident, Postmortem
 from pcmklog.rules.advice.environment import ANY_RELEASE, FACTS, Environment, stack_environment
+from pcmklog.rules.advice.guard import refer_to_guides
 from pcmklog.rules.advice.render import render_steps, state_goals
 from pcmklog.rules.advice.runbook import load_guides
 from pcmklog.words import version_key
@@ -51,7 +52,14 @@ def adapt_steps(steps: Iterable[str], report: Report | None = None) -> list[str]
     """Return the steps that a customer can take.  Without a report, no reference points to a printed guide."""
     kept = [step for step in steps if not OWN_COMMAND.search(step)]
     printed = _list_fitting_pages(kept, report) if report else []
-    return [_resolve_references(step, printed) for step in kept]
+    return [_resolve_references(_drop_further_reading(step), printed) for step in kept]
+
+
+def _drop_further_reading(step: str) -> str:
+    """Return a step without the pointers to guides that the step does not need."""
+    for page in _load_words()["further-reading"]:
+        step = step.replace(f" {refer_to_guides([page])}", "")
+    return step
 
 
 def list_guides(steps: Iterable[str], report: Report) -> list[Guide]:

@@ -20,7 +20,7 @@ SCREENS = {
     "storage/drbd_split_brain": [
         "1. The copies of r0 may differ",
         "2. Back up both copies",
-        "Restore the replication link",
+        "Mount a copy of the backup",
     ],
     "storage/all_paths_lost": ["If scans1 is off", "multipath -ll", "Start the cluster"],
 }

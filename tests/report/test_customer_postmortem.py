@@ -127,3 +127,7 @@ def test_only_the_count_of_further_traps_is_kept_from_a_customer():
     adapted = adapt_report({"postmortem": postmortem | {"actions": [], "incidents": []}})
     assert (adapted["postmortem"]["traps"], adapted["postmortem"]["summary"]) == (["A trap."], summary[:1])
     assert adapt_report(adapted) == adapted
+
+
+def test_a_complete_step_does_not_point_to_further_reading():
+    assert adapt_steps(["Stop Pacemaker first. See `pcmklog explain work-on-node`."]) == ["Stop Pacemaker first."]

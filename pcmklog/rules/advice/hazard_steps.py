@@ -162,7 +162,9 @@ def _warn_of_copies(warning: str, hazard: Hazard, copies: CopySet, state: FinalS
     off = listing(copy.node for copy in copies.copies if state.nodes.get(copy.node) == "down")
     facts = _list_values(hazard)["facts"]
     values = {**copies.arguments, "resource": copies.resource, "facts": facts, "off nodes": off}
-    if any(_may_reconnect(copy, hazard, state) for copy in copies.rivals):
+    if copies.is_split:
+        warning = f"{warning} {words['split']}"
+    elif any(_may_reconnect(copy, hazard, state) for copy in copies.rivals):
         warning = f"{warning} {words['rivals']}"
     if copies.writers[1:]:
         warning = f"{warning} {words['writers']}"

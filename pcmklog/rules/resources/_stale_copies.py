@@ -63,7 +63,8 @@ def _report_divergence(store: Store, found: Divergence) -> Finding:
         found.find_line(RESOLVED),
         *[line for one in found.gaps for line in one.lines if line.event.kind == "drbd.connection_failed"][:MAX_ERRORS],
     )
-    texts = find_table("RSC809").variants["resolved" if found.ended else "stale-copy"]
+    unresolved = "stale-copy-detected" if found.find_line(*SPLIT) else "stale-copy"
+    texts = find_table("RSC809").variants["resolved" if found.ended else unresolved]
     return Finding(
         None,
         f"{found.stale or 'The peer'} was promoted with a stale copy of DRBD resource {name}{when}{outcome}.",

@@ -57,6 +57,7 @@ class CopySet(NamedTuple):
     software: Software
     copies: Sequence[Copy]
     arguments: Mapping[str, str]
+    is_split: bool = False  # the copies have met again, and the software has refused to connect them
 
     @property
     def writers(self) -> list[Copy]:
@@ -296,11 +297,13 @@ def _list_drbd_resources(store: Store) -> Iterator[CopySet]:
     from pcmklog.state.replication import divergences, gaps  # noqa: PLC0415 - only DRBD needs them
 
     found: dict[str, list[Copy]] = {}
+    refused: set[str] = set()
     away = {node for node, state in find_node_states(store).items() if state.state not in ("member", "separated")}
     for gap in (gap for gap in gaps.list_gaps(store) if gap.ended is None):
         peer = gap.peer or "its peer"
         if gap.find_line(*gaps.SPLIT):
             found[gap.first.resource] = [Copy(gap.node, "unknown"), Copy(peer, "unknown")]
+            refused.add(gap.first.resource)
         elif gap.was_primary and gap.is_broken and gap.peer and gap.peer not in away:
             writer = Copy(gap.node, "former primary" if gap.node in away else "primary")
             found.setdefault(gap.first.resource, [writer, Copy(peer, "behind", gap.began)])
@@ -317,4 +320,5 @@ def _list_drbd_resources(store: Store) -> Iterator[CopySet]:
                 Copy(kept, "former primary"),
                 Copy(stale, "primary", split.promoted),
             ]
-    yield from (CopySet(name, find_software("drbd"), own, {"drbd resource": name}) for name, own in found.items())
+    for name, own in found.items():
+        yield CopySet(name, find_software("drbd"), own, {"drbd resource": name}, is_split=name in refused)

@@ -12,7 +12,7 @@ from pcmklog.report.postmortem.incident import write_plan
 from pcmklog.report.text.summary import render
 from pcmklog.rules.advice.conditions import ANNOUNCEMENTS, CHECKS
 from pcmklog.rules.advice.final_state import FinalState
-from pcmklog.rules.advice.hazard_steps import load_words
+from pcmklog.rules.advice.hazard_steps import load_words, write_warning
 from pcmklog.rules.advice.plan import Stage, plan_actions, plan_options
 from pcmklog.rules.advice.runbook import load_runbooks
 from pcmklog.rules.advice.table import load_commands
@@ -178,3 +178,20 @@ def test_a_node_is_powered_on_after_the_repairs_elsewhere_and_before_its_own():
 def test_a_goal_takes_its_values_from_the_reference_and_the_finding():
     step = make_action("@goal failure-cleared form=node node='a and b'").step
     assert (step.text, step.goals) == ("", (Goal("failure-cleared", ("a", "b"), "node", (("resource", "db"),)),))
+
+
+@pytest.mark.parametrize(("node", "is_given"), [(NODES[1], True), (NODES[0], False)])
+def test_a_unit_is_stopped_after_a_wait_if_only_another_node_has_left_standby_mode(node, is_given):
+    way_back = make_action("@goal standby-ended", NODES[0], is_stopgap=True)
+    plan = plan_actions([way_back, make_action("@goal unit-stopped", node)], WELL)
+    stop = plan.actions[-1].step.text
+    assert "the steps above have taken effect" in stop
+    assert ("systemctl stop other" in stop) == is_given
+
+
+@pytest.mark.parametrize("is_split", [True, False])
+def test_copies_are_not_said_to_reconnect_after_a_detected_split_brain(is_split):
+    hazard = make_hazard("copies", "drbd")
+    warning, *_ = write_warning(hazard._replace(copies=hazard.copies._replace(is_split=is_split)), WELL)
+    assert ("has detected a split brain" in warning.text) == is_split
+    assert ("the copies reconnect" in warning.text) != is_split
