@@ -249,7 +249,7 @@ FORMS: dict[str, Form] = {
         caution=Keys("plug outage taken monitor split urgent"),
         premise=WORDS,
         withheld=Keys(
-            "until until-also until-hazard until-unseen until-later until-stopped once-later "
+            "until until-also until-hazard until-unseen until-later until-stopped "
             "hazard unseen unseen-note unspelled guides runbooks"
         ),
         standing=WORDS,

@@ -131,8 +131,6 @@ class Recovery:
         self.state = state
         self._given: list[str] = []
         self._is_stop_withheld = False
-        self._has_withheld = False
-        self._out_of_standby: set[str] = set()
         self._cautions = Cautions()
 
     def rule_on(self, goal: Goal) -> Ruling:
@@ -164,20 +162,10 @@ class Recovery:
         objection = self._find_unmet(goal) or (Objection() if hazards else self._find_objection(goal))
         if objection is not None:
             return self._withhold(goal, hazards, objection)
-        if self._only_has_to_wait(goal):
-            goal = goal._replace(values=(*goal.values, ("when", load_words().withheld["once-later"])))
-            self._given.clear()  # after the wait, a new sequence of runbooks begins
         return self._give(goal._replace(form=MISSING_DAEMONS) if needs_respawn(goal, state) else goal)
-
-    def _only_has_to_wait(self, goal: Goal) -> bool:
-        """Return whether a goal stops a unit, and the plan has so far only ended the standby mode of other nodes."""
-        if goal.name != UNIT_STOPPED or goal.get("when") or self._has_withheld or self._given != [STANDBY_ENDED]:
-            return False
-        return bool(goal.nodes and self._out_of_standby) and self._out_of_standby.isdisjoint(goal.nodes)
 
     def _withhold(self, goal: Goal, hazards: Sequence[Hazard], objection: Objection) -> Ruling:
         self._is_stop_withheld |= goal.name == UNIT_STOPPED  # what follows could start a second copy
-        self._has_withheld = True
         checks = [*_write_preparations(goal, self.state)]
         reason, until, is_refused = objection
         return Ruling(goal, (), hazards, reason, checks=checks, until=until, is_refused=is_refused)
@@ -192,8 +180,6 @@ class Recovery:
         if not steps:
             return self._withhold(goal, [], Objection(load_words().withheld["unspelled"]))
         self._given += [] if goal.name in self._given else [goal.name]
-        if goal.name == STANDBY_ENDED:
-            self._out_of_standby.update(goal.nodes)
         power = _render(book.power, off, notes, state.environment) if off.nodes else []  # the node may join at its boot
         nodes = {**state.nodes, **dict.fromkeys(goal.nodes if goal.name in STARTS else (), "member")}
         self.state = replace(state, nodes=nodes, hazards=[left for left in state.hazards if left.kind not in book.ends])
@@ -224,8 +210,6 @@ class Recovery:
         book, words = load_runbooks()[goal.name], load_words().withheld
         if book.stops and (unseen := self._list_unseen(goal)):
             return Objection(name_hazards(words["unseen"], unseen, "or"), [words["until-unseen"]])
-        if self._only_has_to_wait(goal):
-            return None
         is_placed = goal.name not in STARTS or (bool(goal.nodes) and all(map(self.state.nodes.get, goal.nodes)))
         is_tested = self._given[-1:] in ([], [goal.name]) or (
             len(self._given) < MAX_RUNBOOKS and self._given[-1] in book.follows

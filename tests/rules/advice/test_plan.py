@@ -180,15 +180,6 @@ def test_a_goal_takes_its_values_from_the_reference_and_the_finding():
     assert (step.text, step.goals) == ("", (Goal("failure-cleared", ("a", "b"), "node", (("resource", "db"),)),))
 
 
-@pytest.mark.parametrize(("node", "is_given"), [(NODES[1], True), (NODES[0], False)])
-def test_a_unit_is_stopped_after_a_wait_if_only_another_node_has_left_standby_mode(node, is_given):
-    way_back = make_action("@goal standby-ended", NODES[0], is_stopgap=True)
-    plan = plan_actions([way_back, make_action("@goal unit-stopped", node)], WELL)
-    stop = plan.actions[-1].step.text
-    assert "the steps above have taken effect" in stop
-    assert ("systemctl stop other" in stop) == is_given
-
-
 @pytest.mark.parametrize("is_split", [True, False])
 def test_copies_are_not_said_to_reconnect_after_a_detected_split_brain(is_split):
     hazard = make_hazard("copies", "drbd")
