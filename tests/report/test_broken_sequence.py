@@ -30,7 +30,7 @@ def mark_steps(steps, *findings, missing=()):
     sequence |= {"began": AT.format(0), "ended": AT.format(30)}
     sequence["steps"] = [{"step": step, "at": AT.format(at)} for step, at in steps.items()]
     sequence["deviations"] = [{"kind": "missing", "step": step} for step in missing]
-    observed = tuple(Step(step, "", None, BEGAN + at, 3, BEGAN + at, 0) for step, at in steps.items())
+    observed = tuple(Step(step, "", None, BEGAN + at, 3, BEGAN + at, 0, "") for step, at in steps.items())
     record = SequenceRecord(1, "a", "startup", "corosync", BEGAN, BEGAN + 30, "incomplete", "", None, None, None)
     found = [Finding("a", "", BEGAN + at, id="f1", severity="error", code=code) for code, at in findings]
     faults = map_faults([record._replace(steps=observed)], found).get(1, ())

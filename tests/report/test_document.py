@@ -22,6 +22,7 @@ LATE_DATABASE = SAMPLES / "ordering/late-database.tar.xz"
 FENCED = SAMPLES / "bundles/corosync3-killed-and-fenced.tar.gz"
 PLUGIN = SAMPLES / "bundles/plugin-v0-with-v1.tar.bz2"
 TRIO = SAMPLES / "trials/trio/trio-logs.tar.xz"
+SHORT_ANSWERS = ["Cause", "Impact", "State at the end of the logs", "Still at risk"]
 HOSTILE = "a`b|c *d* <b>e</b> [f](g) \x1b[31m @h"
 
 
@@ -102,16 +103,17 @@ def test_colour_replaces_the_backticks():
 
 @pytest.mark.parametrize("bundle", [LATE_DATABASE, FENCED, PLUGIN], ids=lambda path: path.name)
 def test_a_post_mortem_has_the_sections_in_order(bundle):
-    headings = [heading.partition(":")[0] for heading in build(bundle)]
-    expected = ["Summary", "Environment", "Impact", "Root cause", "Timeline", "Final state", "What to do"]
+    headings = [heading.partition(" (")[0] for heading in build(bundle)]
+    expected = [*SHORT_ANSWERS, "Timeline", "Evidence", "What to do"]
     assert headings[: len(expected)] == expected
 
 
 def test_each_outage_has_its_own_reason_and_orderly_moves_share_rows():
-    rows = [[*map(spell, row.cells)] for row in build(LATE_DATABASE)["Impact"][0].rows]
-    assert rows[0][:3] == ["orders", "10:52:28", "11 seconds"]
-    assert sum(len(row[1].split(", ")) for row in rows) == 7
-    assert len({row[3] for row in rows}) == len(rows) < 7
+    sections = build(LATE_DATABASE)
+    assert "orders was down for 11 seconds, from 10:52:28" in spell(sections["Impact"][0].text)
+    rows = [[*map(spell, row.cells)] for row in sections["Other incidents"][0].rows]
+    assert sum(len(row[1].split(", ")) for row in rows) == 6
+    assert len({row[3] for row in rows}) == len(rows) < 6
 
 
 @pytest.mark.parametrize("bundle", [LATE_DATABASE, FENCED, PLUGIN], ids=lambda path: path.name)
@@ -123,13 +125,20 @@ def test_a_timeline_row_has_a_citation_and_does_not_repeat_its_time(bundle):
 
 def test_the_fencing_the_outage_and_the_recovery_are_emphasised():
     rows = build(FENCED)["Timeline"][0].rows
-    assert [spell(row.cells[1]) for row in rows if row.emphasis] == ["pcmk-3", "pcmk-3", "pcmk-1"]
+    assert [(spell(row.cells[1]), spell(row.cells[2]).partition(" (")[0]) for row in rows if row.emphasis] == [
+        ("pcmk-3", "vip went down"),
+        ("pcmk-3", "p2 went down"),
+        ("pcmk-3", "The node was fenced by pcmk-1, with device f-pdu."),
+        ("pcmk-1", "p2 was running again."),
+        ("pcmk-1", "vip was running again."),
+    ]
 
 
 def test_several_incidents_open_with_a_table_in_order_of_time():
     table = next(block for block in build(TRIO)["Summary"] if isinstance(block, Table))
-    numbers, times = zip(*((spell(row.cells[0]), spell(row.cells[1])) for row in table.rows), strict=True)
-    assert [*numbers] == [str(number) for number in range(1, len(sample_report(TRIO)["incidents"]) + 1)]
+    labels, times = zip(*((spell(row.cells[0]), spell(row.cells[1])) for row in table.rows), strict=True)
+    ids = [label for label in labels if label not in ("planned", "other")]
+    assert sorted(ids) == sorted(incident["id"] for incident in sample_report(TRIO)["incidents"])
     assert [*times] == sorted(times)
     assert sorted(spell(row.cells[3]) for row in table.rows if row.cells[3]) == ["oslo"] * 4 + ["riga"] * 2
 
@@ -145,15 +154,11 @@ def test_the_summary_omits_no_step(bundle):
 
 
 @pytest.mark.parametrize("bundle", [LATE_DATABASE, FENCED, PLUGIN], ids=lambda path: path.name)
-def test_the_first_ten_lines_have_the_three_answers_and_the_last_repeats_the_title(bundle):
+def test_the_first_screen_has_the_short_answers_and_the_last_repeats_the_title(bundle):
     report = sample_report(bundle)
     with use_report_zone(report):
         lines = summary.render(report, width=120).splitlines()
-    assert [line[:11].strip() for line in lines[3:10] if line[:1].strip()][:3] == [
-        "Impact",
-        "Root cause",
-        "Final state",
-    ]
+    assert [re.split(r":| \(", line)[0] for line in lines[3:20] if line[:1].strip()][:4] == SHORT_ANSWERS
     assert lines[-1] == f"Result: {lines[0]}"
 
 

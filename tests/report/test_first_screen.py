@@ -20,7 +20,7 @@ CERTIFICATE = SAMPLES / "bundles/corosync3-missing-certificate.tar.xz"
 @pytest.mark.parametrize("bundle", [MASKED, RESET, KILLED, CERTIFICATE], ids=lambda path: path.name)
 def test_a_single_fault_has_its_evidence_and_one_list_of_steps(bundle):
     screen = render(sample_report(bundle), "text")
-    assert re.search(r"(?s)Impact .*:\d+\)\.\n.*\nTimeline\n.*(Restore the service|Prevent a recurrence)\n", screen)
+    assert re.search(r"(?s)\nImpact: .*\nTimeline\n.*\nEvidence\n  \S+:\d+ .*\nWhat to do\n", screen)
     numbers = [*map(int, re.findall(r"(?m)^ +(\d+)\. ", screen.partition("What to do")[2]))]
     assert numbers == [*range(1, max(numbers) + 1)]
     assert re.sub(r"Times are given in .*", "", screen).count("UTC") == 1
@@ -31,13 +31,14 @@ def test_the_cause_has_its_command_and_is_explained_by_its_mechanism():
     cause = cut_section(screen, "Cause")
     assert cause.count("was masked") == 1
     assert all(value in cause for value in ("15:27:57", "px-south", "ops", "systemctl mask squid"))
-    assert cut_section(screen, "Explanation").count("A masked unit cannot be started.") == 1
+    assert cause.count("A masked unit cannot be started.") == 1
     assert {*re.findall(r"(\d\d):\d\d:\d\d", screen)} == {"15"}
 
 
 @pytest.mark.parametrize("view", ["text", "postmortem", "md"])
-def test_the_evidence_says_that_the_service_worked_before_the_change(view):
-    assert "had worked before" in fold(render(sample_report(MASKED), view))
+def test_the_timeline_shows_that_the_service_worked_before_the_change(view):
+    timeline = fold(render(sample_report(MASKED), view)).partition("Timeline")[2]
+    assert re.search("15:27:55 .*proxy was started.*15:27:57 .*systemctl mask", timeline)
 
 
 def test_an_id_of_the_cib_is_left_to_json():
@@ -58,7 +59,7 @@ def test_no_step_is_left_out():
 
 def test_headline_and_impact_have_the_same_downtime():
     lengths = re.findall(r"\d+ to \d+ seconds", render(sample_report(RESET), "postmortem"))
-    assert lengths == ["1 to 15 seconds"] * 3  # the title, the summary and the table
+    assert lengths == ["1 to 15 seconds"] * 2
 
 
 def test_the_customer_learns_why_a_node_was_fenced():

@@ -73,20 +73,19 @@ def test_every_view_has_each_sentence_once(bundle, fmt):
     incident = incident | {"timeline": []}  # which repeats the findings in order of time
     said = first_screen(report | {"postmortem": report["postmortem"] | {"incidents": [incident]}}, fmt)
     said = said.replace("`", "")
-    parts = [read_narrative(report, key) for key in ("impact", "chain")]
-    parts += re.split(r"(?<=\)\.) ", read_narrative(report, "evidence"))
+    parts = [read_narrative(report, key) for key in ("impact", "cause_sentences", "factors", "final_state", "risks")]
     sentences = [*map(fold, filter(None, (*parts, *incident["prevention"])))]
     assert {sentence: said.count(sentence) for sentence in sentences} == dict.fromkeys(sentences, 1)
     assert not re.search(r"option \d|confidence", said)
 
 
 def test_the_markdown_report_has_its_details_below_the_incidents():
-    assert re.search(r"(?s)\n## Impact.*\n# Details\n", reports.render(sample_report(FENCED), "md"))
+    assert re.search(r"(?s)\n\*\*Impact:.*\n## What to do\n.*\n# Details\n", reports.render(sample_report(FENCED), "md"))
 
 
 def test_a_node_that_has_not_rejoined_gets_a_state_and_an_action():
     (incident,) = sample_report(FENCED)["postmortem"]["incidents"]
-    assert any("pcmk-3" in said and "had not rejoined" in said for said in texts(incident["state"]))
+    assert "pcmk-3 has booted but has not rejoined the cluster." in incident["state"][0]["text"]
     assert incident["now"][-1].startswith("Start the cluster on pcmk-3")
     assert incident["now"][-1].endswith("`systemctl start corosync pacemaker`")
 
@@ -148,11 +147,17 @@ def test_the_local_time_is_that_of_the_end_of_a_fencing():
     assert build_postmortem(report)["incidents"][0]["title"]["local_time"] == "07:46:44"
 
 
-@pytest.mark.parametrize("fmt", ["html", "postmortem", "text"])
+@pytest.mark.parametrize("fmt", ["html", "md", "text"])
 def test_a_healthy_bundle_says_what_the_logs_do_not_cover_and_promises_nothing(fmt):
     said = first_screen(healthy(), fmt)
     assert "Anything before 2026-11-22 06:00:00 or after 06:59:00 UTC." in said
     assert "Nothing has to be done" not in said
+
+
+def test_a_healthy_post_mortem_has_only_the_limits_of_this_bundle():
+    said = fold(first_screen(healthy(), "postmortem"))
+    assert "There is no system log from pcmk-1, pcmk-2 and pcmk-3" in said
+    assert not re.search("Anything before|Nothing has to be done", said)
 
 
 def test_a_warning_beside_unexplained_errors_is_not_headed_no_known_fault():
@@ -204,7 +209,7 @@ def test_without_an_outage_the_impact_claims_none():
     assert impact[1] == ["The logs show no service outage from this fault."]
     report["services"] = []
     assert texts(build_postmortem(report)["incidents"][1]["impact"]) == [
-        "The logs do not show whether a service was down."
+        "No start or stop of a service was found in the logs, so it is not known whether any service was down."
     ]
 
 
@@ -267,6 +272,6 @@ def test_the_fix_stands_between_the_actions_and_the_prevention(fmt):
     report = finish(with_failed_fencing()[0])
     assert "Replace the cable" not in first_screen(report, fmt)
     report["postmortem"]["incidents"][0]["fix"] = ["Replace the cable."]
-    order = "Restore the service.*Prevent a recurrence.*Replace the cable"
+    order = "What to do.*As long as fencing fails.*Replace the cable"
     prevention = fold(report["postmortem"]["incidents"][0]["prevention"][0])
     assert re.search(f"{order}.*{re.escape(prevention)}", fold(first_screen(report, fmt)))

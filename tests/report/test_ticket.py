@@ -43,9 +43,10 @@ def test_terminal_view_counts_wide_characters_twice() -> None:
 
 def test_terminal_view_has_the_incidents_with_the_proof_of_the_first() -> None:
     said = fold(summary.render(rich()))
-    assert "Incident i1: Corosync was stopped while Pacemaker still ran. pcmk-2 was fenced" in said
+    assert re.search("Cause: The cause was not found. pcmk-2 was fenced .* Corosync was stopped while .* Impact:", said)
+    assert "Incident i1: pcmk-2 was fenced" in said
     assert "Incident i2: fork failed three times on pcmk-3 at 06:40:20" in said
-    assert re.search(r'Evidence - "crmd: Corosync was [^"]*" \(pcmk-2/corosync.log:101\)', said)
+    assert re.search(r"Evidence pcmk-2/corosync.log:101 .{,40}crmd\S* .{,20}Corosync was ", said)
 
 
 @pytest.mark.slow
@@ -118,9 +119,9 @@ def test_ticket_begins_with_the_incidents_and_has_commands_to_copy() -> None:
     assert said.startswith("# Analysis: 2 incidents")
     assert [*map(fold, re.findall(r"(?m)^## (.*)", said)[:4])] == [
         "Summary",
-        "Environment",
-        "Incident i1: Corosync was stopped while Pacemaker still ran. pcmk-2 was fenced by pcmk-1 at 06:46:44",
+        "Incident i1: pcmk-2 was fenced by pcmk-1 at 06:46:44",
         "Incident i2: fork failed three times on pcmk-3 at 06:40:20",
+        "What to do",
     ]
     assert "This also happened" not in said
     assert '```sh\ncrm_report --nodes "pcmk-4"\n```' in said

@@ -209,12 +209,17 @@ def _read_entries(incident: Incident) -> Narrative:
     causes = select_entries(automatic, "cause")
     is_established = bool(causes) and not automatic.get("not_established")
     title = _join_entries([automatic["title"]])
-    cause = _join_entries(causes) if is_established else title
+    failures = [*incident["trigger"], *incident["failure"]]
+    cause = _join_entries(causes if is_established else failures) or title
+    lines = (line for entry in (*automatic["cause"], *failures, *incident["evidence"]) for line in entry["lines"])
+    proofs = {facts.format_location(line): line for line in lines}
     return {
         "title": title, "event": title, "impact": _join_entries(automatic["impact"]), "consequences": [],
         "outages": [], "downtime": [], "longest_outage_s": None, "fenced": [], "is_established": is_established,
-        "cause_sentences": [cause], "cause": cause, "error": [], "deciding_error": [], "leading_change": [],
-        "factors": [], "explanation": [], "usual_causes": [], "evidence": [], "possible_causes": [], "doubts": [],
+        "cause_sentences": [cause] if is_established else [[NOT_FOUND], cause], "cause": cause, "error": [],
+        "deciding_error": [], "leading_change": [], "factors": [_join_entries([one]) for one in incident["worse"]],
+        "evidence": [[{"kind": "quote", "text": "", "line": line}] for line in proofs.values()],
+        "explanation": [], "usual_causes": [], "possible_causes": [], "doubts": [],
         "risks": [], "violations": [], "began_with_failback": False, "timeline": [],
         "final_state": _join_entries(incident["state"]),
     }  # fmt: skip
