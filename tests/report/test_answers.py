@@ -85,8 +85,12 @@ def test_a_blocked_service_that_may_be_running_is_not_called_down():
 
 def test_a_logged_cause_has_a_row_in_the_timeline():
     account = get_account(analyze_sample(find_lab_bundle("deployment_stops_service")))
-    causes = [account.writer.resolve(event["text"]) for event in account.list_events() if event["is_cause"]]
-    assert [*map(spell_plainly, causes)] == ["nginx was stopped outside the cluster."]
+    stopped = account.incident["cause"][0]["at"][:19]
+    rows = [account.writer.resolve(event["text"]) for event in account.list_events() if event["at"][:19] == stopped]
+    assert [*map(spell_plainly, rows)] == [
+        "Ansible ran a task with the module systemd: name=nginx state=stopped.",
+        "www went down.",
+    ]
 
 
 def test_an_incident_without_a_narrative_has_an_outcome_and_an_outline():

@@ -106,11 +106,11 @@ def change_incident(report, **fields):
 
 
 @pytest.mark.slow
-def test_an_open_cause_has_what_is_established_and_the_lines(killed):
+def test_an_open_cause_has_what_is_established_but_no_nearby_lines(killed):
     line = {"node": "n1", "file": "n1/syslog", "line": 7, "text": "licence expired"}
-    cause = change_incident(killed, key_lines=[make_entry("", [line])]).partition("## Root cause")[2]
-    cause = fold(cause.partition("\n## ")[0])
-    assert cause.index("not established") < cause.index("stopped responding") < cause.index("licence expired")
+    text = change_incident(killed, key_lines=[make_entry("", [line])])
+    assert "**Cause:** The cause was not found. Node tky-kv01 stopped responding" in fold(text)
+    assert "licence expired" not in text
 
 
 @pytest.mark.slow

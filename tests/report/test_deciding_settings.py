@@ -17,8 +17,7 @@ SAID = {
     "transition-delay": "waited 45 s .* transition-delay is 45s [^.]*default 0s.* ops at 15:47:34",
     "notify": "waited 30 s .* routesync-clone has notify=true",
     "knet_pong_count": "knet_pong_count=90 [^.]*default 2.* ops at 15:43:56",
-    "ip_version": 'ip_version=ipv6 [^.]*default "ipv6-4".* ops at 15:50:22',
-    "heartbeat_failures_allowed": "heartbeat_failures_allowed=1",
+    "ip_version": "Cause: At 15:50:22 on intra2, user ops ran sed -i 's/ip_version: ipv4/ip_version: ipv6/'",
     "kind": "left tix-worker running while it stopped tix-redis.* tix-order .*kind=Optional",
     "shutdown-escalation": "because shutdown-escalation is 20s.* ldg was down for 21 seconds",
     "promoted-node-max": r"than promoted-max allows.* shard-clone has promoted-node-max=1 \(the default",
@@ -33,6 +32,7 @@ SAID = {
     "node-health-base": "node-health-base is -100 [^.]*default 0",
 }
 LEADS = {
+    "heartbeat_failures_allowed": "heartbeat_failures_allowed=1 instead of the default 0",
     "enabled": "the monitor operation of app has enabled=false",
     "allow-unhealthy-nodes": "db has allow-unhealthy-nodes=true",
 }
@@ -91,7 +91,8 @@ def test_why_names_the_settings_of_a_move_that_scores_decided(run):
 def test_a_setting_without_a_tie_is_only_a_lead(run, name):
     report, screen = read(name)
     assert LEADS[name] not in screen
-    done = run("evidence", SAMPLES / f"settings/{name}.tar.xz", "--around", report["bundle"]["span"][1][:19])
+    (bundle,) = (SAMPLES / "settings").glob(f"{name}.tar.*")
+    done = run("evidence", bundle, "--around", report["bundle"]["span"][1][:19])
     assert LEADS[name] in fold(done.stdout)
 
 

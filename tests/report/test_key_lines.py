@@ -1,4 +1,4 @@
-"""Where the cause is open, the summary quotes the lines around the first failure, and `show` takes their places."""
+"""Where the cause is open, the report lists the lines around the first failure, and `show` takes their places."""
 
 import re
 from types import SimpleNamespace
@@ -35,7 +35,7 @@ def test_up_to_eight_lines_are_quoted_in_order_of_time(bundle):
 @pytest.mark.slow
 @pytest.mark.parametrize("view", ["text", "md"])
 def test_the_change_before_the_failure_is_shown(view):
-    assert "ops ran sed -i" in fold(render(sample_report(EDITED), view)).partition("Changes since this last worked")[2]
+    assert "ops ran sed -i" in fold(render(sample_report(EDITED), view)).partition("Cause:")[2].partition("Impact:")[0]
 
 
 @pytest.mark.slow

@@ -76,4 +76,4 @@ def test_a_rule_on_dates_is_judged_at_the_last_run_on_an_unchanged_input(tmp_pat
     plan = 300, "n2", "pacemaker-schedulerd[64]:  notice: Actions: Stop       db     (  n1 )  due to node availability"
     lines = calculate(100, 1), plan, calculate(300, 2), *stop(301, "n1", "vip"), *stop(303, "n1", "db")
     report = analyze_shop(tmp_path, *lines, more={"n2/pengine/pe-input-1": cib})
-    assert "the constraint freeze" in report["verdict"]["summary"]
+    assert "a rule of location constraint freeze excludes n1 and n2" in report["verdict"]["summary"]

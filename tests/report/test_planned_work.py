@@ -54,7 +54,7 @@ def test_a_requested_fencing_that_takes_a_service_down_is_a_warning_with_its_out
     report, screen = read(name)
     assert [incident["severity"] for incident in report["incidents"]] == ["warning"]
     assert f"{said} was down for 2" in screen
-    assert "as in a test" in screen
+    assert "because a user or program requested the fencing" in screen
 
 
 @pytest.mark.parametrize(
@@ -69,7 +69,7 @@ def test_a_requested_fencing_that_takes_a_service_down_is_a_warning_with_its_out
         ("key-not-copied", "only prd7a had the new key", "prd7b:/etc/corosync/authkey"),
         ("started-before-key-copy", "ash started with a different key", "sha256sum /etc/corosync/authkey"),
         ("token-on-one-node", "totem.token to 30000", "on ash: scp -p /etc/corosync/corosync.conf fir:"),
-        ("started-on-one-node", "started again on ash and elm", "start the cluster on ash and elm"),
+        ("started-on-one-node", "started again on ash and elm", "1. Start the cluster on ash and elm"),
         ("service-not-started", "ended before cache-kv had been started again", "cleanup cache-kv"),
         ("fenced-in-reload", "reloaded before ash had the new corosync.conf", "Start the cluster on elm"),
         ("qnetd-not-started", "corosync-qnetd did not respond", "enable --now corosync-qnetd"),

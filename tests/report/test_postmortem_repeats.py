@@ -55,7 +55,7 @@ def test_failures_under_a_dc_without_logs_are_apart_and_its_logs_are_asked_for_o
     lines = (controller(at, "n1", f"State transition {text}") for at, text in states)
     report = analyze_shop(tmp_path, *FILLER, *lines, *FAILED, (900, "n1", count), nodes=("n1",))
     later, _earlier = report["postmortem"]["incidents"]
-    assert [one["text"] for one in later["cause"]] == ["The logs do not show why: the bundle has no logs of n2."]
+    assert [one["text"] for one in later["cause"]] == ["The bundle has no logs of n2."]
     assert report["postmortem"]["needed"] == ["the logs of n2"]
 
 

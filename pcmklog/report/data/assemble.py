@@ -42,6 +42,7 @@ from pcmklog.report.data.impact import describe_impact
 from pcmklog.report.data.incidents import build_incident_row
 from pcmklog.report.data.left_down import describe_down_services
 from pcmklog.report.data.lines.withheld_changes import withhold_changes
+from pcmklog.report.data.lines.withheld_events import withhold_timelines
 from pcmklog.report.data.missing_files import list_missing_inputs, select_open_questions
 from pcmklog.report.data.missing_host_data import list_missing_host_data
 from pcmklog.report.data.planned import Stops, describe_others, describe_planned, describe_work, find_stops
@@ -175,6 +176,8 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     }
     if not application_lines:
         incidents = withhold_changes(store, incidents, result)
+        narratives = _map_narratives(_map_stores(store, parts), incidents)
+        result["incidents"] = [*map(build_incident_row, narratives.values())]
     readable = cast("Report", result)
     with use_report_zone(readable):
         stops = [find_stops(own, incidents, window) for own in stores]
@@ -229,10 +232,14 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             "expected": [] if incidents else _list_expected(store, stores, findings, window),
             "span": build_span(stops, incidents, window),
         }
-        narrated = _narrate(
-            postmortem, _map_stores(store, parts), narratives, stops, window, has_charts=bool(find_leads)
-        )
-        return reword_unnamed_node(result | {"postmortem": narrated})
+        _narrate(postmortem, _map_stores(store, parts), narratives, stops, window)
+        if not application_lines:
+            withhold_timelines(store, postmortem, result)
+        if incidents and find_leads:
+            from pcmklog.report.chart.content.build import add_charts  # noqa: PLC0415 - a summary has no chart
+
+            add_charts(postmortem, _map_stores(store, parts), incidents)
+        return reword_unnamed_node(result | {"postmortem": postmortem})
 
 
 def _map_stores(store: Store, parts: Sequence[Cluster]) -> dict[str | None, Store]:
@@ -260,10 +267,8 @@ def _narrate(
     narratives: Mapping[str, PlainNarrative],
     stops: Sequence[Stops],
     window: Window | None,
-    *,
-    has_charts: bool,
-) -> Postmortem:
-    """Return the post-mortem with the narratives and the charts of its incidents, and the other events."""
+) -> None:
+    """Add the narratives of the incidents and the other events to the post-mortem."""
     cases = {name: narrative.case for name, narrative in narratives.items()}
     store, incidents = next(iter(stores.values())), [case.report for case in cases.values()]
     with contain_errors(store, "the timeline"):
@@ -274,11 +279,6 @@ def _narrate(
         from pcmklog.report.narrative.build import add_narratives  # noqa: PLC0415 - only an incident needs it
 
         add_narratives(postmortem, cases)
-    if incidents and has_charts:
-        from pcmklog.report.chart.content.build import add_charts  # noqa: PLC0415 - a summary has no chart
-
-        add_charts(postmortem, stores, incidents)
-    return postmortem
 
 
 def _list_reactions(
