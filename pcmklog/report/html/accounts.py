@@ -102,13 +102,12 @@ class PageAccounts:
         """Return the procedures to which the customer's steps refer, either for some incidents or for none."""
         if writer.reader == "engineer":
             return []
-        postmortem = self._engineer.postmortem
-        selected = {
-            "incidents": [self.accounts[incident].incident for incident in incidents],
-            "other_incidents": [],
-            "actions": [] if incidents else postmortem["actions"],
-        }
-        return guides.write_guides(writer, {**self._engineer.report, "postmortem": {**postmortem, **selected}})
+        selected = self._engineer.postmortem.copy()
+        selected["incidents"] = [self.accounts[incident].incident for incident in incidents]
+        selected["other_incidents"] = []
+        if incidents:
+            selected["actions"] = []
+        return guides.write_guides(writer, {**self._engineer.report, "postmortem": selected})
 
     def list_rows(self, write: Callable[..., Iterable[Block]], *arguments: Any) -> list[PageRow]:
         """Return the sections that a function of the document writes, given a writer and the `arguments`."""
@@ -190,7 +189,7 @@ def write_entries(writer: Writer, entries: Iterable[Entry]) -> list[Block]:
 
 def write_closing_actions(writer: Writer) -> list[Block]:
     """Return the steps that belong to no incident."""
-    return [] if "steps" in writer.noted else actions.write_review_actions(writer, writer.postmortem["actions"])
+    return actions.write_steps(writer, writer.postmortem["actions"])
 
 
 def write_work_actions(writer: Writer, place: int) -> list[Block]:
