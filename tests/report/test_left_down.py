@@ -1,7 +1,6 @@
 """A service that is down at the end opens every view."""
 
 import os
-import re
 from datetime import UTC, datetime
 
 import pytest
@@ -28,9 +27,10 @@ def test_another_incident_does_not_hide_it(tmp_path):
     noise = [(430 + n / 100, "n1", "CRON[9]: (root) CMD (true)") for n in range(600)]
     report = analyze([write_shop(tmp_path, *FAILED, *CACHE, *noise)])
     for text in (summary.render(report), render(report, "md"), render(report, "postmortem")):
-        assert re.search("cache was stopped .* at 10:05:01.* not show a later start", fold(text)[:600])
+        assert "cache has been stopped cleanly" in fold(text)[:700].partition("State at the end of the logs")[2]
+        assert "cache went down at 10:05:01, and the logs do not show a later start." in fold(text)
     notice = render(report, "html").partition('<div class="row of-state">')[2].partition("</p>")[0]
-    assert "<code>cache</code> had been stopped cleanly" in notice
+    assert "<code>cache</code> has been stopped cleanly" in notice
     report["postmortem"]["summary"] = []
     report["postmortem"]["narrative"] |= {"final_state": [], "interruptions": [], "interruptions_summary": []}
     assert list_untold_outages(report)

@@ -101,7 +101,7 @@ def test_a_click_on_an_outage_opens_its_incident(whole, browser, width):
 
 
 def test_any_incident_is_told_alone_with_its_id_and_its_older_cause(trio, whole):
-    report = choose(trio, incident=(name := find_id(whole, "is in standby")))
+    report = choose(trio, incident=(name := find_id(whole, "in standby mode")))
     assert [row["id"] for row in report["incidents"]] == [name]
     assert f"Incident {name} " in read_summary(report)
     assert "standby oslo" in read_postmortem(report)

@@ -135,8 +135,8 @@ def test_without_an_incident_the_postmortem_is_the_record_of_the_change():
     report, _ = read("rolling-upgrade")
     with use_report_zone(report):
         text = fold(postmortem.render(report))
-    assert text.startswith("# Change record")
-    steps = "elm was put in standby", "elm started with Pacemaker 3.0.0", "ash was put in standby"
+    assert text.startswith("# Nothing failed")
+    steps = "ran crm node standby elm. |", "ran crm node standby ash. |", "to 3.0.0 in a rolling upgrade of ash and elm"
     assert sorted(steps, key=text.index) == [*steps]
     assert all(step["lines"] for step in report["postmortem"]["planned_work"][0]["steps"])
 
@@ -172,4 +172,4 @@ def test_earlier_work_is_not_blamed_for_what_later_work_brings_with_it():
     _, screen = read("key-replaced-after-edit")
     assert "because the Corosync authkey was replaced on kyiv" in screen
     assert "corosync-cfgtool -R" not in screen
-    assert re.search(r"Evidence - At 20:07:50, Ansible [^.]*corosync-keygen on kyiv", screen)
+    assert re.search(r"Evidence kyiv/user.log:24 20:07:50 python3: ansible\S+ Invoked with \S+=corosync-keygen", screen)

@@ -73,14 +73,17 @@ def test_every_view_has_each_sentence_once(bundle, fmt):
     incident = incident | {"timeline": []}  # which repeats the findings in order of time
     said = first_screen(report | {"postmortem": report["postmortem"] | {"incidents": [incident]}}, fmt)
     said = said.replace("`", "")
-    parts = [read_narrative(report, key) for key in ("impact", "cause_sentences", "factors", "final_state", "risks")]
+    keys = "impact", "cause_sentences", "factors", "final_state", "risks"
+    parts = [read_narrative(report, key, repeats_date=False) for key in keys]
     sentences = [*map(fold, filter(None, (*parts, *incident["prevention"])))]
     assert {sentence: said.count(sentence) for sentence in sentences} == dict.fromkeys(sentences, 1)
     assert not re.search(r"option \d|confidence", said)
 
 
 def test_the_markdown_report_has_its_details_below_the_incidents():
-    assert re.search(r"(?s)\n\*\*Impact:.*\n## What to do\n.*\n# Details\n", reports.render(sample_report(FENCED), "md"))
+    assert re.search(
+        r"(?s)\n\*\*Impact:.*\n## What to do\n.*\n# Details\n", reports.render(sample_report(FENCED), "md")
+    )
 
 
 def test_a_node_that_has_not_rejoined_gets_a_state_and_an_action():

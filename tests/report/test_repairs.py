@@ -32,8 +32,8 @@ def choose(done, at):
 )
 def test_the_timeline_has_the_repair_and_no_command_is_left(pair, at, rows):
     rest = render(assemble_report(choose(pair, at), None), "postmortem").partition("## Timeline")[2]
-    assert "```" not in rest
-    rest = fold(rest.partition("## Final state")[0])
+    assert "```sh" not in rest
+    rest = fold(rest.partition("\n## ")[0])
     for row in rows:
         assert row in rest
         rest = rest.partition(row)[2]

@@ -20,7 +20,7 @@ from pcmklog.report.postmortem.overview import MAX_ROWS, build_overview
 from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.state.disruptions import Recovery
 from pcmklog.state.fact import UNKNOWN, Fact
-from tests.support.diagnosis import BOUND, CIB, line, start
+from tests.support.diagnosis import BOUND, CIB, line, report_of, start
 from tests.support.paths import ROOT
 from tests.support.reports import examine_once, sample_report
 
@@ -74,19 +74,26 @@ def test_what_is_only_of_that_time_is_a_lead_and_not_in_the_timeline(report):
     assert [(one["number"], one["kind"], one["linked"]) for one in timeline] == [(1, "cause", True), (2, "fault", True)]
     assert all(one["node"] == "n2" and re.fullmatch(r"n2/messages:\d+", one["source"]) for one in timeline)
     assert any("dbtool" in lead["text"] for lead in incident["leads"]["changed"])
-    (command,) = (text for text in render(report, "md").splitlines() if "dbtool" in text)
-    assert "no link to this failure" in command
+    assert "dbtool" not in render(report, "md") + render(report, "postmortem")
 
 
-@pytest.mark.parametrize("fmt", ["html", "md", "json"])
+@pytest.mark.parametrize("fmt", ["html", "json"])
 def test_secrets_are_hidden_and_foreign_text_stays_text(report, fmt):
     shown = render(report, fmt)
     assert "battery" in shown
     assert HIDDEN[:6] not in shown
     assert "\x1b" not in shown
-    page = MarkdownIt().enable("table").render(shown) if fmt == "md" else shown
-    assert fmt == "json" or "<b>x" not in page
-    assert fmt != "md" or "&lt;b&gt;x&lt;/b&gt; | [a](b) `c`" in page
+    assert fmt == "json" or "<b>x" not in shown
+
+
+def test_markdown_hides_the_secrets_of_a_quoted_error_and_keeps_it_text(tmp_path):
+    error = f"{BOUND} {MARKUP} password={HIDDEN}"
+    shown = render(report_of(tmp_path, *start(FAULT, "error", error)), "md")
+    assert HIDDEN[:6] not in shown
+    assert "\x1b" not in shown
+    page = MarkdownIt().enable("table").render(shown)
+    assert "<b>x" not in page
+    assert "&lt;b&gt;x&lt;/b&gt; | [a](b) `c`" in page.partition("<pre>")[0]
 
 
 def test_without_application_lines_only_the_evidence_is_left(done):
@@ -129,7 +136,7 @@ def test_the_table_of_incidents_is_in_order_of_time_with_repeats_in_one_row(repo
     repeated, other = report["postmortem"]["overview"]
     assert (len(repeated["ids"]), len(other["ids"])) == (2, 1)
     assert repeated["at"] < repeated["last_at"] < other["at"]
-    assert "Address already in use" in repeated["cause"]
+    assert "because an address or port was already in use" in repeated["cause"]
     assert repeated["state"] != "recovered"
     assert re.findall(r"(?m)^\| (i\d) \|", render(report, "md")) == ["i2", "i3", "i1"]
     assert sample_report(FENCED)["postmortem"]["overview"] == []
@@ -166,14 +173,14 @@ def test_the_table_does_not_give_the_name_of_a_rule_as_a_cause():
     assert "maintenance mode" in row["cause"]
 
 
-def test_only_a_cause_that_was_sought_in_vain_is_said_not_to_be_in_the_logs(done):
+def test_only_a_cause_that_was_sought_in_vain_is_called_not_found(done):
     failed = next(one for one in done.reports if one.root.operation == "monitor")
     searched = Diagnosis(nothing_found=NothingStandsOut(**cite("not in the logs", None)))
     words = [
         list_overview_rows(done, [replace(failed, main_cause=None, grade="failure", diagnosis=one)] * 2)[0]["cause"]
         for one in (searched, Diagnosis(), None)
     ]
-    assert words == ["not in the logs", "not determined", "not examined"]
+    assert words == ["not found", "not determined", "not examined"]
 
 
 def test_of_300_incidents_the_table_has_the_gravest_and_counts_the_rest(done):

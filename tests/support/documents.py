@@ -29,10 +29,10 @@ def cut_section(printed, heading):
     return fold(found[2]) if found else ""
 
 
-def read_narrative(report, key, incident=0):
+def read_narrative(report, key, incident=0, *, repeats_date=True):
     """Return a part of the narrative of an incident as plain text; a list of sentences is joined."""
     with use_report_zone(report):
-        writer = Writer(report, "engineer")
+        writer = Writer(report, "engineer", repeats_date=repeats_date)
         part = list_accounts(writer)[incident].narrative[key]
         sentences = part if part and isinstance(part[0], list) else [part]
         return " ".join(spell_plainly(writer.resolve(sentence)) for sentence in sentences)

@@ -13,10 +13,10 @@ from pcmklog.query.examined import Examined
 from pcmklog.query.helper import compute_beside
 from pcmklog.report.data.assemble import map_origins
 from pcmklog.report.data.checks import summarize_checks
-from pcmklog.report.data.lines.withheld_events import withhold_quotations
 from pcmklog.report.data.lines.applications import list_application_logs, list_evidence
 from pcmklog.report.data.lines.event_log import build_event_log
 from pcmklog.report.data.lines.selection import Place, collect_raw_lines
+from pcmklog.report.data.lines.withheld_events import withhold_quotations
 from pcmklog.report.data.sections import build_activity_keys
 from pcmklog.report.data.transitions import collect_transitions
 from pcmklog.report.privacy.redactor import Redactor
@@ -67,8 +67,8 @@ class PageData:
             data |= pane.collect_incident_keys(self._done, report | data, reports, application_lines=evidence is None)
             data |= charts.collect_charts(self._done, report, reports, application_lines=evidence is None)
             data["tabs"] = tabs.collect_tabs(self._done, reports)
-            if evidence is not None:
-                withhold_quotations(store, frozenset(evidence), data["tabs"].get("events", ()))
+            if evidence is not None and data["tabs"]:
+                withhold_quotations(store, frozenset(evidence), data["tabs"]["events"])
             documents, cited_rows = pane.collect_documents(self._done, report | data, raw, self._clean, evidence)
             logs = list_application_logs(store, report, raw)
             data = self._mask(data | {"applications": {"only_evidence": evidence is not None, "logs": logs}})

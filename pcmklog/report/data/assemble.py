@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import nullcontext
 from functools import partial
 from math import inf
@@ -175,9 +175,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "not_observed": list_unobserved(store),
     }
     if not application_lines:
-        incidents = withhold_changes(store, incidents, result)
-        narratives = _map_narratives(_map_stores(store, parts), incidents)
-        result["incidents"] = [*map(build_incident_row, narratives.values())]
+        incidents, narratives = _reword_without_applications(store, parts, incidents, result)
     readable = cast("Report", result)
     with use_report_zone(readable):
         stops = [find_stops(own, incidents, window) for own in stores]
@@ -232,14 +230,21 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             "expected": [] if incidents else _list_expected(store, stores, findings, window),
             "span": build_span(stops, incidents, window),
         }
-        _narrate(postmortem, _map_stores(store, parts), narratives, stops, window)
-        if not application_lines:
-            withhold_timelines(store, postmortem, result)
-        if incidents and find_leads:
-            from pcmklog.report.chart.content.build import add_charts  # noqa: PLC0415 - a summary has no chart
+        narrated = _narrate(
+            postmortem, _map_stores(store, parts), narratives, stops, window, has_charts=bool(find_leads),
+            withhold=None if application_lines else partial(withhold_timelines, store, result),
+        )  # fmt: skip
+        return reword_unnamed_node(result | {"postmortem": narrated})
 
-            add_charts(postmortem, _map_stores(store, parts), incidents)
-        return reword_unnamed_node(result | {"postmortem": postmortem})
+
+def _reword_without_applications(
+    store: Store, parts: Sequence[Cluster], incidents: Sequence[IncidentReport], result: Section
+) -> tuple[list[IncidentReport], dict[str, PlainNarrative]]:
+    """Return the incidents and their narratives without uncited lines of applications, and renew their rows."""
+    reduced = withhold_changes(store, incidents, result)
+    narratives = _map_narratives(_map_stores(store, parts), reduced)
+    result["incidents"] = [*map(build_incident_row, narratives.values())]
+    return reduced, narratives
 
 
 def _map_stores(store: Store, parts: Sequence[Cluster]) -> dict[str | None, Store]:
@@ -267,8 +272,14 @@ def _narrate(
     narratives: Mapping[str, PlainNarrative],
     stops: Sequence[Stops],
     window: Window | None,
-) -> None:
-    """Add the narratives of the incidents and the other events to the post-mortem."""
+    *,
+    has_charts: bool,
+    withhold: Callable[[Postmortem], None] | None,
+) -> Postmortem:
+    """Return the post-mortem with the narratives and the charts of its incidents, and the other events.
+
+    `withhold` removes private text from the timelines before the charts are drawn from them.
+    """
     cases = {name: narrative.case for name, narrative in narratives.items()}
     store, incidents = next(iter(stores.values())), [case.report for case in cases.values()]
     with contain_errors(store, "the timeline"):
@@ -279,6 +290,13 @@ def _narrate(
         from pcmklog.report.narrative.build import add_narratives  # noqa: PLC0415 - only an incident needs it
 
         add_narratives(postmortem, cases)
+    if withhold:
+        withhold(postmortem)
+    if incidents and has_charts:
+        from pcmklog.report.chart.content.build import add_charts  # noqa: PLC0415 - a summary has no chart
+
+        add_charts(postmortem, stores, incidents)
+    return postmortem
 
 
 def _list_reactions(

@@ -23,6 +23,7 @@ from pcmklog.report.document.withdrawal import omit_restatements
 from pcmklog.report.document.writer import Writer
 from pcmklog.report.postmortem.build import suggest_reading
 from pcmklog.report.postmortem.scope import list_usual_limits
+from pcmklog.state.procedures.model import load_procedures
 
 MAX_ROWS_IN_SUMMARY = 40
 LONG_TIMELINE = "The logs have too many events for this summary. To list them, run `pcmklog timeline`."
@@ -90,7 +91,8 @@ def _write_for_customer(writer: Writer) -> Iterator[Block]:
     yield from write_other_events(writer)
     yield from parts.write_case_evidence(writer)
     if not is_concluded:
-        work = [one for one in postmortem.get("planned_work", ()) if one["deviations"]]
+        changes = {procedure.name for procedure in load_procedures() if procedure.is_change}
+        work = [one for one in postmortem.get("planned_work", ()) if one["deviations"] or one["procedure"] in changes]
         yield from background.write_work(writer, work)
     yield from write_review_actions(writer, postmortem["actions"])
     yield from authored.write_remarks(writer, writer.noted)

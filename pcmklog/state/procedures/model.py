@@ -75,6 +75,7 @@ class Procedure(NamedTuple):
     pause_s: float = 600.0
     needs_end: bool = False
     is_routine: bool = False
+    is_change: bool = False
 
 
 class Misstep(NamedTuple):

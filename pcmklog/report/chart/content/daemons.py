@@ -227,7 +227,7 @@ def _word_end(run: DaemonRunRow, end: Entry) -> tuple[str, ...]:
     signal, status = end.details.signal, end.details.status
     if end.kind == "start-failed":
         return _word_failed_start(run)
-    if end.kind == "daemon-exited":
+    if end.kind == "daemon-exited" or run.how == "exited":
         return (f"Exited with status {status}", "Exited") if status else ("Exited",)
     return (f"Killed by signal {signal}", "Killed") if signal else ("Terminated unexpectedly", "Terminated")
 

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from pcmklog.store import Store
 
 
-def withhold_timelines(store: Store, postmortem: Postmortem, report: Section) -> None:
+def withhold_timelines(store: Store, report: Section, postmortem: Postmortem) -> None:
     """Remove those quotations from the timelines of a post-mortem."""
     from pcmklog.report.postmortem.timeline import add_timeline  # noqa: PLC0415 - few reports need it
 
@@ -29,13 +29,14 @@ def withhold_timelines(store: Store, postmortem: Postmortem, report: Section) ->
 
 def withhold_quotations(store: Store, cited: Container[tuple[str, int]], rows: Iterable[EventLine]) -> None:
     """Replace the commands and messages in each row that rests on such a line.  The event itself stays."""
-    sources = {source.path: source.id for source in store.sources}
+    sources = {source.path: source for source in store.sources}
     for row in rows:
         if not any(map(_is_quotation, row["text"])):
             continue
         places = filter(None, (row["line"], *row.get("further_lines", ())))
-        uncited = [Line(sources[one["file"]], one["line"]) for one in places if (one["file"], one["line"]) not in cited]
-        if any(line is None or is_of_application(store, line) for line in store.locate_lines(uncited)):
+        uncited = [(sources[one["file"]], one["line"]) for one in places if (one["file"], one["line"]) not in cited]
+        proofs = [Line(source.id, number - source.first_line + 1) for source, number in uncited]
+        if any(is_of_application(store, line) for lines in store.evidences(proofs) for line in lines):
             row["text"] = [LEFT_OUT if _is_quotation(part) else part for part in row["text"]]
 
 
