@@ -32,10 +32,10 @@ SAID = {
     "node-health-base": "node-health-base is -100 [^.]*default 0",
 }
 LEADS = {
-    "heartbeat_failures_allowed": "heartbeat_failures_allowed=1 instead of the default 0",
     "enabled": "the monitor operation of app has enabled=false",
     "allow-unhealthy-nodes": "db has allow-unhealthy-nodes=true",
 }
+UNLINKED = "heartbeat_failures_allowed"
 
 
 def read(name):
@@ -52,7 +52,7 @@ def test_the_summary_names_the_option(name):
 
 
 def test_each_sample_is_tested():
-    assert {file.name.partition(".tar")[0] for file in (SAMPLES / "settings").iterdir()} == {*SAID, *LEADS}
+    assert {file.name.partition(".tar")[0] for file in (SAMPLES / "settings").iterdir()} == {*SAID, *LEADS, UNLINKED}
 
 
 def test_a_setting_leaves_the_fencing_on_the_screen():
@@ -91,9 +91,14 @@ def test_why_names_the_settings_of_a_move_that_scores_decided(run):
 def test_a_setting_without_a_tie_is_only_a_lead(run, name):
     report, screen = read(name)
     assert LEADS[name] not in screen
-    (bundle,) = (SAMPLES / "settings").glob(f"{name}.tar.*")
-    done = run("evidence", bundle, "--around", report["bundle"]["span"][1][:19])
+    done = run("evidence", SAMPLES / f"settings/{name}.tar.xz", "--around", report["bundle"]["span"][1][:19])
     assert LEADS[name] in fold(done.stdout)
+
+
+def test_an_unusual_setting_next_to_an_open_cause_is_left_to_evidence(run):
+    assert UNLINKED not in read(UNLINKED)[1]
+    (bundle,) = (SAMPLES / "settings").glob(f"{UNLINKED}.tar.*")
+    assert f"{UNLINKED}=1 instead of the default 0" in fold(run("evidence", bundle).stdout)
 
 
 def test_the_meaning_of_an_option_is_left_to_explain():

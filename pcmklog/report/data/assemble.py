@@ -230,11 +230,12 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             "expected": [] if incidents else _list_expected(store, stores, findings, window),
             "span": build_span(stops, incidents, window),
         }
-        narrated = _narrate(
-            postmortem, _map_stores(store, parts), narratives, stops, window, has_charts=bool(find_leads),
+        _narrate(
+            postmortem, _map_stores(store, parts), narratives, stops, window,
             withhold=None if application_lines else partial(withhold_timelines, store, result),
         )  # fmt: skip
-        return reword_unnamed_node(result | {"postmortem": narrated})
+        _add_charts(postmortem, _map_stores(store, parts), incidents if find_leads else ())
+        return reword_unnamed_node(result | {"postmortem": postmortem})
 
 
 def _reword_without_applications(
@@ -273,13 +274,9 @@ def _narrate(
     stops: Sequence[Stops],
     window: Window | None,
     *,
-    has_charts: bool,
     withhold: Callable[[Postmortem], None] | None,
-) -> Postmortem:
-    """Return the post-mortem with the narratives and the charts of its incidents, and the other events.
-
-    `withhold` removes private text from the timelines before the charts are drawn from them.
-    """
+) -> None:
+    """Add the narratives of the incidents, and the other events.  `withhold` removes private text from them."""
     cases = {name: narrative.case for name, narrative in narratives.items()}
     store, incidents = next(iter(stores.values())), [case.report for case in cases.values()]
     with contain_errors(store, "the timeline"):
@@ -292,11 +289,15 @@ def _narrate(
         add_narratives(postmortem, cases)
     if withhold:
         withhold(postmortem)
-    if incidents and has_charts:
+
+
+def _add_charts(
+    postmortem: Postmortem, stores: Mapping[str | None, Store], incidents: Sequence[IncidentReport]
+) -> None:
+    if incidents:
         from pcmklog.report.chart.content.build import add_charts  # noqa: PLC0415 - a summary has no chart
 
         add_charts(postmortem, stores, incidents)
-    return postmortem
 
 
 def _list_reactions(
