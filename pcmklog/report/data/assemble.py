@@ -123,14 +123,13 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     doings["settings"] = [row for own in stores for row in list_settings(own)]
     doings["services"] = _list_all_services(store, parts, incidents)
     nodes = sorted((node for own in stores for node in _nodes(own)), key=lambda node: natural(node["name"]))
-    is_answered = bool(incidents) and all(one.is_answered for one in incidents)
     of_hosts = () if parts else list_missing_host_data(store, incidents)
     lacking = list_missing_inputs(
         store,
         findings,
         select_open_questions(doings["questions"], incidents, window),
         of_hosts,
-        is_answered=is_answered,
+        is_answered=bool(incidents) and all(one.is_answered for one in incidents),
     )
     answers = (answer for case in doings["questions"] for answer in case["answers"])
     asked = expand_requests(store, lacking, answers, [node["name"] for node in nodes])
