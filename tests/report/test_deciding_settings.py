@@ -17,8 +17,7 @@ SAID = {
     "transition-delay": "waited 45 s .* transition-delay is 45s [^.]*default 0s.* ops at 15:47:34",
     "notify": "waited 30 s .* routesync-clone has notify=true",
     "knet_pong_count": "knet_pong_count=90 [^.]*default 2.* ops at 15:43:56",
-    "ip_version": 'ip_version=ipv6 [^.]*default "ipv6-4".* ops at 15:50:22',
-    "heartbeat_failures_allowed": "heartbeat_failures_allowed=1",
+    "ip_version": "Cause: At 15:50:22 on intra2, user ops ran sed -i 's/ip_version: ipv4/ip_version: ipv6/'",
     "kind": "left tix-worker running while it stopped tix-redis.* tix-order .*kind=Optional",
     "shutdown-escalation": "because shutdown-escalation is 20s.* ldg was down for 21 seconds",
     "promoted-node-max": r"than promoted-max allows.* shard-clone has promoted-node-max=1 \(the default",
@@ -36,6 +35,7 @@ LEADS = {
     "enabled": "the monitor operation of app has enabled=false",
     "allow-unhealthy-nodes": "db has allow-unhealthy-nodes=true",
 }
+UNLINKED = "heartbeat_failures_allowed"
 
 
 def read(name):
@@ -52,7 +52,7 @@ def test_the_summary_names_the_option(name):
 
 
 def test_each_sample_is_tested():
-    assert {file.name.partition(".tar")[0] for file in (SAMPLES / "settings").iterdir()} == {*SAID, *LEADS}
+    assert {file.name.partition(".tar")[0] for file in (SAMPLES / "settings").iterdir()} == {*SAID, *LEADS, UNLINKED}
 
 
 def test_a_setting_leaves_the_fencing_on_the_screen():
@@ -93,6 +93,12 @@ def test_a_setting_without_a_tie_is_only_a_lead(run, name):
     assert LEADS[name] not in screen
     done = run("evidence", SAMPLES / f"settings/{name}.tar.xz", "--around", report["bundle"]["span"][1][:19])
     assert LEADS[name] in fold(done.stdout)
+
+
+def test_an_unusual_setting_next_to_an_open_cause_is_left_to_evidence(run):
+    assert UNLINKED not in read(UNLINKED)[1]
+    (bundle,) = (SAMPLES / "settings").glob(f"{UNLINKED}.tar.*")
+    assert f"{UNLINKED}=1 instead of the default 0" in fold(run("evidence", bundle).stdout)
 
 
 def test_the_meaning_of_an_option_is_left_to_explain():

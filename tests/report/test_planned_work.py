@@ -54,7 +54,7 @@ def test_a_requested_fencing_that_takes_a_service_down_is_a_warning_with_its_out
     report, screen = read(name)
     assert [incident["severity"] for incident in report["incidents"]] == ["warning"]
     assert f"{said} was down for 2" in screen
-    assert "as in a test" in screen
+    assert "because a user or program requested the fencing" in screen
 
 
 @pytest.mark.parametrize(
@@ -69,7 +69,7 @@ def test_a_requested_fencing_that_takes_a_service_down_is_a_warning_with_its_out
         ("key-not-copied", "only prd7a had the new key", "prd7b:/etc/corosync/authkey"),
         ("started-before-key-copy", "ash started with a different key", "sha256sum /etc/corosync/authkey"),
         ("token-on-one-node", "totem.token to 30000", "on ash: scp -p /etc/corosync/corosync.conf fir:"),
-        ("started-on-one-node", "started again on ash and elm", "start the cluster on ash and elm"),
+        ("started-on-one-node", "started again on ash and elm", "1. Start the cluster on ash and elm"),
         ("service-not-started", "ended before cache-kv had been started again", "cleanup cache-kv"),
         ("fenced-in-reload", "reloaded before ash had the new corosync.conf", "Start the cluster on elm"),
         ("qnetd-not-started", "corosync-qnetd did not respond", "enable --now corosync-qnetd"),
@@ -135,8 +135,8 @@ def test_without_an_incident_the_postmortem_is_the_record_of_the_change():
     report, _ = read("rolling-upgrade")
     with use_report_zone(report):
         text = fold(postmortem.render(report))
-    assert text.startswith("# Change record")
-    steps = "elm was put in standby", "elm started with Pacemaker 3.0.0", "ash was put in standby"
+    assert text.startswith("# Nothing failed")
+    steps = "ran crm node standby elm. |", "ran crm node standby ash. |", "to 3.0.0 in a rolling upgrade of ash and elm"
     assert sorted(steps, key=text.index) == [*steps]
     assert all(step["lines"] for step in report["postmortem"]["planned_work"][0]["steps"])
 
@@ -172,4 +172,4 @@ def test_earlier_work_is_not_blamed_for_what_later_work_brings_with_it():
     _, screen = read("key-replaced-after-edit")
     assert "because the Corosync authkey was replaced on kyiv" in screen
     assert "corosync-cfgtool -R" not in screen
-    assert re.search(r"Evidence - At 20:07:50, Ansible [^.]*corosync-keygen on kyiv", screen)
+    assert re.search(r"Evidence kyiv/user.log:24 20:07:50 python3: ansible\S+ Invoked with \S+=corosync-keygen", screen)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import nullcontext
 from functools import partial
 from math import inf
@@ -42,6 +42,7 @@ from pcmklog.report.data.impact import describe_impact
 from pcmklog.report.data.incidents import build_incident_row
 from pcmklog.report.data.left_down import describe_down_services
 from pcmklog.report.data.lines.withheld_changes import withhold_changes
+from pcmklog.report.data.lines.withheld_events import withhold_timelines
 from pcmklog.report.data.missing_files import list_missing_inputs, select_open_questions
 from pcmklog.report.data.missing_host_data import list_missing_host_data
 from pcmklog.report.data.planned import Stops, describe_others, describe_planned, describe_work, find_stops
@@ -122,14 +123,13 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     doings["settings"] = [row for own in stores for row in list_settings(own)]
     doings["services"] = _list_all_services(store, parts, incidents)
     nodes = sorted((node for own in stores for node in _nodes(own)), key=lambda node: natural(node["name"]))
-    is_answered = bool(incidents) and all(one.is_answered for one in incidents)
     of_hosts = () if parts else list_missing_host_data(store, incidents)
     lacking = list_missing_inputs(
         store,
         findings,
         select_open_questions(doings["questions"], incidents, window),
         of_hosts,
-        is_answered=is_answered,
+        is_answered=bool(incidents) and all(one.is_answered for one in incidents),
     )
     answers = (answer for case in doings["questions"] for answer in case["answers"])
     asked = expand_requests(store, lacking, answers, [node["name"] for node in nodes])
@@ -174,7 +174,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "not_observed": list_unobserved(store),
     }
     if not application_lines:
-        incidents = withhold_changes(store, incidents, result)
+        incidents, narratives = _reword_without_applications(store, parts, incidents, result)
     readable = cast("Report", result)
     with use_report_zone(readable):
         stops = [find_stops(own, incidents, window) for own in stores]
@@ -229,10 +229,22 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             "expected": [] if incidents else _list_expected(store, stores, findings, window),
             "span": build_span(stops, incidents, window),
         }
-        narrated = _narrate(
-            postmortem, _map_stores(store, parts), narratives, stops, window, has_charts=bool(find_leads)
-        )
-        return reword_unnamed_node(result | {"postmortem": narrated})
+        _narrate(
+            postmortem, _map_stores(store, parts), narratives, stops, window,
+            withhold=None if application_lines else partial(withhold_timelines, store, result),
+        )  # fmt: skip
+        _add_charts(postmortem, _map_stores(store, parts), incidents if find_leads else ())
+        return reword_unnamed_node(result | {"postmortem": postmortem})
+
+
+def _reword_without_applications(
+    store: Store, parts: Sequence[Cluster], incidents: Sequence[IncidentReport], result: Section
+) -> tuple[list[IncidentReport], dict[str, PlainNarrative]]:
+    """Return the incidents and their narratives without uncited lines of applications, and renew their rows."""
+    reduced = withhold_changes(store, incidents, result)
+    narratives = _map_narratives(_map_stores(store, parts), reduced)
+    result["incidents"] = [*map(build_incident_row, narratives.values())]
+    return reduced, narratives
 
 
 def _map_stores(store: Store, parts: Sequence[Cluster]) -> dict[str | None, Store]:
@@ -261,9 +273,9 @@ def _narrate(
     stops: Sequence[Stops],
     window: Window | None,
     *,
-    has_charts: bool,
-) -> Postmortem:
-    """Return the post-mortem with the narratives and the charts of its incidents, and the other events."""
+    withhold: Callable[[Postmortem], None] | None,
+) -> None:
+    """Add the narratives of the incidents, and the other events.  `withhold` removes private text from them."""
     cases = {name: narrative.case for name, narrative in narratives.items()}
     store, incidents = next(iter(stores.values())), [case.report for case in cases.values()]
     with contain_errors(store, "the timeline"):
@@ -274,11 +286,17 @@ def _narrate(
         from pcmklog.report.narrative.build import add_narratives  # noqa: PLC0415 - only an incident needs it
 
         add_narratives(postmortem, cases)
-    if incidents and has_charts:
+    if withhold:
+        withhold(postmortem)
+
+
+def _add_charts(
+    postmortem: Postmortem, stores: Mapping[str | None, Store], incidents: Sequence[IncidentReport]
+) -> None:
+    if incidents:
         from pcmklog.report.chart.content.build import add_charts  # noqa: PLC0415 - a summary has no chart
 
         add_charts(postmortem, stores, incidents)
-    return postmortem
 
 
 def _list_reactions(
