@@ -32,7 +32,7 @@ EXPECTED = {
     "compare": (1, r"Findings only in A\n(?: .*\n)* +FEN601"),
     "export": (0, r"case\.pftrace"),
     "redact": (0, r"clean\.tar\.gz.*\n(?:.*\n)*.*3 node"),
-    "watch": (0, r"critical: Pacemaker on node2 lost its connection to Corosync"),
+    "watch": (0, r"critical: Pacemaker lost its connection to Corosync on node2"),
     "fleet": (0, r"\b1 bundles? added"),
     "explain": (0, r"reports +child\.forked"),
     "rules": (0, r"ORD101 messaging-stopped-under-pacemaker"),
