@@ -237,9 +237,7 @@ FORMS: dict[str, Form] = {
     ),
     "rules/advice/commands/*": Names(Keys(_SPELLING, needs=_WHEN, variant=Keys(_SPELLING, when=_WHEN), run_with=WORDS)),
     "rules/advice/damages.toml": Names(Keys("state signs otherwise check")),
-    "rules/advice/guides.toml": Names(
-        Keys("title outline with_commands safe_if steps", needs=Keys("manager stack pacemaker"))
-    ),
+    "rules/advice/guides.toml": Names(Keys("title outline safe_if steps", needs=Keys("manager stack pacemaker"))),
     "rules/advice/hazards.toml": CheckedByLoader(
         hazard=Names(CheckedByLoader(guide_for=WORDS, until_for=WORDS)),
         lag=CheckedByLoader(guide_for=WORDS, until_for=WORDS),

@@ -128,11 +128,19 @@ def find_linked_change(report: IncidentReport) -> RankedChange | None:
 
     Next to an established cause, any shared object is enough for a change that a log shows.
     """
-    if not (report.since_success and report.since_success.changes):
+    change = next(iter(list_undismissed_changes(report)), None)
+    if change is None:
         return None
-    change = report.since_success.changes[0]
     supports_cause = change.is_linked and report.grade == "cause" and not change.is_only_file_time
     return change if change.strength == "strong" or supports_cause else None
+
+
+def list_undismissed_changes(report: IncidentReport) -> list[RankedChange]:
+    """Return the ranked changes.  One that the diagnosis dismissed stays only with a strong link and an open cause."""
+    changes = report.since_success.changes if report.since_success else ()
+    dismissed = {proof for claim in report.no_link for proof in claim.evidence}
+    is_open = report.grade != "cause"
+    return [change for change in changes if change.proof not in dismissed or (is_open and change.strength == "strong")]
 
 
 def is_same_event(event: CitedEvent, entry: Entry) -> bool:

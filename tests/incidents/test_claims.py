@@ -181,8 +181,8 @@ def test_saved_steps_have_their_command_lines_and_load_without_them(log):
 
 @pytest.mark.slow
 def test_a_watch_has_the_whole_quotation(run, log):
-    first_line = run("watch", "-", input=log.read_text()).stdout.partition("\n")[0]
-    assert first_line.endswith(f"on n2 at 10:33:25: {AWKWARD}.")
+    printed = " ".join(run("watch", "-", input=log.read_text()).stdout.split())
+    assert f'on n2 logged "Permission {AWKWARD}"' in printed
 
 
 @pytest.mark.slow

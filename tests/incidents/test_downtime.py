@@ -1,5 +1,6 @@
 """Downtime as a client feels it, the time of a node's death, and the state in which services and nodes end."""
 
+import re
 from functools import partial
 
 import pytest
@@ -49,7 +50,9 @@ def test_a_quiet_node_died_when_the_token_stopped_and_its_group_is_back_with_its
     lost = title(report, "ORD109")
     assert lost.startswith("Node n1 stopped responding at about 10:05:00 (last log line: 10:00:13)")
     assert all(words in lost for words in ("fenced", "may have crashed", "only Corosync"))
-    assert "Node n1 was out of the cluster from 10:05:22 to 10:05:50." in report["incidents"][0]["sentences"]
+    rows = report["postmortem"]["incidents"][0]["timeline"]
+    absence = [row["at"][11:19] for row in rows if re.search("lost this node|rejoined", row["text"])]
+    assert absence == ["10:05:22", "10:05:50"]
     assert report["present"]["nodes"][0]["booted"][11:19] == "10:05:40"
     assert report["present"]["sentences"] == ["shop runs on n2.", "n1 is a member again."]
     runs = next(row["runs"] for row in report["services"] if row["resource"] == "vip")

@@ -101,7 +101,7 @@ def test_a_problem_that_is_not_proven_is_no_fact_in_the_timeline_and_its_line_is
     ]
     (incident,) = tell("\n".join(lines))["postmortem"]["incidents"]
     assert [line["line"] for entry in (*incident["cause"], *incident["evidence"]) for line in entry["lines"]] == [2]
-    assert [entry["text"][:11] for entry in incident["timeline"] if entry["kind"] == "clue"] == ["Not proven,"]
+    assert [entry["text"] for entry in incident["timeline"] if entry["kind"] in ("cause", "fault")] == []
 
 
 def test_a_setting_that_is_shown_to_be_on_is_not_advised(tell):

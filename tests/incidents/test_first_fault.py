@@ -154,8 +154,8 @@ def test_an_edit_of_another_key_is_not_blamed(tmp_path, error):
     assert "my.cnf" in str(first(report)["no_link"])
     for part in ("title", "trigger", "cause", "suspects", "evidence", "worse", "actions"):
         assert "log_warnings" not in str(first(report)[part])
-    summary = render(report, "text")  # it may list the edit as a change that is not proven to be the cause
-    assert "log_warnings" not in cut_section(summary, "Cause").partition("may be related")[0]
+    summary = render(report, "text")
+    assert "log_warnings" not in cut_section(summary, "Cause")
     assert "log_warnings" not in cut_section(summary, "What to do")
 
 

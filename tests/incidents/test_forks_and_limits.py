@@ -42,7 +42,7 @@ def test_a_unit_that_starts_with_a_series_of_kills_is_only_a_suspect(tmp_path):
         for at in range(11, 18)
     )
     (tmp_path / "messages").write_text("".join(f"Jan  1 08:55:{line}\n" for line in lines))
-    assert "tidy.service was started" in cut_section(render_screen(sample_report(tmp_path)), "Possible causes")
+    assert "tidy.service was started" in cut_section(render_screen(sample_report(tmp_path)), "Not established")
 
 
 @pytest.mark.parametrize(

@@ -22,7 +22,11 @@ from tests.support.reports import analyze_briefly, sample_report
     ("case", "harm", "cause"),
     [
         ("service_failure/deployment_stops_service", "www was down", "nginx was stopped outside the cluster"),
-        ("nodes/database_machine_paused", "bill was unresponsive", "the whole machine bill-db2 was paused"),
+        (
+            "nodes/database_machine_paused",
+            "bill-db2 was fenced and bill was down",
+            "the whole machine bill-db2 was paused",
+        ),
         ("placement/still_standby", "intra is down", "pollux is in standby"),
         ("service_failure/rotated_password", "shop is down", "the login of user clustercheck was refused"),
         ("network/firewall_at_boot", "mq-c", "/etc/nftables.conf was changed"),

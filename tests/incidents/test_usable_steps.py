@@ -6,15 +6,13 @@ from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
 from pcmklog.incidents.lessons import find_lesson
 from pcmklog.incidents.steps.remedies import merge_remedies
 from pcmklog.model import AdviceStep, Finding
-from pcmklog.rules.advice.environment import Environment, stack_environment
+from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.plan import AS_IN_PREVIOUS_STEP, Action, plan_actions
-from pcmklog.rules.advice.render import render_advice
 from tests.incidents.diagnosis.scenes import operate, ran, tell
 from tests.support.diagnosis import line
 
 CAUTION = "Caution: The following change can stop docs, which has already failed to stop on n1 and can do so again."
-RESTART = "1. [goal: restart-all-nodes] all nodes use the new file."
 
 
 @pytest.mark.parametrize(
@@ -59,18 +57,6 @@ def test_a_suspected_unit_is_part_of_the_step_that_frees_the_same_mount(path, co
     assert len(merged) == count
     assert suspect.step in merged[-1].step
     assert merged[-1].values["holder"] == "backup.service"
-
-
-def test_a_restart_has_the_commands_of_its_stack():
-    advice = render_advice(RESTART, stack_environment("cman"), {}.get)
-    assert "`service pacemaker stop` and then `service cman stop`" in advice
-    assert "`service cman start` and then `service pacemaker start`" in advice
-
-
-@pytest.mark.parametrize("environment", [Environment(), stack_environment("plugin-v0")])
-def test_a_restart_has_no_commands_if_they_are_unknown_or_may_change(environment):
-    advice = render_advice(RESTART, environment, {}.get)
-    assert advice.endswith("the new file. See `pcmklog explain restart-all-nodes`.")
 
 
 @pytest.mark.parametrize("is_undone", [False, True])

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from pcmklog.incidents.cited_events import find_linked_change
+from pcmklog.incidents.cited_events import find_linked_change, list_undismissed_changes
 from pcmklog.incidents.claims.observed import CommandRun
 from pcmklog.incidents.since_success import sentences
 from pcmklog.incidents.since_success.value import CommandRan, JobRan, NodeRebooted, RankedChange, SinceSuccess
@@ -56,8 +56,7 @@ def _is_stated_as_trigger(case: IncidentContext, change: RankedChange) -> bool:
 
 def list_linked_changes(case: IncidentContext) -> list[RankedChange]:
     """Return the changes with a strong link, or else the most relevant change if it has any specific link."""
-    since = case.report.since_success
-    changes = since.changes if since else ()
+    changes = list_undismissed_changes(case.report)
     if case.cause is not None:
         return [*filter(None, [find_linked_change(case.report)])]
     strong = [change for change in changes if change.strength == "strong"]

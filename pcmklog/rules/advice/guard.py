@@ -10,7 +10,7 @@ A mark stands before the sentences that it is about, and is not shown:
     [goal: rebuild-replica] <node> follows the primary again.
 
 A `goal` completes "Make sure that" with a state for which there is no runbook.  It may name a guide.
-If that guide has an `outline`, the outline follows the sentence, and so does its `with_commands`.
+If that guide has an `outline`, the outline follows the sentence.
 What only sends the reader to a log names that log, and is left out of an incident whose bundle has it.
 What can lose data names its damage, an entry of damages.toml.  It is advised only if the bundle has a sign of that
 damage, and then behind the check that confirms it.  Without a sign, the step ends with the check.
@@ -33,7 +33,6 @@ from pcmklog.rules.advice.passages import PASSAGE, choose_passages
 from pcmklog.rules.advice.runbook import load_guides
 from pcmklog.rules.advice.table import EFFECTS, LOGS
 from pcmklog.table_keys import read_record
-from pcmklog.words import fill_placeholders
 
 Signs = Callable[[], Iterable[str]]
 """Gives what the logs and listings show, in the terms of damages.toml; asked only for a step that can lose data."""
@@ -126,20 +125,15 @@ def strip_marks(text: str) -> str:
     return MARK.sub(lambda found: "" if found[1] else found[0], worded.replace(THEN, ""))
 
 
-def word_stated_goals(text: str, commands: Mapping[str, str] | None = None) -> str:
-    """Return a step with the words for its marks `[goal]`; whatever the reader does for one can interrupt.
-
-    `commands` has the values for the placeholders in `with_commands` of a guide, if they are known.
-    """
-    return STATED_GOAL.sub(lambda goal: _word_goal(goal, commands), text)
+def word_stated_goals(text: str) -> str:
+    """Return a step with the words for its marks `[goal]`; whatever the reader does for one can interrupt."""
+    return STATED_GOAL.sub(_word_goal, text)
 
 
-def _word_goal(goal: re.Match[str], commands: Mapping[str, str] | None) -> str:
-    name, aim = goal.groups()
-    guide = load_guides().get(name, {})
-    how = fill_placeholders(guide.get("with_commands", ""), commands) if commands else ""
-    sentences = "[interrupts] Make sure that", aim, guide.get("outline", ""), how, refer_to_guides([name])
-    return " ".join(filter(None, sentences))
+def _word_goal(goal: re.Match[str]) -> str:
+    guide, aim = goal.groups()
+    outline = load_guides().get(guide, {}).get("outline", "")
+    return " ".join(filter(None, ("[interrupts] Make sure that", aim, outline, refer_to_guides([guide]))))
 
 
 def refer_to_guides(names: Iterable[str | None]) -> str:

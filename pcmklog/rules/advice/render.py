@@ -73,7 +73,6 @@ UNQUOTED = re.compile(r"[\w @=<>/.,:-]*")  # `shlex` takes fifty times as long t
 CODE = re.compile(r"(`[^`\n]*`)")
 ABOUT_PACEMAKER = re.compile(r"[Pp]acemaker|\b(?:crm_\w+|pcs|stonith_admin|cibadmin|PCMK_\w+)\b")
 STACK_LABELS = {"With CMAN:": CMAN, "With Corosync 1.x:": PLUGIN, "On SysV:": SYSV}
-RESTARTED_STACKS = ("corosync", "cman")  # with the plugin, a change of `ver` also changes the commands
 PLACES = {"any": "any node", "each": "each node"}
 ONE_NODE = "one node"
 INDENT = "   "
@@ -342,9 +341,8 @@ class _Renderer:
         has_guide = any(guide for guide, _ in STATED_GOAL.findall(text))
         template = text.strip() if _reads_log(text, names) else ""
         premises, text = self._read_premises(text), PREMISE.sub("", text)
-        text = word_stated_goals(text, self._spell_restart() if has_guide else None)
         if template and self.environment.has_log:
-            parts = _split_parts(text.strip().split("\n"))
+            parts = _split_parts(word_stated_goals(text.strip()).split("\n"))
             text, template = "\n".join(line for part in parts for line in self._drop_searches(part)).strip(), ""
             if not text:
                 return None
@@ -371,18 +369,6 @@ class _Renderer:
         if not step.lines:
             return None
         return step.finish()._replace(goals=tuple(goals), has_guide=has_guide, template=template, premises=premises)
-
-    def _spell_restart(self) -> dict[str, str]:
-        """Return the commands that stop and start this cluster, unless they are unknown or a repair can change them."""
-        if self.signs is None or self.environment.facts.get("stack") not in RESTARTED_STACKS:
-            return {}
-        spelled = {}
-        for verb in ("stop", "start"):
-            choice = load_commands()[f"{verb}-cluster"].choose(self.environment)
-            if choice is None or choice.alternatives:
-                return {}
-            spelled[verb] = " and then ".join(_render_commands(choice, self._bind({})))
-        return spelled
 
     def _read_premises(self, text: str) -> tuple[Premise, ...]:
         return tuple(Premise(name, tuple(_split_nodes(self.lookup("node")))) for name in list_premises(text))
