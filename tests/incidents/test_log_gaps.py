@@ -83,7 +83,7 @@ def test_a_hole_is_told_and_drawn(tmp_path):
     title = "The logs of node2 have no line from 10:01:40 to 10:10:00, although node1 logged an operation on node2 at"
     assert select(report, "LOG002") == [("warning", f"{title} 10:05:00.")]
     assert [[gap["witnesses"][0]["node"] for gap in row["gaps"]] for row in report["logs"]] == [[], ["node1"]]
-    assert "lines missing" in read(report, "html")
+    assert "logs have a gap of 8 minutes 20 seconds" in read(report, "html")
 
 
 def test_logs_that_begin_late_are_a_note_if_nothing_failed_before(tmp_path):
