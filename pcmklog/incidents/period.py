@@ -7,7 +7,7 @@ that period except routine ones, so it also has the events of another incident t
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 from math import floor, inf
 from typing import NamedTuple
@@ -19,9 +19,12 @@ from pcmklog.incidents.outage_bounds import date_entries
 from pcmklog.incidents.planned_work import list_absences_at_begin
 from pcmklog.rules.engine.causes import is_setting
 from pcmklog.state.config.commands import MAX_COMMAND_DELAY_S
-from pcmklog.state.nodes.absences import Absence
+from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.store import Store
 from pcmklog.timeline.build import read_timeline
+from pcmklog.timeline.commands import COMMAND_S as SLOW_COMMAND_S
+from pcmklog.timeline.commands import PACKAGE_TOOL, PACKAGE_TOOL_S
 from pcmklog.timeline.entry import Entry, load_kinds
 
 MAX_LEAD_S = 900.0  # a change that was made longer before the incident gets only its own row
@@ -33,8 +36,11 @@ SHUTDOWN_S = 180.0  # from the beginning of a shutdown until the node leaves
 SAME_MOMENT_S = 2.0
 SHORT_GAP_S = 600.0  # between a cited event and the period
 MAX_GAP_ENTRIES = 12  # a short gap with so few entries is shown
+PRECEDING_REBOOT_S = 90.0  # from the return of a rebooted node to the period
+MAX_REBOOT_ENTRIES = 25
 MODE_BEGINNINGS = {"maintenance-ended": "maintenance-began", "resource-managed": "resource-unmanaged"}
-PREPARATIONS = frozenset({"host-shutdown", "software-stopping", "software-stopped", "software-started", "booted"})
+SHUTDOWNS = ("host-shutdown", "software-stopping")
+PREPARATIONS = frozenset({*SHUTDOWNS, "software-stopped", "software-started", "booted"})
 """The kinds of entries that lead up to an event on their node, as commands do."""
 
 
@@ -81,21 +87,44 @@ def select_entries(store: Store, report: IncidentReport) -> list[Entry]:
         places.update(_find_fruitless_starts(timeline, in_period))
         places.update(_find_mode_beginnings(timeline, period))
         places.update(_fill_short_gaps(timeline, period, list_cited_events(report)))
+        places.update(_find_late_start_commands(timeline, period))
     for event in list_cited_events(report):
         matching = find_entries_of(timeline, event)
         if event.is_of_cause and places.isdisjoint(matching):
             usual = [place for place in matching if not timeline[place].is_routine]
             places.update((usual or matching)[:1])
+    places.update([*_find_package_commands(timeline, places)])
     entries = [timeline[place] for place in sorted(places)]
     return date_entries(entries, report.incident.outages, (claim.outage for claim in report.outages))
 
 
+def _find_package_commands(timeline: Sequence[Entry], places: Iterable[int]) -> Iterator[int]:
+    """Yield the place of the package manager's command for each change of a package at one of these places."""
+    for change in (timeline[place] for place in places if timeline[place].kind == "package-changed"):
+        for place in reversed(find_places(timeline, change.ts - PACKAGE_TOOL_S, change.ts)):
+            if timeline[place].node == change.node and PACKAGE_TOOL.match(timeline[place].details.command):
+                yield place
+                break
+
+
+def _find_late_start_commands(timeline: Sequence[Entry], period: Period) -> Iterator[int]:
+    """Yield the places of the commands that directly follow the period and start the cluster on a returned node."""
+    ending = _select_between(timeline, period.until - JOINING_S, period.until)
+    returned = {entry.node for entry in ending if entry.kind == "node-rejoined"}
+    for place in find_places(timeline, period.until + 1, period.until + JOINING_S):
+        entry = timeline[place]
+        if entry.node in returned and is_command_of_kind(entry.details.command, "starts_cluster"):
+            yield place
+        elif not entry.is_routine:
+            return
+
+
 def _find_mode_beginnings(timeline: Sequence[Entry], period: Period) -> Iterator[int]:
-    """Yield the places at which the unmanaged states began that ended just before the incident.
+    """Yield the places at which the unmanaged states began that ended in the period of the incident.
 
     If a command began such a state, the place is that of the command.
     """
-    for end in _select_between(timeline, period.since, period.began):
+    for end in _select_between(timeline, period.since, period.until):
         if end.kind not in MODE_BEGINNINGS:
             continue
         earlier = reversed(find_places(timeline, end.ts - MAX_LEAD_S, end.ts))
@@ -192,6 +221,23 @@ def _date_shutdown(timeline: Sequence[Entry], absence: Absence) -> float | None:
     )
 
 
+def select_preceding_reboot(store: Store, period: Period) -> list[Entry]:
+    """Return the entries from the shutdown of a node that was rebooted just before a period, up to that period.
+
+    They are context and no part of the incident, so nothing is returned if anything failed during that time.
+    """
+    timeline = read_timeline(store)
+    for absence in read_absences(store):
+        is_recent = absence.rejoined is not None and 0 <= period.since - absence.rejoined <= PRECEDING_REBOOT_S
+        if not (is_recent and absence.is_planned and absence.booted):
+            continue
+        since = _find_beginning(timeline, _date_shutdown(timeline, absence) or absence.left, ())
+        entries = [entry for entry in _select_between(timeline, since, period.since - 1) if not entry.is_routine]
+        if len(entries) <= MAX_REBOOT_ENTRIES and not any(map(is_fault, entries)):
+            return entries
+    return []
+
+
 def _find_beginning(timeline: Sequence[Entry], began: float, cited_times: Sequence[float]) -> float:
     """Return the time of the earliest cited event that is not separated from the incident by another fault."""
     earlier = _select_between(timeline, began - MAX_LEAD_S, began - SAME_MOMENT_S - 1)
@@ -203,4 +249,16 @@ def _find_beginning(timeline: Sequence[Entry], began: float, cited_times: Sequen
             break
         if not entry.is_routine:
             since = min(since, entry.ts)
-    return since
+    return _date_shutdown_command(timeline, since)
+
+
+def _date_shutdown_command(timeline: Sequence[Entry], since: float) -> float:
+    """Return the time of the command that directly precedes a shutdown at `since`, or else `since` itself.
+
+    A command such as `pcs cluster stop --all` contacts every node before the first one begins to shut down.
+    """
+    first = next((entry for entry in _select_between(timeline, since, since + 1) if not entry.is_routine), None)
+    if first is None or first.kind not in SHUTDOWNS:
+        return since
+    earlier = [entry for entry in _select_between(timeline, since - SLOW_COMMAND_S, since - 1) if not entry.is_routine]
+    return earlier[-1].ts if earlier and earlier[-1].kind in ("command", "task") else since

@@ -3,12 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from heapq import merge
+from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.incidents.cited_events import SAME_ACT_S, CitedEvent, cite_finding, is_same_event, list_cited_events
 from pcmklog.incidents.claims.observed import Found
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.period import SAME_EVENT_S, find_places, is_fault, select_entries
+from pcmklog.incidents.period import (
+    SAME_EVENT_S,
+    find_period,
+    find_places,
+    is_fault,
+    select_entries,
+    select_preceding_reboot,
+)
 from pcmklog.model import Finding
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.store import Store
@@ -33,7 +42,7 @@ class ShownEvents(NamedTuple):
 
 def list_shown_events(store: Store, report: IncidentReport) -> ShownEvents:
     """Return what the timeline of an incident shows, with repeats folded."""
-    entries = select_entries(store, report)
+    entries = _add_preceding_reboot(store, report, select_entries(store, report))
     events: dict[Entry, list[CitedEvent]] = {}
     unmatched = []
     for event in list_cited_events(report):
@@ -51,6 +60,15 @@ def list_shown_events(store: Store, report: IncidentReport) -> ShownEvents:
         own_findings = [finding for member in members for finding in findings.get(member, ())]
         shown.append(ShownEntry(folded, own_events, own_findings))
     return ShownEvents(shown, unmatched)
+
+
+def _add_preceding_reboot(store: Store, report: IncidentReport, entries: Sequence[Entry]) -> Sequence[Entry]:
+    """Return the entries of an incident together with those of a planned reboot that ended just before it."""
+    period = find_period(store, report)
+    reboot = select_preceding_reboot(store, period) if period else []
+    shown = {(entry.kind, entry.proofs) for entry in entries}
+    added = [entry for entry in reboot if (entry.kind, entry.proofs) not in shown]
+    return [*merge(entries, added, key=attrgetter("ts"))]
 
 
 def _find_entry(entries: Sequence[Entry], event: CitedEvent) -> Entry | None:

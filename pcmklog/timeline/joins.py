@@ -20,7 +20,9 @@ from pcmklog.timeline.entry import Entry
 JOINS = ("node-joined", "node-rejoined")
 MEMBERSHIP_CHANGES = (*JOINS, "node-left", "node-lost")
 FAILED_JOINS = ("start-stalled", "start-failed", "node-refused")
+DAEMON_ENDS = ("daemon-exited", "daemon-killed", "daemon-failed", "respawn-limit-reached")
 SLACK_S = 2.0
+CRASH_S = 30.0  # after a join, in which the end of a daemon casts doubt on it
 JOIN_S = 120.0  # in which Pacemaker follows Corosync into the cluster, including the wait for a DC
 
 
@@ -29,6 +31,7 @@ def qualify_joins(store: Store, entries: Sequence[Entry]) -> Iterator[Entry]:
     changes = _index([entry for entry in entries if entry.kind in MEMBERSHIP_CHANGES])
     failures = _index([entry for entry in entries if entry.kind in FAILED_JOINS])
     stops = _index([entry for entry in entries if _is_stop_of_pacemaker(entry)])
+    crashes = _index([entry for entry in entries if entry.kind in DAEMON_ENDS])
     for entry in entries:
         if entry.kind not in JOINS or entry.node is None:
             yield entry
@@ -42,6 +45,8 @@ def qualify_joins(store: Store, entries: Sequence[Entry]) -> Iterator[Entry]:
             has_joined = failure is None or work.ts < failure.ts
         elif failure is not None or stops.has(entry.node, entry.ts, soon):
             has_joined = False
+        elif crashes.has(entry.node, entry.ts - SLACK_S, min(soon, entry.ts + CRASH_S)):
+            has_joined = False  # a daemon that is respawned in a loop runs, but never joins
         else:  # many logs have no message about the join itself
             has_joined = _has_pacemaker_run(store, entry.node, entry.ts, soon)
         yield entry if has_joined else entry._replace(details=entry.details._replace(program=COROSYNC))

@@ -12,6 +12,8 @@ MIN_CYCLES = 3  # of several entries; a single entry is folded from its first re
 MIN_MILESTONE_CYCLES = 5  # fewer outages or fencings each keep their own rows
 SIDE_EFFECTS = ("software", "membership")  # the subjects of the entries that do not end a loop
 SLACK_S = 2.0
+RESPAWN_KINDS = ("daemon-exited", "daemon-killed", "daemon-failed", "daemon-respawned")
+MAX_RESPAWN_PAUSE_S = 10.0  # between two entries of daemons that fail in turn
 
 
 class FoldedEntry(NamedTuple):
@@ -47,6 +49,10 @@ def fold_repeats(entries: Sequence[Entry]) -> Iterator[FoldedEntry]:
     keys = [_identify(entry) for entry in entries]
     start = 0
     while start < len(entries):
+        if groups := _group_interleaved_loops(entries, keys, start):
+            yield from (FoldedEntry(first, repeats) for first, *repeats in groups)
+            start += sum(map(len, groups))
+            continue
         length, end = _find_cycle(entries, keys, start)
         members = [*range(start, end)]
         if length > 1 and not _has_milestone(entries[start : start + length]):
@@ -60,6 +66,25 @@ def fold_repeats(entries: Sequence[Entry]) -> Iterator[FoldedEntry]:
 
 def _identify(entry: Entry) -> Hashable:
     return entry.kind, entry.node, entry.is_routine, entry.details._replace(pid=None)
+
+
+def _group_interleaved_loops(entries: Sequence[Entry], keys: Sequence[Hashable], start: int) -> list[list[Entry]]:
+    """Return the groups of equal entries from a place on, if several daemons fail there in no fixed order."""
+    if entries[start].kind not in RESPAWN_KINDS:
+        return []
+    last = start
+    for place in range(start + 1, len(entries)):
+        entry = entries[place]
+        if load_kinds()[entry.kind].subject not in SIDE_EFFECTS or entry.ts - entries[last].ts > MAX_RESPAWN_PAUSE_S:
+            break
+        if entry.kind in RESPAWN_KINDS:
+            last = place
+    groups: dict[Hashable, list[Entry]] = {}
+    for place in range(start, last + 1):
+        groups.setdefault(keys[place], []).append(entries[place])
+    repeated = (group[0] for group in groups.values() if len(group) >= MIN_CYCLES)
+    daemons = {(entry.node, entry.details.program) for entry in repeated if entry.kind in RESPAWN_KINDS}
+    return [*groups.values()] if len(daemons) > 1 else []
 
 
 def _follow_loop(entries: Sequence[Entry], keys: Sequence[Hashable], rounds: range, length: int) -> Iterator[int]:

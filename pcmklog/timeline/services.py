@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from itertools import pairwise
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows, make_row
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.resources.failures import Failure, find_failures
-from pcmklog.state.resources.service_outages import MOMENT_S, merge_outages
+from pcmklog.state.resources.service_outages import MOMENT_S, merge_outages, name_outage
 from pcmklog.state.resources.tables import (
     NO_SERVICES,
     NO_WRITES,
@@ -44,8 +46,9 @@ def list_service_entries(store: Store) -> Iterator[Entry]:
         is_ended_by_fencing = outage.sign == "fencing" or (outage.sign == "last line" and len(proofs) == 1)
         if proofs and is_ended_by_fencing and (result := fencings.get((outage.source, outage.fenced or 0.0))):
             proofs = tuple(dict.fromkeys((*proofs, result)))  # only the fencing shows that it ran no longer
-        yield from _list_outage(outage, moves, proofs)
+        yield from _list_outage(store, outage, moves, proofs)
     yield from _list_first_starts(store, outages)
+    yield from _list_further_copies(store, outages)
     yield from _list_role_changes(store, merged)
     failures = [failure for failure in find_failures(store) if failure.ts is not None and failure.events]
     yield from _list_failures(store, failures)
@@ -60,15 +63,18 @@ def _index_planned_moves(store: Store) -> TimeIndex:
     )
 
 
-def _find_move(outage: Outage, moves: TimeIndex) -> Row | None:
-    """Return the planned move for which the cluster stopped a service."""
+def _find_move(store: Store, outage: Outage, moves: TimeIndex) -> Row | None:
+    """Return the planned move for which the cluster stopped a service, unless its target was shutting down too."""
     first = outage.members[0]
     if outage.sign not in ("operation", "slow stop") or first.cause == "node lost":
         return None
     requested = date_by_request(outage).began
     planned = moves.last(first.resource, requested + 1)
     is_move = planned is not None and (planned.move.action, planned.move.source) == ("move", outage.source)
-    return planned if planned and is_move and requested - planned.ts <= PLAN_TO_STOP_S else None
+    if planned is None or not is_move or requested - planned.ts > PLAN_TO_STOP_S:
+        return None
+    is_target_leaving = find_shutdown(store, planned.move.target or "", outage.began + MOMENT_S) is not None
+    return None if is_target_leaving else planned
 
 
 def _cite_beginning(
@@ -80,21 +86,24 @@ def _cite_beginning(
     return () if outage.began_proof is None else (outage.began_proof,)
 
 
-def _list_outage(outage: Outage, moves: TimeIndex, proofs: tuple[Proof, ...]) -> Iterator[Entry]:
+def _list_outage(store: Store, outage: Outage, moves: TimeIndex, proofs: tuple[Proof, ...]) -> Iterator[Entry]:
     down_kind, up_kind = _choose_kinds(outage)
-    details = Details(service=outage.service, resource=outage.resource)
+    name = name_outage(store, outage)
+    details = Details(service=outage.service, resource=name)
     if proofs:
         is_exact = outage.earliest is not None and outage.latest - outage.earliest <= MOMENT_S
         bounds = None if is_exact else Bounds(outage.earliest, outage.latest)
         down = Entry(outage.began, down_kind, outage.source, proofs, details, bounds=bounds)
         if down_kind == "service-down" and _is_only_request(outage):
             down = down._replace(details=details._replace(operation="stop"))
-        if down_kind == "service-down" and (planned := _find_move(outage, moves)):
+        if down_kind == "service-down" and (planned := _find_move(store, outage, moves)):
             down = down._replace(
                 proofs=(*down.proofs, planned.id), details=down.details._replace(peer=planned.move.target or "")
             )
         yield down
     if outage.ended is not None and outage.ended_proof is not None:
+        if name != outage.parent:  # a replacement runs under its own name
+            details = details._replace(resource=outage.resource)
         yield Entry(outage.ended, up_kind, outage.target, (outage.ended_proof,), details)
 
 
@@ -128,6 +137,18 @@ def _list_first_starts(store: Store, outages: Sequence[Outage]) -> Iterator[Entr
         ):
             last = max(runs, key=lambda run: run.since)
             yield Entry(last.since, "service-started", last.node, (last.since_event,), Details(service=name))
+
+
+def _list_further_copies(store: Store, outages: Sequence[Outage]) -> Iterator[Entry]:
+    """Yield the starts that end no outage, because the logs do not show that the copy on another node had stopped."""
+    single = {name for name, service in index_services(store).items() if service.form == "primitive"}
+    ends = {(outage.resource, outage.ended_event) for outage in outages}
+    for resource, runs in group_rows((run for run in list_runs(store) if run.resource in single), "resource").items():
+        for before, run in pairwise(runs):
+            if run.since is None or run.since_event is None or (resource, run.since_event) in ends:
+                continue
+            if before.node != run.node and (before.ending == "unknown" or before.covers(run.since + MOMENT_S)):
+                yield Entry(run.since, "service-started", run.node, (run.since_event,), Details(service=resource))
 
 
 def _list_role_changes(store: Store, outages: Sequence[Outage]) -> Iterator[Entry]:

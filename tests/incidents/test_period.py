@@ -7,7 +7,9 @@ from pcmklog.analyze import analyze
 from pcmklog.incidents.period import find_period, select_entries
 from pcmklog.report import render
 from pcmklog.report.narrative.entries import MAX_ROWS, limit_rows, spell_prose
+from pcmklog.report.narrative.other_events import _select_fencing_episodes
 from pcmklog.timeline.build import read_timeline
+from pcmklog.timeline.entry import Entry
 from tests.support.diagnosis import BOUND, CIB, line, start
 from tests.support.paths import ROOT
 from tests.support.reports import examine_once, sample_report
@@ -128,3 +130,9 @@ def test_a_later_orderly_shutdown_is_not_part_of_an_incident():
 
 def test_a_node_that_lost_its_corosync_and_stays_away_is_no_recovery():
     assert "had recovered" not in read_post_mortem("corosync2-stopped-under-pacemaker")
+
+
+def test_a_fencing_test_is_shown_without_the_work_around_it():
+    kinds = ["booted", "node-joined", "command", "command", "fenced", "node-lost", "booted", "node-rejoined", "command"]
+    entries = [Entry(10.0 * place, kind, "n1", (place,)) for place, kind in enumerate(kinds)]
+    assert _select_fencing_episodes(None, entries, []) == entries[3:8]

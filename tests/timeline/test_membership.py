@@ -5,7 +5,7 @@ import pytest
 from pcmklog.timeline.build import read_timeline
 from tests.support.logs import loaded
 from tests.support.shop import LOST, boot, controller, corosync, join, startup
-from tests.support.timelines import leave, list_routine, list_rows, read_entries, stop_cluster, sudo
+from tests.support.timelines import leave, list_routine, list_rows, pacemakerd, read_entries, stop_cluster, sudo
 
 NODES = "".join(f" node {{\n  name: n{n}\n  nodeid: {n}\n  ring0_addr: 192.0.2.{n}\n }}\n" for n in (1, 2))
 DEVICE = " device {\n  model: net\n  votes: 1\n }\n"
@@ -269,3 +269,11 @@ def test_a_service_that_ran_until_its_node_was_fenced_cites_the_fencing(tmp_path
     alive = [(at, "n1", "shopd[70]: order accepted") for at in (318, 323)]
     entries = {entry.kind: entry for entry in read(tmp_path, *alive, *LOST)}
     assert entries["fenced"].proofs[0] in entries["service-down"].proofs
+
+
+def test_a_node_whose_controller_keeps_failing_rejoins_only_the_membership(tmp_path):
+    ends = [
+        pacemakerd(at, "n1", f"pacemaker-controld[{at}] exited with status 1 (Error occurred)") for at in (409, 412)
+    ]
+    entries = read(tmp_path, *LOST, *boot(400), *join(410, 13), *ends)
+    assert list_rows(entries, "node-rejoined") == [(410, "n1", "The node rejoined the Corosync membership.")]

@@ -99,3 +99,10 @@ def test_each_kind_has_a_whole_sentence_without_its_optional_fields(kind):
     sentence = spell_prose(word_entry(Entry(0.0, kind, "n1", (1,), needed)))
     assert sentence.endswith(".")
     assert not {*"<>[]|`"} & {*sentence}
+
+
+def test_daemons_that_fail_in_no_fixed_order_are_folded_with_all_their_counts():
+    events = [(kind, program) for program in "abcbacabccbab" for kind in DAEMON]
+    events.insert(9, ("node-rejoined", ""))
+    entries = [Entry(n / 10, kind, "n1", (n,), Details(program=name, pid=n)) for n, (kind, name) in enumerate(events)]
+    assert [count for _, count in fold(entries)] == [4, 4, 5, 5, 4, 4, 1]

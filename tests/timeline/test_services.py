@@ -1,7 +1,7 @@
 """The entries about outages, roles, failed operations and their consequences."""
 
 from tests.support.shop import CIB, FAILED, LOST, controller, result, start_shop, stop
-from tests.support.timelines import list_rows, read_entries
+from tests.support.timelines import list_rows, pacemakerd, read_entries
 
 OUTAGE = ("service-down", "service-doubtful", "service-up", "service-found")
 ROLES = ("primary-down", "primary-up", "promoted", "demoted")
@@ -87,3 +87,11 @@ def test_limits_that_concern_all_nodes(tmp_path):
         (100, None, "Pacemaker barred db from all nodes."),
         (200, None, "Pacemaker could attempt no further recovery of vip."),
     ]
+
+
+def test_a_move_to_a_node_that_is_shutting_down_is_only_a_stop(tmp_path):
+    plan = [scheduler(99, f"Actions: Move       {name}     ( n1 -> n2 )") for name in ("db", "vip")]
+    plan.append(scheduler(99, "Calculated transition 7, saving inputs in /var/lib/pacemaker/pengine/pe-input-1.bz2"))
+    shutdown = pacemakerd(99.5, "n2", "Shutting down Pacemaker")
+    entries = read_entries(tmp_path, *plan, shutdown, *stop(100, "n1", "vip"), *stop(101, "n1", "db"))
+    assert list_sentences(entries, "service-down") == [("n1", "shop went down.")]

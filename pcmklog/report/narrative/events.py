@@ -239,7 +239,8 @@ def _word_claim(case: IncidentContext, event: CitedEvent, line: Evidence | None)
         return make_sentence(word_entry(claim, "text"))
     if isinstance(claim, concluded.Conclusion) and (text := word_entry(claim, "event")):
         return make_sentence(text)
-    if line and claim is case.cause and _is_logged_at_its_time(case, event):
+    is_aggravation = isinstance(claim, observed.RuleStates) and event.role == "worse"
+    if line and (claim is case.cause or is_aggravation) and _is_logged_at_its_time(case, event):
         return _quote(line)
     return []
 

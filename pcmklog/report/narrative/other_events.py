@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.period import find_period, find_places
@@ -11,7 +11,9 @@ from pcmklog.report.narrative.entries import write_report_rows
 from pcmklog.report.narrative.types import EventLine
 from pcmklog.store import Store
 from pcmklog.timeline.build import read_timeline
-from pcmklog.timeline.entry import Entry
+from pcmklog.timeline.commands import COMMAND_S
+from pcmklog.timeline.entry import Entry, load_kinds
+from pcmklog.timeline.joins import JOINS
 from pcmklog.timeline.selection import fold_repeats, select_period
 
 EPISODE_GAP_S = 120.0  # a longer pause separates two pieces of work
@@ -43,16 +45,44 @@ def _select_fencing_episodes(store: Store, entries: Sequence[Entry], reports: Se
     for report in reports:
         if period := find_period(store, report):
             covered.update(find_places(entries, period.since, period.until))
-    others = [entry for place, entry in enumerate(entries) if place not in covered]
-    episodes = (episode for episode in _split_episodes(others) if any(entry.is_fencing for entry in episode))
-    return [entry for episode in episodes for entry in episode]
+    places: set[int] = set()
+    for place, entry in enumerate(entries):
+        if entry.is_fencing and place not in covered:
+            places.add(place)
+            places.update(_find_lead(entries, entry, _walk(entries, place, -1, covered)))
+            places.update(_find_recovery(entries, entry, _walk(entries, place, 1, covered)))
+    return [entries[place] for place in sorted(places)]
 
 
-def _split_episodes(entries: Sequence[Entry]) -> Iterator[list[Entry]]:
-    episode: list[Entry] = []
-    for entry in entries:
-        if episode and entry.ts - episode[-1].ts > EPISODE_GAP_S:
-            yield episode
-            episode = []
-        episode.append(entry)
-    yield episode
+def _walk(entries: Sequence[Entry], start: int, step: int, covered: Container[int]) -> Iterator[int]:
+    """Yield the places before or after an entry, up to a long pause or the period of an incident."""
+    for place in range(start + step, len(entries) if step > 0 else -1, step):
+        if place in covered or abs(entries[place].ts - entries[place - step].ts) > EPISODE_GAP_S:
+            return
+        yield place
+
+
+def _find_lead(entries: Sequence[Entry], fencing: Entry, earlier: Iterable[int]) -> Iterator[int]:
+    """Yield the places of the failures and decisions that led to a fencing operation, and of the command for it."""
+    since = fencing.ts
+    for place in earlier:
+        entry, kind = entries[place], load_kinds()[entries[place].kind]
+        if kind.subject == "administration":
+            if since - entry.ts <= COMMAND_S:
+                yield place
+            return
+        if kind.milestone == "up" or entry.kind in (*JOINS, "booted", "service-started"):
+            return
+        since = entry.ts
+        yield place
+
+
+def _find_recovery(entries: Sequence[Entry], fencing: Entry, later: Iterable[int]) -> Iterator[int]:
+    """Yield the places of the events until a fenced node has returned, and of the recoveries that directly follow."""
+    has_returned = False
+    for place in later:
+        entry = entries[place]
+        if has_returned and load_kinds()[entry.kind].milestone != "up":
+            return
+        has_returned = has_returned or (entry.kind in JOINS and entry.node == fencing.node)
+        yield place

@@ -34,7 +34,7 @@ from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.planned import Order
 from pcmklog.state.resources.outage_reasons import JOIN_S, find_return_before, was_asked_for
-from pcmklog.state.resources.service_outages import REACTION_S, merge_outages
+from pcmklog.state.resources.service_outages import REACTION_S, merge_outages, name_outage
 from pcmklog.state.resources.tables import MOVES, NO_WRITES, Outage
 from pcmklog.state.resources.waits import is_stop_unfinished
 from pcmklog.store import Store
@@ -231,7 +231,8 @@ def list_interruptions(stops: Sequence[Stops]) -> tuple[list[OutageLine], Prose]
     alike: dict[str, tuple[Prose, list[Outage]]] = {}
     for store, row, order in sorted(_list_stopped(stops), key=lambda found: found[1].began):
         reason = describe_orderly(store, row, order)
-        alike.setdefault(repr((row.resource, row.role, row.ended is None, reason)), (reason, []))[1].append(row)
+        named = row._replace(resource=name_outage(store, row)) if row.parent else row
+        alike.setdefault(repr((named.resource, row.role, row.ended is None, reason)), (reason, []))[1].append(named)
     shared: dict[str, tuple[OutageLine, list[Outage]]] = {}
     for reason, rows in alike.values():
         duration = _spell_lengths(rows) + (" each" if rows[1:] and rows[0].ended else "")

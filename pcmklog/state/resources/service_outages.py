@@ -6,8 +6,10 @@ from collections.abc import Iterable, Sequence
 from math import inf
 
 from pcmklog.database.rows import coalesce
+from pcmklog.state.renames import list_renames
 from pcmklog.state.resources.tables import Outage, choose_reason, group_by_service
 from pcmklog.state.resources.waits import is_stop_unfinished
+from pcmklog.store import Store
 
 REACTION_S = 3.0  # from a finding to the stop that it leads to
 MOMENT_S = 2.0  # what is shorter has one time, and bounds that are closer are not told
@@ -20,6 +22,18 @@ def merge_outages(outages: Iterable[Outage]) -> list[Outage]:
     """
     merged = map(_merge, group_by_service(outages))
     return sorted(merged, key=lambda row: (row.ended is not None, -(row.seconds or 0.0), row.began))
+
+
+def name_outage(store: Store, outage: Outage) -> str:
+    """Return the name of what went down.
+
+    An outage continues under the name of a replacement.  If that replacement was created only after the outage had
+    begun, the name is that of the group, or else that of the replaced resource.
+    """
+    for rename in list_renames(store):
+        if (rename.kind, rename.new) == ("resource", outage.resource) and rename.at > outage.began:
+            return outage.parent or rename.old
+    return outage.resource
 
 
 def _merge(rows: Sequence[Outage]) -> Outage:
