@@ -139,6 +139,8 @@ def is_same_event(event: CitedEvent, entry: Entry) -> bool:
     """Return whether an entry shows a cited event."""
     if event.is_omission and not load_kinds()[entry.kind].is_fault:
         return False  # the finding cites the boot or the start after which something failed to happen
+    if isinstance(event.subject, Found) and entry.kind == "service-started":
+        return False  # the finding says more, for example that the service now ran twice
     if any(proof in entry.proofs for proof in event.proofs[:1]):
         return True
     if isinstance(event.subject, Found):

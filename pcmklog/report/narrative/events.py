@@ -141,7 +141,7 @@ def _list_evidence_rows(
 ) -> Iterator[IncidentRow]:
     """Yield a row for each cited event that no other row shows.  A command stands for its effects."""
     cited = {proof for row in entry_rows for proof in row.cited}
-    places = [place for row in entry_rows for place in (row.line["line"], *row.line["further_lines"])]
+    places = _list_shown_places(entry_rows)
     acts: list[CitedEvent] = []
     others = [event for event in events if not event.is_omission]
     for event in sorted(others, key=lambda event: not isinstance(event.subject, observed.CommandRun)):
@@ -155,6 +155,12 @@ def _list_evidence_rows(
                 acts.append(event)
             yield IncidentRow(line, (), event.proofs)
     yield from _list_omission_rows(case, [event for event in events if event.is_omission], entry_rows)
+
+
+def _list_shown_places(entry_rows: Sequence[IncidentRow]) -> list[object]:
+    """Return the lines that need no further row.  The row of a mere start does not say what was wrong with it."""
+    lines = (row.line for row in entry_rows if row.line["kind"] != "service-started")
+    return [place for line in lines for place in (line["line"], *line["further_lines"])]
 
 
 def _list_omission_rows(
