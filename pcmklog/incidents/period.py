@@ -224,9 +224,12 @@ def _date_shutdown(timeline: Sequence[Entry], absence: Absence) -> float | None:
 def select_preceding_reboot(store: Store, period: Period) -> list[Entry]:
     """Return the entries from the shutdown of a node that was rebooted just before a period, up to that period.
 
-    They are context and no part of the incident, so nothing is returned if anything failed during that time.
+    They are context and no part of the incident, so nothing is returned if anything failed during that time,
+    or if the period has a boot of its own.
     """
     timeline = read_timeline(store)
+    if any(entry.kind == "booted" for entry in _select_between(timeline, period.since, period.until)):
+        return []
     for absence in read_absences(store):
         is_recent = absence.rejoined is not None and 0 <= period.since - absence.rejoined <= PRECEDING_REBOOT_S
         if not (is_recent and absence.is_planned and absence.booted):
