@@ -34,6 +34,7 @@ HANA = REDIS.replace('provider="heartbeat" type="redis"', 'provider="suse" type=
 LOCK = "pgsql(db)[9]: ERROR: My data may be inconsistent. You have to remove /var/lib/pgsql/tmp/PGSQL.lock file to force start."  # noqa: E501
 UNREGISTERED = "SAPHana(db)[9]: WARNING: LPA: OLD primary needs manual registration (AUTOMATED_REGISTER='false')"
 GUIDE = "explain rebuild-replica"
+REFRESH_IN_GUIDE = "Let the cluster detect the current roles"  # after the backup and the choice of a copy
 CLEANUP = re.compile(r"resource (?:--)?(?:cleanup|refresh)")
 PROMOTION = run_sudo("10:15:00", "node2", "/usr/bin/pg_ctl -D /var/lib/pgsql/data promote")
 
@@ -153,7 +154,7 @@ def test_every_view_has_the_backup_and_the_guide_but_no_cleanup(run, tmp_path):
     answers = run("why", locked, "ledger-db").stdout, run("check", locked).stdout
     for text in (*views.values(), *single, *advice, *answers):
         assert_in_order(text, "pg_dumpall", "Rebuild replicas" if text is views["postmortem"] else "rebuild-replica")
-        assert not CLEANUP.search(text)
+        assert len(CLEANUP.findall(text)) == text.count(REFRESH_IN_GUIDE)
 
 
 @pytest.mark.slow

@@ -180,7 +180,7 @@ class Catalog:
 
     def find(self, message: str, emitter: str = "") -> tuple[Template, dict[str, str]] | None:
         """The most specific template for a bare message, and its fields; `emitter` leaves out what others say."""
-        raw = message.encode()
+        raw = message.encode("utf-8", "surrogateescape")
         groups = (group for literal, group in zip(*self.index[:2], strict=True) if raw.find(literal) >= 0)
         possible = (self.templates[place] for place in sorted(chain(*groups)))
         for template in sorted(possible, key=lambda t: -t.rank):

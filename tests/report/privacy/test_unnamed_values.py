@@ -126,6 +126,7 @@ def test_a_value_is_hidden_by_its_place(form):
         "n1/user-1000@d189d5e61f16962404e69b094d890048-0000000000000001-000663af4c5f11ef.journal",
         "echo finished >&2",
         "no echo reply from gateway -> giving up",
+        "/etc/passwd was written",
         'Do this:\n`echo "After=shop" > /etc/shop/order.conf`',
         'getpwnam("shop") failed in /etc/nginx/nginx.conf:1',
         """OperationalError(2003, "Can't connect to the server")""",

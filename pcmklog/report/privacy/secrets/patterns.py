@@ -413,7 +413,7 @@ WAYS = (
     make_secret_pattern("<name>", rf"""{NAMES}[\w-]{{0,20}}\s+(?!\\*["'`]\s)""", QUOTED + "(?P<bare>)"),
     make_secret_pattern(
         "<name> token",
-        r"\b(?:password|passwd|passphrase|secret|token)"
+        r"(?<!/etc/)\b(?:password|passwd|passphrase|secret|token)"
         r"(?!(?<=totem\.token) (?:is|was|to) \d{1,6}[,.;]?(?!\S))"  # Corosync's timeout
         r"\s+(?:(?:for|of)\s+(?:\w+\s+)?\S+\s+)?"
         rf"(?:is|was|to|(?:set|changed)\s+to)\s+(?!{PARTICIPLE})",
