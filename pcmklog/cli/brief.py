@@ -16,7 +16,8 @@ RARE = frozenset(
 """Parameters that no short help has, but for those of these commands, which have many."""
 CHOICE = ["since", "until", "around", "within", "node", "daemon", "min_severity", "where", "exclude"]
 USUAL = {
-    "analyze": ["local", "formats", "output", "show", "incident", "since", "until", "around", "database", "redact"],
+    "analyze": ["local", "formats", "output", "show", "incident", "since", "until", "around", "database",
+                "display_tz", "redact"],
     "ask": ["command", "dry_run", "real_names", "timeout", "size", "formats", "output", "around"],
     "evidence": ["since", "until", "around", "within", "size", "no_summary", "prompt", "question", "fmt", "redact"],
     "lines": [*CHOICE, "grep", "fmt"],

@@ -74,12 +74,13 @@ def test_a_stored_step_lists_its_changes():
     assert any("chkconfig pacemaker on" in str(step[6]) for step in steps)
 
 
-def test_every_view_has_the_prevention_and_only_the_page_counts_the_faults():
+def test_every_view_has_the_prevention_and_only_the_json_report_counts_the_faults():
     report = sample_report(MASKED)
     screen, markdown, page = (render(report, view) for view in ("text", "md", "html"))
     prevention = report["postmortem"]["incidents"][0]["prevention"][0][:25]
     assert [prevention in view for view in (screen, markdown, page)] == [True, True, True]
-    assert ["Faults found" in view for view in (screen, page)] == [False, True]
+    assert report["postmortem"]["result"].startswith("Faults found")
+    assert ["Faults found" in view for view in (screen, page)] == [False, False]  # both open with the title
 
 
 def test_the_post_mortem_says_how_the_cause_led_to_the_outage():

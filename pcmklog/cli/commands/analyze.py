@@ -115,7 +115,6 @@ def analyze(  # noqa: PLR0913 - one parameter an option
 
     BUNDLE is an archive, a directory, a log file, a saved database, or - for standard input. Several inputs are read as
     one cluster, up to 1,000,000 files and 256 GiB unpacked. TIME is, for example, 10:56 or -2h.
-
     Exit status: 0 for no errors, 1 for errors, 2 if the analysis is incomplete.
     """
     with report_errors(debug=reading.debug):
