@@ -76,8 +76,10 @@ def build_story_document(report: Report, incident_id: str) -> Document:
 
 
 def _list_other_events(account: Account, events: Sequence[EventLine]) -> Iterator[EventLine]:
-    """Yield the changes and the unusual messages of the incident's period that its timeline does not cite."""
+    """Yield the changes and the unusual messages of the incident's period that its timeline and evidence omit."""
     cited = {format_location(event["line"]) for event in events if event["line"]}
+    proofs = (part for text in account.narrative["evidence"] for part in text if not isinstance(part, str))
+    cited.update(format_location(proof["line"]) for proof in proofs)
     leads = account.incident["leads"]
     for lead in (*leads.get("changed", ()), *leads.get("new", ())):
         if not events or lead["at"] is None or lead["source"] in cited:

@@ -18,7 +18,8 @@ def test_story_why_and_draft_have_the_title_of_the_summary(run):
     timeline, _, others = story.partition("Other events at that time")
     assert "app2/syslog:654" in timeline
     assert "app2/syslog:654" not in others
-    assert "app2/syslog:425" in others
+    assert "app2/syslog:447" in others  # systemd stopped the database at the shutdown
+    assert "app2/syslog:650" not in others  # the cause quotes this error
     assert title.rstrip(".") in run("timeline", BUNDLE, "--story", "--format", "md").stdout.splitlines()[0]
     why = run("why", BUNDLE, "i1").stdout
     assert title.rstrip(".") in " ".join(why.split())
