@@ -153,7 +153,7 @@ def test_two_nodes_that_fence_each_other_are_two_fencings(analyses):
     text = fold(render(report, "postmortem"))
     assert "Node kyiv was fenced twice. Node lima was fenced 4 times." in text
     race = text.partition("## Incident i6:")[2].partition("## Incident")[0]
-    assert [fenced for label, _, _, fenced in list_rows(report) if label == "i6"] == ["kyiv and lima"]
+    assert [fenced for label, _, _, fenced in list_rows(report) if label == "i6"] == ["lima, kyiv"]
     assert {*re.findall(r"\| (\w+) \| \*\*The node was fenced", race)} == {"kyiv", "lima"}
     assert "did not fence" not in race
     assert "Both nodes applied the same 7-second fencing delay" in race

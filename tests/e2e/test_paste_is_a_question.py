@@ -39,7 +39,7 @@ PASTES = {
             f"# pcs status\nLast updated: Mon May  4 08:05:00 2026\n"
             f"{FAILED_START}last-rc-change='2026-05-04 08:00:00 +02:00'"
         ),
-        ["At 06:00:00", "Clear the failure"],
+        ["on n1 at 06:00:00", "Clear the failure"],
     ),
     "a monitor before the start that recovers it": (
         (
