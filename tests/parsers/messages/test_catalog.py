@@ -267,3 +267,7 @@ def test_the_wordings_of_current_storage_software_are_known(line, kind):
     program, _, message = line.partition(" ")
     template, _ = CATALOG.find(message, program) or pytest.fail("not found")
     assert template.kind == kind
+
+
+def test_a_message_with_an_invalid_byte_is_looked_up_like_any_other():
+    assert CATALOG.find(b"an unknown m\xffssage".decode("utf-8", "surrogateescape")) is None
