@@ -154,7 +154,7 @@ def test_two_nodes_that_fence_each_other_are_two_fencings(analyses):
     assert "Node kyiv was fenced twice. Node lima was fenced 4 times." in text
     race = text.partition("## Incident i6:")[2].partition("## Incident")[0]
     assert [fenced for label, _, _, fenced in list_rows(report) if label == "i6"] == ["lima, kyiv"]
-    assert {*re.findall(r"\| (\w+) \| \*\*The node was fenced", race)} == {"kyiv", "lima"}
+    assert {*re.findall(r"went down without a shutdown while (\w+) was fencing it", race)} == {"kyiv", "lima"}
     assert "did not fence" not in race
     assert "Both nodes applied the same 7-second fencing delay" in race
     assert "--set-parameter pcmk_delay_base --parameter-value kyiv:15s" in text
