@@ -159,7 +159,7 @@ def _compare_page_cells(cells: dict[str, str], incident: Json, narrative: Json) 
     wrong_states = OPEN_STATES if is_over else RECOVERED_STATES if incident["open"] else ()
     agrees = {
         "Incident": shows_prose(cells["Incident"], event)
-        and ("is not established" in cells["Incident"]) != narrative["is_established"],
+        and ("The cause was not found" in cells["Incident"]) != narrative["is_established"],
         "Downtime": shows_prose(cells["Downtime"], narrative["downtime"] or [UNKNOWN]),
         "Final state": cells["Final state"] in {*STATES} - {*wrong_states},
     }
