@@ -91,5 +91,6 @@ def test_a_node_that_boots_alone_waits_for_a_peer_whose_log_has_ended(tmp_path, 
 @pytest.mark.corpus
 def test_a_loss_of_quorum_is_blamed_on_each_corosync_that_had_ended():
     (path,) = Path(os.environ["PCMKLOG_CORPUS"]).glob("misses/s02i-*/*.tar.gz")
-    title = analyze_briefly([path])["incidents"][0]["title"]
-    assert [node for node in ("alpha", "beta", "gamma") if node in title] == ["alpha", "beta"]
+    cause = analyze_briefly([path])["incidents"][0]["brief"][-1]
+    stops = [sentence for sentence in cause.split(". ") if "Corosync" in sentence]
+    assert [node for node in ("alpha", "beta", "gamma") if node in str(stops)] == ["alpha", "beta"]

@@ -20,7 +20,7 @@ def test_the_reason_of_a_fencing_is_quoted_and_not_fetched(tmp_path):
         "n2 cluster-dlm[5116]: fence_node_time: Node 1084751371/n1 was last shot 'now'",
     )
     assert "web failed there" in told["cause"][0]["text"]
-    assert told["impact"][0]["text"].endswith(", n1 was fenced.")
+    assert told["impact"][0]["text"] == "Node n1 was fenced at 09:41:10."
     assert len(told["impact"]) == 1
     assert [entry["text"] for entry in told["state"]] == ["The problem is not resolved."]
     [step] = told["actions"]

@@ -171,9 +171,7 @@ class Trial:
 
     def write_formats(self):
         titles = ("shop failed", "ash was lost")
-        rows = [
-            ["", f"{title} The cause was not found.", "shop (40 seconds)", "Recovered"] for title in titles
-        ]
+        rows = [["", f"{title} The cause was not found.", "shop (40 seconds)", "Recovered"] for title in titles]
         rows = rows if self.postmortem.get("overview") else []
         cells = "".join(f"<tr><td>{'</td><td>'.join(row)}</td></tr>" for row in [HEADS, *rows])
         table = [

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from math import inf
 
 from pcmklog.database.rows import coalesce
+from pcmklog.incidents.cited_events import is_inferred
 from pcmklog.incidents.claims.observed import Found, ProgramLogged, RuleStates, SecondaryMissing
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import is_symptom
@@ -162,7 +163,8 @@ def name_cause_briefly(case: IncidentContext) -> Prose:
 
 def _write_main_cause(case: IncidentContext) -> tuple[Prose, Evidence | None]:
     if case.cause is None:
-        return write_cause(case), case.locate_event(case.first_failure)[1]
+        failure = case.first_failure
+        return write_cause(case), None if is_inferred(failure) else case.locate_event(failure)[1]
     if has_several_harms(case.report):
         return write_cause(case), None
     return word_cause(case, case.cause), case.report.find_line(case.cause)

@@ -75,6 +75,7 @@ def list_main_failures(case: IncidentContext) -> list[Finding]:
     report, graph = case.report, load_graph()
     candidates = [
         case.first_failure,
+        *_list_earlier_alike(case)[:1],
         report.second_fault.finding if report.second_fault else None,
         report.prolonging,
         report.headline.finding,
@@ -90,6 +91,15 @@ def list_main_failures(case: IncidentContext) -> list[Finding]:
         if not (is_response and (chosen or case.fenced)) and not any(_is_same(finding, other) for other in chosen):
             chosen.append(finding)
     return chosen[:MAX_FAILURES]
+
+
+def _list_earlier_alike(case: IncidentContext) -> list[Finding]:
+    """Return the same fault as the cause, where it happened to other nodes before."""
+    if not isinstance(case.cause, observed.Found) or case.cause.finding.at is None:
+        return []
+    own, began = case.cause.finding, case.cause.finding.at
+    alike = (one for one in case.select_findings([own.code]) if one.node != own.node and one.variant == own.variant)
+    return [one for one in alike if one.at is not None and one.at < began]
 
 
 def _is_same(finding: Finding, other: Finding) -> bool:
@@ -164,8 +174,8 @@ def word_factor(claim: AnyClaim, line: Evidence | None) -> Prose:
     finding = claim.finding
     if isinstance(claim, observed.Found):
         return add_citation(word_claim(claim), None if is_inferred(claim.finding) else line)
-    if isinstance(claim, observed.RuleStates):  # its line shows the finding, and not always this sentence
-        sentence = make_sentence(unmarked(claim.text, list_names(claim)))
+    if isinstance(claim, observed.RuleStates):
+        sentence = add_citation(make_sentence(unmarked(claim.text, list_names(claim))), line)
     else:
         sentence = add_citation(word_claim(claim, line), line)
     error = finding.quote or finding.extra.get("reason", "") if finding and find_lesson(finding, "repair") else ""
