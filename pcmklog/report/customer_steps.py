@@ -155,8 +155,8 @@ def _adapt_incident(incident: Incident, report: Report) -> Incident:
     adapted["actions"] = adapt_ours(incident["actions"])
     for key in STEP_KEYS:
         adapted[key] = adapt_ours(incident[key])
-    for guard in ("precautions", "closing_steps"):
-        adapted[guard] = adapt_ours(incident.get(guard, ()))
+    adapted["precautions"] = adapt_ours(incident.get("precautions", ()))
+    adapted["closing_steps"] = adapt_ours(incident.get("closing_steps", ()))
     adapted["plan"] = list_plan_steps(adapted["now"], adapted["fix"])
     if "automatic" in incident:
         adapted["automatic"] = incident["automatic"] | {key: adapt(automatic[key]) for key in STEP_KEYS}

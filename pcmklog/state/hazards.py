@@ -57,6 +57,7 @@ class Hazard(NamedTuple):
     has_failed: bool = False  # a fencing of its node was tried
     is_idle: bool = False  # the nodes that are cut off, or whose votes are missing, are known to run no service
     is_looping: bool = False  # its node was fenced repeatedly, each time soon after it had returned
+    is_assumed: bool = False  # the cluster has neither called its node unclean nor asked for its fencing
 
 
 @once
@@ -218,7 +219,8 @@ def _list_unfenced(store: Store) -> Iterator[Hazard]:
         if states.get(node) == "member" and _has_won_race(node, requests):
             continue
         is_looping = _is_open(request) and is_in_loop(node, read_fencings(store))
-        yield Hazard("unfenced", (node,), has_failed=_has_failed(request), is_looping=is_looping)
+        is_assumed = node not in unclean and request is None
+        yield Hazard("unfenced", (node,), has_failed=_has_failed(request), is_looping=is_looping, is_assumed=is_assumed)
 
 
 def _is_lost_only_to_minority(store: Store, node: str, request: FencingRow | None) -> bool:

@@ -4,6 +4,8 @@ import pytest
 
 from pcmklog.report import render
 from tests.support.documents import cut_section, read_postmortem
+from tests.support.paths import corpus_folder
+from tests.support.reports import sample_report
 from tests.support.shop import CIB, FAILED, LOST, QUIET, analyze_shop, result, start_shop, stop
 from tests.support.timelines import sudo
 
@@ -64,3 +66,11 @@ def test_a_node_that_has_not_returned_cannot_take_over(tmp_path):
 )
 def test_a_healthy_cluster_has_the_risks_of_its_configuration(tmp_path, old, new, risk):
     assert risk in read_part(tmp_path, "Still at risk", more={"n2/cib.xml": CIB.replace(old, new)})
+
+
+@pytest.mark.corpus
+def test_a_node_whose_fencing_nobody_has_asked_for_is_not_said_to_need_it():
+    report = sample_report(*corpus_folder().glob("sweep/s136/*.tar*"))
+    risks = cut_section(render(report, "text"), "Still at risk")
+    assert "No service can fail over to web2." in risks
+    assert "must be fenced" not in risks

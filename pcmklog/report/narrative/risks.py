@@ -94,7 +94,7 @@ def _describe_hazards(final: FinalState) -> Iterator[Prose]:
             yield say("The cluster recovers no service on `<nodes>` until maintenance mode ends", nodes=hazard.nodes)
         elif hazard.kind == "maintenance" and not hazard.resources:
             yield ["The cluster is in maintenance mode, so it neither monitors nor recovers any service."]
-        elif template := HAZARDS.get(hazard.kind):
+        elif not hazard.is_assumed and (template := HAZARDS.get(hazard.kind)):
             lacks_names = ("<nodes>" in template and not hazard.nodes) or (
                 "<resources>" in template and not hazard.resources
             )

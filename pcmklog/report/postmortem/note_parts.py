@@ -24,7 +24,7 @@ def write_parts(conclusion: Conclusion) -> NotedParts:
     if cause := conclusion["cause"]:
         parts["cause"] = "" if is_removal(cause) else cause
     for key in TEXT_PARTS:
-        if text := conclusion.get(key):
+        if key in conclusion and (text := conclusion[key]):
             parts[key] = "" if is_removal(text) else text
     if steps := read_steps(conclusion):
         parts["steps"], parts["replaced_steps"] = steps, list_replaced_kinds(conclusion)

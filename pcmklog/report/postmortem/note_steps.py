@@ -12,8 +12,8 @@ from pcmklog.report.postmortem.types import Incident, NotedParts
 
 def read_steps(conclusion: Conclusion) -> dict[str, list[str]]:
     """Return an author's steps by kind.  The value `none` gives an empty list, and an empty field gives no key."""
-    written = (kind for kind in STEP_PARTS if conclusion[kind])
-    return {kind: [step for step in conclusion[kind] if not is_removal(step)] for kind in written}
+    written = {"now": conclusion["now"], "fix": conclusion["fix"], "prevention": conclusion["prevention"]}
+    return {kind: [step for step in steps if not is_removal(step)] for kind, steps in written.items() if steps}
 
 
 def list_replaced_kinds(conclusion: Conclusion) -> list[str]:
@@ -61,8 +61,9 @@ def _keep_precautions(incident: Incident, *, has_our_fix: bool) -> None:
 def _correct_outline(incident: Incident, ours: Mapping[str, Sequence[str]], *, replaces_first: bool) -> None:
     """Remove what the incident says about steps that are gone: their summaries, their check and the remark on them."""
     left = [step for step in incident["actions"] if step in ours["now"] or step in ours["fix"]]
-    for key in ("precautions", "closing_steps", "for_engineer"):
-        incident[key] = [step for step in incident.get(key, ()) if step in left]
+    incident["precautions"] = [step for step in incident.get("precautions", ()) if step in left]
+    incident["closing_steps"] = [step for step in incident.get("closing_steps", ()) if step in left]
+    incident["for_engineer"] = [step for step in incident.get("for_engineer", ()) if step in left]
     shown = (*left, *incident["prevention"])
     if replaces_first or any(key_step["step"] not in shown for key_step in incident.get("key_steps", ())):
         incident["key_steps"] = []

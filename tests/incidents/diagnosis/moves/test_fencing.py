@@ -73,7 +73,7 @@ def make_device(name, hosts, **parameters):
 def test_the_report_advises_a_delay_only_where_there_is_none(tmp_path, devices, is_undelayed, step):
     told = tell(tmp_path, *list_race_lines(), resources=devices, files=write_corosync_conf())
     (race,) = (text for text in told.said("cause") if "n1 and n2 fenced each other" in text)
-    assert "10:33:20, in the same second" in race
+    assert "10:33:20, less than a second apart" in race
     assert ("No fencing delay" in race) == is_undelayed
     assert step in told.steps
 
