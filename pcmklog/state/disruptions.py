@@ -29,7 +29,7 @@ from pcmklog.state.resources.places import ServiceHistory, find_places
 from pcmklog.state.resources.stranded import find_stranded
 from pcmklog.state.resources.tables import NO_SERVICES, NO_WRITES, Outage, date_by_request, list_outages
 from pcmklog.state.sequences.coverage import find_coverage
-from pcmklog.state.sequences.daemon_run import MCP, read_runs
+from pcmklog.state.sequences.daemon_run import MCP, EndSign, read_runs
 from pcmklog.state.sequences.failed_starts import find_failed_start
 from pcmklog.store import Store, once
 
@@ -300,7 +300,7 @@ def _list_daemon_harms(store: Store) -> Iterator[tuple[str, Harm]]:
     fatal = TimeIndex(store.events("child.fatal"))
     for runs in group_rows(read_runs(store), "node", "role").values():
         for run, later in zip_longest(runs, runs[1:]):
-            if run.ended is None:
+            if run.ended is None or run.end_sign == EndSign.FATAL_FAILURE:  # then the end of pacemakerd is the harm
                 continue
             left = gone.first(run.node, run.ended)
             # Such a pacemakerd shuts down in order, and only systemd logs its exit status.

@@ -33,7 +33,8 @@ def _list_wrong_durations(report):
             for service in {row["service"] for row in own}:
                 if not any(_is_length_of(length, row) for row in own if row["service"] == service):
                     yield f"no outage of {service} in {incident} lasted {length[0]}: {title}"
-            if length["up_to"] and not any(_is_rounded(length["up_to"], row["max_s"]) for row in own):
+            meant = outages if "others" in names else own
+            if length["up_to"] and not any(_is_rounded(length["up_to"], row["max_s"]) for row in meant):
                 yield f"no outage in {incident} can have lasted {length[0]}: {title}"
             if not own:
                 yield f"{incident} has no outage that lasted {length[0]}: {title}"
