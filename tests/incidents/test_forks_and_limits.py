@@ -42,7 +42,9 @@ def test_a_unit_that_starts_with_a_series_of_kills_is_only_a_suspect(tmp_path):
         for at in range(11, 18)
     )
     (tmp_path / "messages").write_text("".join(f"Jan  1 08:55:{line}\n" for line in lines))
-    assert "tidy.service was started" in cut_section(render_screen(sample_report(tmp_path)), "Not established")
+    screen = render_screen(sample_report(tmp_path))
+    assert "tidy.service was started" in cut_section(screen, "Not established")
+    assert screen.index("Not established") < screen.index("\nEvidence")
 
 
 @pytest.mark.parametrize(
