@@ -8,7 +8,7 @@ from typing import Literal, NamedTuple
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import NOT_RULED_OUT, EffectStands, ParameterChanged
-from pcmklog.incidents.claims.observed import CommandRun, Found, PacemakerStarted, ShutdownRequested
+from pcmklog.incidents.claims.observed import CommandRun, Found, PacemakerStarted, ProgramLogged, ShutdownRequested
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.impact import get_time_of_effect
@@ -136,11 +136,16 @@ def find_linked_change(report: IncidentReport) -> RankedChange | None:
 
 
 def list_undismissed_changes(report: IncidentReport) -> list[RankedChange]:
-    """Return the ranked changes.  One that the diagnosis dismissed stays only with a strong link and an open cause."""
+    """Return the ranked changes, without those that the diagnosis has compared with an error and found unrelated.
+
+    A strong link outweighs that judgement, unless the error itself is the established cause.
+    """
     changes = report.since_success.changes if report.since_success else ()
     dismissed = {proof for claim in report.no_link for proof in claim.evidence}
-    is_open = report.grade != "cause"
-    return [change for change in changes if change.proof not in dismissed or (is_open and change.strength == "strong")]
+    if report.grade != "cause":
+        return [change for change in changes if change.proof not in dismissed or change.strength == "strong"]
+    is_error = any(isinstance(claim, ProgramLogged) for claim in report.select_graded("cause"))
+    return [change for change in changes if not (is_error and change.proof in dismissed)]
 
 
 def is_same_event(event: CitedEvent, entry: Entry) -> bool:
