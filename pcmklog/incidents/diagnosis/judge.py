@@ -91,12 +91,12 @@ def judge_changes(harm: Harm, history: ChangeHistory) -> list[Verdict]:
 
 
 def find_repair(
-    names: Collection[str], failures: Sequence[float], ended: float, history: ChangeHistory
+    names: Collection[str], failures: Sequence[float], ended: float, history: ChangeHistory, min_failures: int = 2
 ) -> Change | None:
     """Return the value of these resources that was wrong: the only one set between repeated failures and a success."""
     span = history.list_between(min(failures, default=inf), ended)
     own = [one for one in span if one.value and one.target in names]
-    is_only = len(failures) > 1 and len({(one.target, one.detail) for one in own}) == 1
+    is_only = len(failures) >= min_failures and len({(one.target, one.detail) for one in own}) == 1
     return own[-1] if is_only and own[-1].ts >= max(ended - REACTION_S, max(failures) - SAME_ACT_S) else None
 
 

@@ -50,7 +50,9 @@ def _split_quotation(prose: Prose) -> tuple[str, str]:
     """Return a sentence that introduces a message or a command, and that message or command."""
     for place, part in enumerate(prose):
         if not isinstance(part, str) and part["kind"] in IN_PLACE_OF:
-            introduction = spell(capitalize([*prose[:place], IN_PLACE_OF[part["kind"]], *prose[place + 1 :]]))
+            noun = IN_PLACE_OF[part["kind"]]
+            before = (own.removesuffix("the command ") if isinstance(own, str) else own for own in prose[:place])
+            introduction = spell(capitalize([*before, noun, *prose[place + 1 :]]))
             return f"{introduction.removesuffix('.')}:", part["text"]
     return spell(prose), ""
 

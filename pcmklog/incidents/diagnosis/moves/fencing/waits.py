@@ -100,7 +100,11 @@ def _find_repair(case: Case, attempts: Sequence[FencingRow]) -> Change | None:
     failures = [row.ended for row in attempts if row.outcome == "failed" and row.ended and row.ended < done]
     cib = case.load_cib(done) if failures else None
     devices = {one.id for one in cib.resources.values() if one.is_fence_device} if cib else ()
-    return find_repair(devices, failures, done, read_change_history(case.store)) if devices else None
+    if not devices:
+        return None
+    # A device can fail once by chance, but a missing device stays missing until the configuration is changed.
+    lacks_device = any(one.variant == NO_DEVICE and one.node == attempts[0].target for one in case.findings)
+    return find_repair(devices, failures, done, read_change_history(case.store), 1 if lacks_device else 2)
 
 
 def _blame_former_value(wait: RecoveryWaited, repair: Change) -> Link:
