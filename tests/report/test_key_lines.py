@@ -16,7 +16,7 @@ from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
 
 EDITED = SAMPLES / "settings/ip_version.tar.xz"
-NOISY = next(SAMPLES.glob("lab/shutdown/slow_squid_stop/egress-report.*"))
+NOISY = next(SAMPLES.glob("lab/nodes/sudden_reset/cache-report.*"))
 SOSREPORT = next(SAMPLES.glob("lab/nodes/silent_hardware_reset/sosreport-tky-ns2-*"))
 
 

@@ -52,10 +52,13 @@ def test_every_time_is_that_of_a_report_in_the_chosen_zone(reader):
 def test_a_time_gets_its_date_if_the_zone_moves_it_to_another_day(reader, tmp_path):
     times = [f"2026-03-05T{time}+00:00" for time in ("22:00:00", "22:59:50", "22:59:55", "23:00:20")]
     reader.open(render_outage(tmp_path, times), query="?zone=Europe/Berlin")
-    assert re.search("2026-03-05.* 2026-03-06 00:00:20", reader.read(".of-impact p")[0])
+    assert "2026-03-05 23:59:50" in reader.read(".when")[0]
+    assert "2026-03-06 00:00:20" in reader.read(".of-impact p")[0]
     assert reader.read(".events time")[-1] == "2026-03-06 00:00:20"
     reader.open(render_outage(tmp_path / "again", times), query="?zone=Asia/Tokyo")
-    assert re.findall(r"\d{4}-\d\d-\d\d", reader.read(".of-impact p")[0]) == ["2026-03-06"]
+    assert re.findall(r"\d{4}-\d\d-\d\d", " ".join([reader.read(".when")[0], *reader.read(".of-impact p")])) == [
+        "2026-03-06"
+    ]
 
 
 @pytest.mark.parametrize(("written", "chosen"), [("UTC", "Europe/Berlin"), ("Europe/Berlin", "UTC")])
