@@ -212,7 +212,7 @@ def test_without_an_outage_the_impact_claims_none():
     assert impact[1] == ["The logs show no service outage from this fault."]
     report["services"] = []
     assert texts(build_postmortem(report)["incidents"][1]["impact"]) == [
-        "No start or stop of a service was found in the logs, so it is not known whether any service was down."
+        "No resource operation was found in the logs, so it is not known whether any service was down."
     ]
 
 

@@ -471,7 +471,7 @@ def test_of_a_partial_bundle_only_false_statements_count(trial):
     [
         *(("screen", old) for old in ("2 incidents", "lost", "shop", "40", "found", "hung")),
         *(("postmortem", old) for old in ("shop", "40", "`ash`", "established", "hung")),
-        *(("page", old) for old in ("shop", "40", "established", "Recovered")),
+        *(("page", old) for old in ("shop", "40", "found", "Recovered")),
     ],
 )
 def test_a_format_that_differs_from_the_json_is_false(trial, name, old):

@@ -21,6 +21,8 @@ pytestmark = pytest.mark.slow
 TRIO = "trials/trio/trio-logs.tar.xz"
 OUTAGE_LOOKS = ("fault", "trouble", "planned")
 READ_PLOT = """
+  document.querySelector('[data-range=all]').click();
+  await new Promise((resolve) => setTimeout(resolve, 500));
   const plot = document.getElementById('plot');
   const { tickvals, ticktext } = plot.layout.yaxis;
   const headings = plot.layout.annotations.filter((one) => one.text.includes('<b>'));
@@ -35,7 +37,7 @@ READ_PLOT = """
 
 @pytest.fixture(scope="module")
 def marks(browser):
-    """Everything that Plotly draws in the first view of the tab."""
+    """Everything that Plotly draws for the whole time of the logs."""
     return driven(browser, render_sample(TRIO), READ_PLOT)["marks"]
 
 

@@ -94,9 +94,10 @@ def test_only_days_without_trouble_make_a_line_routine(store):
 @pytest.mark.slow
 def test_a_saved_database_answers_without_secrets_and_names(folder, run, tmp_path):
     database = tmp_path / "case.db"
-    report = run("analyze", folder, "--database", database, "--format", "md", "--output", "-").stdout
-    assert "lost tape" in report
-    assert "cannot send report" not in report
+    run("analyze", folder, "--database", database, "--format", "md", "--output", "-")
+    evidence = run("evidence", database).stdout
+    assert "lost tape" in evidence
+    assert "cannot send report" not in evidence
     answer = run("sql", database, "from log_shapes", "--redact", "--offset", "castor=30", "--format", "csv").stdout
     assert answer.count("lost tape") == 2
     assert "served" in answer
