@@ -132,7 +132,7 @@ class FirefoxReader(PageActions):
 
     def close(self):
         if self._socket:
-            self._socket.close()
+            self._loop.call_soon(self._socket.close)  # after `asyncio.run` in another test, the thread has no loop
             with suppress(TimeoutError):
                 while self._run(self._socket.read_message) is not None:
                     pass
