@@ -139,7 +139,7 @@ def test_the_invariants_notice_their_breach():
         ("ordering-cycle", "not started at boot on arc2.* enabled archive-prep.* systemd-analyze", "No serious"),
         (
             "alone-until-address",
-            "stayed alone .*After=site-network.* not proven: .* site-network.service was ready",
+            "stayed alone .* not proven: .* site-network.service was ready.*After=site-network",
             "No serious|authkey",
         ),
         ("packaged-file-after-upgrade", "corosync.conf differs on nas2", "nas2 has rejoined|[Bb]oth nodes are online"),
