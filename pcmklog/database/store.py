@@ -79,7 +79,12 @@ class Store:
         self.results = Results()  # see `once_per_bundle`; they outlast `close`
         self._background: tuple[Thread, duckdb.DuckDBPyConnection] | None = None
         self.relations: dict[str, str] = {}
-        """What `execute` has created, by name: `table` or `view`.  To ask DuckDB's catalogue takes 2 ms."""
+        """What `execute` has created, by name: `table` or `view`.
+
+        An analysis must not ask DuckDB's catalogue instead, because that fails for a moment when a full disk ends
+        the writing of the cache entry.
+        """
+        self.temporary_tables: set[str] = set()  # those that are made on demand, and have to be made only once
 
     @cached_property
     def connection(self) -> duckdb.DuckDBPyConnection:

@@ -11,9 +11,11 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import duckdb
 import pytest
 
 from pcmklog import analyze, pipeline
+from pcmklog.database.internal_errors import list_failed_parts
 from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
 from pcmklog.incidents.diagnosis.kept import Diagnoses
 from pcmklog.model import Given
@@ -285,6 +287,21 @@ def test_a_full_disk_costs_only_time(case, fork_server, first_run, folder, room)
     done = fork_server.run([*REPORT, str(case)], timeout=120, max_file_bytes=room)
     assert (answer(done), done.stderr) == (answer(first_run[0]), "")
     assert [*folder.iterdir()] == []
+
+
+def test_an_entry_that_failed_does_not_disturb_the_analysis_before_it_is_detached(case, tmp_path):
+    """After a failed checkpoint, DuckDB refuses every query of its catalogue until that database is detached."""
+
+    def fail_checkpoint(store):
+        cursor = store.connection.cursor()
+        cursor.execute(f"attach '{tmp_path / 'full.duckdb'}' as entry; create table entry.rows as select 1")
+        cursor.execute("set debug_checkpoint_abort = 'before_header'")
+        with pytest.raises(duckdb.Error):
+            cursor.execute("checkpoint entry")
+        cursor.execute("reset debug_checkpoint_abort")
+
+    done = pipeline.explain(pipeline.examine([case], on_read=fail_checkpoint))
+    assert list_failed_parts(done.store) == []
 
 
 def test_a_home_without_write_access_costs_only_time(case, run, first_run, folder):

@@ -23,7 +23,6 @@ from pcmklog.state.host.logs.service_logs import ServiceLog, find_service_logs
 from pcmklog.store import Query, Row, Store, once
 
 AHEAD_S = 335 * DAY_S  # by which a line may follow the first of its chunk; a later date is of the year before
-EXISTS = "select 1 from duckdb_tables() where temporary and table_name = 'shape_count'"
 COUNTED = Query(
     requires="raw_shape",
     sql="""
@@ -57,7 +56,7 @@ from written_shape w join shape_times t on t.number = w.rowid
 @once
 def make_shape_table(store: Store) -> None:
     """Create the temporary table `shape_count`, which `database/sql/shapes.sql` describes."""
-    if store.connection.execute(EXISTS).fetchall():  # the table outlasts the results that `Store.use_zone` sets aside
+    if "shape_count" in store.temporary_tables:  # the table outlasts the results that `Store.use_zone` sets aside
         return
     chunks = sort_rows(find_chunks(store, -np.inf, np.inf), "first_line")
     systems = dict(group_rows(chunks, "source"))
@@ -87,6 +86,7 @@ def make_shape_table(store: Store) -> None:
     store.connection.unregister("shape_times")
     store.execute("drop table written_shape")
     store.script("shapes")
+    store.temporary_tables.add("shape_count")
 
 
 def _gather_rows(store: Store, systems: Mapping[int, Sequence[Row]], services: Mapping[int, ServiceLog]) -> None:
