@@ -134,6 +134,7 @@ FORMS: dict[str, Form] = {
     ),
     "incidents/diagnosis/release_symptoms.toml": Keys(symptom=RECORD, test=WORDS),
     "incidents/diagnosis/starters.toml": Names(Keys("command files word file cause candidate step prevent")),
+    "incidents/diagnosis/suspects/ordering/lacks.toml": Names(CheckedByLoader(wait=WORDS)),
     "incidents/failures/footprints.toml": Keys(
         "limits firewalls",
         agent=WORDS,
@@ -287,7 +288,7 @@ FORMS: dict[str, Form] = {
     "rules/known/problems/*": KNOWN_PROBLEM,
     "rules/*/[a-z][a-z][a-z][0-9][0-9][0-9]_*": RULE_TABLE,
     "state/divergence/jobs.toml": Keys(
-        "begun refused closed cycle invalid default", awaited=WORDS, results=WORDS, reasons=WORDS
+        "begun refused closed cycle dropped invalid default", awaited=WORDS, results=WORDS, reasons=WORDS
     ),
     "state/divergence/readings.toml": Keys(
         steps=WORDS, explanations=WORDS, harms=WORDS, attempts=WORDS, variables=WORDS, reading=Names(RECORD)

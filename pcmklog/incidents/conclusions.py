@@ -36,10 +36,12 @@ def describe_conclusion(claim: Conclusion) -> str:  # noqa: C901, PLR0911, PLR09
         case concluded.RecoveryWaited():
             return _describe_wait(claim)
         case concluded.UnitStoppedFirst():
-            order = f"during the shutdown systemd stopped {claim.unit} at {at}, before {claim.resource} had stopped"
+            stopped = "Pacemaker" if claim.daemon else claim.resource
+            order = f"during the shutdown systemd stopped {claim.unit} at {at}, before {stopped} had stopped"
             return order + _describe_good_orders(claim.good_orders, "shutdown")
         case concluded.UnitStartedLate():
-            order = f"{claim.unit} was not ready until {at}, which was too late for {claim.resource}"
+            values = {"unit": claim.unit, "resource": claim.resource, "at": at}
+            order = fill_entry(concluded.name_entry(claim), "text", values)
             return order + _describe_good_orders(claim.good_orders, "boot")
         case concluded.FileDiffers():
             return _describe_file(claim, at, on)

@@ -9,7 +9,7 @@ from math import inf
 from pcmklog.incidents.claims import AnyClaim, concluded
 from pcmklog.incidents.claims.observed import Found, NoPlace, ProgramLogged, RuleStates
 from pcmklog.incidents.conclusions import name_concluded
-from pcmklog.incidents.diagnosis.catalogue import fill_entry, get_entry
+from pcmklog.incidents.diagnosis.catalogue import expand_entry, fill_entry, get_entry
 from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments
 from pcmklog.incidents.grades import is_meaning_of_line
 from pcmklog.incidents.impact import describe_effect, get_impact, locate_findings
@@ -171,10 +171,10 @@ def _name_conclusion(claim: AnyClaim) -> str:
     fields = {name: listing(value) if name in LISTS else str(value) for name, value in vars(claim).items() if value}
     if isinstance(claim, concluded.EffectStands) and claim.nodes[1:]:
         fields["node"] = fields["nodes"]
-    entry = claim.effect if isinstance(claim, concluded.EffectStands) else type(claim).__name__
+    entry = concluded.name_entry(claim)
     if isinstance(claim, concluded.EffectStands) and get_entry(special := f"{entry}-{claim.user.lower()}").because:
         entry = special
-    needed = PLACEHOLDER.findall(get_entry(entry).because)
+    needed = PLACEHOLDER.findall(expand_entry(entry, "because", fields))
     return fill_entry(entry, "because", fields) if fields.keys() >= {*needed} and NOBODY not in fields.values() else ""
 
 

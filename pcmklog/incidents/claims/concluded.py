@@ -114,20 +114,36 @@ class RecoveryWaited(Claim):
 
 
 class UnitOutOfOrder(Claim):
-    """A resource lacked a unit.  In `good_orders` other boots or shutdowns it had that, and all went well."""
+    """A resource lacked a unit.  In `good_orders` other boots or shutdowns it had that, and all went well.
+
+    The unit provides a `thing` such as a path, or a `service` such as name resolution.  If neither its file nor its
+    messages show that, it is `inferred_from` something else.  `daemon` is set if the resource is one of the cluster's.
+    """
 
     unit: str
     resource: str
+    daemon: str = ""
+    thing: str = ""
+    service: str = ""
+    inferred_from: str = ""
+    has_file: bool = False
     good_orders: int = 0
     was_in_order_later: bool = False
 
 
 class UnitStoppedFirst(UnitOutOfOrder):
-    """In a shutdown, systemd stopped a unit before the cluster had stopped a resource."""
+    """In a shutdown, systemd stopped a unit before the cluster had stopped a resource, or before Pacemaker had."""
+
+
+Lateness = Literal["late", "unready", "probably unready", "dropped", "not started"]
+"""A unit finished starting after a failure; systemd called it started before it was ready, which its messages show or
+do not show; systemd deleted its job to break an ordering cycle; or the boot did not start it at all."""
 
 
 class UnitStartedLate(UnitOutOfOrder):
-    """In a boot, a unit was ready only after a resource had failed; `resource` may also be Corosync."""
+    """After a boot, a unit was not available when a resource or a daemon failed."""
+
+    how: Lateness = "late"
 
 
 class FileDiffers(Claim):
@@ -222,6 +238,17 @@ Conclusion = (
     | UnitStoppedFirst | UnitStartedLate | FileDiffers | ParameterChanged | RuledOut | EffectStands
     | OperationWasSlow | WrongNodeFenced | ReleasesDiffer | KnownProblem | TookOverUnfenced
 )  # fmt: skip
+
+
+def name_entry(claim: Claim) -> str:
+    """Return the entry of the catalogue that words a claim."""
+    if isinstance(claim, Concluded):
+        return claim.kind
+    if isinstance(claim, EffectStands):
+        return claim.effect
+    if isinstance(claim, UnitStartedLate) and claim.how != "late":
+        return f"unit {claim.how}"
+    return type(claim).__name__
 
 
 def goes_deeper(claim: Claim) -> bool:

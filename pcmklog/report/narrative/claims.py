@@ -208,7 +208,7 @@ def word_because(claim: AnyClaim) -> Prose:
 def word_entry(claim: AnyClaim, key: Wording) -> Prose:
     """Return a text of the claim's entry in the catalogue; nothing if it has none, or lacks a value."""
     values = _list_values(claim)
-    template = expand_entry(_name_entry(claim), key, values)
+    template = expand_entry(concluded.name_entry(claim), key, values)
     if key != "text" and not all(values.get(needed) for needed in PLACEHOLDER.findall(template)):
         return []
     in_code = {needed for _, code in CODE.findall(template) for needed in PLACEHOLDER.findall(code)}
@@ -217,12 +217,6 @@ def word_entry(claim: AnyClaim, key: Wording) -> Prose:
     typed: dict[str, Value] = {own: unmarked(value) for own, value in values.items()}
     typed |= {own: split_names(values[own]) for own in in_code if own in values}
     return compose(template, typed)
-
-
-def _name_entry(claim: AnyClaim) -> str:
-    if isinstance(claim, concluded.Concluded):
-        return claim.kind
-    return claim.effect if isinstance(claim, concluded.EffectStands) else type(claim).__name__
 
 
 def _list_values(claim: AnyClaim) -> dict[str, str]:

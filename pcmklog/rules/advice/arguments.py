@@ -298,6 +298,7 @@ TYPES: Mapping[str, ArgumentType] = {
     "certificate": ArgumentType(PATH, is_quoted=True),
     "key file": ArgumentType(PATH, is_quoted=True),
     **dict.fromkeys(("data folder", "socket", "lock file"), ArgumentType(PATH, is_quoted=True)),
+    "awaited path": ArgumentType(r"/[\w./:@+-]*"),  # stands within a command of a unit file, where nothing is quoted
     "new path": ArgumentType(PATH, is_quoted=True),
     "fence device": ArgumentType(r"\w[\w.:-]*", _find_fence_device),
     "fence agent": ArgumentType(r"fence_(?!pcmk$)\w+|external/\w[\w-]*", _find_agent),

@@ -109,6 +109,12 @@ def find_cycle(store: Store, node: str, since: float, until: float) -> tuple[lis
     return (names, found[0][1]) if table["awaited"].keys() & names else None
 
 
+def find_dropped_job(store: Store, node: str, unit: str, since: float, until: float) -> LogLine | None:
+    """Return the line with which systemd deleted the start of a unit to break an ordering cycle."""
+    pattern, lines = _get_table()["dropped"], read_lines(store, node, since, until)
+    return next((line for line in lines if unit and _match_job(pattern, line) == unit), None)
+
+
 def list_invalid_units(store: Store, node: str, since: float, until: float) -> Iterator[tuple[str, LogLine]]:
     """Yield the units that systemd refused to load.  At a boot, it says so before syslog runs."""
     pattern = _get_table()["invalid"]

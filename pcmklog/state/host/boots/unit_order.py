@@ -160,13 +160,14 @@ def read_unit_properties(store: Store) -> Iterator[tuple[Row, Iterable[UnitPrope
     for output, parse in LISTINGS:
         for source in find_outputs(store, output):
             yield source, parse(number_lines(store, source, None))
-    for unit, source in _list_unit_files(store):
+    for unit, source in list_unit_files(store):
         yield source, parse_unit_file(unit, number_lines(store, source, None))
     for source in find_outputs(store, FSTAB):
         yield source, _read_mount_options(store, source)
 
 
-def _list_unit_files(store: Store) -> Iterable[tuple[str, Row]]:
+def list_unit_files(store: Store) -> Iterable[tuple[str, Row]]:
+    """Return the unit files and drop-ins that systemd reads, each with the name of its unit."""
     files = [(path, row) for row in store.sources if (path := UNIT_FILE.search(row.path))]
     files.sort(key=lambda file: PRECEDENCE.index(file[0]["top"]))
     return {(row.node, path["file"]): (path["unit"], row) for path, row in files}.values()

@@ -1,8 +1,12 @@
 """Find what was needed, and came up too late or went down too early.
 
-attempts.py  The failed attempt in its boot or shutdown, and the good ones.
-needs.py     Which of the missing units was needed, and how well that is known.
-faults.py    The claims and the drop-in, for a resource and for Corosync.
+faults.py    The claims on a unit that a resource or daemon missed.  Start here.
+victims.py, lacks.py  What failed, what kind of thing it lacked, and the things that it uses.
+ties.py      The link between a unit and one of those things.
+boot_races.py, shutdowns.py  Which of the tied units was not there yet, or not any more.
+comparisons.py, attempts.py, needs.py  Without a tie, the units that good boots or shutdowns had in time.
+remedies.py  The drop-ins.
+dependencies.py  A resource's unit that systemd stopped or started because of another unit.
 host.py      Storage that came late, went early or was held, and a unit that was still waiting.
 late_nodes.py  The unit that held up the start of a node that was fenced as unseen.
 constraints.py  An order in the CIB that was too weak for a stop.

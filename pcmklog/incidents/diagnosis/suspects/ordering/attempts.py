@@ -6,12 +6,14 @@ from collections.abc import Iterable, Iterator
 from itertools import islice
 from math import inf
 
+from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.suspects.ordering.needs import Attempt
 from pcmklog.incidents.failures.subjects import find_beginning, load_results
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.state.host.boots.unit_jobs import Phase, find_phase, read_unit_jobs, select_jobs
 from pcmklog.state.host.boots.units import read_unit_changes
+from pcmklog.state.resources.failures import find_failures
 from pcmklog.store import Store
 
 MAX_GOOD = 5
@@ -67,3 +69,11 @@ def list_pacemaker_starts(store: Store, node: str, since: float) -> Iterator[Run
         if own := [ts for ts in starts if boot.began <= ts <= boot.ended + FIRST_LINE_S]:
             at = min(*own, boot.ended)
             yield node, at, at
+
+
+def list_failed_beginnings(failure: Failure) -> Iterator[float]:
+    """Yield when each failed run of the same operation on the same node began."""
+    store, key = failure.store, (failure.name, failure.operation, failure.node)
+    for row in find_failures(store):
+        if row.ts is not None and (strip_instance(row.rsc), row.task, row.node) == key:
+            yield find_beginning(store, failure.name, failure.operation, failure.node, row.ts) or row.ts

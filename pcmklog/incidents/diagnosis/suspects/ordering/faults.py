@@ -1,312 +1,144 @@
-"""Find the unit that a resource or Corosync needed, and that came up after it or went down before it."""
+"""Offer the unit that a resource or daemon needed, and that came up after it or went down before it.
+
+A unit is the cause if it is the only one that is tied to the failure.  Without any tie, good runs are compared.
+"""
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from math import inf
+from typing import TypedDict
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import UnitStartedLate, UnitStoppedFirst, conclude
-from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, make_remedy
+from pcmklog.incidents.claims.concluded import UnitStartedLate, UnitStoppedFirst
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.questions import SLACK_S
-from pcmklog.incidents.diagnosis.ruled_out import has_system_log
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
-from pcmklog.incidents.diagnosis.suspects.ordering import attempts, needs
-from pcmklog.incidents.diagnosis.suspects.ordering.needs import Attempt, Lack, Need
-from pcmklog.incidents.diagnosis.suspects.owners import units
-from pcmklog.incidents.failures.errors import Error
-from pcmklog.incidents.failures.reasons import classify_reason
-from pcmklog.incidents.failures.subjects import Subject
-from pcmklog.model import Event, Finding
-from pcmklog.parsers.resource_names import strip_instance
-from pcmklog.rules.advice.guard import continue_sentence
-from pcmklog.state.host.boots.boot_spans import list_boot_spans
-from pcmklog.state.host.boots.unit_jobs import Phase, UnitJob, find_phase, read_unit_jobs
-from pcmklog.state.host.boots.unit_order import COROSYNC, PACEMAKER, find_opposite_order, get_unit_order
-from pcmklog.state.host.boots.units import read_unit_changes
-from pcmklog.state.host.collected.inventory import find_inventory
-from pcmklog.state.host.logs.lines import read_lines
-from pcmklog.state.nodes.stacks import SYSV
-from pcmklog.state.resources import failures
-from pcmklog.state.resources.failures import find_failures
-from pcmklog.state.sequences.good_runs import list_good_corosync_starts
-from pcmklog.store import Row, Store
+from pcmklog.incidents.diagnosis.suspects.ordering import comparisons, remedies
+from pcmklog.incidents.diagnosis.suspects.ordering.boot_races import LateUnit, find_late_units
+from pcmklog.incidents.diagnosis.suspects.ordering.needs import MAX_CANDIDATES
+from pcmklog.incidents.diagnosis.suspects.ordering.shutdowns import StoppedUnit, find_cut_link, find_stopped_units
+from pcmklog.incidents.diagnosis.suspects.ordering.ties import Strength, Tie
+from pcmklog.incidents.diagnosis.suspects.ordering.victims import Victim, describe_link, describe_victim
+from pcmklog.model import Line
+from pcmklog.state.host.boots.unit_jobs import Phase, find_phase, read_unit_jobs
+from pcmklog.state.host.boots.unit_order import PACEMAKER
+from pcmklog.state.sequences.units import identify_unit
 
-NO_ROUTE = re.compile(r"(?i)network is unreachable")
-ABSENT = ("missing file", "missing or unreadable", "timeout", None)
-"""The classes of errors that a file system which is not mounted leads to."""
-UNLESS_REPAIRED = "The fault may already be fixed, because a later {phase} had the correct order. If it is not,"
-ANNOUNCED_S = 30.0  # before a unit is ready, in which its program logs where it listens
-SAME_FAILURE_S = 5.0
-LINK_UP_S = 15.0  # from a working network to the new membership
-STARTUP_S = 10.0  # from the start of Corosync to its first use of its address
+ISOLATED_START = "isolated-start"  # the variant of a finding on a Corosync that started without reaching its peers
 
 
-# ---------------------------------------------------------------------- a resource
+class _TieFields(TypedDict):
+    unit: str
+    resource: str
+    daemon: str
+    thing: str
+    service: str
+    inferred_from: str
+    has_file: bool
 
 
 def list_missing_units(failure: Failure) -> Iterator[Suspect]:
-    """Yield the unit that a resource or Corosync missed in a boot or a shutdown, or those that it may have missed."""
-    if failure.node and (
-        suspect := _find_missing_unit(failure) if failure.is_operation else _find_late_network(failure)
-    ):
-        yield suspect
+    """Yield the unit that a resource or daemon missed in a boot or a shutdown, or those that it may have missed."""
+    tied = _suspect_tied_units(failure)
+    if tied and tied.ruling is PROVEN:
+        yield tied
+        return
+    compared = comparisons.suspect_by_order(failure) if failure.node else None
+    is_better = compared is not None and compared.ruling is PROVEN
+    yield from filter(None, [compared if is_better else tied or compared])
 
 
-def _find_missing_unit(failure: Failure) -> Suspect | None:
-    store, subject, error = failure.store, failure.subject, failure.error
-    lack = classify_lack(error, has_cause=failure.has_spoken)
-    boot = find_phase(store, failure.node or "", subject.began + SLACK_S) if failure.operation == "start" else None
-    if boot and (
-        data := _find_late_data(failure, attempts.read_attempt(store, boot, subject.began + SLACK_S, failure.at))
-    ):
-        return _suspect_units(failure, data, boot, error.resource, lack)
-    if phase := find_phase(store, failure.node or "", error.at):
-        ended = error.at + (SLACK_S if phase.kind == "shutdown" else 0) if failure.has_spoken else failure.at
-        failed = attempts.read_attempt(store, phase, subject.began + SLACK_S, ended)
-        missing = _select_foreign(store, subject, needs.list_missing(failed))
-        need = _find_named(store, error, phase, missing) or _find_unnamed(store, error, lack, phase, failed, missing)
-        if need.jobs:
-            return _suspect_units(failure, need, phase, error.resource, lack)
-        if phase.kind == "boot" or (failed.jobs and len(missing) <= needs.MAX_CANDIDATES):
-            return None
-    return _suspect_shutdown(store, error, phase) if lack == "unknown" else None
-
-
-def classify_lack(error: Error, *, has_cause: bool) -> Lack | None:
-    """Return what an error misses; None if it gives another reason."""
-    if error.reason in ("name lookup", "address missing") or any(map(NO_ROUTE.search, error.messages)):
-        return "network"
-    if error.is_unanswered:
-        return "peer"
-    return None if has_cause or error.reason else "unknown"
-
-
-def _select_foreign(store: Store, subject: Subject, jobs: Iterable[UnitJob]) -> list[UnitJob]:
-    """Leave out the units of the system and the cluster, and those of resources: a constraint orders these."""
-    return [job for job in jobs if units.is_foreign(store, job.step, subject)]
-
-
-def _find_late_data(failure: Failure, failed: Attempt) -> Need | None:
-    """Return the mount of a boot that holds a path of the resource, and came after its start began."""
-    if failed.kind != "boot" or failure.error.reason not in ABSENT:
+def _suspect_tied_units(failure: Failure) -> Suspect | None:
+    if cut := find_cut_link(failure):
+        return _suspect_stopped(*cut)
+    if failure.node and failure.finding.variant == ISOLATED_START:
+        return _suspect_late(describe_link(failure, failure.node, failure.at))
+    if (victim := describe_victim(failure)) is None:
         return None
-    late = [one for one in failed.jobs.values() if failed.began + needs.CLEAR_S <= one.done < inf]
-    paths = [one.name for one in failure.needs if one.part in ("parameter", "data", "configured")]
-    mount = needs.select_mount(_select_foreign(failure.store, failure.subject, late), paths)
-    return Need([mount], is_proven=True) if mount else None
+    phase = find_phase(failure.store, victim.node, victim.at)
+    if phase and phase.kind == "shutdown":
+        return _suspect_stopped(victim, phase) if failure.is_operation else None
+    return None if failure.operation in ("stop", "demote") else _suspect_late(victim)
 
 
-def _find_named(store: Store, error: Error, phase: Phase, missing: Sequence[UnitJob]) -> Need | None:
-    """Return the mount that holds a path of an error, or the service that logged its socket or port."""
-    paths = error.list_values("path")
-    if error.reason in ABSENT and (mount := needs.select_mount(missing, paths)):
-        return Need([mount], is_proven=error.reason is not None)
-    if not (error.is_unanswered and any(map(units.LOCAL.search, error.messages))):
-        return None
-    starts = missing if phase.kind == "boot" else _list_last_starts(store, phase)
-    wanted, ports = {one.key: one for one in missing}, error.list_values("port")
-    sockets = [path for path in paths if units.LOCAL.search(path)]
-    named = [
-        wanted[one.key]
-        for one in starts
-        if one.key in wanted
-        and needs.announces(one, read_lines(store, phase.node, one.done - ANNOUNCED_S, one.done), sockets, ports)
-    ]
-    return Need(named, is_proven=True) if len(named) == 1 else None
+def _is_proven(ties: Sequence[Tie]) -> bool:
+    return len(ties) == 1 and ties[0].strength >= Strength.INFERRED
 
 
-def _list_last_starts(store: Store, shutdown: Phase) -> list[UnitJob]:
-    boots = [one for one in list_boot_spans(store, shutdown.node, until=shutdown.since) if one.is_exact]
-    return read_unit_jobs(store, Phase("boot", shutdown.node, boots[-1].began, boots[-1].ended)) if boots else []
-
-
-def _find_unnamed(
-    store: Store, error: Error, lack: Lack | None, phase: Phase, failed: Attempt, missing: Sequence[UnitJob]
-) -> Need:
-    """Return what remains of the missing units beside the good sequences, and by the connection that failed."""
-    if lack is None or not missing:
-        return Need()
-    finding = error.subject.finding
-    runs = attempts.list_good_operations(store, error.resource, finding.operation)
-    good = attempts.read_good_attempts(store, phase, runs)
-    suspects = needs.drop_needless(missing, failed, good)
-    if lack == "peer":
-        by_step = {one.step: one for one in suspects if not one.mount_point}
-        # In a boot, a service may listen long after systemd has called it started: the only late one need not be it.
-        has_rival = phase.kind == "boot" or units.has_stopped_resource(store, phase.node, phase.since, failed.began)
-        inventory = find_inventory(store, phase.node, phase.until if phase.kind == "boot" else failed.ended)
-        steps, is_proven = units.select_needed_units(error, [*by_step], inventory, has_stopped_resource=has_rival)
-        suspects = [by_step[step] for step in steps]
-        if is_proven or not good:
-            return Need(suspects, is_proven)
-    elif _fails_anyway(store, error, phase):
-        return Need()
-    elif mount := needs.select_mount(suspects, [*error.subject.names]):
-        suspects = [mount]
-    need = needs.select_by_order(suspects, failed, good, lack)
-    return need if need.good or lack != "unknown" or _has_timed_out(store, error) else Need()
-
-
-def _list_failures(store: Store, error: Error) -> list[failures.Failure]:
-    """Return the nearest failures of the same operation on the same node."""
-    finding = error.subject.finding
-    key = error.resource, finding.operation, finding.node
-    own = [one for one in find_failures(store) if one.ts and (strip_instance(one.rsc), one.task, one.node) == key]
-    return sorted(own, key=lambda one: abs((one.ts or 0.0) - error.at))[: attempts.MAX_RUNS]
-
-
-def _fails_anyway(store: Store, error: Error, phase: Phase) -> bool:
-    """Return whether the same operation also failed there while the host was neither booting nor shutting down."""
-    times = [one.ts or 0.0 for one in _list_failures(store, error)]
-    others = (ts for ts in times if abs(ts - (error.subject.finding.at or 0.0)) > SAME_FAILURE_S)
-    return any(find_phase(store, phase.node, ts) is None for ts in others)
-
-
-def _has_timed_out(store: Store, error: Error) -> bool:
-    at = error.subject.finding.at or 0.0
-    return any(one.timed_out and abs((one.ts or 0.0) - at) <= SAME_FAILURE_S for one in _list_failures(store, error))
-
-
-def _suspect_shutdown(store: Store, error: Error, phase: Phase | None) -> Suspect | None:
-    """Return that an operation hung in a shutdown, if systemd stopped too many units to name, or its log is missing."""
-    finding, at = error.subject.finding, error.subject.finding.at or 0.0
-    node = finding.node or ""
-    last = _find_stopping_pacemaker(store, node, at)
-    if last is None or not _has_timed_out(store, error):
-        return None
-    if not all(_find_stopping_pacemaker(store, node, one.ts or 0.0) for one in _list_failures(store, error)):
-        return None  # it also fails at other times
-    if not phase and (has_system_log(store, error.subject) or read_unit_changes(store, node, last.stopping - 1, at)):
-        return None  # only Pacemaker was stopped
-    is_stop = finding.operation == "stop"  # which holds a shutdown up, and so stays a cause itself
-    support = cite("same time", last.stopping_event if is_stop else next(iter(finding.evidence), None), at, node)
-    claim = conclude("FailedInShutdown", support, resource=error.resource, task=finding.operation, of_host=bool(phase))
-    remedy = _put_beside(make_remedy("which-stopped-unit", finding), node)
-    return Suspect(POSSIBLE, [claim], [remedy] if phase or not is_stop else ())
-
-
-def _find_stopping_pacemaker(store: Store, node: str, at: float) -> Row | None:
-    """Return the run of Pacemaker on a node if it was shutting down at a time, on a stack that systemd starts."""
-    runs = [run for run in store.table("life") if run.node == node and (run.began or -inf) <= at]
-    last = max((run for run in runs if run.role == "mcp"), key=lambda run: run.began or -inf, default=None)
-    is_stopping = last is not None and (last.stopping or inf) <= at <= (last.ended or inf)
-    return last if is_stopping and not any(run.stack in SYSV for run in runs) else None
-
-
-# ---------------------------------------------------------------------- Corosync
-
-
-def _find_late_network(failure: Failure) -> Suspect | None:
-    """Return the unit that was still bringing up the network when Corosync missed its address in a boot."""
-    store, finding = failure.store, failure.finding
-    if finding.resources or finding.node is None or finding.at is None:
-        return None
-    if (phase := find_phase(store, finding.node, finding.at)) is None or phase.kind != "boot":
-        return None
-    if finding.variant == "isolated-start":
-        return _find_unit_before_join(failure, phase)
-    at = min((one.ts for one in failure.events if one.ts is not None and misses_address(one)), default=None)
-    starts = (one.ts or inf for one in store.events("corosync.started", node=finding.node))
-    if at is None or (began := next((ts for ts in starts if 0 <= at - ts <= STARTUP_S), None)) is None:
-        return None
-    failed = attempts.read_attempt(store, phase, began, at)
-    good = attempts.read_good_attempts(store, phase, list_good_corosync_starts(store, finding.node))
-    missing = _select_foreign(store, Subject(finding, began, began, at), needs.list_missing(failed))
-    services = [one for one in needs.drop_needless(missing, failed, good) if not one.mount_point]
-    services = [one for one in services if one.done - at >= needs.CLEAR_S] or services  # others just start beside it
-    if not services or _misses_address_later(store, phase, max(one.done for one in services)):
-        return None
-    need = needs.select_by_order(services, failed, good, "network")
-    return _suspect_units(failure, need, phase, "Corosync", "network") if need.jobs else None
-
-
-def _find_unit_before_join(failure: Failure, phase: Phase) -> Suspect | None:
-    """Return the units upon whose end a lone node joined; knet logs no missing address, so they stay suspects."""
-    store, finding = failure.store, failure.finding
-    ready = (job for job in read_unit_jobs(store, phase) if 0 <= (finding.until or inf) - job.done <= LINK_UP_S)
-    jobs = [job for job in _select_foreign(store, failure.subject, ready) if not job.mount_point]
-    is_telling = 0 < len(jobs) <= needs.MAX_CANDIDATES
-    return _suspect_units(failure, Need(jobs), phase, "Corosync", "network") if is_telling else None
-
-
-def misses_address(event: Event) -> bool:
-    """Return whether Corosync says that it cannot resolve or use an address."""
-    if event.kind == "totem.bind_failed":
-        return (reason := classify_reason(event.text)) is not None and reason.name == "address missing"
-    return event.kind == "totem.interface_down" or (event.kind == "corosync.config_error" and "address" in event.fields)
-
-
-def _misses_address_later(store: Store, phase: Phase, ready: float) -> bool:
-    """Return whether Corosync also missed its address outside a boot, after the late units were there."""
-    events = store.events("totem.bind_failed", "corosync.config_error", node=phase.node)
-    times = [one.ts for one in events if one.ts is not None and one.ts > ready and misses_address(one)]
-    return any(find_phase(store, phase.node, ts) is None for ts in times[: attempts.MAX_RUNS])
-
-
-# ---------------------------------------------------------------------- claims and steps
-
-
-def _suspect_units(failure: Failure, need: Need, phase: Phase, name: str, lack: Lack | None) -> Suspect:
-    kind = UnitStartedLate if phase.kind == "boot" else UnitStoppedFirst
-    was_in_order_later = need.is_proven and _was_in_order_later(failure, need.jobs[0], phase, name)
-    claims = tuple(
-        kind(
-            unit=job.step.name,
-            resource=name,
-            good_orders=0 if place else need.good,
-            was_in_order_later=was_in_order_later,
-            **cite("inferred", job.step.proof, job.step.ts, job.step.node),
-        )
-        for place, job in enumerate(need.jobs)
+def _describe_tie(victim: Victim, tie: Tie, *, is_proven: bool) -> _TieFields:
+    return _TieFields(
+        unit=tie.unit.step.name,
+        resource=victim.name,
+        daemon="" if victim.failure.is_operation else victim.daemon,
+        thing=tie.provided if is_proven and tie.thing else "",
+        service=tie.provided if is_proven and not tie.thing else "",
+        inferred_from=tie.inferred_from,
+        has_file=tie.unit.has_file,
     )
-    remedy = _choose_remedy(failure.store, need, phase, failure.finding, lack)
-    if was_in_order_later:
-        remedy = replace(remedy, step=continue_sentence(UNLESS_REPAIRED.format(phase=phase.kind), remedy.step))
-    return Suspect(PROVEN if need.is_proven else POSSIBLE, claims, [remedy])
 
 
-def _was_in_order_later(failure: Failure, job: UnitJob, phase: Phase, name: str) -> bool:
-    """Return whether the node had the right order after its last such fault: by an unlogged repair, or by chance."""
-    store, own = failure.store, failure.finding
-    alike = (one.at or 0.0 for one in failure.case.by_id.values() if (one.code, one.node) == (own.code, own.node))
-    since = max([phase.until, *alike])
-    if not failure.is_operation:
-        runs = list_good_corosync_starts(store, phase.node)
-    elif phase.kind == "boot":
-        runs = attempts.list_pacemaker_starts(store, phase.node, since)
-    else:
-        runs = attempts.list_good_operations(store, name, own.operation)
-    later = ((node, began, ended) for node, began, ended in runs if node == phase.node and began > since)
-    return needs.count_good_orders(job, attempts.read_good_attempts(store, phase, later)) > 0
+def _list_tie_proofs(victim: Victim, tie: Tie) -> tuple[Line, ...]:
+    """Return the line in which the unit names the thing, if possible on the same node, and those that configure it."""
+    naming = [text for text in tie.texts if text.origin != "description"]
+    naming.sort(key=lambda text: (text.node != victim.node, abs((text.ts or inf) - victim.at)))
+    return (*(text.proof for text in naming[:1]), *(tie.thing.proofs if tie.thing else ()))
 
 
-def _choose_remedy(store: Store, need: Need, phase: Phase, finding: Finding, lack: Lack | None) -> Remedy:
-    """Return the drop-in for a proven unit, unless it closes a cycle; else what tells the candidates apart."""
-    first = need.jobs[0]
-    if not finding.resources:
-        entry = "order-corosync" if need.is_proven else "try-corosync-order"
-    elif not need.is_proven:
-        entry = "which-unit" if lack == "peer" and len(need.jobs) > 1 else "try-order"
-    elif phase.kind == "boot":
-        entry = "wait-for-mount" if first.mount_point else "wait-for-unit"
-    else:
-        entry = "order-mount" if first.mount_point else "order-unit"
-    unit = first.step.unit or get_unit_order(store, phase.node).find_name(first.step.name)
-    remedy = make_remedy(entry, finding, {"unit": unit, "name": first.step.name})
-    daemon = PACEMAKER if finding.resources else COROSYNC
-    if entry != "which-unit" and (opposite := find_opposite_order(store, phase.node, unit or first.step.name, daemon)):
-        remedy = replace(remedy, step=get_step("opposite-order"), values=opposite.values)
-    if lack == "unknown" and not (need.is_proven or need.good):
-        remedy = _put_beside(remedy, phase.node)
-    if remedy.values["unit"] or entry == "which-unit":
-        return remedy
-    return replace(remedy, step=f"{get_step('name-unit')}\n{remedy.step}")
+# ---------------------------------------------------------------------- at boot
 
 
-def _put_beside(remedy: Remedy, node: str) -> Remedy:
-    """Return a remedy for which only the time speaks, so that it replaces no other check of the resource."""
-    return replace(remedy, about=node, is_proven=False)
+def _suspect_late(victim: Victim) -> Suspect | None:
+    units = find_late_units(victim)
+    if not 0 < len(units) <= MAX_CANDIDATES:
+        return None
+    is_proven = _is_proven([unit.tie for unit in units])
+    claims = [_claim_late(victim, unit, is_proven=is_proven) for unit in units]
+    remedy = remedies.advise_on_late_unit(victim, units[0].tie, units[0].how, is_proven=is_proven)
+    if claims[0].was_in_order_later:
+        remedy = remedies.mention_later_order(remedy, "boot")
+    return Suspect(PROVEN if is_proven else POSSIBLE, claims, [remedy])
+
+
+def _claim_late(victim: Victim, unit: LateUnit, *, is_proven: bool) -> UnitStartedLate:
+    claim = UnitStartedLate(
+        how=unit.how,
+        **_describe_tie(victim, unit.tie, is_proven=is_proven),
+        **cite("inferred", unit.proof, unit.at, victim.node),
+    )
+    proofs = dict.fromkeys((unit.proof, *unit.further_proofs, *_list_tie_proofs(victim, unit.tie)))
+    claim = replace(claim, evidence=(*proofs,))
+    phase = find_phase(victim.failure.store, victim.node, victim.at)
+    if not (is_proven and phase and unit.how == "late"):
+        return claim
+    return replace(claim, was_in_order_later=comparisons.was_in_order_later(victim.failure, unit.tie.unit.key, phase))
+
+
+# ---------------------------------------------------------------------- at shutdown
+
+
+def _suspect_stopped(victim: Victim, shutdown: Phase) -> Suspect | None:
+    units = find_stopped_units(victim, shutdown)
+    if not 0 < len(units) <= MAX_CANDIDATES:
+        return None
+    is_proven = _is_proven([unit.tie for unit in units])
+    claims = [_claim_stopped(victim, unit, shutdown, is_proven=is_proven) for unit in units]
+    step = units[0].tie.unit.step
+    drop_in = remedies.order_unit(victim, step, remedies.choose_drop_in(victim, step, "shutdown", is_proven=is_proven))
+    if claims[0].was_in_order_later:
+        drop_in = remedies.mention_later_order(drop_in, "shutdown")
+    steps = [drop_in] if victim.daemon == PACEMAKER else [*remedies.advise_on_cut_link(victim, drop_in)]
+    return Suspect(PROVEN if is_proven else POSSIBLE, claims, steps)
+
+
+def _claim_stopped(victim: Victim, unit: StoppedUnit, shutdown: Phase, *, is_proven: bool) -> UnitStoppedFirst:
+    failure, step = victim.failure, unit.job.step
+    is_operation = failure.is_operation and is_proven
+    claim = UnitStoppedFirst(
+        was_in_order_later=is_operation and comparisons.was_in_order_later(failure, unit.job.key, shutdown),
+        **_describe_tie(victim, unit.tie, is_proven=is_proven),
+        **cite("inferred", step.proof, step.ts, victim.node),
+    )
+    jobs = read_unit_jobs(failure.store, shutdown)
+    pacemaker = (job.step.proof for job in jobs if identify_unit(job.key) == "Pacemaker")
+    return replace(claim, evidence=(*dict.fromkeys((step.proof, *_list_tie_proofs(victim, unit.tie), *pacemaker)),))

@@ -1,20 +1,17 @@
 """Decide which of the units that were not there at a failure it needed.
 
-The failure shows it where it names what belongs to a unit.  The sequences that went well show it where only one unit
-was there in them; a unit that was missing in one of them too is not needed.
+The sequences that went well show it where only one unit was there in them.  A unit that was missing in one of them too
+is not needed.
 """
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping, Sequence
 from math import inf
 from typing import Literal, NamedTuple
 
 from pcmklog.incidents.diagnosis.questions import SLACK_S
-from pcmklog.incidents.failures.subjects import find_stems
 from pcmklog.state.host.boots.unit_jobs import UnitJob
-from pcmklog.state.host.logs.lines import LogLine
 
 MAX_CANDIDATES = 3
 CLEAR_S = 2.0  # units that run in parallel change places by less than this
@@ -58,15 +55,6 @@ def _holds(folder: str, path: str) -> bool:
     return f"{path}/".startswith(f"{folder}/")
 
 
-def announces(job: UnitJob, lines: Sequence[LogLine], sockets: Sequence[str], ports: Sequence[str]) -> bool:
-    """Return whether a program that is named like a unit logged one of these sockets or ports."""
-    stems = find_stems(job.step.unit.partition("@")[0] or job.step.description.partition(" ")[0])
-    things = [*map(re.escape, sockets), *(rf"(?:\bport\W{{1,3}}|[\d*\]]:){port}" for port in ports)]
-    pattern = re.compile(rf"(?i)(?:{'|'.join(things) or '(?!)'})(?![\w/:])")
-    own = (one for one in lines if any(word.startswith(stem) for word in find_stems(one.program) for stem in stems))
-    return any(pattern.search(one.message) for one in own)
-
-
 def drop_needless(missing: Sequence[UnitJob], failed: Attempt, good: Sequence[Attempt]) -> list[UnitJob]:
     """Leave out the units that a good attempt did without, and those that went when the failed one was overdue."""
     due = failed.began + max((one.ended - one.began for one in good), default=inf) + SLACK_S
@@ -83,9 +71,9 @@ def _did_without(good: Attempt, job: UnitJob, failed: Attempt) -> bool:
     return same.done <= good.ended and same.done - good.began <= max(job.done - failed.began, 0) + SLACK_S
 
 
-def count_good_orders(job: UnitJob, good: Sequence[Attempt]) -> int:
+def count_good_orders(key: str, good: Sequence[Attempt]) -> int:
     """Return in how many good attempts a unit is known to have been there throughout."""
-    known = ((one, one.jobs[job.key].done) for one in good if job.key in one.jobs)
+    known = ((one, one.jobs[key].done) for one in good if key in one.jobs)
     return sum(done <= one.began if one.kind == "boot" else done > one.ended for one, done in known)
 
 
@@ -95,7 +83,7 @@ def select_by_order(suspects: Sequence[UnitJob], failed: Attempt, good: Sequence
     The only one is proven by two pieces of evidence: each good order is one, and so is an error that misses something.
     """
     suspects = [one for one in suspects if one.step.unit or one.done < inf]  # an old systemd also "stops" targets
-    counts = {one.key: count_good_orders(one, good) for one in suspects}
+    counts = {one.key: count_good_orders(one.key, good) for one in suspects}
     if len(suspects) == 1:
         job = suspects[0]
         count, is_clear = counts[job.key], CLEAR_S <= abs(job.done - failed.ended) < inf

@@ -1,0 +1,146 @@
+"""The general test for a race at boot: find the unit that is tied to a failure and was not yet available."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from math import inf
+from typing import NamedTuple
+
+from pcmklog.incidents.claims.concluded import Lateness
+from pcmklog.incidents.diagnosis.questions import SLACK_S
+from pcmklog.incidents.diagnosis.suspects.ordering import attempts
+from pcmklog.incidents.diagnosis.suspects.ordering.ties import Strength, Tie, select_best
+from pcmklog.incidents.diagnosis.suspects.ordering.victims import Victim
+from pcmklog.model import Line
+from pcmklog.state.divergence.jobs import find_dropped_job
+from pcmklog.state.host.boots.boot_spans import BOOT_S, Boot, list_boots
+from pcmklog.state.host.boots.unit_jobs import select_jobs
+from pcmklog.state.host.boots.unit_survey import EARLY_S, WINDOW_S, UnitText
+from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
+from pcmklog.state.sequences.coverage import find_coverage
+
+READY_S = 300.0  # after its start, in which a unit may still be getting ready
+SETTLED_S = 5.0  # after a unit is ready, in which an operation that had begun before may still fail
+
+
+class LateUnit(NamedTuple):
+    """A unit that was not available at a failure.  `proof` shows how, and `at` is the time of that line."""
+
+    tie: Tie
+    how: Lateness
+    at: float
+    proof: Line
+    further_proofs: tuple[Line, ...] = ()
+
+
+class _BootLog(NamedTuple):
+    """The steps of the units from a boot to the next one."""
+
+    boot: Boot
+    until: float
+    steps: Sequence[UnitChange]
+
+
+def find_late_units(victim: Victim) -> list[LateUnit]:
+    """Return the units with the best tie to a failure, among those that were not available when it happened."""
+    log = _read_boot(victim)
+    if log is None:
+        return []
+    late = [unit for tie in victim.list_ties() if (unit := _judge_unit(victim, log, tie))]
+    best = select_best([unit.tie for unit in late])
+    return [unit for unit in late if unit.tie in best]
+
+
+def _read_boot(victim: Victim) -> _BootLog | None:
+    store = victim.failure.store
+    boots = [boot for boot in list_boots(store) if boot.node == victim.node]
+    boot = next((boot for boot in reversed(boots) if boot.began - EARLY_S <= victim.at), None)
+    if boot is None:
+        return None
+    until = min((later.began - EARLY_S for later in boots if later.began > boot.began), default=inf)
+    steps = read_unit_changes(
+        store, victim.node, boot.began - EARLY_S, min(until, victim.at + WINDOW_S), with_mounts=True
+    )
+    first_start = next((place for place, step in enumerate(steps) if step.action == "starting"), 0)
+    return _BootLog(boot, until, steps[first_start:]) if steps else None
+
+
+def _judge_unit(victim: Victim, log: _BootLog, tie: Tie) -> LateUnit | None:
+    """Return how a unit was late; None if it was there in time, or if the failure went on with the unit."""
+    steps = [step for step in log.steps if step.name == tie.unit.key]
+    job = next(iter(select_jobs(steps, "boot")), None)
+    boot_ended = log.boot.ended or log.boot.began + BOOT_S
+    if not steps or (steps[0].ts > max(victim.at, boot_ended + SLACK_S) and job):
+        late = _find_missed_start(victim, log, tie)
+    elif job and job.done >= victim.at and steps[0].action != "failed":
+        late = LateUnit(tie, "late", job.done, job.step.proof)
+    elif job and victim.at - job.done <= READY_S and steps[-1].action != "failed":
+        late = _find_late_readiness(victim, log, tie, job.step)
+    else:
+        return None
+    available = job.done if job else inf
+    if late and _fails_between(victim, max(late.at, available, victim.at) + SETTLED_S, log.until):
+        return None
+    return late
+
+
+def _find_missed_start(victim: Victim, log: _BootLog, tie: Tie) -> LateUnit | None:
+    """Return a unit that the boot did not start at all, if the log of that boot is complete."""
+    store, boot = victim.failure.store, log.boot
+    if boot.ended is None or tie.strength < Strength.INFERRED or not victim.lacks:
+        return None
+    if find_coverage(store).is_logged(victim.node, boot.began + SLACK_S, victim.at).is_no:
+        return None
+    if _list_messages(victim, tie, boot.began, victim.at):  # it was started before the log began
+        return None
+    if line := find_dropped_job(store, victim.node, tie.unit.step.unit, boot.began - EARLY_S, boot.ended):
+        return LateUnit(tie, "dropped", line.ts, line.proof)
+    return LateUnit(tie, "not started", boot.began, log.steps[0].proof)
+
+
+def _find_late_readiness(victim: Victim, log: _BootLog, tie: Tie, started: UnitChange) -> LateUnit | None:
+    """Return a unit that systemd called started, but that provided the missing thing only after the failure."""
+    said_before = {_strip_numbers(text.text) for text in _list_messages(victim, tie, log.boot.began, victim.at)}
+    later = _list_messages(victim, tie, victim.at, min(started.ts + READY_S, log.until))
+    news = [text for text in later if _strip_numbers(text.text) not in said_before]
+    ready = next((text for text in news if text in tie.texts), None) or next(iter(news), None)
+    if ready and tie.strength >= Strength.INFERRED:
+        return LateUnit(tie, "unready", ready.ts or victim.at, ready.proof, (started.proof,))
+    has_announced = any(text.ts is not None and started.ts <= text.ts < victim.at for text in tie.texts)
+    is_plausible = tie.thing is not None and tie.strength >= Strength.INFERRED and bool(victim.lacks)
+    if is_plausible and not has_announced and _has_worked_between(victim, victim.at, log.until):
+        return LateUnit(tie, "probably unready", started.ts, started.proof)
+    return None
+
+
+def _list_messages(victim: Victim, tie: Tie, since: float, until: float) -> list[UnitText]:
+    own = (text for text in tie.unit.texts if text.node == victim.node and text.ts is not None)
+    return [text for text in own if since <= (text.ts or since) < until]
+
+
+def _strip_numbers(message: str) -> str:
+    return re.sub(r"\d+", "", message)
+
+
+def _fails_between(victim: Victim, since: float, until: float) -> bool:
+    """Return whether the same thing failed in an attempt that began in a time range, and before it next worked."""
+    failure = victim.failure
+    worked = min((ts for ts in _list_good_starts(victim) if ts >= since - SETTLED_S), default=inf)
+    attempts_began = attempts.list_failed_beginnings(failure) if failure.is_operation else _list_repeats(victim)
+    return any(since <= began < min(worked, until) for began in attempts_began)
+
+
+def _list_repeats(victim: Victim) -> Iterator[float]:
+    own = victim.failure.finding
+    for finding in victim.failure.case.by_id.values():
+        if (finding.code, finding.variant, finding.node) == (own.code, own.variant, own.node) and finding.at:
+            yield finding.at
+
+
+def _has_worked_between(victim: Victim, since: float, until: float) -> bool:
+    return any(since < ts < until for ts in _list_good_starts(victim))
+
+
+def _list_good_starts(victim: Victim) -> Iterator[float]:
+    return (success.at for success in victim.failure.outline.successes if success.node == victim.node)

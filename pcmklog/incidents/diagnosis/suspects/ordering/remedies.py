@@ -1,0 +1,98 @@
+"""The steps that put a unit into the right order, with its real name."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from pcmklog.incidents.claims.concluded import Lateness
+from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, make_remedy
+from pcmklog.incidents.diagnosis.suspects.ordering.lacks import UsedThing
+from pcmklog.incidents.diagnosis.suspects.ordering.ties import Tie
+from pcmklog.incidents.diagnosis.suspects.ordering.victims import Victim
+from pcmklog.rules.advice.guard import continue_sentence
+from pcmklog.state.host.boots.unit_order import PACEMAKER, find_opposite_order, get_unit_order
+from pcmklog.state.host.boots.units import UnitChange
+from pcmklog.state.host.network.bound_addresses import list_bound_addresses
+from pcmklog.state.resources.waits import is_stop_unfinished
+
+UNLESS_REPAIRED = "The fault may already be fixed, because a later {phase} had the correct order. If it is not,"
+UNREADY = ("unready", "probably unready")
+
+
+def order_unit(victim: Victim, step: UnitChange, entry: str) -> Remedy:
+    """Return the drop-in of an entry for a unit, unless that would close an ordering cycle."""
+    store = victim.failure.store
+    unit = step.unit or get_unit_order(store, victim.node).find_name(step.name)
+    values = {"unit": unit, "name": step.name, "daemon": victim.daemon, "program": victim.name, "node": victim.node}
+    remedy = make_remedy(entry, victim.failure.finding, values)
+    if opposite := find_opposite_order(store, victim.node, unit or step.name, victim.daemon):
+        remedy = replace(remedy, step=get_step("opposite-order"), values=opposite.values)
+    if remedy.values["unit"]:
+        return remedy
+    return replace(remedy, step=f"{get_step('name-unit')}\n{remedy.step}")
+
+
+def choose_drop_in(victim: Victim, step: UnitChange, phase: str, *, is_proven: bool) -> str:
+    """Return the entry that orders a unit.  A mount, and a unit that may not be needed, is not started by it."""
+    if victim.daemon != PACEMAKER:
+        if not is_proven:
+            return "try-daemon-order"
+        return "order-daemon" if phase == "boot" else "outlast-daemon"
+    if not is_proven:
+        return "try-order"
+    is_mount = step.unit.endswith(".mount")
+    if phase == "boot":
+        return "wait-for-mount" if is_mount else "wait-for-unit"
+    return "order-mount" if is_mount else "order-unit"
+
+
+def advise_on_late_unit(victim: Victim, tie: Tie, how: Lateness, *, is_proven: bool) -> Remedy:
+    """Return how to make a unit available in time at the next boot."""
+    step = tie.unit.step
+    remedy = order_unit(victim, step, choose_drop_in(victim, step, "boot", is_proven=is_proven))
+    if how in UNREADY:
+        entry, thing = _choose_wait(victim, tie)
+        values = {**remedy.values, **({_name_argument(thing): thing.value} if thing else {})}
+        return replace(remedy, step=f"{get_step(entry)}\n{remedy.step}", values=values)
+    if how == "dropped":
+        return make_remedy("break-cycle", victim.failure.finding, {**remedy.values, "unit": step.unit})
+    if how == "not started":
+        return replace(remedy, step=f"{get_step('start-at-boot')}\n{remedy.step}", restores=True)
+    return remedy
+
+
+def _choose_wait(victim: Victim, tie: Tie) -> tuple[str, UsedThing | None]:
+    """Return the entry that makes a unit wait for what it provides.  The thing that the error names is the best."""
+    things = [thing for thing in (tie.thing, *victim.things) if thing and (thing is tie.thing or thing.is_in_error)]
+    things += victim.things if tie.thing is None or tie.thing.kind == "device" else ()
+    for lack in victim.lacks:
+        for thing in things:
+            if thing.kind in lack.wait:
+                return lack.wait[thing.kind], thing
+    return "report-readiness", None
+
+
+def _name_argument(thing: UsedThing) -> str:
+    return "awaited path" if thing.kind == "path" else thing.kind
+
+
+def mention_later_order(remedy: Remedy, phase: str) -> Remedy:
+    """Return a step that says that it may be needless, because the order has been right since."""
+    return replace(remedy, step=continue_sentence(UNLESS_REPAIRED.format(phase=phase), remedy.step))
+
+
+def advise_on_cut_link(victim: Victim, drop_in: Remedy) -> Iterator[Remedy]:
+    """Yield the steps for a node that lost its peers in a shutdown: its data, the order, and a precaution."""
+    outages = (member for outage in victim.failure.case.incident.outages for member in outage.members)
+    cut_short = [row.resource for row in outages if row.source == victim.node and is_stop_unfinished(row)]
+    for resource in cut_short[:1]:
+        values = {"resource": resource, "node": victim.node}
+        yield make_remedy("check-interrupted-stop", f"data of {resource}", values)
+    yield drop_in if _has_several_links(victim) else replace(drop_in, prevention=get_step("second-link"))
+    yield make_remedy("stop-before-reboot", f"reboot of {victim.node}")
+
+
+def _has_several_links(victim: Victim) -> bool:
+    configured: Sequence[object] = victim.failure.store.settings("corosync.conf", "nodelist.node[%].ring1_addr")
+    return bool(configured) or any(bound.link for bound in list_bound_addresses(victim.failure.store, victim.node))

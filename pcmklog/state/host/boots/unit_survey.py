@@ -1,0 +1,168 @@
+"""Collect what the bundle says about the units of a node: their descriptions, their files and their own messages.
+
+A site's own units have names that no table knows, so only these texts can show what a unit provides.
+"""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from math import inf
+from operator import attrgetter
+from typing import Literal, NamedTuple
+
+from pcmklog.model import Line
+from pcmklog.state.host.boots.boot_spans import list_boots
+from pcmklog.state.host.boots.shutdowns import SLACK_S, list_host_shutdowns
+from pcmklog.state.host.boots.unit_jobs import UnitJob, select_jobs
+from pcmklog.state.host.boots.unit_lines import attribute_lines
+from pcmklog.state.host.boots.unit_order import get_unit_order, list_unit_files
+from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
+from pcmklog.state.host.collected.outputs import number_lines
+from pcmklog.state.host.logs.lines import LogLine, read_lines
+from pcmklog.store import Row, Store, once
+
+WINDOW_S = 600.0  # that are read of a boot, of a shutdown, and after a failure
+EARLY_S = 10.0  # by which the first jobs of a boot may precede the line that shows the boot
+NEAREST_PHASES = 2  # boots, and shutdowns, of the node itself
+ACTING = re.compile(
+    r"(?P<key>Exec\w+|Where|Listen\w+|Environment|RuntimeDirectory|SyslogIdentifier|Description) ?= ?(?P<value>.+)"
+)
+"""The settings of a unit file that say what the unit does.  Conditions and dependencies say what it needs."""
+
+Origin = Literal["log", "file", "description"]
+
+
+class UnitText(NamedTuple):
+    """A text about a unit.  A message also has its time and its node."""
+
+    origin: Origin
+    text: str
+    proof: Line
+    ts: float | None = None
+    node: str | None = None
+
+
+class SurveyedUnit(NamedTuple):
+    """A unit with a line of systemd that names it.  `key` is what systemd calls the unit in its lines."""
+
+    key: str
+    step: UnitChange
+    texts: tuple[UnitText, ...]
+    programs: frozenset[str]
+
+    @property
+    def has_file(self) -> bool:
+        """Whether the bundle contains its unit file."""
+        return any(text.origin == "file" for text in self.texts)
+
+
+def survey_units(store: Store, node: str, at: float) -> list[SurveyedUnit]:
+    """Return the services and mounts of the boots and shutdowns that are nearest to a time, and those started after it.
+
+    The peers usually have the same units, so their nearest boot counts too.
+    """
+    known = _get_surveys(store)
+    if (node, at) not in known:
+        known[node, at] = _survey(store, node, at)
+    return known[node, at]
+
+
+@once
+def _get_surveys(_store: Store) -> dict[tuple[str, float], list[SurveyedUnit]]:
+    return {}
+
+
+def _survey(store: Store, node: str, at: float) -> list[SurveyedUnit]:
+    steps: dict[str, UnitChange] = {}
+    messages: dict[str, list[LogLine]] = defaultdict(list)
+    for place in (node, *(row.name for row in store.table("node") if row.name != node)):
+        windows = _list_windows(store, place, at, is_own=place == node)
+        jobs = [job for window in windows for job in _list_jobs(store, place, *window)]
+        for job in jobs:
+            if job.key not in steps or (job.step.unit and not steps[job.key].unit):
+                steps[job.key] = _add_name(store, job.step)
+        lines = {line.proof: line for window in windows if jobs for line in read_lines(store, place, *window)}
+        programs = {job.key: _list_programs(store, steps[job.key]) for job in jobs}
+        for key, own in attribute_lines(sorted(lines.values(), key=attrgetter("ts")), jobs, programs).items():
+            messages[key] += own
+    return [_describe(store, key, step, messages[key]) for key, step in steps.items()]
+
+
+def _list_windows(store: Store, node: str, at: float, *, is_own: bool) -> list[tuple[float, float]]:
+    """Return the time ranges of a node that are read; none of them extends into the next boot or shutdown."""
+    boots = [boot.began - EARLY_S for boot in list_boots(store) if boot.node == node]
+    shutdowns = [shutdown.began - SLACK_S for shutdown in list_host_shutdowns(store, node)]
+    count = NEAREST_PHASES if is_own else 1
+    beginnings = [*_select_nearest(boots, at, count), *_select_nearest(shutdowns, at, count)]
+    if is_own:
+        beginnings.append(at)
+    windows = []
+    for since in beginnings:
+        following = min((ts for ts in (*boots, *shutdowns) if ts > since + EARLY_S + SLACK_S), default=inf)
+        windows.append((since, min(since + WINDOW_S, following)))
+    return windows
+
+
+def _select_nearest(times: Sequence[float], at: float, count: int) -> list[float]:
+    return sorted(times, key=lambda ts: abs(ts - at))[:count]
+
+
+def _list_jobs(store: Store, node: str, since: float, until: float) -> list[UnitJob]:
+    changes = read_unit_changes(store, node, since, until, with_mounts=True)
+    return [*select_jobs(changes, "boot"), *select_jobs(changes, "shutdown")]
+
+
+def _add_name(store: Store, step: UnitChange) -> UnitChange:
+    """Return a step with the name of its unit, which an older systemd does not log."""
+    return step._replace(unit=step.unit or get_unit_order(store, step.node).find_name(step.description))
+
+
+def _describe(store: Store, key: str, step: UnitChange, messages: Sequence[LogLine]) -> SurveyedUnit:
+    texts = [UnitText("log", line.message, line.proof, line.ts, line.node) for line in messages]
+    texts += read_unit_settings(store, step.node, step.unit)
+    if mount_point := UnitJob(key, step, step.ts, step.ts).mount_point:
+        texts.append(UnitText("file", mount_point, step.proof))  # systemd requires that its name is the mount point
+    texts.append(UnitText("description", step.description, step.proof))
+    programs = {*_list_programs(store, step), *(line.program for line in messages)}
+    return SurveyedUnit(key, step, tuple(texts), frozenset(programs))
+
+
+def read_unit_settings(store: Store, node: str, unit: str) -> Iterator[UnitText]:
+    """Yield the values in the files of a unit that say what it does.  A peer's files stand in for missing ones."""
+    for key, value, proof in _read_settings(store, node, unit):
+        if key == "RuntimeDirectory":
+            yield UnitText("file", f"/run/{value}", proof)
+        elif key not in ("SyslogIdentifier", "Description"):
+            yield UnitText("file", value, proof)
+
+
+def _list_programs(store: Store, step: UnitChange) -> set[str]:
+    """Return the names under which a unit's programs probably log."""
+    names = {step.unit.rpartition(".")[0].partition("@")[0]}
+    for key, value, _ in _read_settings(store, step.node, step.unit):
+        if key == "SyslogIdentifier":
+            names.add(value)
+        elif key.startswith("Exec"):
+            names.add(posixpath.basename(value.split()[0]))
+    return names - {""}
+
+
+def _read_settings(store: Store, node: str, unit: str) -> Iterator[tuple[str, str, Line]]:
+    files = _map_unit_files(store).get(unit, ())
+    owner = node if any(source.node == node for source in files) else next((source.node for source in files), None)
+    for source in files:
+        if source.node == owner:
+            for proof, text in number_lines(store, source, None):
+                if setting := ACTING.fullmatch(text.strip()):
+                    yield setting["key"], setting["value"], proof
+
+
+@once
+def _map_unit_files(store: Store) -> Mapping[str, list[Row]]:
+    files: dict[str, list[Row]] = defaultdict(list)
+    for unit, source in list_unit_files(store):
+        files[unit].append(source)
+    return dict(files)
