@@ -414,7 +414,7 @@ def _draw_bundle(done: Examined, *, application_lines: bool) -> object:
 
 def _add_notes(done: Examined, report: dict[str, Any], *, secrets: bool) -> dict[str, Any]:
     from pcmklog.query.notes.conclude import conclude_notes  # noqa: PLC0415 - only with notes
-    from pcmklog.report.postmortem.notes import lead_with_notes  # noqa: PLC0415
+    from pcmklog.report.notes.apply import lead_with_notes  # noqa: PLC0415
 
     with shown_in(done.store.zone):
         notes = conclude_notes(done, cast("Report", report), done.notes, secrets=secrets)

@@ -200,19 +200,19 @@ FORMS: dict[str, Form] = {
     "parsers/timestamps/months.toml": Keys(names=WORDS, whole=WORDS),
     "parsers/timestamps/zones.toml": Keys(hours=WORDS),
     "query/notes/phrases.toml": Keys("programs prose"),
-    "report/postmortem/note_phrases.toml": Keys("empty undecided qualifiers denial agreement"),
+    "report/notes/note_phrases.toml": Keys("empty undecided qualifiers denial agreement"),
     "query/timeline/topics.toml": WORDS,
     "report/data/expected_messages.toml": Names(Keys("kinds when text")),
-    "report/customer_steps.toml": Keys(
+    "report/narrative/parts/customer_steps.toml": Keys(
         "printed further-reading guide other-guide unprinted untitled", commands=WORDS, titles=WORDS
     ),
-    "report/postmortem/paste.toml": Keys(
+    "report/log_excerpt/paste.toml": Keys(
         "routine_kinds routine_lines plain_kinds tied_lines starts deaths fence_agent_errors usual_warnings",
         shows=WORDS,
         implied_by=WORDS,
         open=Keys("begins ends text"),
     ),
-    "report/postmortem/paste_implications.toml": Keys(implication=RECORD, effects=WORDS),
+    "report/log_excerpt/paste_implications.toml": Keys(implication=RECORD, effects=WORDS),
     "report/privacy/identity/free_text.toml": Keys(
         "suffixes weak_suffixes second_levels packages public technical",
         certain=Keys("host user"),

@@ -7,10 +7,10 @@ from collections.abc import Iterable, Sequence
 from typing import cast
 
 from pcmklog.incidents.sentences import capitalize_clause
-from pcmklog.report.document.model import Block, Document, Items, Text, end_sentence
-from pcmklog.report.document.writer import Writer
+from pcmklog.report.blocks.model import Block, Document, Items, Text, end_sentence
+from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.facts import Report
-from pcmklog.report.postmortem.types import ShortPath
+from pcmklog.report.narrative.keys.types import ShortPath
 from pcmklog.report.text.document import render_document
 from pcmklog.report.wording import flatten_text
 

@@ -7,8 +7,7 @@ from typing import Any
 
 from pcmklog.query.answer_writer import AnswerWriter
 from pcmklog.query.changed_options import format_changed_option
-from pcmklog.report.document.actions import HEADING
-from pcmklog.report.document.model import (
+from pcmklog.report.blocks.model import (
     Block,
     Code,
     Piece,
@@ -20,6 +19,7 @@ from pcmklog.report.document.model import (
     make_section,
     plain,
 )
+from pcmklog.report.narrative.parts.actions import HEADING
 from pcmklog.report.wording import BEFORE_CHANGES, flatten_text
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.words import IN_UTC, NODE_TIME, listing

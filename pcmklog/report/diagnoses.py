@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import Any, NamedTuple
 
 from pcmklog.report import facts, wording
-from pcmklog.report.postmortem.types import LABELS as PART_LABELS
+from pcmklog.report.narrative.keys.types import LABELS as PART_LABELS
 from pcmklog.words import NOBODY
 
 LABELS = {"candidate": "Not proven", "before": "Earlier", "clue": "Clue", "worse": PART_LABELS["worse"]}

@@ -8,7 +8,7 @@ from pcmklog.incidents.leads.lead import Lead
 from pcmklog.incidents.leads.wording import describe_remarks, describe_subject
 from pcmklog.model import Evidence, Line
 from pcmklog.report import facts
-from pcmklog.report.postmortem.types import LeadRow
+from pcmklog.report.narrative.keys.types import LeadRow
 from pcmklog.words import NOBODY, format_iso
 
 KINDS = {

@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Protocol, TypeVar
 
-from pcmklog.report.postmortem.types import ShortPath
+from pcmklog.report.narrative.keys.types import ShortPath
 
 File = TypeVar("File")
 SEPARATOR = re.compile(r"[/!]")

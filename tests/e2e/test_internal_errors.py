@@ -47,7 +47,7 @@ ADDING_PASSES = [
     "incidents.explain.list_database_claims",
     "incidents.decisions.select_decisions",
     "query.examined.select_best_leads",
-    "report.postmortem.waterfall.build_waterfall",
+    "report.data.waterfall.build_waterfall",
     "report.data.assemble.answer_lines",
     "report.data.assemble.describe_work",
     "report.data.assemble.describe_other_reactions",

@@ -13,7 +13,7 @@ from pcmklog.query.notes.draft import write_draft
 from pcmklog.query.notes.labels import LABELS, PART_LABELS
 from pcmklog.query.notes.parse import parse_notes
 from pcmklog.report import render
-from pcmklog.report.postmortem.notes import lead_with_notes
+from pcmklog.report.notes.apply import lead_with_notes
 from tests.support.documents import fold
 from tests.support.logs import bundle, text
 from tests.support.paths import ROOT, SAMPLES

@@ -13,7 +13,7 @@ from pcmklog.query.notes.conclude import conclude_notes
 from pcmklog.query.notes.draft import write_draft, write_prompt
 from pcmklog.query.notes.parse import MAX_BYTES, parse_notes, read_notes
 from pcmklog.report import render
-from pcmklog.report.postmortem.anchors import resolve_heading, write_heading
+from pcmklog.report.notes.anchors import resolve_heading, write_heading
 from pcmklog.report.privacy.identity.restore import restore_names
 from pcmklog.report.privacy.identity.standins import StandIns
 from tests.support.documents import fold

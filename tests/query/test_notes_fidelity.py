@@ -16,7 +16,7 @@ from pcmklog.cli.fleet.conclusions import format_conclusions
 from pcmklog.query.notes.conclude import conclude_notes
 from pcmklog.query.notes.parse import parse_notes
 from pcmklog.report import render
-from pcmklog.report.postmortem.notes import lead_with_notes
+from pcmklog.report.notes.apply import lead_with_notes
 from pcmklog.report.privacy.redactor import Redactor
 from tests.support.logs import bundle, text
 

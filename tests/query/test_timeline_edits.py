@@ -7,11 +7,11 @@ from pcmklog.model import PcmklogError
 from pcmklog.query.notes.entry_keys import EntryIndex, resolve_entry
 from pcmklog.query.notes.parse import parse_notes
 from pcmklog.report import render
-from pcmklog.report.document.account import list_accounts
-from pcmklog.report.document.model import spell_plainly
-from pcmklog.report.document.writer import Writer
+from pcmklog.report.blocks.model import spell_plainly
+from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.facts import format_location
-from pcmklog.report.postmortem.timeline_edits import list_event_keys
+from pcmklog.report.narrative.parts.account import list_accounts
+from pcmklog.report.notes.timeline_edits import list_event_keys
 from tests.support.page import LATE_DATABASE
 from tests.support.paths import SAMPLES
 from tests.support.reports import examine_once

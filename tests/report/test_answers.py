@@ -6,12 +6,12 @@ from html import unescape
 
 import pytest
 
-from pcmklog.report.document.account import list_accounts
-from pcmklog.report.document.model import Code, spell_plainly
-from pcmklog.report.document.writer import Writer
+from pcmklog.report.blocks.model import Code, spell_plainly
+from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.html import action_outline
 from pcmklog.report.html.headline import find_outcome, format_headline
 from pcmklog.report.html.packed_accounts import AccountPacker
+from pcmklog.report.narrative.parts.account import list_accounts
 from tests.support.page import FENCED, LATE_DATABASE, analyze_sample
 from tests.support.paths import SAMPLES
 

@@ -8,11 +8,11 @@ import pytest
 from pcmklog.analyze import build_report
 from pcmklog.incidents.period import select_entries
 from pcmklog.pipeline import examine, explain
+from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.chart.colours import assign_node_colours
 from pcmklog.report.chart.content.fencing import is_fencing_result
 from pcmklog.report.chart.content.tracks import ALIKE_S
 from pcmklog.report.chart.layout.plan import plan_chart
-from pcmklog.report.document.writer import Writer
 from pcmklog.report.narrative.prose import locate
 from pcmklog.state.resources.service_outages import MOMENT_S
 from pcmklog.timeline.build import read_timeline

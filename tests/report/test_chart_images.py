@@ -12,8 +12,8 @@ import pytest
 from PIL import Image, ImageColor
 
 from pcmklog.report import render, render_bytes, write_reports
+from pcmklog.report.blocks.model import plain
 from pcmklog.report.chart.layout.plan import plan_chart
-from pcmklog.report.document.model import plain
 from pcmklog.report.html.scripts import read_asset
 from pcmklog.report.output.writer import OutputWriter
 from pcmklog.report.picture import fonts, png, svg

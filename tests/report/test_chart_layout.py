@@ -8,6 +8,7 @@ from itertools import combinations, pairwise
 import pytest
 
 from pcmklog.ingest.time.display import parse_display_zone
+from pcmklog.report.blocks.model import Piece, spell_plainly
 from pcmklog.report.chart.colours import assign_node_colours
 from pcmklog.report.chart.layout.axis import OVERHANG, list_axis_labels
 from pcmklog.report.chart.layout.labels import fit_name, fit_row
@@ -17,7 +18,6 @@ from pcmklog.report.chart.layout.plan import plan_chart
 from pcmklog.report.chart.layout.scale import ChartScale
 from pcmklog.report.chart.layout.space import MIN_WIDTH
 from pcmklog.report.chart.marks import number_events
-from pcmklog.report.document.model import Piece, spell_plainly
 from pcmklog.report.html.chart import render_chart
 from pcmklog.words import shown_in
 from tests.support.charts import START_MS, bar, chart, event, lane, make_late_start, make_random_chart, make_writer, row

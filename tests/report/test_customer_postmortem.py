@@ -5,9 +5,9 @@ import re
 import pytest
 
 from pcmklog.report import render
-from pcmklog.report.customer_steps import adapt_report, adapt_steps, list_guides
 from pcmklog.report.markdown.markup import format_prose
-from pcmklog.report.postmortem.types import make_entry
+from pcmklog.report.narrative.keys.types import make_entry
+from pcmklog.report.narrative.parts.customer_steps import adapt_report, adapt_steps, list_guides
 from pcmklog.rules.advice.runbook import load_guides, load_runbooks
 from tests.support.advice import SOURCES
 from tests.support.documents import fold

@@ -7,8 +7,8 @@ import pytest
 from markdown_it import MarkdownIt
 
 from pcmklog.report import render, use_report_zone
-from pcmklog.report.document.model import Code, Document, Items, Paragraph, Piece, Section, Table, TableRow, plain
-from pcmklog.report.document.names import mark_names
+from pcmklog.report.blocks.model import Code, Document, Items, Paragraph, Piece, Section, Table, TableRow, plain
+from pcmklog.report.blocks.names import mark_names
 from pcmklog.report.document.postmortem import build_postmortem
 from pcmklog.report.markdown import document as markdown
 from pcmklog.report.narrative.prose import compose, quote, say

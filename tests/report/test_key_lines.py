@@ -9,8 +9,8 @@ from pcmklog.analyze import analyze
 from pcmklog.incidents.leads.lead import FileWritten, Lead
 from pcmklog.model import Evidence, Line
 from pcmklog.report import render
+from pcmklog.report.narrative.keys.key_lines import write_key_lines
 from pcmklog.report.paths import list_short_paths, match_paths, split_path
-from pcmklog.report.postmortem.key_lines import write_key_lines
 from tests.support.documents import fold, read_summary
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report

@@ -14,8 +14,8 @@ from pcmklog.report import facts, render, use_report_zone
 from pcmklog.report.data.result import ALL_CLEAR, TOO_FEW_LINES, WITHOUT_LOGS, decide_result
 from pcmklog.report.data.verdict import complete_verdict
 from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.keys.overview import build_overview
 from pcmklog.report.narrative.plain import PlainNarrative
-from pcmklog.report.postmortem.overview import build_overview
 from tests.support.documents import fold, read_narrative
 from tests.support.paths import SAMPLES
 from tests.support.reports import examine_once, sample_report

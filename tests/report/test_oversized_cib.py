@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.parsers.pasted import cib
-from pcmklog.report.postmortem.paste_implications import list_implications
+from pcmklog.report.log_excerpt.paste_implications import list_implications
 from tests.support.documents import fold, read_summary
 from tests.support.reports import analyze_briefly
 

@@ -4,8 +4,8 @@ import pytest
 
 from pcmklog.model import PcmklogError
 from pcmklog.report import render
+from pcmklog.report.log_excerpt.paste_implications import list_implications
 from pcmklog.report.markdown.ticket import LONGEST
-from pcmklog.report.postmortem.paste_implications import list_implications
 from pcmklog.report.quotations import format_message
 from tests.support.documents import fold, read_summary
 from tests.support.reports import analyze_briefly

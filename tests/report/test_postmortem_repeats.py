@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.report.facts import format_releases
-from pcmklog.report.postmortem.build import suggest_reading
+from pcmklog.report.narrative.keys.build import suggest_reading
 from tests.rules.checks.cibs import cib, primitive
 from tests.support.shop import (
     CIB,

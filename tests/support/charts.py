@@ -5,7 +5,7 @@ from __future__ import annotations
 from random import Random
 
 from pcmklog.report import wording
-from pcmklog.report.document.writer import Writer
+from pcmklog.report.blocks.writer import Writer
 
 START_MS = 1_798_282_260_000  # 2026-12-26 10:51:00 UTC
 KINDS = ("state", "running", "operation", "waiting", "silent", "planned", "fault", "event")

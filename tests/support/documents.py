@@ -3,9 +3,9 @@
 import re
 
 from pcmklog.report import render, use_report_zone
-from pcmklog.report.document.account import list_accounts
-from pcmklog.report.document.model import spell_plainly
-from pcmklog.report.document.writer import Writer
+from pcmklog.report.blocks.model import spell_plainly
+from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.narrative.parts.account import list_accounts
 
 
 def fold(text):

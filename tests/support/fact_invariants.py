@@ -5,7 +5,7 @@ from datetime import datetime
 from math import inf
 
 from pcmklog.report.narrative.impact import NO_OUTAGE
-from pcmklog.report.postmortem.types import list_entries
+from pcmklog.report.narrative.keys.types import list_entries
 from pcmklog.report.privacy.secrets.masking import HIDDEN
 from pcmklog.state.fencing.requests import DONE_OUTCOMES
 from tests.support.outage_invariants import list_outage_disagreements

@@ -10,8 +10,8 @@ from pcmklog.model import Evidence, Finding
 from pcmklog.report.data.result import decide_result
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.impact import NO_OUTAGE, OUTAGE_UNKNOWN
+from pcmklog.report.narrative.keys.build import build_postmortem
 from pcmklog.report.narrative.plain import PlainNarrative
-from pcmklog.report.postmortem.build import build_postmortem
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.render import render_steps

@@ -4,7 +4,7 @@ import re
 from datetime import datetime
 
 from pcmklog.report import facts
-from pcmklog.report.postmortem.types import select_entries
+from pcmklog.report.narrative.keys.types import select_entries
 
 SLACK_S = 1.0
 SEARCH = re.compile(r"(?m)^`(?:journalctl|dmesg|(?:z?grep|tail|less|cat) [^`]*/var/log/)[^`]*`|Collect that log .*")

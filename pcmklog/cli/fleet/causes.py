@@ -17,7 +17,7 @@ from pcmklog.pipeline import explain
 from pcmklog.query.examined import Examined
 from pcmklog.report import facts
 from pcmklog.report.data.types import Report
-from pcmklog.report.postmortem.note_types import CaseNotes
+from pcmklog.report.notes.note_types import CaseNotes
 
 UNMANAGED = (("MEM414", "in-maintenance"), ("MEM414", "unmanaged"))  # states that are their own cause, without a claim
 

@@ -11,7 +11,7 @@ from typing import TypedDict
 from pcmklog.cli.fleet.archive import Archive, fetch_rows
 from pcmklog.ingest.time.raw_lines import RawLine, iterate_rows
 from pcmklog.query.examined import Examined
-from pcmklog.report.postmortem.note_types import CheckedCitation
+from pcmklog.report.notes.note_types import CheckedCitation
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.privacy.secrets.masking import HIDDEN
 from pcmklog.report.wording import format_log_line

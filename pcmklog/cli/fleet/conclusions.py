@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from textwrap import wrap
 
 from pcmklog.report.code_blocks import join_texts, split_code
-from pcmklog.report.postmortem.note_types import CaseNotes, CheckedCitation, Conclusion
+from pcmklog.report.notes.note_types import CaseNotes, CheckedCitation, Conclusion
 from pcmklog.report.wording import escape_controls, flatten_text
 
 

@@ -10,8 +10,8 @@ from pcmklog.cli.fleet.archive import Archive, fetch_rows
 from pcmklog.cli.fleet.causes import add_notes
 from pcmklog.cli.fleet.rows import Row, Tables
 from pcmklog.report.data.types import Report
-from pcmklog.report.postmortem.anchors import ANCHOR, resolve_heading, write_heading
-from pcmklog.report.postmortem.note_types import CaseNotes
+from pcmklog.report.notes.anchors import ANCHOR, resolve_heading, write_heading
+from pcmklog.report.notes.note_types import CaseNotes
 
 KEPT_NOTES = """
 select bundle, name, case_notes, notes_modified from bundles

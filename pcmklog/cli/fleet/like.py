@@ -14,7 +14,7 @@ from pcmklog.cli.fleet.archive import Archive, fetch_rows
 from pcmklog.cli.fleet.cited_lines import SimilarLines
 from pcmklog.cli.fleet.conclusions import format_conclusions
 from pcmklog.cli.fleet.rows import Tables
-from pcmklog.report.postmortem.note_types import CaseNotes
+from pcmklog.report.notes.note_types import CaseNotes
 from pcmklog.report.wording import flatten_text
 
 MIN_ERROR_WORDS = 4  # fewer are a result that any fault has, such as "not running"

@@ -12,9 +12,9 @@ from pcmklog.model import Finding, PcmklogError
 from pcmklog.query.timeline.entries import resolve_time_range, take_incident_as_time
 from pcmklog.query.timeline.fields import make_name_pattern
 from pcmklog.report.narrative.entries import spell_prose, word_entry, write_entry_lines
+from pcmklog.report.narrative.keys.types import ShortPath
 from pcmklog.report.narrative.types import EventLine
 from pcmklog.report.paths import list_cited_files, list_short_paths
-from pcmklog.report.postmortem.types import ShortPath
 from pcmklog.store import Store
 from pcmklog.timeline import Wanted
 from pcmklog.timeline.build import read_timeline

@@ -7,12 +7,12 @@ from collections.abc import Sequence
 from pcmklog.query.evidence.text import LISTS
 from pcmklog.query.evidence.types import EvidenceLists, UnrankedRow
 from pcmklog.query.show.types import BundleFile
-from pcmklog.report.document.actions import HEADING as ACTIONS
+from pcmklog.report.blocks.model import Block, Document, Section, spell_plainly
 from pcmklog.report.document.brief import build_brief, has_established_cause, list_quoted_lines
-from pcmklog.report.document.model import Block, Document, Section, spell_plainly
 from pcmklog.report.facts import Report
+from pcmklog.report.narrative.keys.types import LeadRow
+from pcmklog.report.narrative.parts.actions import HEADING as ACTIONS
 from pcmklog.report.paths import list_short_paths
-from pcmklog.report.postmortem.types import LeadRow
 from pcmklog.report.quotations import condense_line
 from pcmklog.report.text.document import render_document
 

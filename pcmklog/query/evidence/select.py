@@ -29,7 +29,7 @@ from pcmklog.query.examined import Examined
 from pcmklog.query.incident_names import choose_moment, find_incident, get_wanted_incident, names_incident
 from pcmklog.query.timeline import resolve_time_range
 from pcmklog.report.leads import write_lead_rows
-from pcmklog.report.postmortem.anchors import write_heading
+from pcmklog.report.notes.anchors import write_heading
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.collected.unread import describe_incompleteness

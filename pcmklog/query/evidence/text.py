@@ -7,7 +7,7 @@ from typing import get_args
 
 from pcmklog.query.evidence.types import EvidenceLists, ListName
 from pcmklog.query.evidence.unranked_text import fit_unranked, write_unranked
-from pcmklog.report.postmortem.types import LeadRow
+from pcmklog.report.narrative.keys.types import LeadRow
 from pcmklog.report.wording import flatten_text, format_timestamp
 from pcmklog.words import list_first
 

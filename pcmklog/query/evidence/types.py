@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Literal, NotRequired, TypedDict
 
-from pcmklog.report.postmortem.types import LeadRow
+from pcmklog.report.narrative.keys.types import LeadRow
 
 ListName = Literal["changed", "differs", "new", "stands"]
 

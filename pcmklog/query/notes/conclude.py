@@ -28,8 +28,8 @@ from pcmklog.query.show.files import list_files
 from pcmklog.query.show.reader import FileReader
 from pcmklog.report.code_blocks import LIST_MARKER, join_texts
 from pcmklog.report.facts import Report
-from pcmklog.report.postmortem.note_phrases import find_misplaced_label, is_agreement, is_denial, is_open, is_removal
-from pcmklog.report.postmortem.note_types import (
+from pcmklog.report.notes.note_phrases import find_misplaced_label, is_agreement, is_denial, is_open, is_removal
+from pcmklog.report.notes.note_types import (
     TEXT_PARTS,
     CaseNotes,
     CheckedCitation,
@@ -37,7 +37,7 @@ from pcmklog.report.postmortem.note_types import (
     NotedEvent,
     NoteWarning,
 )
-from pcmklog.report.postmortem.timeline_edits import list_event_keys, list_own_events, list_pinned_events
+from pcmklog.report.notes.timeline_edits import list_event_keys, list_own_events, list_pinned_events
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.wording import parse_epoch_ms
 from pcmklog.rules.advice.final_state import read_final_state

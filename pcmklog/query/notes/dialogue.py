@@ -13,7 +13,7 @@ from pcmklog.query.notes.conclude import conclude_notes
 from pcmklog.query.notes.labels import MODEL_AUTHOR, split_label
 from pcmklog.query.notes.parse import Section, parse_notes
 from pcmklog.report.facts import Report
-from pcmklog.report.postmortem.note_phrases import is_open
+from pcmklog.report.notes.note_phrases import is_open
 from pcmklog.report.privacy.identity.restore import restore_names
 from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.wording import escape_controls

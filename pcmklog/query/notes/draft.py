@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from importlib.resources import files
 
-from pcmklog.report.document.account import Account, list_accounts, split_accounts
-from pcmklog.report.document.model import end_sentence, join_texts, spell_plainly
-from pcmklog.report.document.writer import Writer
+from pcmklog.report.blocks.model import end_sentence, join_texts, spell_plainly
+from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.facts import Report
+from pcmklog.report.narrative.parts.account import Account, list_accounts, split_accounts
 from pcmklog.report.narrative.types import NOT_FOUND
-from pcmklog.report.postmortem.anchors import write_heading
+from pcmklog.report.notes.anchors import write_heading
 from pcmklog.report.wording import flatten_text
 
 MAX_INCIDENTS = 30

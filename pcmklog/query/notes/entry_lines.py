@@ -9,7 +9,7 @@ from pcmklog.query.notes.entry_keys import KeyOfRow
 from pcmklog.report import facts
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.events import IncidentRow, list_incident_rows
-from pcmklog.report.postmortem.timeline_edits import list_event_keys
+from pcmklog.report.notes.timeline_edits import list_event_keys
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.store import Store
 from pcmklog.timeline.entry import Entry, Proof, load_kinds

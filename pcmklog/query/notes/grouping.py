@@ -8,10 +8,10 @@ from typing import NamedTuple
 
 from pcmklog.query.notes.labels import HEADER, STEPS
 from pcmklog.query.notes.parse import Field, Section
-from pcmklog.report.document.account import list_accounts, split_accounts
-from pcmklog.report.document.writer import Writer
+from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.facts import Report
-from pcmklog.report.postmortem.anchors import has_title, is_reference, resolve_heading
+from pcmklog.report.narrative.parts.account import list_accounts, split_accounts
+from pcmklog.report.notes.anchors import has_title, is_reference, resolve_heading
 
 TITLES = ("summary", "title")
 SINGLE_PARTS = (*TITLES, "question", "cause", "impact", "state", "risks", "doubts")

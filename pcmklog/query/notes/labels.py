@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from pcmklog.report.postmortem.anchors import is_anchor
+from pcmklog.report.notes.anchors import is_anchor
 
 LABELS = {
     "author": "author", "summary": "summary", "cause": "cause", "root cause": "cause", "evidence": "evidence",

@@ -25,7 +25,7 @@ from pcmklog.query.notes.labels import (
     split_label,
 )
 from pcmklog.report.code_blocks import fence_code
-from pcmklog.report.postmortem.anchors import is_reference
+from pcmklog.report.notes.anchors import is_reference
 from pcmklog.words import COMMAND, WESTERN
 
 if TYPE_CHECKING:

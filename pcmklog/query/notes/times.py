@@ -11,7 +11,7 @@ from pcmklog.model import PcmklogError
 from pcmklog.parsers.config.clock_files import OFFSETS
 from pcmklog.parsers.timestamps.zone_names import list_utc_offsets
 from pcmklog.query.timeline.time_parser import DAY, TimeContext, parse_time
-from pcmklog.report.postmortem.note_types import NotedEvent
+from pcmklog.report.notes.note_types import NotedEvent
 from pcmklog.words import Zone, format_iso
 
 TIME = re.compile(r"(?i)[*`]{0,2}((?:\d{4}-\d\d-\d\d[T ])?\d\d?:\d\d(?::\d\d(?:\.\d+)?)?(?: ?[ap]m\b)?)[*`]{0,2}")

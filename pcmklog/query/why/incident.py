@@ -15,9 +15,9 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.query.why.chains import Json
 from pcmklog.report.narrative.build import write_narrative
 from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.keys.incident import write_incident
 from pcmklog.report.narrative.plain import PlainNarrative
 from pcmklog.report.narrative.types import WORDING
-from pcmklog.report.postmortem.incident import write_incident
 from pcmklog.store import Store
 from pcmklog.words import shown_in
 

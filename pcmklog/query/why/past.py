@@ -13,7 +13,7 @@ from pcmklog.parsers.cib.values import INFINITY, PROMOTED, STARTED
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.query.transitions.select import Plan, find_transitions
 from pcmklog.query.why.chains import Chains, Json, format_time, list_failures
-from pcmklog.report.postmortem.reactions import write_settings
+from pcmklog.report.narrative.keys.reactions import write_settings
 from pcmklog.state.placement.explain import Placement
 from pcmklog.state.placement.history import SCHEDULER_INPUT, find_input, list_inputs, load_placement
 from pcmklog.state.placement.propagation import Dependency, list_dependencies

@@ -8,9 +8,7 @@ from collections.abc import Iterator
 from pcmklog.ingest.time.display import parse_display_zone
 from pcmklog.query.answer_writer import AnswerWriter, render_blocks
 from pcmklog.query.why.chains import Json
-from pcmklog.report.document.actions import HEADING
-from pcmklog.report.document.events import write_event_table
-from pcmklog.report.document.model import (
+from pcmklog.report.blocks.model import (
     Block,
     Items,
     Listing,
@@ -26,6 +24,8 @@ from pcmklog.report.document.model import (
     plain,
 )
 from pcmklog.report.document.parts import CAUSE, EVIDENCE, IMPACT
+from pcmklog.report.narrative.parts.actions import HEADING
+from pcmklog.report.narrative.parts.events import write_event_table
 from pcmklog.report.wording import BEFORE_CHANGES, escape_json_controls, flatten_text
 from pcmklog.words import NODE_TIME, full_stop, listing, shown_in
 

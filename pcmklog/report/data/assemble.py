@@ -54,16 +54,16 @@ from pcmklog.report.data.sequences import add_diagnosed_faults, build_missing_ro
 from pcmklog.report.data.services import list_services, list_unobserved
 from pcmklog.report.data.settings_matrix import list_settings
 from pcmklog.report.data.snapshots import list_hana_secondaries, list_snapshots
+from pcmklog.report.data.span import build_span
 from pcmklog.report.data.types import Report
 from pcmklog.report.data.unnamed_node import reword_unnamed_node
 from pcmklog.report.data.verdict import complete_verdict, serialize_verdict
+from pcmklog.report.log_excerpt.lines import list_known_problems, write_line_entries
 from pcmklog.report.narrative.cluster import write_cluster_narrative
+from pcmklog.report.narrative.keys.build import FindLeads, add_planned_work, build_postmortem
+from pcmklog.report.narrative.keys.scope import list_log_limits
+from pcmklog.report.narrative.keys.types import Entry, Paste, Postmortem, Waterfall, WorkEntry, make_entry
 from pcmklog.report.narrative.other_events import list_other_events
-from pcmklog.report.postmortem.build import FindLeads, add_planned_work, build_postmortem
-from pcmklog.report.postmortem.lines import list_known_problems, write_line_entries
-from pcmklog.report.postmortem.scope import list_log_limits
-from pcmklog.report.postmortem.span import build_span
-from pcmklog.report.postmortem.types import Entry, Paste, Postmortem, Waterfall, WorkEntry, make_entry
 from pcmklog.rule import Rule
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.dropped import report_dropped
@@ -336,7 +336,7 @@ def _explain_excerpt(store: Store, answers: Sequence[LineAnswer], incidents: Seq
     """Return the explanation of a paste; None for other input."""
     with contain_errors(store, "the explanation of the paste"):
         if is_excerpt(store):
-            from pcmklog.report.postmortem.paste import explain_paste  # noqa: PLC0415 - only for excerpts
+            from pcmklog.report.log_excerpt.paste import explain_paste  # noqa: PLC0415 - only for excerpts
 
             return explain_paste(store, answers, incidents)
     return None
@@ -363,7 +363,7 @@ def _build_waterfall(
     faults: Mapping[int, Sequence[SequenceFault]],
     incident: IncidentReport,
 ) -> Waterfall | None:
-    from pcmklog.report.postmortem.waterfall import build_waterfall  # noqa: PLC0415 - only an incident needs it
+    from pcmklog.report.data.waterfall import build_waterfall  # noqa: PLC0415 - only an incident needs it
 
     peers = next((part.nodes for part in parts if part.name == incident.cluster), None)
     with contain_errors(store, "the comparison of sequences"):

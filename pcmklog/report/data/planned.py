@@ -12,8 +12,8 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import describe_outage
 from pcmklog.incidents.window import Window
 from pcmklog.report.data.planned_work import ToldWork, select_work, write_work_entry
+from pcmklog.report.narrative.keys.types import Entry, WorkEntry, make_entry
 from pcmklog.report.narrative.lengths import count_seconds, has_exact_begin, spell_duration
-from pcmklog.report.postmortem.types import Entry, WorkEntry, make_entry
 from pcmklog.state.config.changes import Change
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.nodes.absences import find_absence, read_absences

@@ -18,8 +18,8 @@ from pcmklog.incidents.steps.action import render_step
 from pcmklog.incidents.window import Window
 from pcmklog.incidents.work_sentences import describe_misstep, describe_procedure, describe_step
 from pcmklog.model import Finding, Line
+from pcmklog.report.narrative.keys.types import Entry, WorkEntry, WorkOutcome, make_entry
 from pcmklog.report.narrative.lengths import spell_duration, spell_range
-from pcmklog.report.postmortem.types import Entry, WorkEntry, WorkOutcome, make_entry
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.plan import Action, plan_actions
 from pcmklog.state.nodes.unobserved import list_unobserved_periods

@@ -7,7 +7,7 @@ from math import inf
 
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.window import Window
-from pcmklog.report.postmortem.types import Entry
+from pcmklog.report.narrative.keys.types import Entry
 from pcmklog.store import Store
 
 
@@ -16,7 +16,7 @@ def describe_other_reactions(store: Store, reports: Sequence[IncidentReport], wi
     if not (store.has("setting") and (store.has("transition.calculated") or store.has("totem.token_lost"))):
         return []
     from pcmklog.incidents.decisions import is_unusual, list_other_decisions  # noqa: PLC0415 - not for a paste
-    from pcmklog.report.postmortem.reactions import write_decisions  # noqa: PLC0415
+    from pcmklog.report.narrative.keys.reactions import write_decisions  # noqa: PLC0415
     from pcmklog.state.reactions.history import is_aborted_move  # noqa: PLC0415
 
     window = window or Window(-inf, inf)

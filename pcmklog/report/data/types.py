@@ -9,8 +9,8 @@ from typing import Literal, NotRequired, TypedDict
 
 from pcmklog.model import Section
 from pcmklog.report.chart.types import Chart
-from pcmklog.report.postmortem.note_types import CaseNotes
-from pcmklog.report.postmortem.types import Postmortem
+from pcmklog.report.narrative.keys.types import Postmortem
+from pcmklog.report.notes.note_types import CaseNotes
 
 
 class EvidenceRow(TypedDict):

@@ -1,5 +1,5 @@
-"""Arrange a JSON report as a document of sections, paragraphs, tables and steps with typed spans.
+"""Arrange the parts of `narrative/parts/` as documents, with one module for each kind of document.
 
-`postmortem.py` and `summary.py` put the same sections into different orders.  The renderers in `text/`, `markdown/` and
-`html/` only lay a document out, and have no sentences of their own.
+These modules choose which parts appear, and in which order.  They have no sentences, and neither have the renderers in
+`text/`, `markdown/` and `html/document.py`.
 """

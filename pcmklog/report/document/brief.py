@@ -5,11 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 
 from pcmklog.report import facts
-from pcmklog.report.document import background, environment, overview, parts, review
-from pcmklog.report.document.account import Account, list_accounts
-from pcmklog.report.document.actions import write_actions
-from pcmklog.report.document.excerpt import write_excerpt
-from pcmklog.report.document.model import (
+from pcmklog.report.blocks.model import (
     Block,
     Items,
     Listing,
@@ -19,10 +15,15 @@ from pcmklog.report.document.model import (
     make_section,
     plain,
 )
-from pcmklog.report.document.writer import Writer
+from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.document import parts, review
 from pcmklog.report.facts import Report
-from pcmklog.report.postmortem.scope import list_log_limits
-from pcmklog.report.postmortem.types import make_entry
+from pcmklog.report.log_excerpt.excerpt import write_excerpt
+from pcmklog.report.narrative.keys.scope import list_log_limits
+from pcmklog.report.narrative.keys.types import make_entry
+from pcmklog.report.narrative.parts import background, environment, overview
+from pcmklog.report.narrative.parts.account import Account, list_accounts
+from pcmklog.report.narrative.parts.actions import write_actions
 
 
 def build_brief(report: Report) -> list[Block]:

@@ -5,11 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from pcmklog.report import facts, wording
-from pcmklog.report.document import authored
-from pcmklog.report.document.account import Account, apply_wording
-from pcmklog.report.document.background import list_responses
-from pcmklog.report.document.events import write_event_table
-from pcmklog.report.document.model import (
+from pcmklog.report.blocks.model import (
     Block,
     Table,
     TableRow,
@@ -24,10 +20,14 @@ from pcmklog.report.document.model import (
     plain,
     spell_plainly,
 )
-from pcmklog.report.document.withdrawal import omit_restatements, restates_any, restates_elsewhere
-from pcmklog.report.document.writer import Writer
+from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.narrative.keys.types import NOTES, Entry, NotedParts
+from pcmklog.report.narrative.parts.account import Account, apply_wording
+from pcmklog.report.narrative.parts.background import list_responses
+from pcmklog.report.narrative.parts.events import write_event_table
 from pcmklog.report.narrative.types import STATE_HEADING, EventLine, OutageLine
-from pcmklog.report.postmortem.types import NOTES, Entry, NotedParts
+from pcmklog.report.notes import authored
+from pcmklog.report.notes.withdrawal import omit_restatements, restates_any, restates_elsewhere
 from pcmklog.words import join_first
 
 QUESTION, CAUSE, WHAT_HAPPENED, IMPACT, RISKS = "Question", "Cause", "What happened", "Impact", "Still at risk"

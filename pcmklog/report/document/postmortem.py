@@ -5,17 +5,19 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from pcmklog.report import facts, wording
-from pcmklog.report.customer_steps import adapt_report
-from pcmklog.report.document import authored, background, environment, overview, parts, review
-from pcmklog.report.document.account import Account, list_accounts, split_accounts
-from pcmklog.report.document.actions import write_actions
-from pcmklog.report.document.excerpt import write_excerpt
-from pcmklog.report.document.guides import write_guides
-from pcmklog.report.document.model import Block, Document, make_paragraphs, make_section, plain
-from pcmklog.report.document.writer import Reader, Writer
+from pcmklog.report.blocks.model import Block, Document, make_paragraphs, make_section, plain
+from pcmklog.report.blocks.writer import Reader, Writer
+from pcmklog.report.document import parts, review
 from pcmklog.report.facts import Report
-from pcmklog.report.postmortem.scope import list_log_limits
-from pcmklog.report.postmortem.types import has_own_steps
+from pcmklog.report.log_excerpt.excerpt import write_excerpt
+from pcmklog.report.narrative.keys.scope import list_log_limits
+from pcmklog.report.narrative.keys.types import has_own_steps
+from pcmklog.report.narrative.parts import background, environment, overview
+from pcmklog.report.narrative.parts.account import Account, list_accounts, split_accounts
+from pcmklog.report.narrative.parts.actions import write_actions
+from pcmklog.report.narrative.parts.customer_steps import adapt_report
+from pcmklog.report.narrative.parts.guides import write_guides
+from pcmklog.report.notes import authored
 
 MAX_DETAILED = 30  # incidents with a section of their own
 MAX_GAPS = 3

@@ -5,10 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pcmklog.report import facts
-from pcmklog.report.document import authored, background, environment, parts
-from pcmklog.report.document.actions import write_review_actions
-from pcmklog.report.document.excerpt import describe_events, write_excerpt
-from pcmklog.report.document.model import (
+from pcmklog.report.blocks.model import (
     Block,
     Document,
     Text,
@@ -18,11 +15,16 @@ from pcmklog.report.document.model import (
     make_section,
     plain,
 )
+from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.document import parts
 from pcmklog.report.document.parts import write_other_events
-from pcmklog.report.document.withdrawal import omit_restatements
-from pcmklog.report.document.writer import Writer
-from pcmklog.report.postmortem.build import suggest_reading
-from pcmklog.report.postmortem.scope import list_usual_limits
+from pcmklog.report.log_excerpt.excerpt import describe_events, write_excerpt
+from pcmklog.report.narrative.keys.build import suggest_reading
+from pcmklog.report.narrative.keys.scope import list_usual_limits
+from pcmklog.report.narrative.parts import background, environment
+from pcmklog.report.narrative.parts.actions import write_review_actions
+from pcmklog.report.notes import authored
+from pcmklog.report.notes.withdrawal import omit_restatements
 from pcmklog.state.procedures.model import load_procedures
 
 MAX_ROWS_IN_SUMMARY = 40

@@ -5,11 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from pcmklog.report import facts
-from pcmklog.report.document import authored, background, environment, overview, parts, review
-from pcmklog.report.document.account import Account, list_accounts, split_accounts
-from pcmklog.report.document.actions import write_actions
-from pcmklog.report.document.excerpt import drop_explained, write_excerpt
-from pcmklog.report.document.model import (
+from pcmklog.report.blocks.model import (
     Block,
     Document,
     Text,
@@ -20,10 +16,16 @@ from pcmklog.report.document.model import (
     make_section,
     plain,
 )
-from pcmklog.report.document.writer import Writer
+from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.document import parts, review
 from pcmklog.report.facts import Report
-from pcmklog.report.postmortem.scope import list_log_limits
-from pcmklog.report.postmortem.types import make_entry
+from pcmklog.report.log_excerpt.excerpt import drop_explained, write_excerpt
+from pcmklog.report.narrative.keys.scope import list_log_limits
+from pcmklog.report.narrative.keys.types import make_entry
+from pcmklog.report.narrative.parts import background, environment, overview
+from pcmklog.report.narrative.parts.account import Account, list_accounts, split_accounts
+from pcmklog.report.narrative.parts.actions import write_actions
+from pcmklog.report.notes import authored
 from pcmklog.words import join_first
 
 TONES: dict[str, Tone] = {"faulty": "faulty", "warned": "warned", "healthy": "healthy"}
@@ -105,7 +107,7 @@ def _write_proof(account: Account, *, has_timeline: bool) -> Iterator[Block]:
     yield from parts.write_evidence(account)
     waterfall = account.incident.get("waterfall")
     if waterfall and waterfall.get("is_first_fault") and not facts.is_excerpt(writer.report):
-        from pcmklog.report.document.comparison import write_comparison  # noqa: PLC0415 - few incidents have one
+        from pcmklog.report.narrative.parts.comparison import write_comparison  # noqa: PLC0415 - few incidents have one
 
         yield from write_comparison(writer.report, waterfall)
 

@@ -12,20 +12,23 @@ from typing import Any
 
 from markupsafe import Markup
 
-from pcmklog.report import facts, paste_wording, wording
-from pcmklog.report.customer_steps import adapt_report
-from pcmklog.report.document import actions, authored, background, guides, overview, parts, review
-from pcmklog.report.document.account import Account, list_accounts, split_accounts
-from pcmklog.report.document.excerpt import write_excerpt
-from pcmklog.report.document.model import Block, Text, make_list, make_paragraphs, make_part, spell_plainly
-from pcmklog.report.document.writer import Writer
+from pcmklog.report import facts, wording
+from pcmklog.report.blocks.model import Block, Text, make_list, make_paragraphs, make_part, spell_plainly
+from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.document import parts, review
 from pcmklog.report.facts import Report
 from pcmklog.report.html import part_rows
 from pcmklog.report.html.chart import render_chart
 from pcmklog.report.html.document import format_blocks
 from pcmklog.report.html.part_rows import PageRow, add_customer_version, format_sections, pair_rows, select_sections
 from pcmklog.report.html.timeline_table import list_case_events, render_timeline
-from pcmklog.report.postmortem.types import Entry
+from pcmklog.report.log_excerpt import paste_wording
+from pcmklog.report.log_excerpt.excerpt import write_excerpt
+from pcmklog.report.narrative.keys.types import Entry
+from pcmklog.report.narrative.parts import actions, background, guides, overview
+from pcmklog.report.narrative.parts.account import Account, list_accounts, split_accounts
+from pcmklog.report.narrative.parts.customer_steps import adapt_report
+from pcmklog.report.notes import authored
 
 
 class PageAccounts:

@@ -7,12 +7,12 @@ from typing import NamedTuple
 
 from markupsafe import Markup
 
-from pcmklog.report.document.account import Account
-from pcmklog.report.document.actions import split_actions
-from pcmklog.report.document.model import Block, Items, Paragraph, Text, make_paragraphs, plain
+from pcmklog.report.blocks.model import Block, Items, Paragraph, Text, make_paragraphs, plain
 from pcmklog.report.html.document import format_blocks, format_text
 from pcmklog.report.html.headline import find_outcome
-from pcmklog.report.postmortem.plan_parts import PREVENT, RESTORE
+from pcmklog.report.narrative.keys.plan_parts import PREVENT, RESTORE
+from pcmklog.report.narrative.parts.account import Account
+from pcmklog.report.narrative.parts.actions import split_actions
 from pcmklog.words import join_in_order
 
 FIND_CAUSE, REMOVE_CAUSE = "Find the cause", "Remove the cause"

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from markupsafe import Markup
 
 from pcmklog.report import facts, order, wording
-from pcmklog.report.document.model import join_texts, plain
+from pcmklog.report.blocks.model import join_texts, plain
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.html import repeats
 from pcmklog.report.html.accounts import PageAccounts

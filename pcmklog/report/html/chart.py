@@ -13,6 +13,8 @@ from weakref import WeakKeyDictionary
 from markupsafe import Markup, escape
 
 from pcmklog.report import wording
+from pcmklog.report.blocks.model import Text, plain, spell_plainly
+from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.chart.colours import assign_node_colours
 from pcmklog.report.chart.layout.axis import AxisLabel, describe_fold, find_zone_offset, list_axis_labels
 from pcmklog.report.chart.layout.labels import fit_name, fit_row, measure_indent, measure_names
@@ -33,8 +35,6 @@ from pcmklog.report.chart.layout.plan import plan_chart
 from pcmklog.report.chart.layout.space import MIN_WIDTH
 from pcmklog.report.chart.layout.tooltips import describe_bar, describe_mark, get_shown_period
 from pcmklog.report.chart.types import Chart
-from pcmklog.report.document.model import Text, plain, spell_plainly
-from pcmklog.report.document.writer import Writer
 from pcmklog.report.narrative.types import EventLine
 
 RIGHT_MARGIN = 18  # pixels

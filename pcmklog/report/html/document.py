@@ -8,7 +8,7 @@ from typing import assert_never
 from markupsafe import Markup, escape
 
 from pcmklog.report import facts, wording
-from pcmklog.report.document.model import (
+from pcmklog.report.blocks.model import (
     Block,
     Code,
     Fields,

@@ -8,14 +8,14 @@ from typing import NamedTuple
 from markupsafe import Markup
 
 from pcmklog.report import facts, wording
-from pcmklog.report.document import overview
-from pcmklog.report.document.account import Account
-from pcmklog.report.document.model import Text, end_sentence, join_texts, plain
+from pcmklog.report.blocks.model import Text, end_sentence, join_texts, plain
 from pcmklog.report.html.accounts import PageAccounts
 from pcmklog.report.html.action_outline import outline_actions
 from pcmklog.report.html.document import format_blocks, format_text
 from pcmklog.report.html.headline import OUTCOMES, Tag, find_outcome
 from pcmklog.report.html.time_scale import TimeScale
+from pcmklog.report.narrative.parts import overview
+from pcmklog.report.narrative.parts.account import Account
 from pcmklog.report.narrative.types import NOT_FOUND
 
 

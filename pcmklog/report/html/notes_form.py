@@ -5,18 +5,18 @@ from __future__ import annotations
 from typing import Any
 
 from pcmklog.report import facts, wording
+from pcmklog.report.blocks.model import drop_full_stop, spell_plainly
 from pcmklog.report.chart.marks import MAX_MARKS
-from pcmklog.report.document import actions
-from pcmklog.report.document.account import Account
-from pcmklog.report.document.model import drop_full_stop, spell_plainly
 from pcmklog.report.facts import Row
 from pcmklog.report.html.accounts import PageAccounts
 from pcmklog.report.html.secret_signs import list_secret_signs
+from pcmklog.report.narrative.parts import actions
+from pcmklog.report.narrative.parts.account import Account
 from pcmklog.report.narrative.types import NOT_FOUND
-from pcmklog.report.postmortem import note_phrases
-from pcmklog.report.postmortem.anchors import is_foreign_reference, write_heading
-from pcmklog.report.postmortem.note_incident import NOT_ESTABLISHED
-from pcmklog.report.postmortem.timeline_edits import QUOTATION_OPENING
+from pcmklog.report.notes import note_phrases
+from pcmklog.report.notes.anchors import is_foreign_reference, write_heading
+from pcmklog.report.notes.note_incident import NOT_ESTABLISHED
+from pcmklog.report.notes.timeline_edits import QUOTATION_OPENING
 
 MAX_TITLE = 120  # characters
 WORDS = {

@@ -16,18 +16,9 @@ from typing import Any, NamedTuple, TypeVar, cast
 from jinja2 import Environment
 from markupsafe import Markup
 
-from pcmklog.report import (
-    actions,
-    config_changes,
-    facts,
-    order,
-    paste_wording,
-    status_output,
-    upstream,
-    wording,
-)
-from pcmklog.report.document import authored, background, review
-from pcmklog.report.document.model import spell_plainly
+from pcmklog.report import actions, config_changes, facts, order, status_output, upstream, wording
+from pcmklog.report.blocks.model import spell_plainly
+from pcmklog.report.document import review
 from pcmklog.report.excerpts import EVIDENCE, Excerpt, estimate_html_bytes, list_excerpts
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.html import (
@@ -56,12 +47,15 @@ from pcmklog.report.html.prose import (
 )
 from pcmklog.report.html.scripts import link_modules, read_asset
 from pcmklog.report.html.sequence_charts import SequenceCharts, render_cluster_chart
+from pcmklog.report.log_excerpt import paste_wording
+from pcmklog.report.narrative.keys import tables
+from pcmklog.report.narrative.keys.types import LINES_HEADING
+from pcmklog.report.narrative.parts import background
+from pcmklog.report.notes import authored
 from pcmklog.report.order import CausalChain
 from pcmklog.report.picture import plot_data, svg
 from pcmklog.report.picture.bundle_chart import build_bundle_scene
 from pcmklog.report.picture.shapes import Box
-from pcmklog.report.postmortem import tables
-from pcmklog.report.postmortem.types import LINES_HEADING
 from pcmklog.report.sequences import comparison, listing, process_tree, timing
 from pcmklog.report.sequences.timing import TimedSequence, list_timed_sequences
 from pcmklog.report.text import commands

@@ -7,14 +7,15 @@ from typing import NamedTuple
 
 from markupsafe import Markup
 
-from pcmklog.report.document import actions, background, parts
-from pcmklog.report.document.account import Account
-from pcmklog.report.document.model import Block, Section, Text, spell_plainly
-from pcmklog.report.document.writer import Writer
+from pcmklog.report.blocks.model import Block, Section, Text, spell_plainly
+from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.document import parts
 from pcmklog.report.html.document import Classes, format_blocks, format_text
+from pcmklog.report.narrative.keys.types import list_closing_checks
+from pcmklog.report.narrative.parts import actions, background
+from pcmklog.report.narrative.parts.account import Account
 from pcmklog.report.narrative.types import STATE_HEADING
-from pcmklog.report.postmortem.note_types import STEP_PARTS
-from pcmklog.report.postmortem.types import list_closing_checks
+from pcmklog.report.notes.note_types import STEP_PARTS
 
 HEADINGS = {
     "of-question": parts.QUESTION,

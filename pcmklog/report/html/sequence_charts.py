@@ -8,8 +8,8 @@ from typing import cast
 from markupsafe import Markup
 
 from pcmklog.report import facts
+from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.chart.types import Chart
-from pcmklog.report.document.writer import Writer
 from pcmklog.report.html.chart import render_chart
 from pcmklog.report.html.packed_accounts import AccountPacker
 from pcmklog.report.sequences.timing import TimedSequence

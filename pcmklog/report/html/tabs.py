@@ -8,11 +8,11 @@ from typing import NamedTuple, cast
 from markupsafe import Markup
 
 from pcmklog.report import facts
+from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.data.tabs.types import EventSelection, NodeTab, OutageTabRow, Tabs
-from pcmklog.report.document.events import EVENT_COLUMN, write_event_table
-from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
 from pcmklog.report.html.document import format_text
+from pcmklog.report.narrative.parts.events import EVENT_COLUMN, write_event_table
 from pcmklog.report.narrative.types import EventLine
 
 MAX_CARDS = 48

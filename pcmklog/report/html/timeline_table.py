@@ -11,18 +11,18 @@ from collections.abc import Sequence
 from markupsafe import Markup
 
 from pcmklog.report import facts
+from pcmklog.report.blocks.model import TableRow, end_sentence, spell_plainly
+from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.chart.marks import is_fault_event, number_events
-from pcmklog.report.document.account import KeyedEvent, apply_wording
-from pcmklog.report.document.events import write_event_table
-from pcmklog.report.document.model import TableRow, end_sentence, spell_plainly
-from pcmklog.report.document.writer import Writer
 from pcmklog.report.html.chart import get_node_colours
 from pcmklog.report.html.document import format_text
 from pcmklog.report.html.prose import format_line_link
+from pcmklog.report.narrative.keys.timeline import count_left_out
+from pcmklog.report.narrative.parts.account import KeyedEvent, apply_wording
+from pcmklog.report.narrative.parts.events import write_event_table
 from pcmklog.report.narrative.types import EventLine
-from pcmklog.report.postmortem.restatements import trace_entry
-from pcmklog.report.postmortem.timeline import count_left_out
-from pcmklog.report.postmortem.timeline_edits import list_event_keys, locate_event
+from pcmklog.report.notes.restatements import trace_entry
+from pcmklog.report.notes.timeline_edits import list_event_keys, locate_event
 from pcmklog.report.wording import escape_controls, format_count
 
 TABLE = Markup(

@@ -6,8 +6,8 @@ import re
 from datetime import datetime
 
 from pcmklog.report import facts, wording
-from pcmklog.report.document.account import Account
 from pcmklog.report.facts import Report, Row
+from pcmklog.report.narrative.parts.account import Account
 from pcmklog.report.quotations import NODE_TIME_REMARK
 
 TIME_OR_DATE = re.compile(r"\d\d:\d\d(?::\d\d)?|\d{4}-\d\d-\d\d")

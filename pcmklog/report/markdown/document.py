@@ -8,7 +8,7 @@ from itertools import groupby
 from textwrap import indent
 from typing import assert_never
 
-from pcmklog.report.document.model import (
+from pcmklog.report.blocks.model import (
     Block,
     Code,
     Document,

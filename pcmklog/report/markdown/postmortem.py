@@ -6,7 +6,7 @@ import os
 from itertools import takewhile
 from urllib.parse import quote
 
-from pcmklog.report.document.model import Block, Section, spell_plainly
+from pcmklog.report.blocks.model import Block, Section, spell_plainly
 from pcmklog.report.document.postmortem import build_postmortem
 from pcmklog.report.facts import Report
 from pcmklog.report.markdown.document import list_blocks, render_document

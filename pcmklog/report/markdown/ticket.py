@@ -22,8 +22,8 @@ from pcmklog.report.markdown.markup import (
     format_table,
 )
 from pcmklog.report.markdown.node_clocks import describe_node_clocks
+from pcmklog.report.narrative.keys.types import PasteLine
 from pcmklog.report.order import LinkedFinding
-from pcmklog.report.postmortem.types import PasteLine
 from pcmklog.report.sequences.timing import TimedSequence, list_timed_sequences
 from pcmklog.words import join_first, times
 

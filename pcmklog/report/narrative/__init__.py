@@ -1,5 +1,6 @@
-"""Word each incident as complete sentences with typed spans, from its claims.  `build.py` is the place to start.
+"""Word the reports, in three steps.
 
-The result is the key `narrative` of the JSON report, so secrets are masked in it like everywhere else.
-`report/document/` arranges it into the summary and the post-mortem.
+The modules of this directory word each incident as sentences with typed spans, from its claims.  Start with `build.py`.
+`keys/` fills the rest of the key `postmortem`, so all of this is masked together with the JSON report.
+`parts/` turns that report into the printed parts, under the headings of `headings.py`.
 """

@@ -17,14 +17,14 @@ from pcmklog.report.narrative.explanation import list_usual_causes, write_explan
 from pcmklog.report.narrative.failures import list_deciding_settings, list_factors
 from pcmklog.report.narrative.final_state import write_final_state
 from pcmklog.report.narrative.impact import has_unexplained_range, list_consequences, write_impact
+from pcmklog.report.narrative.keys.timeline import add_timeline
+from pcmklog.report.narrative.keys.types import Postmortem, Waterfall
 from pcmklog.report.narrative.lengths import measure_outage
 from pcmklog.report.narrative.outages import began_with_failback, list_outage_lines
 from pcmklog.report.narrative.risks import list_incident_risks
 from pcmklog.report.narrative.title import write_title
 from pcmklog.report.narrative.totals import summarize_downtime
 from pcmklog.report.narrative.types import WORDING, Narrative
-from pcmklog.report.postmortem.timeline import add_timeline
-from pcmklog.report.postmortem.types import Postmortem, Waterfall
 
 logger = logging.getLogger(__name__)
 

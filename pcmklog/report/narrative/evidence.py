@@ -19,8 +19,8 @@ from pcmklog.report.narrative.cause import find_error, list_acts, list_causes
 from pcmklog.report.narrative.changes import list_linked_changes
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.failures import list_main_failures
+from pcmklog.report.narrative.keys.types import Waterfall, WaterfallSequence, WaterfallStep
 from pcmklog.report.narrative.types import Prose
-from pcmklog.report.postmortem.types import Waterfall, WaterfallSequence, WaterfallStep
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.timeline.entry import Proof
 from pcmklog.words import format_iso

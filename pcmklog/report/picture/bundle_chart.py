@@ -7,13 +7,13 @@ from typing import NamedTuple
 
 from pcmklog.model import GRAVE
 from pcmklog.report import facts, wording
+from pcmklog.report.blocks.model import plain
+from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.chart.colours import assign_node_colours
 from pcmklog.report.chart.layout.labels import SOLIDS, measure_names
 from pcmklog.report.chart.layout.model import ChartPlan, PlacedBar, PlacedRow
 from pcmklog.report.chart.layout.plan import flatten_pieces, plan_chart
 from pcmklog.report.chart.types import Bar, Chart, Lane, Row
-from pcmklog.report.document.model import plain
-from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
 from pcmklog.report.picture.chart import MARGIN, MAX_NAMES, build_chart_scene
 from pcmklog.report.picture.findings import FindingMark, list_finding_marks

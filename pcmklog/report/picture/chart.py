@@ -7,6 +7,8 @@ from itertools import groupby
 from math import cos, pi, sin
 
 from pcmklog.report import wording
+from pcmklog.report.blocks.model import Piece, Text, plain, spell_plainly
+from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.chart.colours import assign_node_colours
 from pcmklog.report.chart.layout.axis import list_axis_labels
 from pcmklog.report.chart.layout.labels import fit_name, fit_row, get_name_font, measure_indent, measure_names
@@ -26,11 +28,9 @@ from pcmklog.report.chart.layout.model import (
 )
 from pcmklog.report.chart.layout.plan import flatten_pieces, plan_chart
 from pcmklog.report.chart.layout.tooltips import describe_bar, describe_mark
-from pcmklog.report.customer_steps import adapt_report
-from pcmklog.report.document.account import Account, list_accounts
-from pcmklog.report.document.model import Piece, Text, plain, spell_plainly
-from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report, list_internal_errors
+from pcmklog.report.narrative.parts.account import Account, list_accounts
+from pcmklog.report.narrative.parts.customer_steps import adapt_report
 from pcmklog.report.picture.chart_styles import choose_bar_style, choose_label_colour, get_node_colour
 from pcmklog.report.picture.palette import COLOURS, mix
 from pcmklog.report.picture.shapes import WIDTH, Box, Circle, Polyline, Scene, Shape, TextLabel, TextRun

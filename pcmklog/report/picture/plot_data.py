@@ -10,11 +10,11 @@ from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
 from pcmklog.report import facts, wording
+from pcmklog.report.blocks.model import spell_plainly
+from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.chart.colours import assign_node_colours
 from pcmklog.report.chart.layout.plan import flatten_pieces
 from pcmklog.report.chart.types import Bar, Chart, Row
-from pcmklog.report.document.model import spell_plainly
-from pcmklog.report.document.writer import Writer
 from pcmklog.report.facts import Report
 from pcmklog.report.narrative.types import Prose
 from pcmklog.report.picture.findings import MAX_TEXT, FindingMark, find_focus_range, list_finding_marks

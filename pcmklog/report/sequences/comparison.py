@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.postmortem.types import BrokenOrder, Waterfall
+from pcmklog.report.narrative.keys.types import BrokenOrder, Waterfall
 from pcmklog.report.sequences.timing import (
     TimedSequence,
     add_faults,

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
-from pcmklog.report.postmortem.types import BrokenOrder, StepFault
+from pcmklog.report.narrative.keys.types import BrokenOrder, StepFault
 from pcmklog.state.sequences.model import StepModel, load_stack_model
 from pcmklog.state.sequences.record import SLACK_S
 from pcmklog.words import format_node

@@ -7,7 +7,7 @@ from itertools import zip_longest
 from typing import assert_never
 
 from pcmklog.report import wording
-from pcmklog.report.document.model import (
+from pcmklog.report.blocks.model import (
     Block,
     Code,
     Document,

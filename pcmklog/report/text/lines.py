@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from pcmklog.report import wording
-from pcmklog.report.document.model import Piece, Text
+from pcmklog.report.blocks.model import Piece, Text
 from pcmklog.report.text.cells import crop_to_width, measure_width
 
 STYLES = {

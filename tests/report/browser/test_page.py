@@ -15,7 +15,7 @@ from pcmklog.report import order
 from pcmklog.report.html import page as html
 from pcmklog.report.html import repeats, settings
 from pcmklog.report.markdown import ticket as markdown
-from pcmklog.report.postmortem.build import suggest_reading
+from pcmklog.report.narrative.keys.build import suggest_reading
 from pcmklog.report.sequences import comparison, process_tree
 from pcmklog.report.sequences.timing import list_timed_sequences
 from tests.support.page import driven

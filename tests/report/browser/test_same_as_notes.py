@@ -12,7 +12,7 @@ from pcmklog import pipeline
 from pcmklog.analyze import build_report, examine
 from pcmklog.query.notes.parse import parse_notes
 from pcmklog.report import render
-from pcmklog.report.postmortem.note_types import STEP_PARTS
+from pcmklog.report.notes.note_types import STEP_PARTS
 from tests.support.page import FENCED, LATE_DATABASE, render_sample
 from tests.support.paths import SAMPLES
 

@@ -8,7 +8,7 @@ from itertools import groupby
 import pytest
 
 from pcmklog.model import Goal
-from pcmklog.report.postmortem.incident import write_plan
+from pcmklog.report.narrative.keys.incident import write_plan
 from pcmklog.report.text.summary import render
 from pcmklog.rules.advice.conditions import ANNOUNCEMENTS, CHECKS
 from pcmklog.rules.advice.final_state import FinalState

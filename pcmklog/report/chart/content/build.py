@@ -19,9 +19,9 @@ from pcmklog.report.chart.content.tracks import Anchor, ArrowDraft, Frame, LaneD
 from pcmklog.report.chart.outline import outline_chart
 from pcmklog.report.chart.types import Chart
 from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.keys.types import Postmortem, Waterfall
 from pcmklog.report.narrative.prose import drop_full_stop
 from pcmklog.report.narrative.types import EventLine
-from pcmklog.report.postmortem.types import Postmortem, Waterfall
 from pcmklog.rules.engine.causes import is_mismatch, list_ancestors, load_graph
 from pcmklog.store import Store
 

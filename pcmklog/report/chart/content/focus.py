@@ -18,8 +18,8 @@ from pcmklog.report.chart.content.history import find_extent, index_sequences
 from pcmklog.report.chart.content.resources import Subject, index_outages, list_running
 from pcmklog.report.chart.content.tracks import Frame
 from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.keys.types import Waterfall
 from pcmklog.report.narrative.types import EventLine
-from pcmklog.report.postmortem.types import Waterfall
 from pcmklog.rules.engine.causes import is_mismatch
 from pcmklog.state.resources.tables import NO_SERVICES, index_services, list_runs
 from pcmklog.state.sequences.record import list_sequences

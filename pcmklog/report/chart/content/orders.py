@@ -24,10 +24,10 @@ from pcmklog.report.chart.content.tracks import (
     stack_periods,
 )
 from pcmklog.report.chart.content.units import build_unit_track
+from pcmklog.report.data.waterfall import list_needs, list_unit_names, name_step
 from pcmklog.report.narrative.context import IncidentContext
+from pcmklog.report.narrative.keys.types import BrokenOrder, Waterfall, WaterfallSequence, WaterfallStep
 from pcmklog.report.narrative.prose import capitalize, compose
-from pcmklog.report.postmortem.types import BrokenOrder, Waterfall, WaterfallSequence, WaterfallStep
-from pcmklog.report.postmortem.waterfall import list_needs, list_unit_names, name_step
 from pcmklog.state.host.boots.sequence_steps import find_span
 from pcmklog.state.sequences.record import SequenceRecord, list_sequences
 from pcmklog.store import Store, once

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from pcmklog.report.blocks.model import Text
 from pcmklog.report.chart.layout.measure import FAULT_LABEL, measure_text
 from pcmklog.report.chart.layout.model import (
     CALLOUT_HEIGHT,
@@ -19,7 +20,6 @@ from pcmklog.report.chart.layout.model import (
     Tip,
 )
 from pcmklog.report.chart.layout.space import MIN_WIDTH
-from pcmklog.report.document.model import Text
 
 NEAR = 1.0  # percent; two ends that are nearer than this are joined by a vertical line
 BAR_CLEARANCE, LINE_CLEARANCE = 11, 3  # pixels from the middle of a row

@@ -7,9 +7,9 @@ from datetime import UTC, datetime, timedelta
 from typing import Literal, NamedTuple
 
 from pcmklog.report import wording
+from pcmklog.report.blocks.model import plain
 from pcmklog.report.chart.layout.measure import SMALL, measure_text
 from pcmklog.report.chart.layout.scale import ChartScale, Fold, Period
-from pcmklog.report.document.model import plain
 
 SECOND, MINUTE, HOUR, DAY = 1000, 60_000, 3_600_000, 86_400_000
 STEPS = (

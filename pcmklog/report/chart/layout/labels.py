@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
+from pcmklog.report.blocks.model import Text, drop_full_stop, plain
 from pcmklog.report.chart.layout.measure import (
     FAULT_LABEL,
     LABEL,
@@ -31,7 +32,6 @@ from pcmklog.report.chart.layout.model import (
 from pcmklog.report.chart.layout.names import NameShortener
 from pcmklog.report.chart.layout.scale import ChartScale
 from pcmklog.report.chart.layout.space import Extent, list_gaps, locate_bar, span, surround
-from pcmklog.report.document.model import Text, drop_full_stop, plain
 
 PADDING, END_PADDING = 6, 3  # pixels before and after a label
 MARK_DISTANCE = 22

@@ -6,7 +6,7 @@ import re
 from functools import lru_cache
 from typing import NamedTuple
 
-from pcmklog.report.document.model import Piece, Text
+from pcmklog.report.blocks.model import Piece, Text
 
 WIDTHS = {
     0.28: "'ijl",

@@ -6,11 +6,11 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple
 
+from pcmklog.report.blocks.model import Text
 from pcmklog.report.chart.layout.measure import Font, measure_text
 from pcmklog.report.chart.layout.names import NameShortener
 from pcmklog.report.chart.layout.scale import ChartScale
 from pcmklog.report.chart.types import BarKind
-from pcmklog.report.document.model import Text
 
 ROW_HEIGHT, HEAD_HEIGHT, CALLOUT_HEIGHT, LANE_PADDING = 24, 28, 30, 5  # pixels
 MARK_RADIUS = 12  # with the ring that separates a mark from its background

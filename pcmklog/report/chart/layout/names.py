@@ -7,8 +7,8 @@ from collections import Counter
 from collections.abc import Callable, Iterable
 from os.path import commonprefix
 
+from pcmklog.report.blocks.model import Piece, Text
 from pcmklog.report.chart.layout.measure import ELLIPSIS, MAX_CHARACTERS, Font, is_code, measure_text, shorten_text
-from pcmklog.report.document.model import Piece, Text
 
 MIN_LENGTH = 8  # of a name within a longer text; below that, the end of the text is cut instead
 WORD = re.compile(r"[^\W_]+")

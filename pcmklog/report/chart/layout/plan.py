@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from pcmklog.report import facts, wording
+from pcmklog.report.blocks.model import Piece, Text
+from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.chart.layout.arrows import End, Route, draw_arrows
 from pcmklog.report.chart.layout.measure import LABEL, is_code, measure_text
 from pcmklog.report.chart.layout.model import (
@@ -23,8 +25,6 @@ from pcmklog.report.chart.layout.scale import ChartScale, Period
 from pcmklog.report.chart.layout.space import MIN_WIDTH, list_gaps, locate_bar, span
 from pcmklog.report.chart.marks import is_fault_event, number_events
 from pcmklog.report.chart.types import Arrow, Band, Bar, Chart, Lane, Row, has_caption
-from pcmklog.report.document.model import Piece, Text
-from pcmklog.report.document.writer import Writer
 from pcmklog.report.narrative.types import EventLine, Place, Prose
 from pcmklog.words import NOBODY
 

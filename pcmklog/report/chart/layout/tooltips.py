@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from pcmklog.report import wording
+from pcmklog.report.blocks.model import spell_plainly
 from pcmklog.report.chart.layout.axis import SECOND
 from pcmklog.report.chart.layout.model import Mark, PlacedBar, PlacedRow
 from pcmklog.report.chart.layout.plan import LEGEND
 from pcmklog.report.chart.layout.scale import ChartScale, Period
-from pcmklog.report.document.model import spell_plainly
 
 
 def get_shown_period(bar: PlacedBar, scale: ChartScale) -> Period | None:

@@ -12,8 +12,8 @@ from pcmklog.report.chart.content.lengths import abbreviate
 from pcmklog.report.chart.content.serialize import list_tracks
 from pcmklog.report.chart.content.tracks import SAME_MOMENT_S, Frame, LaneDraft, Period, Track, label, stack_periods
 from pcmklog.report.facts import Row
+from pcmklog.report.narrative.keys.types import Waterfall
 from pcmklog.report.narrative.types import Place, Prose
-from pcmklog.report.postmortem.types import Waterfall
 from pcmklog.report.sequences.comparison import StepCell, compare_sequences
 from pcmklog.report.sequences.timing import build_timed_sequence
 from pcmklog.state.sequences.model import ENDED, STOPPING

@@ -16,7 +16,7 @@ import { listLines } from "./timeline-notes.js";
 const { words: WORDS } = FORM;
 /** The parts of a chart that argue for our cause, as in chart/inferences.py. */
 const ARGUMENTS = ".chart-stem, .chart-elbow, .chart-tip, .chart-label.in-callout, .chart-lane.of-comparison, .chart-row.is-unit, .chart-row:has(.chart-elbow):not(:has(.chart-bar))";
-/** The fields that a section on no incident prints behind their labels, in the order of postmortem/note_parts.py. */
+/** The fields that a section on no incident prints behind their labels, in the order of notes/note_parts.py. */
 const LABELLED_FIELDS = ["question", "timeline", ...STEP_FIELDS, "actions", "remarks", "impact", "state", "risks", "doubts"];
 
 /** @param {HTMLElement[]} elements */

@@ -1,4 +1,4 @@
-/* Decide which fields of a draft apply to which incident, as query/notes/grouping.py and postmortem/notes.py do. */
+/* Decide which fields of a draft apply to which incident, as query/notes/grouping.py and notes/apply.py do. */
 import { escapeControls } from "./dom.js";
 import { FORM } from "./draft.js";
 import { LABELS, TEXT_FIELDS } from "./notes-format.js";
@@ -45,7 +45,7 @@ function inheritFromCase(fields, general) {
   return { ...fields, state: fields.state.trim() || general.state, risks: fields.risks.trim() || general.risks };
 }
 
-/** Return the line that says who wrote the conclusion, as in document/authored.py. @param {string} author @param {Section[]} noted @param {boolean} hasMain */
+/** Return the line that says who wrote the conclusion, as in notes/authored.py. @param {string} author @param {Section[]} noted @param {boolean} hasMain */
 function writeByline(author, noted, hasMain) {
   const concluded = noted.filter(({ incident, fields }) => (incident ? judgeCause(fields).isOverruled : fields.cause.trim()));
   const ids = concluded.map(({ incident }) => incident);

@@ -1,4 +1,4 @@
-/* Join an author's steps with those of ours that stay, as postmortem/note_steps.py and document/actions.py do.
+/* Join an author's steps with those of ours that stay, as notes/note_steps.py and narrative/parts/actions.py do.
 
    html/part_rows.py gives each of our steps the class of its kind. */
 import { findAll, make } from "./dom.js";

@@ -1,4 +1,4 @@
-/* Show the timeline of an incident as a draft of notes changes it.  `--notes` gives the same (document/account.py). */
+/* Show the timeline of an incident as a draft of notes changes it.  `--notes` gives the same (narrative/parts/account.py). */
 import { redrawMarks } from "./chart.js";
 import { findAll, make } from "./dom.js";
 import { FORM } from "./draft.js";

@@ -7,8 +7,8 @@ import { formatTime } from "./time.js";
 
 /** @typedef {import("./table.js").Table | null} Table */
 
-const MAX_QUOTE = 300; /* characters, as in document/writer.py */
-const MAX_WHOLE_MESSAGE = 200; /* as in postmortem/types.py */
+const MAX_QUOTE = 300; /* characters, as in blocks/writer.py */
+const MAX_WHOLE_MESSAGE = 200; /* as in narrative/keys/types.py */
 const BOLD = /(`[^`]+`)|(?<![\w*/])\*\*(?![\s*/])((?:`[^`]+`|[^`]){1,300}?)(?<![\s/])\*\*(?![\w*])/gu;
 export const ITEM_MARKER = /^(?:-|(\d{1,3})\.) /u;
 /** What Pacemaker's detail log has for developers, as in report/quotations.py. */

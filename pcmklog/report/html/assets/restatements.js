@@ -1,5 +1,5 @@
 /* Withdraw what restates a hidden, reworded or rejected entry of a timeline, by the rules of `--notes`
-   (postmortem/restatements.py and document/withdrawal.py). */
+   (notes/restatements.py and notes/withdrawal.py). */
 import { findAll } from "./dom.js";
 import { draft, isAuthorsText } from "./draft.js";
 import { listRows, readMoment, readSource } from "./events.js";

@@ -4,7 +4,7 @@ import re
 from collections.abc import Iterator
 from math import inf
 
-from pcmklog.report.document.overview import MAX_SINGLE_ROWS
+from pcmklog.report.narrative.parts.overview import MAX_SINGLE_ROWS
 from pcmklog.report.narrative.types import NOT_FOUND
 from pcmklog.report.wording import UNKNOWN
 from tools.score.cases import Json

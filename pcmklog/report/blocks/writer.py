@@ -1,0 +1,181 @@
+"""Turn the sentences, entries and steps of a JSON report into the texts and blocks of a document."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+from functools import cached_property
+from itertools import groupby
+from typing import Literal
+
+from pcmklog.report import facts, wording
+from pcmklog.report.blocks.model import (
+    Block,
+    Code,
+    Items,
+    ListedLine,
+    Paragraph,
+    Piece,
+    Text,
+    drop_full_stop,
+    end_sentence,
+    join_texts,
+    make_paragraphs,
+)
+from pcmklog.report.blocks.names import collect_names, mark_names
+from pcmklog.report.code_blocks import LIST_MARKER, split_code
+from pcmklog.report.facts import Report, Row
+from pcmklog.report.narrative.keys.types import NOTES, Entry, NotedParts, Postmortem
+from pcmklog.report.narrative.types import Prose, Span
+from pcmklog.report.notes.restatements import EntryTraces
+from pcmklog.report.notes.withdrawal import trace_edited_entries
+from pcmklog.report.quotations import condense_line, describe_command_zone, format_quote, shorten_header
+from pcmklog.words import COMMAND
+
+Reader = Literal["customer", "engineer"]
+"""An engineer has the bundle and pcmklog, and so can use the ids of incidents and findings."""
+MAX_QUOTE = 300  # characters; the citation leads to the rest
+PROCESS_IDS = re.compile(r"^(?:\[(?:[\d-]+|pid [^]]+|core:\w+)\] )+")  # with which some programs begin a message
+
+
+def _make_quote(message: str) -> Piece:
+    """Return a quotation without its own full stop, because it stands within a sentence."""
+    text = message if message.endswith("..") else message.removesuffix(".")
+    return Piece(wording.shorten(text, MAX_QUOTE), "quote")
+
+
+def _classify_line(line: str) -> Literal["paragraph", "numbered", "bulleted"]:
+    if marker := LIST_MARKER.match(line):
+        return "numbered" if marker["number"] else "bulleted"
+    return "paragraph"
+
+
+class Writer:
+    """Writes the texts of one report for one reader.  Without `repeats_date`, a heading has the day and the zone."""
+
+    def __init__(self, report: Report, reader: Reader, *, repeats_date: bool = True) -> None:
+        self.report, self.reader = report, reader
+        self.postmortem: Postmortem = report["postmortem"]
+        self.findings = {finding.get("id"): finding for finding in facts.get_rows(report, "findings")}
+        self._repeats_date = repeats_date or not wording.find_single_date(report)
+        self._names = collect_names(report)
+        self._short_paths = {row["path"]: row["short"] for row in self.postmortem.get("short_paths", ())}
+        self.noted: NotedParts = self.postmortem.get("noted", {})
+        self.is_by_model = bool(facts.get_section(report, "case_notes").get("by_model"))
+
+    @cached_property
+    def edited_entries(self) -> list[EntryTraces]:
+        """The entries that this reader must not find in our sentences, because an author has changed them."""
+        return trace_edited_entries(self.postmortem) if self.reader == "customer" else []
+
+    def resolve(self, prose: Prose) -> Text:
+        """Return the sentences of a narrative."""
+        return [piece for part in prose for piece in ([Piece(part)] if isinstance(part, str) else self._resolve(part))]
+
+    def _resolve(self, span: Span) -> Text:
+        match span["kind"]:
+            case "unmarked":
+                return self.mark(span["text"], span.get("names", ()))
+            case "date":
+                return [Piece(span["text"])] if self._repeats_date else []
+            case "citation":
+                return [self.locate(span["line"])]
+            case "quote":
+                return [self.quote_line(span["line"]) if "line" in span else self.quote(span["text"])]
+            case "command":
+                return [Piece(wording.format_log_line(span["text"]), "command")]
+            case _:
+                return [Piece(span["text"], "name")]
+
+    def mark(self, text: str, names: Sequence[str] = ()) -> Text:
+        """Return a text in which nothing is markup, with its names highlighted."""
+        return [*mark_names(text, self._names, names)]
+
+    def read_markup(self, text: str) -> Text:
+        """Return one of our sentences, or an author's, in which backticks mark code."""
+        pieces: list[Piece] = []
+        for place, part in enumerate(re.split(r"`([^`]+)`", text)):
+            pieces += [Piece(part, "command")] if place % 2 else self.mark(part)
+        return pieces
+
+    def locate(self, line: Row) -> Piece:
+        """Return the citation of a line, in the shortest form that `pcmklog show` accepts."""
+        short = {**line, "file": self._short_paths.get(line.get("file", ""), line.get("file"))}
+        return Piece(facts.format_location(short), "citation", line)
+
+    def cite(self, text: Text, lines: Sequence[Row]) -> Text:
+        """Return a sentence with the citations of some lines before its full stop."""
+        if not lines:
+            return end_sentence(text)
+        citations = join_texts(*([self.locate(line)] for line in lines), separator=", ")
+        return [*join_texts(drop_full_stop(text), [Piece("("), *citations]), Piece(").")]
+
+    def quote(self, message: str) -> Piece:
+        """Return a message without its own timestamp."""
+        return _make_quote(PROCESS_IDS.sub("", format_quote(PROCESS_IDS.sub("", message))) or message)
+
+    def quote_line(self, line: Row) -> Piece:
+        """Return the program and the message of a line."""
+        return _make_quote(condense_line(line.get("text") or ""))
+
+    def list_line(self, line: Row) -> ListedLine:
+        """Return a line for a listing.  A line without a known time keeps its own header."""
+        text = line.get("text") or ""
+        if not line.get("at"):
+            return ListedLine(self.locate(line), "", wording.format_log_line(text))
+        return ListedLine(self.locate(line), wording.format_short_time(self.report, line["at"]), shorten_header(text))
+
+    def refer(self, text: Text, finding: str | None) -> Text:
+        """Return a sentence with the id and the code of its finding, which an engineer can look up."""
+        if self.reader == "customer" or finding not in self.findings:
+            return text
+        return [*text, Piece(f" [{finding} {self.findings[finding].get('code')}]")]
+
+    def write_entry(self, entry: Entry, *, quotes_lines: bool = False) -> list[Block]:
+        """Return an entry of the post-mortem with its quotation and citations."""
+        if entry.get("unverified") and self.reader == "customer":
+            return []
+        if entry.get("basis") == NOTES and not entry["lines"]:
+            return self.write_step(entry["text"])
+        words = entry.get("for_customer", entry["text"]) if self.reader == "customer" else entry["text"]
+        text = self.read_markup(words) if entry.get("basis") == NOTES or not entry["lines"] else self.mark(words)
+        message = entry.get("message") or entry["quote"]
+        if entry.get("basis") == NOTES:
+            quoted = self.quote(message) if message else self.quote_line(entry["lines"][0])
+            return make_paragraphs(join_texts(self.cite([quoted], entry["lines"]), text))
+        if message:
+            return make_paragraphs(self.cite(join_texts(text, [self.quote(message)]), entry["lines"]))
+        if entry["lines"] and (quotes_lines or not text):
+            quotes = (self.cite([self.quote_line(line)], [line]) for line in entry["lines"])
+            return make_paragraphs(join_texts(end_sentence(text), *quotes))
+        return make_paragraphs(self.cite(text, entry["lines"]))
+
+    def write_step(self, step: str) -> list[Block]:
+        """Return a step, or an author's text: paragraphs, lists, commands on lines of their own, and fenced code."""
+        blocks: list[Block] = []
+        for piece, is_code in split_code(wording.escape_controls(step)):
+            blocks += [Code(piece.split("\n"), are_commands=False)] if is_code else self._split_commands(piece)
+        zone = describe_command_zone(self.report, COMMAND.findall(step))
+        return [*blocks, *make_paragraphs(self.mark(zone), tone="quiet")]
+
+    def _split_commands(self, text: str) -> Iterator[Block]:
+        lines = (line.strip() for line in text.split("\n") if line.strip())
+        for are_commands, group in groupby(lines, lambda line: bool(COMMAND.fullmatch(line))):
+            if are_commands:
+                yield self.write_commands(line[1:-1] for line in group)
+            else:
+                yield from self._split_lists(group)
+
+    def _split_lists(self, lines: Iterable[str]) -> Iterator[Block]:
+        for kind, group in groupby(lines, _classify_line):
+            texts = [*group]
+            if kind == "paragraph":
+                yield from (Paragraph(self.read_markup(text)) for text in texts)
+            else:
+                items = [make_paragraphs(self.read_markup(LIST_MARKER.sub("", text))) for text in texts]
+                yield Items(items, int(texts[0].partition(".")[0]) if kind == "numbered" else None)
+
+    def write_commands(self, commands: Iterable[str]) -> Code:
+        """Return commands.  Only an engineer has the bundle under the name that pcmklog was given."""
+        bundle = facts.quote_inputs(self.report) if self.reader == "engineer" else "<bundle>"
+        return Code([own.replace("<bundle>", bundle, 1) if own.startswith("pcmklog ") else own for own in commands])

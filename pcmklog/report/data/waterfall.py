@@ -1,0 +1,251 @@
+"""Choose the waterfall of an incident: the startup or shutdown that failed, a good one, and the order that broke."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from typing import NamedTuple
+
+from pcmklog import packaged
+from pcmklog.incidents.claims.base import Claim
+from pcmklog.incidents.claims.concluded import Concluded
+from pcmklog.incidents.diagnosis.catalogue import get_entry
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.sequences.faults import MAX_STARTUP_S, SequenceFault
+from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.report import facts
+from pcmklog.report.data.sequences import build_host_step_rows
+from pcmklog.report.facts import Report, Row
+from pcmklog.report.narrative.keys.types import BrokenOrder, StepFault, Waterfall, WaterfallSequence, WaterfallStep
+from pcmklog.report.sequences.timing import add_faults, list_broken_orders, list_step_models
+from pcmklog.state.host.boots.sequence_steps import TASKS, HostStep, find_sequence, find_span, list_unit_steps
+from pcmklog.state.host.boots.units import read_unit_changes
+from pcmklog.state.resources.operations import select_operations
+from pcmklog.state.sequences.good_runs import find_last_good, has_faults
+from pcmklog.state.sequences.model import StepModel
+from pcmklog.state.sequences.record import BAD_OUTCOMES, SLACK_S, SequenceRecord, list_sequences
+from pcmklog.store import Store
+
+CONDITIONS = ("CFG", "VER")  # families of findings on what was wrong before anything failed
+MAX_RESOURCES, MAX_ORDERS = 3, 3
+STACK_STEPS = {("startup", "Corosync"): "Corosync started", ("shutdown", "Corosync"): "Corosync unloads"}
+"""The steps that need a unit where a claim names the stack in place of a resource."""
+OPERATIONS = "node = ? and resource = ? and task = ? and ts between ? and ? and stage in ('request', 'result')"
+
+
+class NeededUnit(NamedTuple):
+    """A unit that a resource turned out to need, with the claim that says so.
+
+    Of storage, `layer` names the step in place of a unit.  What `is_holder` needs the resource, and has to stop first.
+    """
+
+    unit: str
+    resource: str
+    claim: Claim
+    layer: str = ""
+    is_holder: bool = False
+
+    def name_step(self, sequence: SequenceRecord) -> str:
+        """Return its step in a sequence."""
+        if not self.layer:
+            return name_step(sequence, self.unit)
+        layer = packaged.table("pcmklog.state.storage", "layers.toml")["layer"][self.layer]
+        return str(layer.get(sequence.kind, self.layer))
+
+
+def build_waterfall(
+    store: Store,
+    report: Report,
+    incident: IncidentReport,
+    faults: Mapping[int, Sequence[SequenceFault]],
+    peers: Collection[str] | None = None,
+) -> Waterfall | None:
+    """Return the waterfall; None if the incident is not one of a startup or shutdown.
+
+    The good sequence is one of the same node or of one of `peers`, by default of any node.
+    """
+    needs = [*list_needs(incident)]
+    marked = _find_first_fault(store, incident, faults)
+    failing = _find_by_need(store, incident, needs) or marked or _find_faulty(store, incident)
+    if failing is None:
+        return None
+    needs = [need for need in needs if need.claim.node == failing.node]
+    needs = [need for need in needs if not need.is_holder or failing.kind == "shutdown"]
+    resources = [*(need.resource for need in needs), *(incident.root.resources if incident.root.operation else ())]
+    columns = _ColumnBuilder(store, report, needs, [*dict.fromkeys(map(strip_instance, resources))][:MAX_RESOURCES])
+    first = columns.build(failing)
+    if not first["steps"]:
+        return None
+    broken = [*_list_broken_needs(failing, needs)]
+
+    def shows_order(other: SequenceRecord) -> bool:
+        steps = columns.build(other, beside=first)["steps"]
+        return any(step["step"] == broken[0]["first"] for step in steps) and not any(step["failed"] for step in steps)
+
+    good = find_last_good(store, failing, peers, faults, shows_order if broken else None)
+    return {
+        "failing": first,
+        "good": columns.build(good, beside=first) if good else None,
+        "broken": [*broken, *(order for order in list_broken_orders(first) if order not in broken)][:MAX_ORDERS],
+        "is_first_fault": failing == marked or bool(broken),
+    }
+
+
+def _find_first_fault(
+    store: Store, incident: IncidentReport, faults: Mapping[int, Sequence[SequenceFault]]
+) -> SequenceRecord | None:
+    """Return the sequence with the root as a step; if that is a setting or a release, the first startup it broke."""
+    marks = {
+        fault.finding.id: (fault, sequence)
+        for sequence in list_sequences(store)
+        for fault in faults.get(sequence.id, ())
+        if not fault.model.is_secondary
+    }
+    if incident.root.id in marks:
+        return marks[incident.root.id][1]
+    if not incident.root.code.startswith(CONDITIONS):
+        return None
+    own = (marks[finding.id] for finding in incident.findings if finding.id in marks)
+    broken = [(fault, sequence) for fault, sequence in own if sequence.kind == "startup"]
+    return min(broken, key=lambda mark: (mark[0].model.is_effect, mark[1].began))[1] if broken else None
+
+
+def list_needs(incident: IncidentReport) -> Iterator[NeededUnit]:
+    """Yield the units and storage layers that the causes of an incident name."""
+    for claim in (*incident.cause, *incident.nearby):
+        if unit := getattr(claim, "unit", ""):
+            yield NeededUnit(unit, getattr(claim, "resource", ""), claim)
+        elif isinstance(claim, Concluded) and (order := get_entry(claim.kind).order):
+            values = dict(claim.values)
+            name, layer = values.get("name", ""), values.get("layer", "")
+            yield NeededUnit(name, values["resource"], claim, layer, is_holder=order == "within")
+
+
+def list_unit_names(store: Store, need: NeededUnit) -> set[str]:
+    """Return the name of a unit, and the description by which an older systemd logs most of its steps."""
+    at = need.claim.at
+    changes = [] if at is None else read_unit_changes(store, need.claim.node, at, at)
+    return {need.unit, *(change.name for change in changes if change.proof in need.claim.evidence)}
+
+
+def _find_by_need(store: Store, incident: IncidentReport, needs: Sequence[NeededUnit]) -> SequenceRecord | None:
+    """Return the sequence in which a needed unit came or went."""
+    root = incident.root
+    for need in needs:
+        times, kind = ((root.at,), "shutdown") if need.is_holder else ((need.claim.at, root.at), None)
+        for ts in times:
+            if ts is not None and (sequence := find_sequence(store, need.claim.node, ts, kind)):
+                return sequence
+    return None
+
+
+def _find_faulty(store: Store, incident: IncidentReport) -> SequenceRecord | None:
+    """Return a faulty sequence with the root or a cause in it."""
+    root = incident.root
+    causes = ((claim.node, claim.at) for claim in incident.cause if claim.role == "cause")
+    for node, ts in ((root.node, root.at), *causes):
+        if ts is None or (sequence := find_sequence(store, node, ts)) is None:
+            continue
+        until = sequence.ended if sequence.kind == "shutdown" else min(sequence.ended, sequence.began + MAX_STARTUP_S)
+        is_faulty = sequence.outcome in BAD_OUTCOMES or has_faults(store, sequence)
+        if is_faulty and sequence.began - SLACK_S <= ts <= until + SLACK_S:
+            return sequence
+    return None
+
+
+def _list_broken_needs(sequence: SequenceRecord, needs: Sequence[NeededUnit]) -> Iterator[BrokenOrder]:
+    """Yield the orders that are shown to be broken; a unit that is only a candidate has none."""
+    for need in needs:
+        if need.claim.role == "cause" and need.resource:
+            unit, resource = need.name_step(sequence), name_step(sequence, strip_instance(need.resource))
+            resource = STACK_STEPS.get((sequence.kind, need.resource), resource)
+            is_first = sequence.kind == "startup" or need.is_holder
+            yield {"first": unit, "then": resource} if is_first else {"first": resource, "then": unit}
+
+
+class _ColumnBuilder:
+    """Gives the steps of the stack, of the host, and of the needed units and their resources as one list."""
+
+    def __init__(self, store: Store, report: Report, needs: Sequence[NeededUnit], resources: Sequence[str]) -> None:
+        self.store, self.needs, self.resources = store, needs, resources
+        self.rows = {row["id"]: row for row in facts.get_rows(report, "sequences")}
+
+    def build(self, sequence: SequenceRecord, beside: WaterfallSequence | None = None) -> WaterfallSequence:
+        """Return a sequence with the first time of each step; the good one stands `beside` the other."""
+        row = self.rows[sequence.name]
+        faults: list[StepFault] = [*row["faults"]]
+        own = [*self._list_units(sequence, is_failing=beside is None), *self._list_operations(sequence)]
+        lines = [step["evidence"] for step in own if step["evidence"]]
+        of_host = [_make_step(step) for step in row["host_steps"] if step["evidence"] not in lines]
+        before = (step for step in of_host if step["at"] <= row["began"])  # first, where the times are equal
+        names = [*dict.fromkeys(step["step"] for step in row["steps"])]
+        stuck_at = set() if sequence.outcome == "complete" else {*names[-1:]}
+        also = {step["step"] for step in beside["steps"]} if beside else stuck_at | {fault["step"] for fault in faults}
+        steps: dict[str, WaterfallStep] = {}
+        for step in (*before, *_select_stack_steps(row, list_step_models(row), also), *of_host, *own):
+            steps.setdefault(step["step"], step)
+        ordered = sorted(steps.values(), key=lambda step: step["at"])
+        return {
+            "id": row["id"],
+            "node": sequence.node,
+            "kind": sequence.kind,
+            "began": row["began"],
+            "outcome": sequence.outcome,
+            "steps": add_faults({"steps": ordered}, faults)["steps"],
+            "faults": [*faults],
+            "deviations": [*map(dict, row["deviations"])],
+        }
+
+    def _list_units(self, sequence: SequenceRecord, *, is_failing: bool) -> Iterator[WaterfallStep]:
+        logged = list_unit_steps(self.store, sequence) if self.needs else []
+        for need in self.needs:
+            names, name, claim = list_unit_names(self.store, need), need.name_step(sequence), need.claim
+            if own := [step for step in logged if step.unit in names]:
+                since = min((step.since for step in own if step.since is not None), default=None)
+                yield self._describe(own[-1]._replace(step=name, since=since))
+            elif is_failing and claim.at is not None and not need.is_holder:
+                yield self._describe(HostStep(name, claim.at, next(iter(claim.evidence), None)))
+
+    def _list_operations(self, sequence: SequenceRecord) -> Iterator[WaterfallStep]:
+        """Yield the first start or stop of each resource, from its request to its result."""
+        since, until = sequence.began - SLACK_S, find_span(self.store, sequence).until
+        for resource in self.resources:
+            rows = select_operations(
+                self.store, OPERATIONS, sequence.node, resource, TASKS[sequence.kind], since, until
+            )
+            if result := next((row for row in rows if row.stage == "result" and row.result != "pending"), None):
+                step = HostStep(name_step(sequence, resource), result.ts, result.event, rows[0].ts)
+                yield self._describe(step, failed=not result.ok)
+
+    def _describe(self, step: HostStep, *, failed: bool = False) -> WaterfallStep:
+        return _make_step(build_host_step_rows(self.store, [step])[0], failed=failed)
+
+
+def _select_stack_steps(row: Row, models: Sequence[StepModel], also: set[str]) -> Iterator[WaterfallStep]:
+    """Yield the steps of the stack, each since the one before.
+
+    Those of single daemons are left out, unless they deviate or are named in `also`.
+    """
+    steps = [*{step["step"]: step for step in reversed(row["steps"])}.values()]
+    steps.sort(key=row["steps"].index)
+    kept = {model.step for model in models} | {one[key] for one in row["deviations"] for key in ("step", "after")}
+    before = None
+    for step in steps:
+        if step["step"] in kept | also:
+            yield _make_step({**step, "since": before})
+            before = step["at"]
+
+
+def name_step(sequence: SequenceRecord, subject: str) -> str:
+    """Return the step in which a sequence starts or stops a unit or a resource."""
+    return f"{TASKS[sequence.kind]} of {subject}"
+
+
+def _make_step(row: Row, *, failed: bool = False) -> WaterfallStep:
+    return {
+        "step": row["step"],
+        "since": row.get("since"),
+        "at": row["at"],
+        "digits": row.get("digits"),
+        "failed": failed,
+        "evidence": row.get("evidence"),
+    }

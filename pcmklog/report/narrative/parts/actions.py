@@ -1,0 +1,201 @@
+"""Write the part "What to do": one numbered list, which begins with the steps that restore the service."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from itertools import groupby
+from typing import Any
+
+from pcmklog.report import facts
+from pcmklog.report.blocks.model import Block, Items, make_paragraphs, make_section, plain
+from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.narrative.keys.types import Incident, list_closing_checks, replaces_steps
+from pcmklog.report.narrative.parts.account import Account
+from pcmklog.report.notes.note_steps import list_noted_steps
+from pcmklog.words import COMMAND, join_in_order
+
+HEADING = "What to do"
+READ_EVIDENCE = "Look for the cause among the changes and unusual log messages from that period:"
+OPEN_WORK = "Finish the planned work:"
+LATE_WORK = f"Only after the steps above, {OPEN_WORK.lower()}"
+FINALLY, WHOLE_CASE = "Finally:", "For all incidents:"
+MAX_OPEN_WORK = 3
+
+
+class _Plan:
+    """Numbers the steps of a document, and lists each of them once."""
+
+    def __init__(self, writer: Writer, labels: Mapping[str, str]) -> None:
+        self._writer, self._labels = writer, labels
+        self._numbers: dict[str, int] = {}
+        self._count = 0
+        self._lead = ""
+        self.has_introductions = False
+
+    def add(self, steps: Sequence[str], subject: Account | str = "", *, is_sequence: bool = False) -> list[Block]:
+        """Return the steps that are new, after an introduction or the name of their incident.
+
+        In a sequence, a step that was listed before becomes a reference to it.
+        """
+        steps = [*dict.fromkeys(steps)]
+        if all(step in self._numbers for step in steps):
+            return []
+        first = self._count + 1
+        items: list[Sequence[Block]] = []
+        for is_listed, run in groupby(steps, key=lambda step: step in self._numbers):
+            own = [*run]
+            if not is_listed:
+                self._numbers.update((step, first + len(items) + place) for place, step in enumerate(own))
+                items += map(self._writer.write_step, own)
+            elif is_sequence:
+                numbers = join_in_order([str(self._numbers[step]) for step in own])
+                reference = f"Take step{'s' if own[1:] else ''} {numbers}, if you have not done so yet."
+                items.append(make_paragraphs(plain(reference)))
+        self._count = first + len(items) - 1
+        return [*make_paragraphs(plain(self._introduce(subject))), Items(items, first)]
+
+    def add_case_steps(self, kind: str) -> list[Block]:
+        """Return an author's steps of one kind for the whole case."""
+        steps = self._writer.noted.get("steps", {}).get(kind, ())
+        return self.add(steps, WHOLE_CASE if self._labels and self.has_introductions else "")
+
+    def _introduce(self, subject: Account | str) -> str:
+        lead = subject if isinstance(subject, str) else self._name_incident(subject)
+        is_continued, self._lead = lead == self._lead, lead
+        self.has_introductions |= bool(lead)
+        return "" if is_continued else lead
+
+    def _name_incident(self, account: Account) -> str:
+        label = self._labels.get(account.incident["id"])
+        return f"For {label}:" if label else ""
+
+
+def write_actions(
+    writer: Writer,
+    accounts: Sequence[Account],
+    labels: Mapping[str, str] | None = None,
+    minor: Mapping[str, Account] | None = None,
+) -> list[Block]:
+    """Return the steps of some incidents, the most urgent first.  `labels` name the incidents by their ids.
+
+    The steps of the `minor` incidents, which are given by their names, come last.
+    """
+    plan = _Plan(writer, labels or {})
+    restoring, preventing = _add_steps(plan, writer, accounts)
+    for name, account in (minor or {}).items():
+        steps = [*account.incident["actions"], *list_tests(account), *_list_prevention(account, is_minor=True)]
+        preventing += plan.add(steps, f"For {name}:", is_sequence=bool(account.incident.get("precautions")))
+    remarks = (account.incident.get("steps_remark", "") for account in accounts if account.incident["actions"])
+    closing = make_paragraphs(plain(next(filter(None, remarks), "")), tone="quiet")
+    blocks = _join_lists([*restoring, *preventing])
+    return make_section(HEADING, [*blocks, *closing] if blocks else [])
+
+
+def split_actions(writer: Writer, accounts: Sequence[Account]) -> tuple[list[Block], list[Block]]:
+    """Return the steps that restore the service, and those that remove the cause or prevent a recurrence."""
+    return _add_steps(_Plan(writer, {}), writer, accounts)
+
+
+def _add_steps(plan: _Plan, writer: Writer, accounts: Sequence[Account]) -> tuple[list[Block], list[Block]]:
+    restoring = _add_first_steps(plan, accounts)
+    open_work = list_open_work(writer, accounts)
+    if not has_fix(writer, accounts):  # else the work could repeat the fault on a good node
+        restoring += plan.add(open_work, OPEN_WORK)
+    checks = [check for account in accounts for check in list_closing_checks(account.incident)][:1]
+    if restoring:
+        restoring += plan.add(checks, FINALLY if plan.has_introductions else "")
+    if restoring or writer.postmortem.get("narrative", {}).get("is_restored", False):
+        checks = []
+    preventing = plan.add_case_steps("fix")
+    for account in accounts:
+        steps = [*account.incident["fix"], *list_tests(account), *checks, *_list_prevention(account)]
+        is_sequence = bool(account.incident.get("precautions"))
+        preventing += plan.add(steps if steps != checks else (), account, is_sequence=is_sequence)
+    preventing += plan.add_case_steps("prevention")
+    preventing += plan.add(open_work, LATE_WORK)
+    return restoring, preventing
+
+
+def _add_first_steps(plan: _Plan, accounts: Sequence[Account]) -> list[Block]:
+    """Return the steps that restore the service.  Those for the whole case come first, unless we have a warning."""
+    incidents = [account.incident for account in accounts]
+    is_guarded = any(step in incident.get("precautions", ()) for incident in incidents for step in incident["now"])
+    blocks = [] if is_guarded else plan.add_case_steps("now")
+    for account in accounts:
+        blocks += plan.add(account.incident["now"], account, is_sequence=True)
+    return [*blocks, *plan.add_case_steps("now")]
+
+
+def has_fix(writer: Writer, accounts: Sequence[Account]) -> bool:
+    """Return whether we or an author know a step that removes a cause, even if notes have replaced ours."""
+    is_ours = any(list_our_steps(account.incident, "fix") for account in accounts)
+    is_noted = any(account.incident["fix"] for account in accounts) or writer.noted.get("steps", {}).get("fix")
+    return is_ours or bool(is_noted)
+
+
+def list_our_steps(incident: Incident, kind: str) -> list[str]:
+    """Return the steps of one kind that an incident has without notes."""
+    ours: Mapping[str, Any] = incident.get("automatic", incident)
+    return [*ours.get(kind, ())]
+
+
+def _list_prevention(account: Account, *, is_minor: bool = False) -> list[str]:
+    """Return the preventive steps.  Ours are general advice, which a customer gets only for a main, known cause."""
+    incident = account.incident
+    is_ours = incident["prevention"] == incident.get("automatic", incident)["prevention"]
+    if account.writer.reader == "customer" and is_ours and (is_minor or not account.is_established):
+        return []
+    return incident["prevention"]
+
+
+def _join_lists(blocks: Sequence[Block]) -> list[Block]:
+    """Return the blocks with lists that directly follow each other as one."""
+    joined: list[Block] = []
+    for block in blocks:
+        if joined and isinstance(last := joined[-1], Items) and isinstance(block, Items):
+            joined[-1] = last._replace(items=[*last.items, *block.items])
+        else:
+            joined.append(block)
+    return joined
+
+
+def list_tests(account: Account) -> list[str]:
+    """Return the steps that would decide between the possible causes; if no step is known, where to look."""
+    incident, report = account.incident, account.writer.report
+    if (
+        account.is_overruled
+        or replaces_steps(incident, "fix")
+        or (account.is_established and not account.narrative["possible_causes"])
+    ):
+        return []
+    tests = [test for entry in incident.get("suspects", ()) if (test := entry.get("test"))]
+    has_other_step = incident["actions"] or incident.get("key_lines") or report["postmortem"]["needed"]
+    if tests or has_other_step or facts.is_excerpt(report) or account.writer.reader == "customer":
+        return [test for test in tests if test not in incident["actions"]]
+    return [f"{READ_EVIDENCE}\n`pcmklog evidence <bundle> {incident['id']}`"]
+
+
+def list_open_work(writer: Writer, accounts: Sequence[Account]) -> list[str]:
+    """Return the steps that finish planned work, unless an author or a risk to the data decides what to do."""
+    incidents = [account.incident for account in accounts]
+    if any(list_our_steps(incident, "precautions") or replaces_steps(incident, "now") for incident in incidents):
+        return []
+    work = [
+        entry for entry in writer.postmortem.get("planned_work", ()) if entry["deviations"] and not entry["is_minor"]
+    ]
+    ours = (step for incident in incidents for kind in ("now", "fix") for step in list_our_steps(incident, kind))
+    advised = {command for step in ours for command in COMMAND.findall(step)}
+    steps = (step for entry in work[-MAX_OPEN_WORK:] for step in entry["actions"])
+    return [step for step in steps if advised.isdisjoint(COMMAND.findall(step))]
+
+
+def write_review_actions(writer: Writer, steps: Sequence[str]) -> list[Block]:
+    """Return the steps of a report without an incident, followed by an author's steps for the whole case."""
+    return write_steps(writer, [*dict.fromkeys((*steps, *list_noted_steps(writer.noted)))])
+
+
+def write_steps(writer: Writer, steps: Sequence[str]) -> list[Block]:
+    """Return a section with some steps.  A single step has no number."""
+    if len(steps) == 1:
+        return make_section(HEADING, writer.write_step(steps[0]))
+    return make_section(HEADING, _Plan(writer, {}).add(steps))

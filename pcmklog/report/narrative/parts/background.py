@@ -1,0 +1,223 @@
+"""The sections that are not about one incident: planned work, other findings, and what was and was not covered."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from pcmklog.report import facts, wording
+from pcmklog.report.blocks.model import (
+    Block,
+    Piece,
+    Text,
+    end_sentence,
+    join_texts,
+    list_texts,
+    make_list,
+    make_paragraphs,
+    make_section,
+    plain,
+)
+from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.facts import Report, Row
+from pcmklog.report.narrative.keys.types import (
+    LINES_HEADING,
+    Entry,
+    KnownProblemRow,
+    Note,
+    WorkEntry,
+    list_stop_sections,
+)
+from pcmklog.report.notes.withdrawal import omit_restatements
+from pcmklog.report.quotations import describe_command_zone
+
+MAX_WORK, MAX_WORK_STEPS = 8, 30
+PRODUCTS = ("corosync", "cman", "pacemaker")
+CLOCKS_APART_S = 0.05
+
+
+def write_statements(writer: Writer) -> Iterator[Block]:
+    """Yield what notes say apart from the incidents."""
+    for statement in writer.postmortem.get("statements", ()):
+        if statement.get("is_whole_case") or (writer.reader == "customer" and statement.get("is_for_engineer")):
+            continue
+        blocks = [block for entry in statement["entries"] for block in writer.write_entry(entry)]
+        blocks += (block for step in statement["steps"] for block in writer.write_step(step))
+        blocks += write_withheld(writer, statement.get("withheld", ()))
+        if blocks:
+            attribution = make_paragraphs(
+                plain(statement["attribution"] if writer.reader == "engineer" else ""), tone="quiet"
+            )
+            yield from make_section(writer.mark(statement["title"]), [*attribution, *blocks])
+
+
+def write_withheld(writer: Writer, texts: Sequence[str]) -> list[Block]:
+    """Return the parts of notes that are not for the customer; nothing for that reader."""
+    if writer.reader == "customer":
+        return []
+    return make_section(
+        "Notes that the customer does not see", (one for text in texts for one in writer.write_step(text))
+    )
+
+
+def write_work(writer: Writer, work: Sequence[WorkEntry], *, has_steps: bool = False) -> list[Block]:
+    """Return planned work in order of time; of much, what did not go well and then the latest."""
+    shown = sorted(work, key=lambda entry: entry["outcome"] != "finished")[-MAX_WORK:]
+    items = []
+    for entry in (entry for entry in work if entry in shown):
+        steps = (writer.mark(step["text"]) for step in entry["steps"][:MAX_WORK_STEPS]) if has_steps else ()
+        kept = omit_restatements([writer.mark(wording.date_work(writer.report, entry))], writer.edited_entries)
+        items.append([*make_paragraphs(*kept), *list_texts(steps)])
+    more = f"The HTML report has {len(work) - MAX_WORK} more." if work[MAX_WORK:] else ""
+    return make_section("Planned work", [*make_list(items), *make_paragraphs(plain(more))])
+
+
+def select_unfinished(work: Sequence[WorkEntry]) -> list[WorkEntry]:
+    """Return the planned work that is unfinished, or that deviated from its procedure and ended in an incident."""
+    relevant = (entry for entry in work if not entry["is_minor"])
+    return [
+        entry for entry in relevant if entry["outcome"] == "unfinished" or (entry["deviations"] and entry["incidents"])
+    ]
+
+
+def select_irregular(work: Sequence[WorkEntry]) -> list[WorkEntry]:
+    """Return the same for an engineer, who also needs the finished work that deviated from its procedure."""
+    return [
+        entry for entry in work if not entry["is_minor"] and (entry["outcome"] == "unfinished" or entry["deviations"])
+    ]
+
+
+def write_stops(writer: Writer) -> Iterator[Block]:
+    """Yield the stops that are neither an incident nor part of planned work."""
+    for heading, entries in list_stop_sections(writer.postmortem):
+        yield from make_section(heading, make_list(map(writer.write_entry, entries)))
+
+
+def write_expected(writer: Writer) -> list[Block]:
+    """Return the alarming messages that belong to planned work."""
+    return make_section("Expected messages", make_list(map(writer.write_entry, writer.postmortem.get("expected", ()))))
+
+
+def list_responses(writer: Writer, *, has_times: bool = True) -> list[Text]:
+    """Return the settings behind what the cluster did outside the incidents."""
+    texts = []
+    for entry in writer.postmortem.get("reactions", ()):
+        if entry.get("brief"):
+            time = f"{wording.format_short_time(writer.report, entry['at'])}:" if entry["at"] and has_times else ""
+            names = [setting["name"] for setting in entry.get("settings", ())]
+            texts.append(writer.cite(join_texts(plain(time), writer.mark(entry["brief"], names)), entry["lines"]))
+    return texts
+
+
+def write_responses(writer: Writer) -> list[Block]:
+    """Return the same as a section."""
+    return make_section("Cluster response", list_texts(list_responses(writer)))
+
+
+def write_notes(writer: Writer, heading: str, notes: Sequence[Note]) -> list[Block]:
+    """Return findings that belong to no incident."""
+    texts = (
+        writer.refer([Piece(f"{note['severity'].capitalize()}: "), *writer.mark(note["text"])], note["finding"])
+        for note in notes
+    )
+    return make_section(heading, list_texts(texts))
+
+
+def write_line_meanings(writer: Writer) -> list[Block]:
+    """Return what the warnings and errors of the input mean."""
+    entries = writer.postmortem.get("lines", [])
+    if "paste" in writer.postmortem or not any(entry["lines"] for entry in entries):
+        return []
+    return make_section(LINES_HEADING, make_list(writer.write_entry(entry, quotes_lines=True) for entry in entries))
+
+
+def write_known_problems(writer: Writer) -> list[Block]:
+    """Return the known problems that match a line."""
+    rows = writer.postmortem.get("known_problems", ())
+    return make_section("Matching known problems", list_texts(_describe_problem(writer, row) for row in rows))
+
+
+def _describe_problem(writer: Writer, row: KnownProblemRow) -> Text:
+    versions = f" ({row['releases']})" if row["releases"] else ""
+    sources = ([Piece(source, "name")] for source in row["sources"])
+    return join_texts(
+        [Piece(row["id"], "name"), Piece(":")], writer.mark(f"{row['title']}{versions}. {row['what']}"), *sources
+    )
+
+
+def write_risks(writer: Writer) -> list[Block]:
+    """Return the configuration checks that failed."""
+    return make_section("Risks in the configuration", list_texts(map(writer.mark, writer.postmortem["traps"])))
+
+
+def mention_risks(writer: Writer) -> list[Block]:
+    """Return the same in one sentence."""
+    if not (risks := writer.postmortem["configuration"]):
+        return []
+    return make_paragraphs(writer.read_markup(f"Configuration risks: {risks}. For details, run `pcmklog check`."))
+
+
+def write_needed(writer: Writer) -> list[Block]:
+    """Return the section on what the customer still has to send."""
+    return make_section("Still needed", list_needed(writer))
+
+
+def list_needed(writer: Writer, introduction: str = "") -> list[Block]:
+    """Return what the customer still has to send, and the commands that collect it."""
+    needed = writer.postmortem["needed"]
+    blocks = make_paragraphs(plain(introduction if needed else ""))
+    blocks += list_texts(end_sentence(writer.mark(facts.capitalize_sentence(what))) for what in needed)
+    for request in writer.postmortem["requests"] if needed else ():
+        blocks += [*make_paragraphs(writer.mark(request["text"])), writer.write_commands(request["commands"])]
+        blocks += make_paragraphs(plain(describe_command_zone(writer.report, request["commands"])), tone="quiet")
+    return blocks
+
+
+def write_checked(writer: Writer) -> list[Block]:
+    """Return what was read and checked."""
+    return make_section("What was checked", list_texts(map(writer.mark, writer.postmortem["checked"])))
+
+
+def write_limits(writer: Writer, entries: Sequence[Entry]) -> list[Block]:
+    """Return what the logs and the analysis do not cover."""
+    items = []
+    for entry in entries:
+        lines = list_texts(writer.cite([writer.quote_line(line)], [line]) for line in entry["lines"])
+        items.append([*make_paragraphs(writer.mark(entry["text"])), *lines])
+    return make_section("Not covered", make_list(items))
+
+
+def write_node_remarks(writer: Writer) -> list[Block]:
+    """Return the nodes whose last startup or shutdown failed, whose clock was wrong, or that differ from the others."""
+    report = writer.report
+    remarks = ((node, _remark_on_node(report, node)) for node in facts.get_rows(report, "nodes"))
+    texts = ([Piece(str(node.get("name")), "name"), Piece(f": {said}.")] for node, said in remarks if said)
+    return make_section("Nodes", list_texts(texts))
+
+
+def _name_versions(node: Row) -> str:
+    known = facts.get_versions(node, " (estimated)")
+    return ", ".join(f"{facts.format_product_name(name)} {known[name]}" for name in PRODUCTS if known.get(name))
+
+
+def _remark_on_node(report: Report, node: Row) -> str:
+    nodes = facts.get_rows(report, "nodes")
+    remarks = []
+    if len({*map(_name_versions, facts.list_members(report))} - {""}) > 1:
+        remarks.append(_name_versions(node))
+    runs = facts.count_starts_and_stops(report, node.get("name"))
+    if runs.last != wording.UNKNOWN and not runs.well:
+        remarks.append(f"last {runs.last}{', but not without problems' if runs.is_complete else ''}")
+    remarks.append(_remark_on_clock(report, node))
+    if node.get("stack") and len({one["stack"] for one in nodes if one.get("stack")}) > 1:
+        remarks.append(f"stack {node['stack']}")
+    return "; ".join(filter(None, remarks))
+
+
+def _remark_on_clock(report: Report, node: Row) -> str:
+    clock = facts.get_section(node, "clock")
+    offset = clock.get("offset_s")
+    if offset is not None:
+        return f"clock {offset:+.1f} s" if abs(offset) >= CLOCKS_APART_S else ""
+    is_missed = not facts.is_excerpt(report) or any(row["kind"] == "clock" for row in facts.get_rows(report, "lacks"))
+    is_adrift = len(facts.get_rows(report, "nodes")) > 1 and clock.get("reference")
+    return "clock offset not known" if is_adrift and is_missed else ""

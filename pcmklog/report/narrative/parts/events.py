@@ -1,0 +1,83 @@
+"""Lay out the rows of a timeline as a table."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from datetime import datetime
+from typing import Any
+
+from pcmklog.report import wording
+from pcmklog.report.blocks.model import Piece, Table, TableRow, Text, drop_full_stop, end_sentence, join_texts, plain
+from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.narrative.lengths import spell_duration
+from pcmklog.report.narrative.types import EventLine
+
+QUIET_S = 3600.0  # a longer time without an event gets a row of its own
+EVENT_COLUMN = 2
+
+
+def write_event_table(writer: Writer, events: Sequence[EventLine], date: str, *, marks_gaps: bool = True) -> Table:
+    """Return events as a table.  If any is not of `date`, a time has its day wherever the day changes."""
+    times = [_split_time(event["at"]) for event in events]
+    previous_day = date if all(day == date for day, _ in times) else ""
+    rows, latest = [], ""
+    for event, (day, time) in zip(events, times, strict=True):
+        if marks_gaps and latest and (gap := _describe_gap(latest, event)):
+            rows.append(TableRow([[], [], plain(gap), []]))
+        when = ["about" if event["is_estimate"] else "", day if day != previous_day else "", time]
+        node = [Piece(event["node"], "name")] if event["node"] else []
+        cells = [plain(" ".join(filter(None, when))), node, _write_event(writer, event, day), _cite(writer, event)]
+        rows.append(TableRow(cells, EVENT_COLUMN if event["is_milestone"] else None))
+        previous_day, latest = day, max(latest, event["at"], str(event.get("last") or ""))
+    heads = (f"Time ({wording.get_zone_name()})", "Node", "Event", "Source")
+    return Table(heads, rows, main_column=EVENT_COLUMN, is_obvious=True)
+
+
+def _describe_gap(previous: str, event: EventLine) -> str:
+    """Return what the table omits between a time and the next event; nothing if the event follows soon."""
+    seconds = _measure_seconds(previous, event["at"])
+    if left_out := event.get("left_out_before"):
+        events = wording.format_count(left_out, "event")
+        return f"(The table omits {spell_duration(seconds)} with {events}.)"
+    return f"(The next row is {spell_duration(seconds)} later.)" if seconds > QUIET_S else ""
+
+
+def _split_time(at: str) -> list[str]:
+    """Return the day and the time of day, in the display zone."""
+    return wording.format_timestamp(at)[:19].split()
+
+
+def _measure_seconds(since: str, until: str) -> float:
+    return (datetime.fromisoformat(until) - datetime.fromisoformat(since)).total_seconds()
+
+
+def _write_event(writer: Writer, event: Mapping[str, Any], day: str) -> Text:
+    """Return the sentence of a row, with the range of an estimated time and the number of its repeats."""
+
+    def spell_time(at: str) -> str:
+        own_day, time = _split_time(at)
+        return time if own_day == day else f"{own_day} {time}"
+
+    text = writer.resolve(event["text"])
+    if latest := event.get("latest"):
+        earliest = event["earliest"]
+        when = f"between {spell_time(earliest)} and {spell_time(latest)}" if earliest else f"by {spell_time(latest)}"
+        is_within_one_second = bool(earliest) and spell_time(earliest) == spell_time(latest)
+        if not is_within_one_second:
+            text = join_texts(drop_full_stop(text), plain(f"({when})"))
+    if last := event.get("last"):
+        repeats = f"This happened {event['count']} times, the last time at {spell_time(last)}."
+        return join_texts(end_sentence(text), plain(repeats))
+    return end_sentence(text)
+
+
+def _cite(writer: Writer, event: Mapping[str, Any]) -> Text:
+    """Return the citations of a row.  A further line of the same file is cited by its number alone."""
+    if not (first := event["line"]):
+        return []
+    citations = [[writer.locate(first)]]
+    for line in event.get("further_lines", ()):
+        citation = writer.locate(line)
+        citations.append([citation._replace(text=f":{line['line']}") if line["file"] == first["file"] else citation])
+    source = join_texts(*citations, separator=", ")
+    return [*plain("inferred from "), *source] if event.get("is_inferred") else source

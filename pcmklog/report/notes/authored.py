@@ -1,0 +1,108 @@
+"""Print what an author has written in notes, in the place of pcmklog's parts."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import Literal
+
+from pcmklog.report import facts, wording
+from pcmklog.report.blocks.model import (
+    Block,
+    ListedLine,
+    Listing,
+    Text,
+    drop_full_stop,
+    make_list,
+    make_paragraphs,
+    make_section,
+    plain,
+)
+from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.narrative.keys.types import MAX_WHOLE_MESSAGE, Entry, Incident, NotedParts
+from pcmklog.report.narrative.parts.background import write_withheld
+from pcmklog.report.quotations import format_message
+from pcmklog.words import join_in_order
+
+TextPart = Literal["question", "cause", "impact", "state", "risks", "doubts"]
+MODEL_WARNING = (
+    "A language model wrote the conclusion. Its quotations were checked, but not its reasoning or its commands."
+)
+
+
+def choose_part(writer: Writer, noted: NotedParts, part: TextPart, ours: Iterable[Block] = ()) -> list[Block]:
+    """Return the author's text if there is one, and else `ours`.  The text of a language model only follows ours."""
+    if part not in noted:
+        return [*ours]
+    return [*(ours if writer.is_by_model else ()), *writer.write_step(noted[part])]
+
+
+def is_replaced(writer: Writer, part: TextPart) -> bool:
+    """Return whether an author has replaced a part of the whole report, or of each of its incidents."""
+    incidents = writer.postmortem["incidents"]
+    is_in_all = bool(incidents) and all(part in incident.get("noted", {}) for incident in incidents)
+    return (part in writer.noted or is_in_all) and not writer.is_by_model
+
+
+def write_title(writer: Writer) -> Text:
+    """Return the author's title for a report with several incidents or none; nothing if the notes have no title."""
+    return drop_full_stop(writer.read_markup(wording.flatten_text(writer.noted.get("title", ""))))
+
+
+def write_citations(writer: Writer, entries: Sequence[Entry], ours: Sequence[ListedLine] = ()) -> list[Block]:
+    """Return one listing of our lines and the author's, and then the remarks on them."""
+    lines = {facts.format_location(line.citation.line or {}): line for line in ours}
+    remarks = []
+    for entry in entries:
+        if entry["lines"]:
+            lines[facts.format_location(entry["lines"][0])] = _list_cited_line(writer, entry)
+            remark = writer.cite(writer.read_markup(entry["text"]), entry["lines"]) if entry["text"] else []
+            remarks.append(make_paragraphs(remark))
+        else:
+            remarks.append(writer.write_entry(entry))
+    return [*([Listing([*lines.values()])] if lines else ()), *make_list(remarks)]
+
+
+def _list_cited_line(writer: Writer, entry: Entry) -> ListedLine:
+    """Return a line in which the author's quotation is visible.  A long line is cut down to that quotation."""
+    line, quoted = entry["lines"][0], entry.get("message", "")
+    listed, whole = writer.list_line({**line, "at": entry["at"]}), format_message(line["text"])
+    if not quoted or quoted not in whole:
+        return listed
+    if len(whole) > MAX_WHOLE_MESSAGE and quoted != whole:
+        before, _, after = whole.partition(quoted)
+        return listed._replace(text=" ".join(filter(None, (before and "...", quoted, after and "..."))))
+    return listed if quoted in listed.text else listed._replace(text=whole)
+
+
+def write_remarks(writer: Writer, noted: Incident | NotedParts) -> list[Block]:
+    """Return what an author has recorded as done, and the author's remarks."""
+    done = make_list(map(writer.write_entry, noted.get("done", ())))
+    remarks = (block for entry in noted.get("remarks", ()) for block in writer.write_entry(entry))
+    withheld = write_withheld(writer, noted.get("withheld", ()))
+    return [*make_section("Actions taken", done), *make_section("Remarks", remarks), *withheld]
+
+
+def write_byline(writer: Writer) -> list[Block]:
+    """Return the line that says who wrote the conclusion.  An engineer learns which parts, and what was checked."""
+    text = _name_author(writer) if writer.reader == "customer" else writer.noted.get("attribution", "")
+    return make_paragraphs(plain(text), tone="quiet")
+
+
+def _name_author(writer: Writer) -> str:
+    postmortem = writer.postmortem
+    noted = [incident for incident in postmortem["incidents"] if incident.get("attribution")]
+    statements = [one for one in postmortem.get("statements", ()) if not one.get("is_for_engineer")]
+    if not (noted or statements):
+        return ""
+    if writer.is_by_model:
+        return MODEL_WARNING
+    if not (author := wording.flatten_text(facts.get_section(writer.report, "case_notes").get("author", ""))):
+        return ""
+    concluded = [incident["id"] for incident in noted if "cause" in incident["noted"]]
+    conclusions = facts.get_rows(facts.get_section(writer.report, "case_notes"), "conclusions")
+    has_main_incident = any(one.get("is_whole_case") and one["incident"] for one in conclusions)
+    if "cause" in writer.noted or (concluded and has_main_incident):
+        return f"{author} wrote the conclusion."
+    if concluded:
+        return f"{author} wrote the conclusion for incident{'s' if concluded[1:] else ''} {join_in_order(concluded)}."
+    return f"{author} edited this report."

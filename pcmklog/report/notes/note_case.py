@@ -1,0 +1,70 @@
+"""Replace the parts that a report has only once.  What is replaced stays under `postmortem.automatic`."""
+
+from __future__ import annotations
+
+from copy import deepcopy
+
+from pcmklog.report.narrative.keys.types import Incident, NotedParts, Postmortem, Statement
+from pcmklog.report.notes import note_parts
+from pcmklog.report.notes.note_incident import withdraw_steps
+from pcmklog.report.notes.note_steps import list_replaced_kinds
+from pcmklog.report.notes.note_types import Conclusion
+from pcmklog.report.notes.timeline_edits import edit_timeline, select_added_events
+
+REPLACED = ("title", "result", "mood", "summary", "actions", "other_events", "paste")
+
+
+def lift_from_incident(postmortem: Postmortem, main: Incident, conclusion: Conclusion) -> None:
+    """Make the final state and the risks that an author gives for the main incident those of the whole report."""
+    _keep_automatic(postmortem)
+    postmortem["noted"] = parts = NotedParts()
+    for key in ("state", "risks"):
+        if key in main["noted"]:
+            parts[key] = main["noted"].pop(key)
+    if "steps" in main["noted"]:  # they also replace our steps for the small incidents
+        parts["steps"] = {kind: [] for kind in main["noted"]["steps"]}
+        parts["replaced_steps"] = list_replaced_kinds(conclusion)
+    if "timeline" in main["noted"].get("removed_parts", ()):
+        postmortem["other_events"] = []
+
+
+def conclude_case(postmortem: Postmortem, conclusion: Conclusion, statement: Statement, source: str) -> None:
+    """Apply a conclusion about the whole of a report that has several incidents, or none."""
+    _keep_automatic(postmortem)
+    postmortem["noted"] = parts = note_parts.write_parts(conclusion)
+    if conclusion["heading"] and not conclusion["summary"]:
+        parts["title"] = conclusion["heading"]
+    parts["evidence"] = [*map(note_parts.write_citation, conclusion["evidence"])]
+    parts["done"] = note_parts.write_entries(*conclusion["actions"])
+    parts["remarks"] = note_parts.write_remarks(conclusion)
+    parts["withheld"] = statement.get("withheld", [])
+    parts["attribution"] = note_parts.write_attribution(conclusion, source)
+    ours = [] if postmortem["incidents"] else postmortem["automatic"].get("other_events", [])
+    added = edit_timeline(ours, conclusion)
+    if "timeline" in conclusion.get("removed_parts", ()):
+        postmortem["other_events"] = ours = []
+    elif ours:
+        shown = (event for event in ours if not event.get("is_hidden"))
+        postmortem["other_events"] = [event | {"text": []} if "noted_text" in event else event for event in shown]
+    parts["events"] = [event for event in select_added_events(ours, added) if not event.get("is_hidden")]
+
+
+def withdraw_replaced(postmortem: Postmortem) -> None:
+    """Remove from the plain keys what an author's parts replace, which includes steps of all incidents."""
+    parts = postmortem.get("noted", {})
+    if title := parts.get("title", "").replace("`", "").removesuffix("."):
+        postmortem["title"] = postmortem["result"] = title
+    if "state" in parts:
+        postmortem["summary"] = []
+    if "steps" not in parts:
+        return
+    if "now" in parts["replaced_steps"]:  # the steps that belong to no incident are of this kind
+        postmortem["actions"] = []
+        if paste := postmortem.get("paste"):
+            paste["step"] = ""
+    for incident in (*postmortem["incidents"], *postmortem.get("other_incidents", ())):
+        withdraw_steps(incident, parts)
+
+
+def _keep_automatic(postmortem: Postmortem) -> None:
+    postmortem["automatic"] = deepcopy({key: value for key, value in postmortem.items() if key in REPLACED})

@@ -1,0 +1,115 @@
+"""Replace the parts of an incident with an author's conclusion.  What is replaced stays under `automatic`."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from copy import deepcopy
+from typing import Final
+
+from pcmklog.report.chart.inferences import drop_inferences
+from pcmklog.report.code_blocks import join_texts
+from pcmklog.report.narrative.keys.types import NOTES, Entry, Incident, NotedParts, make_entry
+from pcmklog.report.notes import note_parts
+from pcmklog.report.notes.note_phrases import REJECTED_ELSEWHERE
+from pcmklog.report.notes.note_steps import list_replaced_kinds, replace_steps
+from pcmklog.report.notes.note_timeline import merge_plain_timeline
+from pcmklog.report.notes.note_types import STEP_PARTS, Conclusion
+from pcmklog.report.notes.restatements import withdraw_chart_labels
+from pcmklog.report.notes.timeline_edits import edit_timeline, list_own_events
+
+NOT_ESTABLISHED = "Not established."
+DIAGNOSIS: Final = "cause", "trigger", "grounds", "reactions", "suspects", "evidence", "key_lines", "nearby", "worse"
+ABOUT_STEPS: Final = "key_steps", "precautions", "closing_steps", "for_engineer"
+REPLACED = frozenset(
+    {"title", "impact", "state", "grade", "not_established", "changes_since", "timeline", "waterfall", "chart"}
+    | {*DIAGNOSIS, *STEP_PARTS, *ABOUT_STEPS, "verification", "steps_remark"}
+)
+
+
+def conclude_incident(incident: Incident, conclusion: Conclusion, source: str, event: str) -> None:
+    """Apply a conclusion.  `source` names the notes, and `event` is the title without our cause."""
+    _keep_automatic(incident)
+    incident["noted"] = parts = note_parts.write_parts(conclusion)
+    if {key for key, value in conclusion.items() if value} == {"heading", "incident", "summary"}:
+        parts["is_only_title"] = True
+    _replace_title(incident, conclusion, parts, event)
+    for key in ("impact", "state"):
+        if key in parts:
+            incident[key] = note_parts.write_entries(parts[key])
+    cited = [*map(note_parts.write_citation, conclusion["evidence"])]
+    if conclusion["rejected"] or conclusion["cause"]:
+        _replace_cause(incident, conclusion, parts, cited)
+    else:
+        is_removed = "evidence" in parts.get("removed_parts", ())
+        incident["evidence"] = cited if is_removed else [*incident["evidence"], *cited]
+    if conclusion["rejected"]:
+        replace_steps(incident, STEP_PARTS)
+    elif kinds := list_replaced_kinds(conclusion):
+        replace_steps(incident, kinds)
+    incident["done"] = note_parts.write_entries(*conclusion["actions"])
+    incident["remarks"] = note_parts.write_remarks(conclusion)
+    incident["withheld"] = conclusion.get("withheld", [])
+    incident["attribution"] = note_parts.write_attribution(conclusion, source)
+    incident["noted_events"] = edit_timeline(list_own_events(incident), conclusion)
+    merge_plain_timeline(incident, conclusion)
+    withdraw_chart_labels(incident)
+
+
+def withdraw_cause(incident: Incident, event: str) -> None:
+    """Take the cause and the steps from an incident, because the notes reject the same cause for another one."""
+    _keep_automatic(incident)
+    incident["noted"] = {"cause": NOT_ESTABLISHED}
+    incident["title"], incident["grade"] = incident["title"] | {"text": event}, "failure"
+    incident["title"].pop("for_customer", None)
+    incident["not_established"] = REJECTED_ELSEWHERE
+    incident["timeline"] = [row for row in incident["timeline"] if row["kind"] not in ("cause", "repair")]
+    _clear_diagnosis(incident)
+    replace_steps(incident, STEP_PARTS)
+
+
+def withdraw_steps(incident: Incident, case: NotedParts) -> None:
+    """Take from an incident those of our steps that the steps for the whole case replace."""
+    _keep_automatic(incident)
+    noted = incident.setdefault("noted", {})
+    noted["steps"] = {kind: [] for kind in case["steps"]} | noted.get("steps", {})
+    replace_steps(incident, case["replaced_steps"])
+
+
+def _keep_automatic(incident: Incident) -> None:
+    if "automatic" not in incident:
+        incident["automatic"] = deepcopy({key: value for key, value in incident.items() if key in REPLACED})
+
+
+def _replace_title(incident: Incident, conclusion: Conclusion, parts: NotedParts, event: str) -> None:
+    """Use the title from the notes, or only the event if the notes withdraw our title or our explanation."""
+    title = parts.get("title", "").replace("`", "")
+    if title and all(entry["finding"] != incident["title"]["finding"] for entry in incident["failure"]):
+        incident["failure"].insert(0, incident["title"] | {"text": event})
+    if "title" in parts or conclusion["rejected"] or conclusion["cause"]:
+        incident["title"] = incident["title"] | {"text": title or event, "basis": NOTES if title else None}
+        incident["title"].pop("for_customer", None)
+
+
+def _replace_cause(incident: Incident, conclusion: Conclusion, parts: NotedParts, cited: Sequence[Entry]) -> None:
+    cause = parts.setdefault("cause", NOT_ESTABLISHED)
+    if conclusion["rejected"]:
+        ours = [f"{own['text']} {own['quote']}".strip() for own in incident["cause"] if own.get("grade") == "cause"]
+        proposed = f'The automatic analysis had named as the cause: "{ours[0]}" ' if ours else ""
+        rejection = join_texts(f"{proposed}Rejected in the notes:", conclusion["rejected"])
+        incident["ruled_out"].append(make_entry(rejection, basis=NOTES))
+        incident["waterfall"] = None
+    if conclusion["is_established"] and incident["grade"] != "cause":  # ours was about the symptom
+        incident["prevention"] = []
+    _clear_diagnosis(incident)
+    incident["grade"] = grade = "cause" if conclusion["is_established"] else "failure"
+    entries = [make_entry(cause or NOT_ESTABLISHED, basis=NOTES), *cited]
+    incident["cause"] = [entry | {"grade": grade} for entry in entries]
+    incident["not_established"] = "" if conclusion["is_established"] else entries[0]["text"]
+
+
+def _clear_diagnosis(incident: Incident) -> None:
+    for key in DIAGNOSIS:
+        incident[key] = []
+    incident.pop("changes_since", None)
+    if chart := incident.get("chart"):
+        incident["chart"] = drop_inferences(chart)

@@ -1,0 +1,109 @@
+"""Decide whether a text or a bar of the chart restates an entry of the timeline.
+
+The customer must not read elsewhere what an author has hidden or reworded in the timeline.  Where the test is in
+doubt, it says yes, because a missing passage does less harm than a published one.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Container, Iterator, Sequence
+from typing import NamedTuple
+
+from pcmklog.report import facts, wording
+from pcmklog.report.chart.types import Bar, Row
+from pcmklog.report.narrative.keys.types import Incident
+from pcmklog.report.narrative.types import EventLine, Prose, Span
+from pcmklog.report.notes.timeline_edits import list_own_events
+from pcmklog.report.quotations import format_message
+
+MAX_WORDS = 8  # of a phrase, because another passage may shorten a long command or quotation
+SAME_MOMENT_MS = 1000
+
+
+class EntryTraces(NamedTuple):
+    """What shows that a passage is about an entry: its log line, its time, or one of its phrases."""
+
+    place: str
+    at_ms: int
+    clock: str
+    phrases: Sequence[str]
+
+    def has_phrase_in(self, text: str) -> bool:
+        """Return whether a text has the words of the entry, or its command or quotation."""
+        words = f" {' '.join(_split_words(text))} "
+        return any(f" {phrase} " in words for phrase in self.phrases)
+
+    def is_in_passage(self, text: str, places: Container[str]) -> bool:
+        """Return whether a text that cites the lines at `places` restates the entry."""
+        return self.place in places or self.clock in text or self.has_phrase_in(text)
+
+    def is_in_other_incident(self, text: str, places: Container[str]) -> bool:
+        """Return the same for a text about another incident, where a time or a phrase alone may mean another event."""
+        return self.place in places or (self.clock in text and self.has_phrase_in(text))
+
+    def is_at_bar(self, place: str, edges_ms: Sequence[int]) -> bool:
+        """Return whether a bar has the log line of the entry, and begins or ends at its time."""
+        is_at_edge = any(abs(edge - self.at_ms) < SAME_MOMENT_MS for edge in edges_ms)
+        return bool(place) and place == self.place and is_at_edge
+
+
+def trace_entry(event: EventLine) -> EntryTraces:
+    """Return the traces of an entry in our own words."""
+    spans = [part for part in event["text"] if not isinstance(part, str)]
+    literals = [_spell([span]) for span in spans if span["kind"] in ("command", "quote") or _is_long_name(span["text"])]
+    phrases = (" ".join(_split_words(text)[:MAX_WORDS]) for text in (_spell(event["text"]), *literals))
+    return EntryTraces(
+        place=facts.format_location(event["line"]) if event["line"] else "",
+        at_ms=wording.parse_epoch_ms(event["at"]) or 0,
+        clock=wording.format_timestamp(event["at"])[11:19],
+        phrases=[*filter(None, phrases)],
+    )
+
+
+def is_edited(event: EventLine) -> bool:
+    """Return whether an author has hidden or reworded one of our entries."""
+    return event.get("is_hidden", False) or "noted_text" in event
+
+
+def withdraw_chart_labels(incident: Incident) -> None:
+    """Remove the labels of the bars that restate an edited entry.  The bars themselves stay."""
+    edited = [trace_entry(event) for event in list_own_events(incident) if is_edited(event)]
+    if not edited or not (chart := incident.get("chart")):
+        return
+    for lane in chart["lanes"]:
+        for bar in _list_bars(lane["rows"]):
+            place = facts.format_location(bar["line"]) if bar["line"] else ""
+            edges = [wording.parse_epoch_ms(at) or 0 for at in (bar["began"], bar["ended"])]
+            labels = [*map(_spell, bar["labels"])]
+            if any(_is_shown_by_bar(one, lane["kind"], place, edges, labels) for one in edited):
+                bar["labels"] = []
+
+
+def _is_shown_by_bar(entry: EntryTraces, lane: str, place: str, edges_ms: Sequence[int], labels: Sequence[str]) -> bool:
+    """Return whether the labels of a bar restate an entry.  The lane of a service has the impact, which stays."""
+    return (lane != "service" and entry.is_at_bar(place, edges_ms)) or any(map(entry.has_phrase_in, labels))
+
+
+def _list_bars(rows: Sequence[Row]) -> Iterator[Bar]:
+    for row in rows:
+        yield from row["bars"]
+        yield from _list_bars(row.get("details", ()))
+
+
+def _is_long_name(text: str) -> bool:
+    """Return whether a span is as distinctive as a command, like the description of a changed setting."""
+    return len(_split_words(text)) > MAX_WORDS
+
+
+def _spell(prose: Prose) -> str:
+    return "".join(part if isinstance(part, str) else _spell_span(part) for part in prose)
+
+
+def _spell_span(span: Span) -> str:
+    is_whole_line = span["kind"] == "quote" and "line" in span
+    return format_message(span["line"]["text"]) if is_whole_line else span["text"]
+
+
+def _split_words(text: str) -> list[str]:
+    return re.findall(r"\w+", text.lower())
