@@ -41,6 +41,7 @@ from pcmklog.report.data.file_list import list_sources
 from pcmklog.report.data.impact import describe_impact
 from pcmklog.report.data.incidents import build_incident_row
 from pcmklog.report.data.left_down import describe_down_services
+from pcmklog.report.data.lines.applications import LineFilter, allow_any_line, make_line_filter
 from pcmklog.report.data.lines.withheld_changes import withhold_changes
 from pcmklog.report.data.lines.withheld_events import withhold_timelines
 from pcmklog.report.data.missing_files import list_missing_inputs, select_open_questions
@@ -178,16 +179,15 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     readable = cast("Report", result)
     with use_report_zone(readable):
         stops = [find_stops(own, incidents, window) for own in stores]
-        planned = [entry for own in stops for entry in describe_planned(own)]
+        may_quote = allow_any_line if application_lines else make_line_filter(store, result)
+        planned = [entry for own in stops for entry in describe_planned(own, may_quote)]
         build_waterfall = partial(_build_waterfall, store, readable, parts, faults)
         meanings = []
         if not (parts or window):
             with contain_errors(store, "the explanation of single lines"):
                 meanings = answer_lines(store, findings, incidents, unexplained[:MAX_LISTED_TEXTS])
         lines = [*write_line_entries(store, meanings, incidents)]
-        works: list[Sequence[WorkEntry]] = [[] for _ in stops]
-        with contain_errors(store, "the list of planned work"):
-            works = [[*describe_work(own)] for own in stops]
+        works = _list_work(store, stops, may_quote)
         work = [entry for own in works for entry in own]
         paste = None if parts or window else _explain_excerpt(store, meanings, incidents)
         outcome = decide_result(
@@ -224,7 +224,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         _add_omissions(store, readable, postmortem["not_covered"])
         postmortem |= {
             "incomplete": _summarize_missing_input(store, has_incidents=bool(incidents)),
-            "other_stops": [entry for own in stops for entry in describe_others(own)],
+            "other_stops": [entry for own in stops for entry in describe_others(own, may_quote)],
             "reactions": _list_reactions(store, stores, incidents, window),
             "expected": [] if incidents else _list_expected(store, stores, findings, window),
             "span": build_span(stops, incidents, window),
@@ -297,6 +297,13 @@ def _add_charts(
         from pcmklog.report.chart.content.build import add_charts  # noqa: PLC0415 - a summary has no chart
 
         add_charts(postmortem, stores, incidents)
+
+
+def _list_work(store: Store, stops: Sequence[Stops], may_quote: LineFilter) -> list[Sequence[WorkEntry]]:
+    """Return the planned work of each cluster."""
+    with contain_errors(store, "the list of planned work"):
+        return [describe_work(own, may_quote) for own in stops]
+    return [[] for _ in stops]
 
 
 def _list_reactions(

@@ -11,6 +11,7 @@ from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import describe_outage
 from pcmklog.incidents.window import Window
+from pcmklog.report.data.lines.applications import LEFT_OUT, LineFilter
 from pcmklog.report.data.planned_work import ToldWork, select_work, write_work_entry
 from pcmklog.report.narrative.keys.types import Entry, WorkEntry, make_entry
 from pcmklog.report.narrative.lengths import count_seconds, has_exact_begin, spell_duration
@@ -122,19 +123,19 @@ def _find_order_in_work(stop: Stop, work: Sequence[ToldWork]) -> Order | None:
     return next((command for command in commands if command and command.ts <= stop.ts <= (command.until or -inf)), None)
 
 
-def describe_work(stops: Stops) -> list[WorkEntry]:
+def describe_work(stops: Stops, may_quote: LineFilter) -> list[WorkEntry]:
     """Return the key `planned_work`."""
-    return [write_work_entry(stops.store, told) for told in stops.work]
+    return [write_work_entry(stops.store, told, may_quote) for told in stops.work]
 
 
-def describe_planned(stops: Stops) -> list[Entry]:
+def describe_planned(stops: Stops, may_quote: LineFilter) -> list[Entry]:
     """Return the key `planned`."""
-    return _write_entries(stops.store, stops.planned, stops.work)
+    return _write_entries(stops.store, stops.planned, stops.work, may_quote)
 
 
-def describe_others(stops: Stops) -> list[Entry]:
+def describe_others(stops: Stops, may_quote: LineFilter) -> list[Entry]:
     """Return the key `other_stops`."""
-    return [*_count_older(stops.older), *_write_entries(stops.store, stops.others, stops.work)]
+    return [*_count_older(stops.older), *_write_entries(stops.store, stops.others, stops.work, may_quote)]
 
 
 def _count_older(stops: Sequence[Sequence[Outage]]) -> Iterator[Entry]:
@@ -143,25 +144,25 @@ def _count_older(stops: Sequence[Sequence[Outage]]) -> Iterator[Entry]:
         yield make_entry(text, (), at=format_iso(stops[0][0].began), basis="logged")
 
 
-def _write_entries(store: Store, stops: Sequence[Stop], work: Sequence[ToldWork]) -> list[Entry]:
+def _write_entries(store: Store, stops: Sequence[Stop], work: Sequence[ToldWork], may_quote: LineFilter) -> list[Entry]:
     proofs = iter(store.evidences([one.order.proof for one in stops if one.order], most=1))
-    return [
-        make_entry(
-            " ".join(
-                (
-                    *_describe_effects(one),
-                    *_describe_occasion(store, one),
-                    _describe_order(one.order),
-                    *_describe_holds(store, one),
-                )
-            ),
-            map(build_evidence_row, next(proofs) if one.order else ()),
-            at=format_iso(one.order.ts if one.order else one.ts),
-            basis="inferred" if one.order else "not in the logs",
+    entries: list[Entry] = []
+    for stop in stops:
+        lines = [*map(build_evidence_row, next(proofs) if stop.order else ())]
+        order = _describe_order(stop.order)
+        if not all(map(may_quote, lines)):
+            lines = []
+            if isinstance(stop.order, Activity):  # its text repeats the line
+                order = f"This was requested at {clock(stop.order.ts)}: {LEFT_OUT}."
+        sentences = (*_describe_effects(stop), *_describe_occasion(store, stop), order, *_describe_holds(store, stop))
+        entry = make_entry(
+            " ".join(sentences),
+            lines,
+            at=format_iso(stop.order.ts if stop.order else stop.ts),
+            basis="inferred" if stop.order else "not in the logs",
         )
-        | {"is_of_work": _find_work(one, work) is not None}
-        for one in stops
-    ]
+        entries.append(entry | {"is_of_work": _find_work(stop, work) is not None})
+    return entries
 
 
 def _select_untouched(interruption: Interruption, begins: Sequence[float]) -> Interruption | None:

@@ -18,6 +18,7 @@ from pcmklog.incidents.steps.action import render_step
 from pcmklog.incidents.window import Window
 from pcmklog.incidents.work_sentences import describe_misstep, describe_procedure, describe_step
 from pcmklog.model import Finding, Line
+from pcmklog.report.data.lines.applications import LEFT_OUT, LineFilter
 from pcmklog.report.narrative.keys.types import Entry, WorkEntry, WorkOutcome, make_entry
 from pcmklog.report.narrative.lengths import spell_duration, spell_range
 from pcmklog.rules.advice.final_state import read_final_state
@@ -113,8 +114,8 @@ def _is_hit(work: Work, incident: Incident, after_s: float = SETTLING_S) -> bool
     return incident.began is not None and work.began - SLACK_S <= incident.began <= work.ended + after_s
 
 
-def write_work_entry(store: Store, told: ToldWork) -> WorkEntry:
-    """Return the entry of a piece of work."""
+def write_work_entry(store: Store, told: ToldWork, may_quote: LineFilter) -> WorkEntry:
+    """Return the entry of a piece of work.  It quotes only the lines that pass `may_quote`."""
     work = told.work
     ended = max([work.ended, *filter(None, (row.ended for row in told.outages))])
     unobserved = _list_unobserved(store, work)
@@ -125,7 +126,7 @@ def write_work_entry(store: Store, told: ToldWork) -> WorkEntry:
         cost = _describe_cost(store, told)
         text = " ".join((opening, *cost, *map(_describe_unobserved, unobserved), *_describe_outcome(told)))
         brief = " ".join((opening, *_describe_missteps(work)))
-        steps = _write_steps(store, work)
+        steps = _write_steps(store, work, may_quote)
     entry: WorkEntry = {
         "procedure": work.procedure.name,
         "text": text,
@@ -226,22 +227,27 @@ def _describe_missteps(work: Work) -> Iterator[str]:
             yield from (opening, *(full_stop(capitalize_clause(clause)) for clause in own))
 
 
-def _write_steps(store: Store, work: Work) -> list[Entry]:
+def _write_steps(store: Store, work: Work, may_quote: LineFilter) -> list[Entry]:
     """Return the record of the work: each step and its end, with the command where a log has it."""
     rows: dict[tuple[str, int], tuple[float, int | Line]] = {}
+    commands = set()
     for step in work.steps:
         if typed := step.command:
             text = f"on {typed.node}, {typed.text}" if typed.node else typed.text
             rows.setdefault((text, int(typed.ts)), (typed.ts, typed.proof))
+            commands.add(text)
         rows.setdefault((describe_step(step), int(step.ts)), (step.ts, step.proof))
         if step.end_proof is not None:
             rows.setdefault((describe_step(step, "ended"), int(step.last_seen)), (step.last_seen, step.end_proof))
     ordered = sorted(rows.items(), key=lambda row: row[1][0])
     proofs = store.evidences([proof for _, (_, proof) in ordered], most=1)
-    return [
-        make_entry(f"{clock(at)}: {text}", map(build_evidence_row, lines), at=format_iso(at), basis="logged")
-        for ((text, _), (at, _)), lines in zip(ordered, proofs, strict=True)
-    ]
+    entries = []
+    for ((text, _), (at, _)), proof in zip(ordered, proofs, strict=True):
+        lines = [*filter(may_quote, map(build_evidence_row, proof))]
+        is_withheld = text in commands and len(lines) < len(proof)
+        words = LEFT_OUT if is_withheld else text
+        entries.append(make_entry(f"{clock(at)}: {words}", lines, at=format_iso(at), basis="logged"))
+    return entries
 
 
 def _advise_completion(store: Store, work: Work) -> list[str]:

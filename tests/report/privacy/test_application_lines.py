@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pcmklog.analyze import analyze
+from pcmklog.pipeline import assemble_report
 from pcmklog.report import render
 from pcmklog.report.data.lines.applications import name_application
 from tests.support.diagnosis import BOUND, CIB, line, report_of, start
@@ -130,3 +131,17 @@ def test_the_option_holds_for_the_changes_in_a_prompt(run, tmp_path):
     prompt = run("ask", tmp_path, "--dry-run", "--no-application-lines").stdout
     assert "No space left on device" in prompt
     assert "Mustermann" not in prompt
+
+
+def test_the_option_holds_for_the_commands_of_planned_work():
+    done = examine_once(SAMPLES / "lab/healthy/patch_day/docs-report.tar.bz2")
+    whole, reduced = (
+        assemble_report(done, None, application_lines=wanted, stories=False)["postmortem"] for wanted in (True, False)
+    )
+    for key in ("planned_work", "planned", "narrative"):
+        assert "pcs node standby" in str(whole[key]), key
+    assert "pcs node standby" not in str(reduced)
+    assert "COMMAND=" not in str(reduced)
+    assert "Service docs was down for 5 seconds" in str(reduced["planned"])
+    times = ([step["at"] for work in own["planned_work"] for step in work["steps"]] for own in (whole, reduced))
+    assert next(times) == next(times)

@@ -7,7 +7,7 @@ storage and logging: it may write into a log of its own, into syslog or into the
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Callable, Container, Iterator, Sequence
 from functools import lru_cache
 
 from pcmklog.bundle.files import SCHEDULER_INPUT
@@ -19,6 +19,7 @@ from pcmklog.state.host.logs.service_logs import find_service_logs, find_undated
 from pcmklog.state.host.logs.system_logs import AGENT_OUTPUT
 from pcmklog.store import Store, once
 
+LineFilter = Callable[[Section], bool]
 LEFT_OUT = "[line of an application left out]"
 OWN_NAME = compile_lazily(r"[\w.-]+\([\w.:@-]+\)|crmsh(?:\.\w+)*|systemd-(?!cat$|run$|nspawn$)[\w-]+|\([\w.@-]+\)")
 """A resource agent, which logs as NAME(RESOURCE), a module of crmsh, a part of systemd that relays nothing, or a child
@@ -65,12 +66,20 @@ def hide_application_lines(store: Store, excerpt: Section, cited: Container[tupl
     return [text if name is None or (excerpt["file"], number) in cited else LEFT_OUT for number, (text, name) in lines]
 
 
+def make_line_filter(store: Store, report: Section) -> LineFilter:
+    """Return a test that passes the lines that a report cites, and those that no application wrote."""
+    cited = {(line["file"], line["line"]) for line in list_evidence(report)}
+    return lambda line: (line["file"], line["line"]) in cited or name_application(store, line) is None
+
+
+def allow_any_line(_line: Section) -> bool:
+    """Pass every line, for a report that may quote applications."""
+    return True
+
+
 def mask_quoted_lines(store: Store, report: Section) -> Section:
     """Return the key `postmortem` without the lines of applications that it only lists: no finding rests on them."""
-    cited = {(line["file"], line["line"]) for line in list_evidence(report)}
-
-    def is_allowed(line: Section) -> bool:
-        return (line["file"], line["line"]) in cited or name_application(store, line) is None
+    is_allowed = make_line_filter(store, report)
 
     def mask_incident(incident: Section) -> Section:
         return incident | {

@@ -1,8 +1,9 @@
-"""Remove from the rows of a timeline what they quote from uncited lines of applications."""
+"""Remove from the rows of timelines and outages what they quote from uncited lines of applications."""
 
 from __future__ import annotations
 
 from collections.abc import Container, Iterable
+from functools import cache
 from typing import TYPE_CHECKING
 
 from pcmklog.model import Line
@@ -11,12 +12,12 @@ from pcmklog.report.data.lines.applications import LEFT_OUT, is_of_application, 
 if TYPE_CHECKING:
     from pcmklog.model import Section
     from pcmklog.report.narrative.keys.types import Postmortem
-    from pcmklog.report.narrative.types import EventLine, Span
+    from pcmklog.report.narrative.types import EventLine, InterruptionRow, OutageLine, Span
     from pcmklog.store import Store
 
 
 def withhold_timelines(store: Store, report: Section, postmortem: Postmortem) -> None:
-    """Remove those quotations from the timelines of a post-mortem."""
+    """Remove those quotations from the timelines and the outages of a post-mortem."""
     from pcmklog.report.narrative.keys.timeline import add_timeline  # noqa: PLC0415 - few reports need it
 
     cited = {(line["file"], line["line"]) for line in list_evidence(report)}
@@ -25,6 +26,30 @@ def withhold_timelines(store: Store, report: Section, postmortem: Postmortem) ->
         if "narrative" in incident:
             withhold_quotations(store, cited, incident["narrative"]["timeline"])
             add_timeline(incident)
+    _withhold_reasons(report, postmortem)
+
+
+def _withhold_reasons(report: Section, postmortem: Postmortem) -> None:
+    """Replace the commands in the reasons for outages.  A reason cites no line, so a cited line must contain them."""
+    rows: list[OutageLine | InterruptionRow] = []
+    if cluster := postmortem.get("narrative"):
+        rows += (*cluster["interruptions"], *cluster["interruption_rows"])
+    for incident in (*postmortem["incidents"], *postmortem["other_incidents"]):
+        if "narrative" in incident:
+            rows += incident["narrative"]["outages"]
+    cited = "\n".join(line["text"] or "" for line in list_evidence(report))
+
+    @cache
+    def is_cited(command: str) -> bool:
+        return command in cited
+
+    def withhold(part: str | Span) -> str | Span:
+        if isinstance(part, str) or part["kind"] != "command" or is_cited(part["text"]):
+            return part
+        return LEFT_OUT
+
+    for row in rows:
+        row["reason"] = [*map(withhold, row["reason"])]
 
 
 def withhold_quotations(store: Store, cited: Container[tuple[str, int]], rows: Iterable[EventLine]) -> None:
