@@ -189,11 +189,6 @@ def _describe_range(outage: Row, span: str) -> str:
     return f"for {format_outage_length(outage)}, until {end} ({begin})"
 
 
-def format_downtime(seconds: float, least: float, most: float | None) -> str:
-    """Return a length, or its bounds if they are more than a moment apart."""
-    return duration(seconds) if most is not None and most - least <= MOMENT_S else format_range(least, most)
-
-
 def format_range(least: float, most: float | None) -> str:
     """Return the shortest and the longest that something may have lasted.
 

@@ -11,10 +11,10 @@ from pcmklog.query.examined import Examined
 from pcmklog.query.incident_names import find_incident
 from pcmklog.report.blocks.model import Document, end_sentence, make_paragraphs, make_section, plain
 from pcmklog.report.blocks.writer import Writer
-from pcmklog.report.document.parts import write_cause
 from pcmklog.report.facts import Report, format_location
 from pcmklog.report.narrative.keys.types import LeadRow, TimelineEntry
 from pcmklog.report.narrative.parts.account import Account, list_accounts
+from pcmklog.report.narrative.parts.answer import write_cause
 from pcmklog.report.narrative.parts.events import write_event_table
 from pcmklog.report.narrative.prose import quote, unmarked
 from pcmklog.report.narrative.types import EventLine

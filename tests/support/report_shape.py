@@ -8,10 +8,15 @@ from pcmklog.incidents.incident_report import arrange_claims
 from pcmklog.incidents.next_step import add_actions
 from pcmklog.model import Evidence, Finding
 from pcmklog.report.data.result import decide_result
+from pcmklog.report.facts import format_location
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.impact import NO_OUTAGE, OUTAGE_UNKNOWN
 from pcmklog.report.narrative.keys.build import build_postmortem
+from pcmklog.report.narrative.parts.fallback import write_fallback
 from pcmklog.report.narrative.plain import PlainNarrative
+from pcmklog.report.narrative.prose import unmarked
+from pcmklog.report.narrative.types import NOT_FOUND
+from pcmklog.report.wording import flatten_text
 from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.render import render_steps
@@ -81,7 +86,33 @@ def finish(report, diagnoses=None):
         claims = arrange_claims(incident, by_id, diagnosis, _same, are_services_logged=bool(whole.get("services")))
         reports.append(replace(add_actions(None, replace(claims, diagnosis=None), FinalState()), diagnosis=diagnosis))
     narratives = {one.incident.id: HandMadeNarrative(IncidentContext(None, one)) for one in reports}
-    return whole | {"postmortem": build_postmortem(whole, decide_result(whole), reports, narratives)}
+    postmortem = build_postmortem(whole, decide_result(whole), reports, narratives)
+    rows = {row["id"]: row for row in whole["incidents"]}
+    for incident in (*postmortem["incidents"], *postmortem["other_incidents"]):
+        incident["narrative"] = write_fallback(incident, rows[incident["id"]], {}) | _word_cause(incident)
+    return whole | {"postmortem": postmortem}
+
+
+def _word_cause(incident):
+    """Return the keys of a narrative that are about the cause.  The real wording would need a store."""
+    causes = [entry for entry in incident["cause"] if entry["grade"] == "cause" and not incident["not_established"]]
+    failures = [*incident["trigger"], *incident["failure"]]
+    cause = _join_entries(causes or failures)
+    lines = (line for entry in (*incident["cause"], *failures, *incident["evidence"]) for line in entry["lines"])
+    return {
+        "is_established": bool(causes),
+        "cause": cause,
+        "cause_sentences": [cause] if causes else [[NOT_FOUND], cause],
+        "factors": [_join_entries([entry]) for entry in incident["worse"]],
+        "evidence": [
+            [{"kind": "quote", "text": "", "line": line}]
+            for line in {format_location(one): one for one in lines}.values()
+        ],
+    }
+
+
+def _join_entries(entries):
+    return unmarked(flatten_text(" ".join(f"{entry['text']} {entry['quote']}" for entry in entries)))
 
 
 def _same(line):

@@ -4,7 +4,6 @@ import re
 from datetime import datetime
 
 from pcmklog.report import facts
-from pcmklog.report.narrative.keys.types import select_entries
 
 SLACK_S = 1.0
 SEARCH = re.compile(r"(?m)^`(?:journalctl|dmesg|(?:z?grep|tail|less|cat) [^`]*/var/log/)[^`]*`|Collect that log .*")
@@ -33,7 +32,8 @@ def _seconds(text):
 def _late_triggers(told):
     """Neither the part nor the timeline calls anything a trigger that came after the first failure shown."""
     first = min((_seconds(entry["at"]) for entry in (told["title"], *told["failure"]) if entry["at"]), default=None)
-    for entry in (*select_entries(told, "trigger"), *(row for row in told["timeline"] if row["kind"] == "trigger")):
+    triggers = (entry for entry in told["trigger"] if not entry.get("is_exposure"))
+    for entry in (*triggers, *(row for row in told["timeline"] if row["kind"] == "trigger")):
         if first and entry["at"] and _seconds(entry["at"]) > first + SLACK_S:
             yield f"the trigger of {told['id']} at {entry['at']} is after its failure"
 

@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from pcmklog.query.evidence.text import LISTS
 from pcmklog.query.evidence.types import EvidenceLists, UnrankedRow
 from pcmklog.query.show.types import BundleFile
-from pcmklog.report.blocks.model import Block, Document, Section, spell_plainly
-from pcmklog.report.document.brief import build_brief, has_established_cause, list_quoted_lines
+from pcmklog.report import facts
+from pcmklog.report.blocks.model import Block, Document, Items, Listing, Paragraph, Section, spell_plainly
+from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.document.brief import build_brief
 from pcmklog.report.facts import Report
 from pcmklog.report.narrative.keys.types import LeadRow
+from pcmklog.report.narrative.parts.account import list_accounts
 from pcmklog.report.narrative.parts.actions import HEADING as ACTIONS
 from pcmklog.report.paths import list_short_paths
 from pcmklog.report.quotations import condense_line
@@ -28,7 +31,7 @@ def add_brief_summary(found: EvidenceLists, report: Report, size: int, files: Se
     The recommended actions get their room before all other sections.
     """
     blocks = build_brief(report)
-    has_cause = has_established_cause(report)
+    has_cause = _has_established_cause(report)
     share = SHARE_WITH_CAUSE if has_cause else SHARE_WITHOUT_CAUSE
     room = int(size * share) - _measure(
         [block for block in blocks if not isinstance(block, Section) or block.is_inline]
@@ -52,7 +55,7 @@ def add_brief_summary(found: EvidenceLists, report: Report, size: int, files: Se
         enough = (int(_measure(blocks) / share) // ROUNDED_TO + 1) * ROUNDED_TO
         summary += f"Omitted sections: {', '.join(omitted)}. To see them, use `--size {enough}`.\n"
     brief: EvidenceLists = {**found, "summary": summary, "has_cause": has_cause}
-    quoted = set(list_quoted_lines(kept))
+    quoted = set(_list_quoted_lines(kept))
     if unranked := found.get("unranked"):
         brief["unranked"] = {
             **unranked,
@@ -95,3 +98,24 @@ def _render(blocks: Sequence[Block]) -> str:
 
 def _measure(blocks: Sequence[Block]) -> int:
     return len(_render(blocks).encode(errors="replace"))
+
+
+def _has_established_cause(report: Report) -> bool:
+    """Return whether the root cause of the most urgent incident is known."""
+    return any(account.is_established for account in list_accounts(Writer(report, "engineer"))[:1])
+
+
+def _list_quoted_lines(blocks: Iterable[Block]) -> Iterator[str]:
+    """Yield `FILE:LINE` for each log line that a paragraph both quotes and cites."""
+    for block in blocks:
+        if isinstance(block, Section):
+            yield from _list_quoted_lines(block.blocks)
+        elif isinstance(block, Listing):
+            yield from (facts.format_location(line.citation.line or {}) for line in block.lines)
+        elif isinstance(block, Items):
+            yield from _list_quoted_lines(part for item in block.items for part in item)
+        elif isinstance(block, Paragraph):
+            lines = [piece.line for piece in block.text if piece.line]
+            has_quotation = any(piece.kind in ("quote", "command") for piece in block.text)
+            if has_quotation and len(lines) == 1:
+                yield f"{lines[0].get('file')}:{lines[0].get('line')}"

@@ -52,30 +52,16 @@ def ask_bundle(
     ts, incident = _resolve_time(store, findings, incidents, at)
     answer = make_answer(None, store.zone.name)
     chosen, placement = _choose_input(store, ts, name, answer["notes"])
-    services, nodes = store.table("service"), [row.name for row in store.table("node")]
-    known = [*(list_names(placement) if placement else ()), *nodes]
-    known += [each for row in services for each in (row.resource, row.parent) if each]
-    known += list_shown_names(store)
     answer["notes"] = [*dict.fromkeys([*answer["notes"], *describe_omissions(store, chosen)])]
-    subject = answer["subject"] = resolve_name(name, dict.fromkeys(known)) if name else None
-    if placement is None and answer["notes"] and subject is None and (name or not known):
-        raise PcmklogError(answer["notes"][0])  # the CIB that cannot be read may have the name
-    if name and subject is None:
-        refusal = refuse_name(name, dict.fromkeys(known))
-        raise PcmklogError(f"{refusal} {NO_GROUPS}") if placement is None and store.has("snapshot") else refusal
-    units = [row.resource for row in services if subject and subject in (row.resource, row.parent)]
+    subject = answer["subject"] = _resolve_subject(store, placement, name, answer["notes"])
+    units, node = _list_units(store, placement, subject), _find_node(store, placement, subject)
     if chosen and placement:
-        units = [*placement.cib.units(subject or "")] or units
         _explain_cib(answer, store, chosen, placement, ts)
     elif not answer["notes"]:
-        when = " of that time or before" if ts and list_inputs(store) else ""
-        answer["notes"].append(NO_CIB.format(when=when) if store.has("event") or when else NEEDS_CIB)
+        answer["notes"].append(_describe_missing_cib(store, ts))
     if not (placement and placement.cib.has_status):
         _explain_without_status(answer, store, units, ts)
-    node = subject if subject in nodes or (placement and subject in placement.nodes) else None
-    explain_past(answer, store, units if subject else None, node, inf if ts is None else ts)
-    if not list_clusters(store):
-        add_timeline(answer, store, {subject, *units} if subject else (), ts)
+    _add_history(answer, store, units, node, ts)
     answer["findings"] = _list_findings(store, findings, {subject, *units}, node, ts) if subject else []
     if incident:
         answer["incident"] = describe_incident(store, findings, incidents, incident)
@@ -83,6 +69,58 @@ def ask_bundle(
         answer["incident"] = describe_last_incident(store, findings, units, node, ts)
     answer["unread"] = describe_incompleteness(store)
     return answer
+
+
+def _resolve_subject(store: Store, placement: Placement | None, name: str | None, notes: Sequence[str]) -> str | None:
+    """Return the resource or node that a name means.  `notes` say why a CIB could not be read."""
+    known = _list_known_names(store, placement)
+    subject = resolve_name(name, known) if name else None
+    if subject is not None:
+        return subject
+    if placement is None and notes and (name or not known):
+        raise PcmklogError(notes[0])  # the CIB that cannot be read may have the name
+    if not name:
+        return None
+    refusal = refuse_name(name, known)
+    if placement is None and store.has("snapshot"):
+        raise PcmklogError(f"{refusal} {NO_GROUPS}")
+    raise refusal
+
+
+def _list_known_names(store: Store, placement: Placement | None) -> list[str]:
+    """Return the resources and nodes of the CIB, the logs and the status output, each of them once."""
+    known = [*(list_names(placement) if placement else ()), *(row.name for row in store.table("node"))]
+    known += [each for row in store.table("service") for each in (row.resource, row.parent) if each]
+    return [*dict.fromkeys((*known, *list_shown_names(store)))]
+
+
+def _list_units(store: Store, placement: Placement | None, subject: str | None) -> list[str]:
+    """Return the primitive resources of the subject, according to the CIB or else to the logs."""
+    if subject is None:
+        return []
+    if placement and (units := [*placement.cib.units(subject)]):
+        return units
+    return [row.resource for row in store.table("service") if subject in (row.resource, row.parent)]
+
+
+def _find_node(store: Store, placement: Placement | None, subject: str | None) -> str | None:
+    """Return the subject if it is a node."""
+    is_logged = any(row.name == subject for row in store.table("node"))
+    return subject if is_logged or (placement and subject in placement.nodes) else None
+
+
+def _describe_missing_cib(store: Store, ts: float | None) -> str:
+    if ts and list_inputs(store):
+        return NO_CIB.format(when=" of that time or before")
+    return NO_CIB.format(when="") if store.has("event") else NEEDS_CIB
+
+
+def _add_history(answer: Json, store: Store, units: Sequence[str], node: str | None, ts: float | None) -> None:
+    """Add what happened to the subject up to the time of the answer."""
+    subject = answer["subject"]
+    explain_past(answer, store, units if subject else None, node, inf if ts is None else ts)
+    if not list_clusters(store):
+        add_timeline(answer, store, {subject, *units} if subject else (), ts)
 
 
 def _explain_cib(answer: Json, store: Store, chosen: Input, placement: Placement, ts: float | None) -> None:

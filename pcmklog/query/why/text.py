@@ -23,7 +23,7 @@ from pcmklog.report.blocks.model import (
     make_section,
     plain,
 )
-from pcmklog.report.document.parts import CAUSE, EVIDENCE, IMPACT
+from pcmklog.report.narrative.headings import CAUSE, EVIDENCE, IMPACT
 from pcmklog.report.narrative.parts.actions import HEADING
 from pcmklog.report.narrative.parts.events import write_event_table
 from pcmklog.report.wording import BEFORE_CHANGES, escape_json_controls, flatten_text

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Literal, NamedTuple
 
+from pcmklog.report import wording
+
 PieceKind = Literal["text", "name", "command", "quote", "citation"]
 Tone = Literal["", "strong", "quiet", "warning", "faulty", "warned", "healthy"]
 
@@ -99,6 +101,11 @@ class Document(NamedTuple):
 def plain(text: str) -> Text:
     """Return our own words as a text."""
     return [Piece(text)] if text else []
+
+
+def shorten_plainly(value: object, limit: int = 300) -> Text:
+    """Return a value from the input as a text on one line, of at most `limit` characters."""
+    return plain(wording.shorten(wording.flatten_text(str(value)), limit))
 
 
 def join_texts(*texts: Text, separator: str = " ") -> Text:

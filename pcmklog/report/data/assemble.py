@@ -61,7 +61,7 @@ from pcmklog.report.data.unnamed_node import reword_unnamed_node
 from pcmklog.report.data.verdict import complete_verdict, serialize_verdict
 from pcmklog.report.log_excerpt.lines import list_known_problems, write_line_entries
 from pcmklog.report.narrative.cluster import write_cluster_narrative
-from pcmklog.report.narrative.keys.build import FindLeads, add_planned_work, build_postmortem
+from pcmklog.report.narrative.keys.build import FindLeads, add_planned_work, add_review_title, build_postmortem
 from pcmklog.report.narrative.keys.scope import list_log_limits
 from pcmklog.report.narrative.keys.types import Entry, Paste, Postmortem, Waterfall, WorkEntry, make_entry
 from pcmklog.report.narrative.other_events import list_other_events
@@ -218,7 +218,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             noted=noted,
         )
         add_diagnosed_faults(result["sequences"], findings, postmortem)
-        add_planned_work(readable, postmortem, work, verdict.next_step)
+        add_planned_work(postmortem, work, verdict.next_step)
         postmortem["summary"][:0] = _describe_down(stores, incidents)
         _add_meanings(postmortem, meanings, incidents, paste)
         _add_omissions(store, readable, postmortem["not_covered"])
@@ -233,6 +233,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             postmortem, _map_stores(store, parts), narratives, stops, window,
             withhold=None if application_lines else partial(withhold_timelines, store, result),
         )  # fmt: skip
+        add_review_title(readable, postmortem)
         _add_charts(postmortem, _map_stores(store, parts), incidents if find_leads else ())
         return reword_unnamed_node(result | {"postmortem": postmortem})
 

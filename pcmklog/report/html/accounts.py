@@ -15,7 +15,7 @@ from markupsafe import Markup
 from pcmklog.report import facts, wording
 from pcmklog.report.blocks.model import Block, Text, make_list, make_paragraphs, make_part, spell_plainly
 from pcmklog.report.blocks.writer import Writer
-from pcmklog.report.document import parts, review
+from pcmklog.report.document import review
 from pcmklog.report.facts import Report
 from pcmklog.report.html import part_rows
 from pcmklog.report.html.chart import render_chart
@@ -24,8 +24,17 @@ from pcmklog.report.html.part_rows import PageRow, add_customer_version, format_
 from pcmklog.report.html.timeline_table import list_case_events, render_timeline
 from pcmklog.report.log_excerpt import paste_wording
 from pcmklog.report.log_excerpt.excerpt import write_excerpt
+from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.keys.types import Entry
-from pcmklog.report.narrative.parts import actions, background, guides, overview
+from pcmklog.report.narrative.parts import (
+    actions,
+    answer,
+    guides,
+    no_incident,
+    other_incidents,
+    overview,
+    proof,
+)
 from pcmklog.report.narrative.parts.account import Account, list_accounts, split_accounts
 from pcmklog.report.narrative.parts.customer_steps import adapt_report
 from pcmklog.report.notes import authored
@@ -77,7 +86,7 @@ class PageAccounts:
         writer, small = account.writer, [own for own in accounts.values() if is_main and own is not account]
         blocks = [
             *_write_account(account),
-            *(parts.write_other_incidents(account, small) if is_main else ()),
+            *(other_incidents.write_other_incidents(account, small) if is_main else ()),
             *self._write_guides(writer, [incident]),
         ]
         return part_rows.arrange_rows(
@@ -93,13 +102,13 @@ class PageAccounts:
 
     def _format_case(self, writer: Writer, accounts: Sequence[Account]) -> list[PageRow]:
         if accounts:
-            blocks, headings = [*_write_overview(writer, accounts)], part_rows.HEADINGS
+            blocks, titles = [*_write_overview(writer, accounts)], part_rows.HEADINGS
         else:
             blocks = [*_write_review(writer), *self._write_guides(writer, [])]
-            headings = part_rows.HEADINGS | {"of-cause": parts.WHAT_HAPPENED}
+            titles = part_rows.HEADINGS | {"of-cause": headings.WHAT_HAPPENED}
         timeline = render_timeline(writer, list_case_events(writer), wording.find_single_date(writer.report))
         sentences = [*part_rows.list_cluster_sentences(writer)]
-        return part_rows.arrange_rows(format_sections(blocks), timeline, sentences, headings)
+        return part_rows.arrange_rows(format_sections(blocks), timeline, sentences, titles)
 
     def _write_guides(self, writer: Writer, incidents: Sequence[str]) -> list[Block]:
         """Return the procedures to which the customer's steps refer, either for some incidents or for none."""
@@ -129,53 +138,53 @@ class PageAccounts:
 
     def format_byline(self, incident: str) -> Markup:
         """Return the line that says who wrote the conclusion on an incident."""
-        return self.format_for_both(incident, lambda account: format_blocks(parts.write_attribution(account)))
+        return self.format_for_both(incident, lambda account: format_blocks(answer.write_attribution(account)))
 
 
 def _write_account(account: Account) -> Iterator[Block]:
     """Yield the parts about an incident for one reader, except the timeline."""
     writer = account.writer
-    yield from parts.write_cause(account)
-    yield from parts.write_impact(account)
+    yield from answer.write_cause(account)
+    yield from answer.write_impact(account)
     if "state" in account.noted:
-        yield from parts.write_noted_state(account)
+        yield from answer.write_noted_state(account)
     else:
-        yield from parts.write_final_state(writer, parts.describe_final_state(writer, [account]))
-    yield from parts.write_risks(writer, [account], has_cluster="risks" not in account.noted)
-    yield from parts.write_evidence(account)
+        yield from answer.write_final_state(writer, answer.describe_final_state(writer, [account]))
+    yield from answer.write_risks(writer, [account], has_cluster="risks" not in account.noted)
+    yield from proof.write_evidence(account)
     yield from actions.write_actions(writer, [account])
-    yield from parts.write_notes_on(account)
-    yield from parts.write_doubts(account)
-    yield from parts.write_ruled_out(account)
+    yield from proof.write_notes_on(account)
+    yield from proof.write_doubts(account)
+    yield from proof.write_ruled_out(account)
     if writer.reader == "engineer" and not account.incident["timeline"]:
-        yield from parts.write_related(account, account.incident["related"])
+        yield from proof.write_related(account, account.incident["related"])
 
 
 def _write_overview(writer: Writer, accounts: Sequence[Account]) -> Iterator[Block]:
     """Yield the parts around a list of incidents."""
     totals = make_paragraphs(overview.summarize_incidents(writer, accounts))
-    yield from parts.write_case_answer(writer)
-    yield from make_part(parts.IMPACT, authored.choose_part(writer, writer.noted, "impact", totals))
-    yield from parts.write_final_state(writer, parts.describe_final_state(writer, accounts))
-    yield from parts.write_risks(writer, [])
+    yield from answer.write_case_answer(writer)
+    yield from make_part(headings.IMPACT, authored.choose_part(writer, writer.noted, "impact", totals))
+    yield from answer.write_final_state(writer, answer.describe_final_state(writer, accounts))
+    yield from answer.write_risks(writer, [])
     yield from _write_case_parts(writer, [])
 
 
 def _write_review(writer: Writer) -> Iterator[Block]:
     """Yield the parts of a report without an incident.  The template adds the sections that only an engineer needs."""
     if writer.reader == "customer":
-        statements = [*background.write_statements(writer)]
+        statements = [*authored.write_statements(writer)]
         yield from (block for block in review.build_review(writer).blocks if block not in statements)
     else:
-        yield from review.write_answer(writer)
+        yield from no_incident.write_answer(writer)
         yield from _write_case_parts(writer, writer.postmortem["actions"])
 
 
 def _write_case_parts(writer: Writer, steps: Sequence[str]) -> Iterator[Block]:
-    yield from parts.write_case_evidence(writer)
+    yield from proof.write_case_evidence(writer)
     yield from actions.write_review_actions(writer, steps)
     yield from authored.write_remarks(writer, writer.noted)
-    yield from parts.write_case_doubts(writer)
+    yield from proof.write_case_doubts(writer)
 
 
 def write_case_title(writer: Writer) -> Text:

@@ -34,12 +34,8 @@ MOODS = {"healthy": Tag("No incident", "well"), "warned": Tag("Warning", "cautio
 
 
 def find_outcome(account: Account) -> Outcome:
-    """Return whether an incident is over.  A report of an earlier release says less about that."""
-    if brief := account.narrative.get("brief"):
-        return brief["outcome"]
-    if account.row.get("open"):
-        return "open"
-    return "recovered" if account.row.get("recovered") else "unknown"
+    """Return whether an incident is over."""
+    return account.narrative["brief"]["outcome"]
 
 
 def format_tag(tag: Tag) -> Markup:

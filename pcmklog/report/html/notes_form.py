@@ -13,7 +13,7 @@ from pcmklog.report.html.secret_signs import list_secret_signs
 from pcmklog.report.narrative.parts import actions
 from pcmklog.report.narrative.parts.account import Account
 from pcmklog.report.narrative.types import NOT_FOUND
-from pcmklog.report.notes import note_phrases
+from pcmklog.report.notes import authored, note_phrases
 from pcmklog.report.notes.anchors import is_foreign_reference, write_heading
 from pcmklog.report.notes.note_incident import NOT_ESTABLISHED
 from pcmklog.report.notes.timeline_edits import QUOTATION_OPENING
@@ -23,9 +23,9 @@ WORDS = {
     "noCause": NOT_FOUND,
     "rejectedElsewhere": note_phrases.REJECTED_ELSEWHERE,
     "notEstablished": NOT_ESTABLISHED,
-    "concluded": "{} wrote the conclusion.",
-    "concludedSome": "{} wrote the conclusion for {}.",
-    "edited": "{} edited this report.",
+    "concluded": authored.CONCLUDED,
+    "concludedSome": authored.CONCLUDED_SOME,
+    "edited": authored.EDITED,
     "quotation": QUOTATION_OPENING,
     "openWork": actions.OPEN_WORK,
     "lateWork": actions.LATE_WORK,

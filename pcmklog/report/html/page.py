@@ -18,7 +18,6 @@ from markupsafe import Markup
 
 from pcmklog.report import actions, config_changes, facts, order, status_output, upstream, wording
 from pcmklog.report.blocks.model import spell_plainly
-from pcmklog.report.document import review
 from pcmklog.report.excerpts import EVIDENCE, Excerpt, estimate_html_bytes, list_excerpts
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.html import (
@@ -50,7 +49,7 @@ from pcmklog.report.html.sequence_charts import SequenceCharts, render_cluster_c
 from pcmklog.report.log_excerpt import paste_wording
 from pcmklog.report.narrative.keys import tables
 from pcmklog.report.narrative.keys.types import LINES_HEADING
-from pcmklog.report.narrative.parts import background
+from pcmklog.report.narrative.parts import background, no_incident, proof
 from pcmklog.report.notes import authored
 from pcmklog.report.order import CausalChain
 from pcmklog.report.picture import plot_data, svg
@@ -89,7 +88,8 @@ WORDS = (
     authored,
     background,
     part_rows,
-    review,
+    no_incident,
+    proof,
     tables,
     span,
     durations,

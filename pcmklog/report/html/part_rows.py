@@ -9,38 +9,41 @@ from markupsafe import Markup
 
 from pcmklog.report.blocks.model import Block, Section, Text, spell_plainly
 from pcmklog.report.blocks.writer import Writer
-from pcmklog.report.document import parts
 from pcmklog.report.html.document import Classes, format_blocks, format_text
+from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.keys.types import list_closing_checks
-from pcmklog.report.narrative.parts import actions, background
+from pcmklog.report.narrative.parts import (
+    actions,
+    background,
+)
 from pcmklog.report.narrative.parts.account import Account
 from pcmklog.report.narrative.types import STATE_HEADING
 from pcmklog.report.notes.note_types import STEP_PARTS
 
 HEADINGS = {
-    "of-question": parts.QUESTION,
-    "of-cause": parts.CAUSE,
-    "of-impact": parts.IMPACT,
+    "of-question": headings.QUESTION,
+    "of-cause": headings.CAUSE,
+    "of-impact": headings.IMPACT,
     "of-state": STATE_HEADING,
-    "of-risks": parts.RISKS,
-    "of-timeline": parts.TIMELINE,
-    "of-evidence": parts.EVIDENCE,
+    "of-risks": headings.RISKS,
+    "of-timeline": headings.TIMELINE,
+    "of-evidence": headings.EVIDENCE,
     "actions": actions.HEADING,
-    "of-done": "Actions taken",
-    "of-remarks": "Remarks",
-    "of-doubts": parts.NOT_ESTABLISHED,
+    "of-done": headings.ACTIONS_TAKEN,
+    "of-remarks": headings.REMARKS,
+    "of-doubts": headings.NOT_ESTABLISHED,
 }
 """The parts that a draft can fill, in the order of reading, by the classes with which scripts and styles find them."""
 CLASSES = {heading: name for name, heading in HEADINGS.items()} | {
-    parts.WHAT_HAPPENED: "of-cause",
-    parts.OTHER_INCIDENTS: "of-others",
-    "Ruled out": "ruled-out",
-    "Planned work": "of-work",
-    "Findings": "of-findings",
+    headings.WHAT_HAPPENED: "of-cause",
+    headings.OTHER_INCIDENTS: "of-others",
+    headings.RULED_OUT: "ruled-out",
+    headings.PLANNED_WORK: "of-work",
+    headings.FINDINGS: "of-findings",
     "What these lines cannot show": "of-limits",
     "What to ask for": "of-limits",
-    "Not covered": "of-limits",
-    "Still needed": "of-limits",
+    headings.NOT_COVERED: "of-limits",
+    headings.STILL_NEEDED: "of-limits",
     "Procedure": "guide",
 }
 OPENING = ("of-question", "of-cause", "of-impact", "of-state", "of-risks")
@@ -76,11 +79,11 @@ def _find_class(section: Section) -> str:
 
 
 def arrange_rows(
-    rows: Sequence[PageRow], timeline: Markup, sentences: Sentences, headings: Mapping[str, str] = HEADINGS
+    rows: Sequence[PageRow], timeline: Markup, sentences: Sentences, titles: Mapping[str, str] = HEADINGS
 ) -> list[PageRow]:
     """Return a row for each part that a draft can fill, even an empty one, and then the other rows."""
     marked = [row._replace(content=_mark_sentences(row, sentences)) for row in rows]
-    slots = {name: PageRow(Markup.escape(text), name, Markup(""), is_hidden=True) for name, text in headings.items()}
+    slots = {name: PageRow(Markup.escape(text), name, Markup(""), is_hidden=True) for name, text in titles.items()}
     slots |= {row.css_class: row for row in marked if row.css_class in slots}
     slots["of-timeline"] = slots["of-timeline"]._replace(content=timeline, is_hidden=False)
     return [*slots.values(), *(row for row in marked if row.css_class not in slots)]
@@ -98,7 +101,7 @@ def list_incident_sentences(account: Account) -> Iterator[tuple[Text, str]]:
     """Yield our sentences about an incident.  The first of the cause is replaced instead of being left out."""
     narrative, resolve = account.narrative, account.writer.resolve
     impact = (*narrative["consequences"], *(line["reason"] for line in narrative["outages"]))
-    cause = (*narrative["cause_sentences"], *narrative["factors"], *narrative.get("settings", ()))
+    cause = (*narrative["cause_sentences"], *narrative["factors"], *narrative["settings"])
     yield from ((resolve(prose), "own") for prose in (*impact, *cause, *narrative["doubts"]))
     yield from ((text, "own") for text in background.list_responses(account.writer, has_times=False)[:1])
     yield from ((resolve(prose), "own leading") for prose in narrative["cause_sentences"][:1])
@@ -118,10 +121,9 @@ def list_cluster_sentences(writer: Writer, small: Sequence[Account] = ()) -> Ite
 
 
 def list_replaceable(account: Account) -> Iterator[tuple[object, str]]:
-    """Yield the steps and the outages that a draft can withdraw without replacing their whole part."""
+    """Yield the steps that a draft can withdraw without replacing their whole part."""
     writer = account.writer
     yield from ((writer.write_step(step), name) for step, name in _classify_steps(account))
-    yield from ((block, "interruptions") for block in parts.write_interruptions(writer))
 
 
 def _classify_steps(account: Account) -> Iterator[tuple[str, str]]:

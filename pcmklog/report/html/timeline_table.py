@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from markupsafe import Markup
 
 from pcmklog.report import facts
-from pcmklog.report.blocks.model import TableRow, end_sentence, spell_plainly
+from pcmklog.report.blocks.model import TableRow, spell_plainly
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.chart.marks import is_fault_event, number_events
 from pcmklog.report.html.chart import get_node_colours
@@ -19,7 +19,7 @@ from pcmklog.report.html.document import format_text
 from pcmklog.report.html.prose import format_line_link
 from pcmklog.report.narrative.keys.timeline import count_left_out
 from pcmklog.report.narrative.parts.account import KeyedEvent, apply_wording
-from pcmklog.report.narrative.parts.events import write_event_table
+from pcmklog.report.narrative.parts.events import write_event_table, write_own_words
 from pcmklog.report.narrative.types import EventLine
 from pcmklog.report.notes.restatements import trace_entry
 from pcmklog.report.notes.timeline_edits import list_event_keys, locate_event
@@ -81,7 +81,7 @@ def _format_row(writer: Writer, keyed: KeyedEvent, row: TableRow, number: int | 
     when, node, text, source = row.cells
     words = Markup('<span class="event-words">{}</span>').format(format_text(text))
     if keyed.key and "noted_text" in event:
-        original = format_text(end_sentence(writer.resolve(event["text"])))
+        original = format_text(write_own_words(writer, event))
         words += Markup('<span class="event-original" hidden data-internal>{}</span>').format(original)
     colour = get_node_colours(writer).get(event["node"] or "", 0)
     return ROW.format(

@@ -1,1 +1,1 @@
-"""The report and the post-mortem as Markdown, for a ticket."""
+"""Lay out documents as Markdown.  `document.py` is the renderer, and the other modules are the formats."""

@@ -39,6 +39,20 @@ def list_blocks(document: Document, level: int = 1) -> list[str]:
     return [*_write_block(Section(document.title, document.blocks), level)]
 
 
+def cut_document(document: Document, room: int, closing: Sequence[Block]) -> str:
+    """Return the beginning of a document within `room` characters, followed by some `closing` blocks."""
+    kept = []
+    for block in list_blocks(document):
+        if len(block) > room:
+            has_rows = block.startswith(("| ", "- ")) and "```" not in block
+            if has_rows:  # the first rows of a table or list are complete without the others
+                kept.append(block[:room].rpartition("\n")[0])
+            break
+        kept.append(block)
+        room -= len(block) + 2
+    return "\n\n".join(filter(None, (*kept, *_write_blocks(closing, 1)))) + "\n"
+
+
 def format_text(text: Text, *, is_in_table: bool = False) -> str:
     """Return a text on one line, with names as code."""
     parts = []

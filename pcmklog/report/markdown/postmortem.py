@@ -11,6 +11,7 @@ from pcmklog.report.document.postmortem import build_postmortem
 from pcmklog.report.facts import Report
 from pcmklog.report.markdown.document import list_blocks, render_document
 from pcmklog.report.markdown.markup import escape_markdown
+from pcmklog.report.narrative import headings
 
 
 def render(report: Report, image: str | None = None) -> str:
@@ -29,7 +30,7 @@ def render(report: Report, image: str | None = None) -> str:
 
 
 def _is_of_opening(block: Block) -> bool:
-    return not isinstance(block, Section) or block.is_inline or spell_plainly(block.heading) == "Summary"
+    return not isinstance(block, Section) or block.is_inline or spell_plainly(block.heading) == headings.SUMMARY
 
 
 def _link_chart(report: Report, image: str) -> str | None:

@@ -37,6 +37,8 @@ def lead_with_notes(report: Report, notes: CaseNotes) -> None:
     _add_conclusions(report, notes, repeats, events)
     if _has_established_cause(report, notes) and postmortem["mood"] == "healthy":
         postmortem["result"], postmortem["mood"], postmortem["actions"] = NOT_FOUND_BY_RULES, "warned", []
+    if not postmortem["incidents"]:
+        note_case.withdraw_review_title(report)
     if notes.get("by_model"):  # its word withdraws nothing else that the rules found or ask for
         return
     for incident in (*postmortem["incidents"], *postmortem.get("other_incidents", ())):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Literal
 
 from pcmklog.report import facts, wording
@@ -18,12 +18,15 @@ from pcmklog.report.blocks.model import (
     plain,
 )
 from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.keys.types import MAX_WHOLE_MESSAGE, Entry, Incident, NotedParts
-from pcmklog.report.narrative.parts.background import write_withheld
 from pcmklog.report.quotations import format_message
 from pcmklog.words import join_in_order
 
 TextPart = Literal["question", "cause", "impact", "state", "risks", "doubts"]
+CONCLUDED = "{} wrote the conclusion."
+CONCLUDED_SOME = "{} wrote the conclusion for {}."
+EDITED = "{} edited this report."
 MODEL_WARNING = (
     "A language model wrote the conclusion. Its quotations were checked, but not its reasoning or its commands."
 )
@@ -79,7 +82,7 @@ def write_remarks(writer: Writer, noted: Incident | NotedParts) -> list[Block]:
     done = make_list(map(writer.write_entry, noted.get("done", ())))
     remarks = (block for entry in noted.get("remarks", ()) for block in writer.write_entry(entry))
     withheld = write_withheld(writer, noted.get("withheld", ()))
-    return [*make_section("Actions taken", done), *make_section("Remarks", remarks), *withheld]
+    return [*make_section(headings.ACTIONS_TAKEN, done), *make_section(headings.REMARKS, remarks), *withheld]
 
 
 def write_byline(writer: Writer) -> list[Block]:
@@ -102,7 +105,31 @@ def _name_author(writer: Writer) -> str:
     conclusions = facts.get_rows(facts.get_section(writer.report, "case_notes"), "conclusions")
     has_main_incident = any(one.get("is_whole_case") and one["incident"] for one in conclusions)
     if "cause" in writer.noted or (concluded and has_main_incident):
-        return f"{author} wrote the conclusion."
+        return CONCLUDED.format(author)
     if concluded:
-        return f"{author} wrote the conclusion for incident{'s' if concluded[1:] else ''} {join_in_order(concluded)}."
-    return f"{author} edited this report."
+        return CONCLUDED_SOME.format(author, f"incident{'s' if concluded[1:] else ''} {join_in_order(concluded)}")
+    return EDITED.format(author)
+
+
+def write_statements(writer: Writer) -> Iterator[Block]:
+    """Yield what notes say apart from the incidents."""
+    for statement in writer.postmortem.get("statements", ()):
+        if statement.get("is_whole_case") or (writer.reader == "customer" and statement.get("is_for_engineer")):
+            continue
+        blocks = [block for entry in statement["entries"] for block in writer.write_entry(entry)]
+        blocks += (block for step in statement["steps"] for block in writer.write_step(step))
+        blocks += write_withheld(writer, statement.get("withheld", ()))
+        if blocks:
+            attribution = make_paragraphs(
+                plain(statement["attribution"] if writer.reader == "engineer" else ""), tone="quiet"
+            )
+            yield from make_section(writer.mark(statement["title"]), [*attribution, *blocks])
+
+
+def write_withheld(writer: Writer, texts: Sequence[str]) -> list[Block]:
+    """Return the parts of notes that are not for the customer; nothing for that reader."""
+    if writer.reader == "customer":
+        return []
+    return make_section(
+        "Notes that the customer does not see", (one for text in texts for one in writer.write_step(text))
+    )

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from pcmklog.report.code_blocks import fence_code, join_texts, omit_code, split_code
 from pcmklog.report.narrative.keys.plan_parts import list_plan_steps
-from pcmklog.report.narrative.keys.types import NOTES, Entry, Incident, Postmortem, make_entry, select_entries
+from pcmklog.report.narrative.keys.types import NOTES, Entry, Incident, Postmortem, make_entry
 from pcmklog.report.notes.note_steps import list_noted_steps
 from pcmklog.report.notes.note_types import TEXT_PARTS, Conclusion
 from pcmklog.report.wording import describe_open_question, flatten_text
@@ -57,12 +57,19 @@ def add_unproven_answer(postmortem: Postmortem, incident: Incident | None, concl
 
 def describe_own_finding(incident: Incident) -> Entry:
     """Return the headline and cause of the rules, to stand beside the model's."""
-    causes = select_entries(incident, "cause") if incident["grade"] == "cause" else []
-    texts = [f'{entry["text"]} "{entry["quote"]}"' if entry["quote"] else entry["text"] for entry in causes[:1]]
+    sentences = ("pcmklog's own finding:", full_stop(incident["title"]["text"]), _describe_own_cause(incident))
+    return make_entry(" ".join(filter(None, sentences))) | {"grade": "cause"}
+
+
+def _describe_own_cause(incident: Incident) -> str:
     if incident["grade"] != "cause":
-        texts.append(f"{describe_open_question(incident.get('open_question'))}.")
-    text = " ".join(("pcmklog's own finding:", full_stop(incident["title"]["text"]), *texts))
-    return make_entry(text) | {"grade": "cause"}
+        return f"{describe_open_question(incident['open_question'])}."
+    if incident["not_established"]:
+        return incident["not_established"]
+    for entry in incident["cause"]:
+        if entry["grade"] == "cause":
+            return f'{entry["text"]} "{entry["quote"]}"' if entry["quote"] else entry["text"]
+    return ""
 
 
 def restore_findings(incident: Incident, own_finding: Entry) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from copy import deepcopy
 
+from pcmklog.report.facts import Report, format_cluster_name
 from pcmklog.report.narrative.keys.types import Incident, NotedParts, Postmortem, Statement
 from pcmklog.report.notes import note_parts
 from pcmklog.report.notes.note_incident import withdraw_steps
@@ -47,6 +48,19 @@ def conclude_case(postmortem: Postmortem, conclusion: Conclusion, statement: Sta
         shown = (event for event in ours if not event.get("is_hidden"))
         postmortem["other_events"] = [event | {"text": []} if "noted_text" in event else event for event in shown]
     parts["events"] = [event for event in select_added_events(ours, added) if not event.get("is_hidden")]
+
+
+def has_disputing_part(parts: NotedParts) -> bool:
+    """Return whether an author has written a part that could contradict the result of a report without an incident."""
+    return not parts.keys().isdisjoint(("title", "cause", "impact", "state"))
+
+
+def withdraw_review_title(report: Report) -> None:
+    """Put the cluster's name in the place of a result that notes could contradict."""
+    postmortem: Postmortem = report["postmortem"]
+    has_statement = any(not statement.get("is_whole_case") for statement in postmortem["statements"])
+    if has_statement or has_disputing_part(postmortem.get("noted", {})):
+        postmortem["title"] = format_cluster_name(report)
 
 
 def withdraw_replaced(postmortem: Postmortem) -> None:

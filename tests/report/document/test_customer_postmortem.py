@@ -5,18 +5,24 @@ import re
 import pytest
 
 from pcmklog.report import render
-from pcmklog.report.markdown.markup import format_prose
+from pcmklog.report.blocks.model import Document, plain
+from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.markdown.document import render_document
 from pcmklog.report.narrative.keys.types import make_entry
 from pcmklog.report.narrative.parts.customer_steps import adapt_report, adapt_steps, list_guides
 from pcmklog.rules.advice.runbook import load_guides, load_runbooks
 from tests.support.advice import SOURCES
 from tests.support.documents import fold
 from tests.support.paths import SAMPLES
+from tests.support.report_samples import healthy
 from tests.support.reports import sample_report
 
 
 def test_consecutive_commands_are_one_block():
-    assert format_prose("Look:\n`a`\n`b`\nOn n2:\n`c`") == "Look:\n\n```sh\na\nb\n```\n\nOn n2:\n\n```sh\nc\n```"
+    blocks = Writer(healthy(), "customer").write_step("Look:\n`a`\n`b`\nOn n2:\n`c`")
+    assert (
+        render_document(Document(plain("T"), blocks)) == "# T\n\nLook:\n\n```sh\na\nb\n```\n\nOn n2:\n\n```sh\nc\n```\n"
+    )
 
 
 def test_a_reference_to_any_guide_becomes_its_title_and_keeps_its_condition():

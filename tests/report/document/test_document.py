@@ -163,8 +163,12 @@ def test_the_first_screen_has_the_short_answers_and_the_last_repeats_the_title(b
 
 
 @pytest.mark.parametrize("form", ["text", "postmortem", "md"])
-def test_a_report_without_narratives_still_shows_its_cause_and_steps(form):
+def test_a_report_without_narratives_shows_the_title_of_its_finding_the_outage_and_the_steps(form):
     report = copy.deepcopy(sample_report(LATE_DATABASE))
     del report["postmortem"]["narrative"], report["postmortem"]["incidents"][0]["narrative"]
     printed = fold(render(report, form))
-    assert all(words in printed for words in ("mariadb.service", "10:52:28", "systemctl daemon-reload"))
+    (incident,) = report["incidents"]
+    finding = next(row for row in report["findings"] if row["id"] == incident["headline"])
+    assert f"does not give the details of the cause. {fold(finding['title'])}" in printed
+    assert fold(report["postmortem"]["incidents"][0]["impact"][0]["text"]) in printed
+    assert "systemctl daemon-reload" in printed

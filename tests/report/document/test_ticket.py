@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from pcmklog.report.markdown import ticket
+from pcmklog.report.markdown.markup import escape_markdown
 from pcmklog.report.text import summary
 from tests.support.documents import fold
 from tests.support.paths import ROOT
@@ -147,18 +148,18 @@ def test_ticket_has_both_clocks_where_they_differ() -> None:
     ],
 )  # fmt: skip
 def test_no_tracker_finds_somebody_to_tell_or_something_to_link(said: str) -> None:
-    assert ticket.escape_markdown(f"it said {said}, then *{said}*") == f"it said `{said}`, then \\*`{said}`\\*"
+    assert escape_markdown(f"it said {said}, then *{said}*") == f"it said `{said}`, then \\*`{said}`\\*"
 
 
 @pytest.mark.parametrize("said", ["resource vip#1", "4 # 5", "a @ b", "100%", "state=3"])
 def test_what_no_tracker_links_is_no_code(said: str) -> None:
-    assert "`" not in ticket.escape_markdown(said)
+    assert "`" not in escape_markdown(said)
 
 
 def test_ticket_gives_the_steps_as_a_list_and_always_a_next_one() -> None:
     report = rich()
     report["findings"][3]["advice"] = "1. Look.\n2. Mend it."
-    assert "**What to do**\n\n1. Look.\n2. Mend it." in ticket.render(report)
+    assert "**What to do**\n\n1. Look.\n\n2. Mend it." in ticket.render(report)
     assert "## What to do\n\nIf a service failed anyway" in ticket.render(healthy())
 
 
@@ -173,3 +174,17 @@ def test_ticket_says_which_time_range_was_asked_for() -> None:
     asked = {"since": "2026-11-22T06:46:00.000Z", "until": "2026-11-22T06:50:00.000Z", "outside": {"findings": 2}}
     said = ticket.render(rich() | {"window": asked})
     assert "only the time range 2026-11-22 06:46:00 – 06:50:00 UTC. It leaves out 2 findings.\n" in said  # noqa: RUF001 - meant
+
+
+def test_a_long_ticket_omits_the_last_findings_and_counts_them() -> None:
+    report = rich()
+    report["findings"] += [
+        finding(number, f"USR{number}", "error", "pcmk-1", "06:50:00.000", "It failed. " * 20)
+        for number in range(100, 160)
+    ]
+    said = ticket.render(report)
+    assert ticket.LONGEST - 1000 < len(said) <= ticket.LONGEST
+    codes = {row["code"] for row in report["findings"]}
+    shown = set(re.findall(r"(?m)^(?:###|-) f\d+ (\w+)", said.partition("# Details")[2]))
+    assert f"*… and {len(codes - shown)} more finding codes.*" in said
+    assert said.endswith("explains a finding.*\n")

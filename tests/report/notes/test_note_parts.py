@@ -14,6 +14,7 @@ from pcmklog.query.notes.labels import LABELS, PART_LABELS
 from pcmklog.query.notes.parse import parse_notes
 from pcmklog.report import render
 from pcmklog.report.notes.apply import lead_with_notes
+from pcmklog.report.notes.timeline_edits import list_event_keys
 from tests.support.documents import fold
 from tests.support.logs import bundle, text
 from tests.support.paths import ROOT, SAMPLES
@@ -364,3 +365,44 @@ def test_a_title_replaces_the_line_of_a_small_incident(tmp_path, title, line):
     postmortem = write(apply(f"Summary: The title\n## i2\nSummary: {title}"))
     assert postmortem.startswith("# The title\n")
     assert re.fullmatch(line, cut(postmortem, "Other incidents"))
+
+
+def test_an_impact_leaves_the_outages_outside_its_incident():
+    apply = prepare(examine_once(SAMPLES / "bundles/plugin-v0-child-killed.tar.bz2"))
+    others = cut(write(apply("Author: Dana")), "Other incidents")
+    assert "down" in others
+    assert cut(write(apply("Impact: The impact.")), "Other incidents") == others
+
+
+def test_a_reworded_entry_has_only_the_words_of_the_author():
+    def estimate_first_entry(incident):
+        entry = incident["narrative"]["timeline"][0]
+        entry |= {"earliest": None, "latest": entry["at"], "count": 2, "last": entry["at"]}
+
+    apply = prepare(examine_once(ARBITER), estimate_first_entry)
+    report = apply("Author: Dana")
+    assert re.search(r"\(by [\d:]+\)\. This happened 2 times", write(report))
+    key = list_event_keys(report["postmortem"]["incidents"][0]["narrative"]["timeline"])[0]
+    reworded = apply(f"Reword entry: {key} We began.")
+    assert re.search(r"\| \**We began\.\** \|", write(reworded))
+    original = re.search(r'<span class="event-original".*?</td>', render(reworded, "html"))
+    assert "This happened 2 times" in original[0]
+
+
+@pytest.mark.parametrize("notes", ["", "Title: The title", "Impact: The impact.", "Cause: The cause."])
+def test_the_json_report_has_the_title_of_a_review(healthy, notes):
+    report = healthy(f"Author: Dana\n{notes}")
+    assert fold(write(report).splitlines()[0]) == f"# {report['postmortem']['title']}"
+
+
+@pytest.mark.parametrize(
+    ("notes", "cell"),
+    [
+        ("Cause: Not established, but maybe a disk.", "Not established, but maybe a disk."),
+        ("Cause: Unknown at this time.", "Unknown at this time."),
+        ("Rejected: The order was right.", "Not established."),
+    ],
+)
+def test_the_table_of_incidents_says_once_that_a_cause_is_open(several, notes, cell):
+    row = re.search(r"(?m)^\| i1 \|.*", write(several(f"## i1\n{notes}")))
+    assert row[0].endswith(f"| {cell} |")

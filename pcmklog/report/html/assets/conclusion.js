@@ -179,9 +179,8 @@ class StoryWriter {
   #withdrawRepetitions(root) {
     const { fields, incident } = this.#section;
     if (fields.doubts.trim()) hide(this.#find(".row.of-limits"));
-    const selectors = [fields.impact.trim() && ".interruptions", fields.risks.trim() && ".of-risk"].filter(Boolean);
     if (!this.#section.keepsOthers) hide(this.#find(".row.of-others"));
-    else if (selectors.length) this.#thinOut("of-others", selectors.join(", "));
+    else if (fields.risks.trim()) this.#thinOut("of-others", ".of-risk");
     for (const downtime of fields.impact.trim() ? findAll(`[data-downtime-of="${incident}"]`, root) : []) {
       hide([downtime]);
       downtime.after(make("span", "drafted", "–"));

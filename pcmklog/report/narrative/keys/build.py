@@ -33,6 +33,8 @@ from pcmklog.report.narrative.keys.types import (
     list_entries,
     make_entry,
 )
+from pcmklog.report.narrative.prose import spell, unmarked
+from pcmklog.report.narrative.types import Prose
 from pcmklog.report.notes.anchors import resolve_heading
 from pcmklog.rules.engine.causes import restates_cause
 from pcmklog.words import day, full_stop, listing
@@ -84,7 +86,7 @@ def build_postmortem(  # noqa: PLR0913 - all but four have a default
     checks = facts.get_section(report, "checks")
     traps, left_out = _choose_traps([row for row in facts.get_rows(checks, "failed") if named.isdisjoint(row["ids"])])
     return {
-        "title": _write_title(report, incidents),
+        "title": _write_title(report, incidents) if incidents else result.text,
         "result": result.text,
         "mood": result.mood,
         "assumed": describe_assumed_year(report),
@@ -132,13 +134,11 @@ def _list_actions(report: Report, result: Result) -> list[str]:
     return [*filter(None, [report["verdict"]["next"] or general])]
 
 
-def add_planned_work(report: Report, postmortem: Postmortem, work: Sequence[WorkEntry], next_step: str) -> None:
+def add_planned_work(postmortem: Postmortem, work: Sequence[WorkEntry], next_step: str) -> None:
     """Add the planned work.  Without an incident, the post-mortem is the record of that, and asks for what is left."""
     postmortem["planned_work"] = sorted(work, key=lambda entry: entry["began"])
     if postmortem["incidents"] or not work:
         return
-    if any(entry["outcome"] != "unfinished" or entry["actions"] for entry in work):  # more than the last shutdown
-        postmortem["title"] = f"Change record: {facts.format_cluster_name(report)}"
     if left := [*dict.fromkeys(step for entry in work for step in entry["actions"])]:
         postmortem["actions"] = [*dict.fromkeys(filter(None, (*left, next_step)))]
 
@@ -204,7 +204,22 @@ def _write_others(
 def _write_title(report: Report, incidents: Sequence[Incident]) -> str:
     dates = sorted({incident["date"] for incident in incidents} - {""})
     when = f", {' to '.join(dict.fromkeys((dates[0], dates[-1])))}" if dates else ""
-    return f"{'Post-mortem' if incidents else 'Log review'}: {facts.format_cluster_name(report)}{when}"
+    return f"Post-mortem: {facts.format_cluster_name(report)}{when}"
+
+
+def add_review_title(report: Report, postmortem: Postmortem) -> None:
+    """Give a post-mortem without an incident the title that its documents have.  This needs the narrative."""
+    if not postmortem["incidents"]:
+        postmortem["title"] = spell(choose_review_title(report, postmortem))
+
+
+def choose_review_title(report: Report, postmortem: Postmortem) -> Prose:
+    """Return the title of a report without an incident: that nothing failed if that is certain, or else the result."""
+    title = postmortem["narrative"]["title"] if "narrative" in postmortem else []
+    has_doubt = facts.is_excerpt(report) or facts.get_rows(report, "open_lines") or postmortem["summary"]
+    if title and postmortem["mood"] == "healthy" and not has_doubt:
+        return title
+    return unmarked(postmortem["result"])
 
 
 def _summarize(report: Report) -> list[Entry]:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from pcmklog.incidents.outage_sentences import format_downtime
 from pcmklog.report import wording
 from pcmklog.report.narrative.keys.types import Downtime, OverviewRow
 from pcmklog.report.narrative.lengths import spell_range
@@ -32,13 +31,3 @@ def format_total(total: Downtime) -> str:
     if total["downtime_s"] is not None:
         over = spell_range(total.get("downtime_min_s") or 0.0, total.get("downtime_max_s"))
     return ", ".join(filter(None, (times(count), over, "still down" if total["is_down"] else "")))
-
-
-def format_length(row: Downtime) -> str:
-    """Return a downtime, or its bounds."""
-    if row["is_down"]:
-        return "until the logs end"
-    if row["downtime_s"] is None:
-        return wording.UNKNOWN
-    seconds = row["downtime_s"]  # a report of an earlier release has no bounds
-    return format_downtime(seconds, row.get("downtime_min_s", seconds) or 0.0, row.get("downtime_max_s", seconds))

@@ -11,13 +11,12 @@ from pcmklog.report.narrative.types import ClusterNarrative, EventLine, Narrativ
 
 Part = Literal[
     "impact", "trigger", "failure", "cause", "suspects", "evidence", "nearby", "worse", "related", "ruled_out", "state",
-    "done", "remarks", "grounds", "exposure", "reactions", "key_lines",
+    "done", "remarks", "grounds", "reactions", "key_lines",
 ]  # fmt: skip
 LABELS: dict[Part, str] = {
     "impact": "Impact",
     "trigger": "Trigger",
     "failure": "Failure",
-    "exposure": "Exposed by",
     "cause": "Root cause",
     "grounds": "Explanation",
     "suspects": "Possible causes",
@@ -324,7 +323,7 @@ class Incident(Steps):
     trigger: list[Entry]
     grade: str  # what is known: the cause, a suspect, or only the failure
     failure: list[Entry]
-    cause: list[Entry]  # all that is known on the cause, of any grade; views show `select_entries`
+    cause: list[Entry]  # all that is known on the cause, of any grade
     not_established: str  # what stands in the place of a cause
     open_question: NotRequired[str | None]  # of the rules: cause, first failure, or origin of a reported reason
     grounds: NotRequired[list[Entry]]  # how the cause leads to the failure, and the tests that it has passed
@@ -516,25 +515,9 @@ def omit_from_summary(entry: Entry) -> Entry:
     return entry
 
 
-def select_entries(incident: Incident, part: Part) -> list[Entry]:
-    """Return what a view shows under a heading: under "Cause" only causes, or that none is established."""
-    if part in ("trigger", "exposure"):
-        is_wanted = part == "exposure"
-        return [entry for entry in incident.get("trigger", ()) if entry.get("is_exposure", False) == is_wanted]
-    if part in ("grounds", "key_lines") and is_concluded(incident):
-        return []
-    if part != "cause" or "grade" not in incident:  # a stored report of an earlier release has no grades
-        return incident.get(part, [])
-    if is_concluded(incident):
-        return incident["cause"]
-    if incident["not_established"]:
-        return [make_entry(incident["not_established"])]
-    return [entry for entry in incident["cause"] if entry["grade"] == "cause"]
-
-
 def list_entries(incident: Incident) -> list[Entry]:
     """Return the statements of all parts, also those that no view shows."""
-    return [entry for part in LABELS if part != "exposure" for entry in incident.get(part, ())]
+    return [entry for part in LABELS for entry in incident.get(part, ())]
 
 
 def is_concluded(incident: Incident) -> bool:

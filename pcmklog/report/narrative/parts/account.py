@@ -27,14 +27,13 @@ from pcmklog.report.narrative.keys.types import (
     Incident,
     NotedParts,
     is_concluded,
-    select_entries,
 )
-from pcmklog.report.narrative.types import NOT_FOUND, EventLine, Narrative, Prose
+from pcmklog.report.narrative.parts.fallback import NO_DETAILS, write_fallback
+from pcmklog.report.narrative.types import NOT_FOUND, EventLine, Prose
 from pcmklog.report.notes.restatements import EntryTraces, is_edited, trace_entry
 from pcmklog.report.notes.timeline_edits import list_event_keys, locate_event, select_added_events
 from pcmklog.report.notes.withdrawal import restates_any, restates_elsewhere
 
-NO_DETAILS = "This report does not give the details of the cause."
 SMALL_OUTAGE_S = 60.0
 MAX_SMALL_OUTAGES = 3  # more incidents with an outage need a table
 
@@ -51,12 +50,12 @@ class Account:
 
     def __init__(self, writer: Writer, incident: Incident) -> None:
         self.writer, self.incident = writer, incident
-        self.narrative = incident.get("narrative") or _read_entries(incident)
         self.is_concluded = is_concluded(incident)
         self.noted: NotedParts = incident.get("noted", {})
         self.is_overruled = "cause" in self.noted  # also if the notes on another incident reject the same cause
         rows = facts.get_rows(writer.report, "incidents")
         self.row: Row = next((row for row in rows[incident["number"] - 1 :] if row["id"] == incident["id"]), {})
+        self.narrative = incident.get("narrative") or write_fallback(incident, self.row, writer.findings)
 
     @property
     def is_established(self) -> bool:
@@ -124,8 +123,7 @@ class Account:
         """What replaces our cause if that restates an edited entry.  It restates no entry itself."""
         if not self.narrative["is_established"]:
             return plain(NOT_FOUND)
-        brief = self.narrative.get("brief")
-        heading = end_sentence(self.writer.resolve(brief["cause_heading"])) if brief else []
+        heading = end_sentence(self.writer.resolve(self.narrative["brief"]["cause_heading"]))
         entries = [*map(trace_entry, self.narrative["timeline"])]
         return heading if heading and not restates_any(heading, entries) else plain(NO_DETAILS)
 
@@ -201,34 +199,6 @@ def apply_wording(event: EventLine) -> EventLine:
 
 def _is_citation(entry: Entry) -> bool:
     return entry.get("basis") == NOTES and bool(entry["lines"] or entry.get("unverified"))
-
-
-def _read_entries(incident: Incident) -> Narrative:
-    """Return a narrative made of the plain entries, for an incident whose wording had an internal error."""
-    automatic: Incident = {**incident, **incident.get("automatic", {})}  # type: ignore[typeddict-item]
-    causes = select_entries(automatic, "cause")
-    is_established = bool(causes) and not automatic.get("not_established")
-    title = _join_entries([automatic["title"]])
-    failures = [*incident["trigger"], *incident["failure"]]
-    cause = _join_entries(causes if is_established else failures) or title
-    lines = (line for entry in (*automatic["cause"], *failures, *incident["evidence"]) for line in entry["lines"])
-    proofs = {facts.format_location(line): line for line in lines}
-    return {
-        "title": title, "event": title, "impact": _join_entries(automatic["impact"]), "consequences": [],
-        "outages": [], "downtime": [], "longest_outage_s": None, "fenced": [], "is_established": is_established,
-        "cause_sentences": [cause] if is_established else [[NOT_FOUND], cause], "cause": cause, "error": [],
-        "deciding_error": [], "leading_change": [], "factors": [_join_entries([one]) for one in incident["worse"]],
-        "evidence": [[{"kind": "quote", "text": "", "line": line}] for line in proofs.values()],
-        "explanation": [], "usual_causes": [], "possible_causes": [], "doubts": [],
-        "risks": [], "violations": [], "began_with_failback": False, "timeline": [],
-        "final_state": _join_entries(incident["state"]),
-    }  # fmt: skip
-
-
-def _join_entries(entries: Sequence[Entry]) -> Prose:
-    texts = (wording.flatten_text(f"{entry['text']} {entry.get('quote', '')}") for entry in entries)
-    joined = " ".join(filter(None, texts))
-    return [{"kind": "unmarked", "text": joined}] if joined else []
 
 
 def list_accounts(writer: Writer) -> list[Account]:

@@ -18,7 +18,8 @@ from pcmklog.report.blocks.model import (
     plain,
 )
 from pcmklog.report.blocks.writer import Writer
-from pcmklog.report.facts import Report, Row
+from pcmklog.report.narrative import headings
+from pcmklog.report.narrative.keys.scope import list_usual_limits
 from pcmklog.report.narrative.keys.types import (
     LINES_HEADING,
     Entry,
@@ -29,34 +30,9 @@ from pcmklog.report.narrative.keys.types import (
 )
 from pcmklog.report.notes.withdrawal import omit_restatements
 from pcmklog.report.quotations import describe_command_zone
+from pcmklog.state.procedures.model import load_procedures
 
 MAX_WORK, MAX_WORK_STEPS = 8, 30
-PRODUCTS = ("corosync", "cman", "pacemaker")
-CLOCKS_APART_S = 0.05
-
-
-def write_statements(writer: Writer) -> Iterator[Block]:
-    """Yield what notes say apart from the incidents."""
-    for statement in writer.postmortem.get("statements", ()):
-        if statement.get("is_whole_case") or (writer.reader == "customer" and statement.get("is_for_engineer")):
-            continue
-        blocks = [block for entry in statement["entries"] for block in writer.write_entry(entry)]
-        blocks += (block for step in statement["steps"] for block in writer.write_step(step))
-        blocks += write_withheld(writer, statement.get("withheld", ()))
-        if blocks:
-            attribution = make_paragraphs(
-                plain(statement["attribution"] if writer.reader == "engineer" else ""), tone="quiet"
-            )
-            yield from make_section(writer.mark(statement["title"]), [*attribution, *blocks])
-
-
-def write_withheld(writer: Writer, texts: Sequence[str]) -> list[Block]:
-    """Return the parts of notes that are not for the customer; nothing for that reader."""
-    if writer.reader == "customer":
-        return []
-    return make_section(
-        "Notes that the customer does not see", (one for text in texts for one in writer.write_step(text))
-    )
 
 
 def write_work(writer: Writer, work: Sequence[WorkEntry], *, has_steps: bool = False) -> list[Block]:
@@ -68,7 +44,7 @@ def write_work(writer: Writer, work: Sequence[WorkEntry], *, has_steps: bool = F
         kept = omit_restatements([writer.mark(wording.date_work(writer.report, entry))], writer.edited_entries)
         items.append([*make_paragraphs(*kept), *list_texts(steps)])
     more = f"The HTML report has {len(work) - MAX_WORK} more." if work[MAX_WORK:] else ""
-    return make_section("Planned work", [*make_list(items), *make_paragraphs(plain(more))])
+    return make_section(headings.PLANNED_WORK, [*make_list(items), *make_paragraphs(plain(more))])
 
 
 def select_unfinished(work: Sequence[WorkEntry]) -> list[WorkEntry]:
@@ -158,7 +134,7 @@ def mention_risks(writer: Writer) -> list[Block]:
 
 def write_needed(writer: Writer) -> list[Block]:
     """Return the section on what the customer still has to send."""
-    return make_section("Still needed", list_needed(writer))
+    return make_section(headings.STILL_NEEDED, list_needed(writer))
 
 
 def list_needed(writer: Writer, introduction: str = "") -> list[Block]:
@@ -183,41 +159,16 @@ def write_limits(writer: Writer, entries: Sequence[Entry]) -> list[Block]:
     for entry in entries:
         lines = list_texts(writer.cite([writer.quote_line(line)], [line]) for line in entry["lines"])
         items.append([*make_paragraphs(writer.mark(entry["text"])), *lines])
-    return make_section("Not covered", make_list(items))
+    return make_section(headings.NOT_COVERED, make_list(items))
 
 
-def write_node_remarks(writer: Writer) -> list[Block]:
-    """Return the nodes whose last startup or shutdown failed, whose clock was wrong, or that differ from the others."""
-    report = writer.report
-    remarks = ((node, _remark_on_node(report, node)) for node in facts.get_rows(report, "nodes"))
-    texts = ([Piece(str(node.get("name")), "name"), Piece(f": {said}.")] for node, said in remarks if said)
-    return make_section("Nodes", list_texts(texts))
+def select_changes(work: Sequence[WorkEntry]) -> list[WorkEntry]:
+    """Return the planned work that changed the cluster, or that deviated from its procedure."""
+    changes = {procedure.name for procedure in load_procedures() if procedure.is_change}
+    return [entry for entry in work if entry["deviations"] or entry["procedure"] in changes]
 
 
-def _name_versions(node: Row) -> str:
-    known = facts.get_versions(node, " (estimated)")
-    return ", ".join(f"{facts.format_product_name(name)} {known[name]}" for name in PRODUCTS if known.get(name))
-
-
-def _remark_on_node(report: Report, node: Row) -> str:
-    nodes = facts.get_rows(report, "nodes")
-    remarks = []
-    if len({*map(_name_versions, facts.list_members(report))} - {""}) > 1:
-        remarks.append(_name_versions(node))
-    runs = facts.count_starts_and_stops(report, node.get("name"))
-    if runs.last != wording.UNKNOWN and not runs.well:
-        remarks.append(f"last {runs.last}{', but not without problems' if runs.is_complete else ''}")
-    remarks.append(_remark_on_clock(report, node))
-    if node.get("stack") and len({one["stack"] for one in nodes if one.get("stack")}) > 1:
-        remarks.append(f"stack {node['stack']}")
-    return "; ".join(filter(None, remarks))
-
-
-def _remark_on_clock(report: Report, node: Row) -> str:
-    clock = facts.get_section(node, "clock")
-    offset = clock.get("offset_s")
-    if offset is not None:
-        return f"clock {offset:+.1f} s" if abs(offset) >= CLOCKS_APART_S else ""
-    is_missed = not facts.is_excerpt(report) or any(row["kind"] == "clock" for row in facts.get_rows(report, "lacks"))
-    is_adrift = len(facts.get_rows(report, "nodes")) > 1 and clock.get("reference")
-    return "clock offset not known" if is_adrift and is_missed else ""
+def select_unusual_limits(writer: Writer) -> list[Entry]:
+    """Return what the logs do not cover, without the limits that apply to every bundle."""
+    usual = list_usual_limits(writer.report)
+    return [entry for entry in writer.postmortem["not_covered"] if entry["text"] not in usual]

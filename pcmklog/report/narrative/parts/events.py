@@ -26,7 +26,7 @@ def write_event_table(writer: Writer, events: Sequence[EventLine], date: str, *,
             rows.append(TableRow([[], [], plain(gap), []]))
         when = ["about" if event["is_estimate"] else "", day if day != previous_day else "", time]
         node = [Piece(event["node"], "name")] if event["node"] else []
-        cells = [plain(" ".join(filter(None, when))), node, _write_event(writer, event, day), _cite(writer, event)]
+        cells = [plain(" ".join(filter(None, when))), node, _write_event(writer, event), _cite(writer, event)]
         rows.append(TableRow(cells, EVENT_COLUMN if event["is_milestone"] else None))
         previous_day, latest = day, max(latest, event["at"], str(event.get("last") or ""))
     heads = (f"Time ({wording.get_zone_name()})", "Node", "Event", "Source")
@@ -51,8 +51,14 @@ def _measure_seconds(since: str, until: str) -> float:
     return (datetime.fromisoformat(until) - datetime.fromisoformat(since)).total_seconds()
 
 
-def _write_event(writer: Writer, event: Mapping[str, Any], day: str) -> Text:
-    """Return the sentence of a row, with the range of an estimated time and the number of its repeats."""
+def _write_event(writer: Writer, event: Mapping[str, Any]) -> Text:
+    """Return the text of a row.  An author's words replace all of ours."""
+    return end_sentence(writer.resolve(event["text"])) if "noted_text" in event else write_own_words(writer, event)
+
+
+def write_own_words(writer: Writer, event: Mapping[str, Any]) -> Text:
+    """Return our sentence for a row, with the range of an estimated time and the number of its repeats."""
+    day = _split_time(event["at"])[0]
 
     def spell_time(at: str) -> str:
         own_day, time = _split_time(at)

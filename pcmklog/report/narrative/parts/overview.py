@@ -15,15 +15,16 @@ from pcmklog.report.blocks.model import (
     end_sentence,
     join_texts,
     make_paragraphs,
+    make_section,
     plain,
-    spell_plainly,
 )
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.code_blocks import extract_opening
-from pcmklog.report.document.parts import write_outage_table
 from pcmklog.report.narrative.parts.account import Account
+from pcmklog.report.narrative.parts.answer import write_outage_table
 from pcmklog.report.narrative.parts.environment import name_cluster
 from pcmklog.report.narrative.types import InterruptionRow
+from pcmklog.report.notes.note_incident import NOT_ESTABLISHED
 from pcmklog.words import join_in_order, natural, times
 
 MAX_SINGLE_ROWS = 40  # of more incidents, those with the same cause share a row
@@ -44,6 +45,30 @@ def name_incidents(writer: Writer) -> Text:
     """Return the title of a document on several incidents."""
     count = plain(f"{len(facts.get_rows(writer.report, 'incidents')):,} incidents")
     return join_texts(count, name_cluster(writer.report), separator=" in ")
+
+
+def name_postmortem(writer: Writer) -> Text:
+    """Return the same with the kind of the document."""
+    label = "Post-mortem: " if writer.reader == "customer" else "Analysis: "
+    return [*plain(label), *name_incidents(writer)]
+
+
+def name_most_urgent(account: Account) -> Text:
+    """Return the result of a summary of several incidents."""
+    return join_texts(name_incidents(account.writer), end_sentence(account.title), separator=". The most urgent: ")
+
+
+def name_section(account: Account) -> Text:
+    """Return the heading of one of several incidents."""
+    return [*plain(f"Incident {account.incident['id']}: "), *account.title]
+
+
+def introduce_most_urgent(account: Account, count: int | None = None) -> list[Block]:
+    """Return which incident the short answer is about.  `count` is the number of all incidents."""
+    name = account.incident["id"]
+    if count is None:
+        return make_paragraphs(plain(f"This is {name}, the most urgent incident."))
+    return make_paragraphs(plain(f"This is incident {name}, the most urgent of {count:,}."))
 
 
 def name_outage_list(writer: Writer) -> Text:
@@ -127,6 +152,11 @@ def write_folded_interruptions(writer: Writer) -> list[Block]:
     return write_outage_table(writer, narrative["interruptions"])
 
 
+def write_other_interruptions(writer: Writer) -> list[Block]:
+    """Return the same as a section."""
+    return make_section("Other interruptions", write_folded_interruptions(writer))
+
+
 def _get_interruptions(writer: Writer) -> list[InterruptionRow]:
     narrative = writer.postmortem.get("narrative")
     return narrative.get("interruption_rows", []) if narrative else []
@@ -171,7 +201,9 @@ def describe_cause_briefly(account: Account) -> Text:
         text = account.writer.read_markup(extract_opening(account.noted["cause"]))
     elif account.is_withdrawn(text):
         text = account.plain_cause if account.is_established else []
-    elif account.is_established and (heading := account.narrative.get("brief", {}).get("cause_heading")):
+    elif account.is_established and (heading := account.narrative["brief"]["cause_heading"]):
         text = end_sentence(account.writer.resolve(heading))
-    is_said = spell_plainly(text).startswith("Not established")
-    return text if account.is_established or is_said else join_texts(plain("Not established."), text)
+    # A cause in notes counts as not established only if it begins by saying so.
+    if account.is_established or (account.is_overruled and text):
+        return text
+    return join_texts(plain(NOT_ESTABLISHED), text)

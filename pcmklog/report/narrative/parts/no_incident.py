@@ -1,0 +1,89 @@
+"""Write the title and the short answer of a report without an incident."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from pcmklog.report import facts
+from pcmklog.report.blocks.model import (
+    Block,
+    Text,
+    join_texts,
+    make_paragraphs,
+    make_part,
+    plain,
+)
+from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.log_excerpt.excerpt import describe_events
+from pcmklog.report.narrative import headings
+from pcmklog.report.narrative.keys.build import choose_review_title
+from pcmklog.report.narrative.parts import answer
+from pcmklog.report.notes import authored
+from pcmklog.report.notes.note_case import has_disputing_part
+from pcmklog.report.notes.withdrawal import omit_restatements
+
+
+def name_review(writer: Writer) -> Text:
+    """Return the title.  If notes dispute our result without a title of their own, it is only the cluster's name."""
+    if noted := authored.write_title(writer):
+        return noted
+    if is_disputed(writer):
+        return plain(facts.format_cluster_name(writer.report))
+    return writer.resolve(choose_review_title(writer.report, writer.postmortem))
+
+
+def is_disputed(writer: Writer) -> bool:
+    """Return whether this reader gets a text of an author that could contradict our result."""
+    return any(authored.write_statements(writer)) or has_disputing_part(writer.noted)
+
+
+def state_result(writer: Writer) -> Text:
+    """Return the result of the analysis as a sentence."""
+    return writer.mark(f"{writer.postmortem['result']}.")
+
+
+def _has_answer(writer: Writer) -> bool:
+    is_whole = not (facts.is_excerpt(writer.report) or facts.has_no_logs(writer.report))
+    return is_whole and bool(writer.postmortem.get("narrative", {}).get("final_state"))
+
+
+def write_answer(writer: Writer) -> Iterator[Block]:
+    """Yield the parts "What happened", "Impact", "State at the end of the logs" and "Still at risk"."""
+    requests, impact, state = _write_own_answer(writer) if _has_answer(writer) else ([], [], [])
+    yield from answer.write_question(writer, writer.noted)
+    yield from make_part(headings.WHAT_HAPPENED, authored.choose_part(writer, writer.noted, "cause", requests))
+    yield from make_part(headings.IMPACT, authored.choose_part(writer, writer.noted, "impact", impact))
+    yield from answer.write_final_state(writer, state)
+    yield from answer.write_risks(writer, []) if _has_answer(writer) or "risks" in writer.noted else ()
+
+
+def _write_own_answer(writer: Writer) -> tuple[list[Block], list[Block], Text]:
+    """Return what happened, the impact and the final state."""
+    narrative = writer.postmortem["narrative"]
+    requests = omit_restatements(map(writer.resolve, narrative["requests"]), writer.edited_entries)
+    impact = answer.write_interruptions(writer, *map(writer.resolve, narrative["other_impact"]))
+    return make_paragraphs(join_texts(*requests)), impact, writer.resolve(narrative["final_state"])
+
+
+def write_opening(writer: Writer) -> Iterator[Block]:
+    """Yield the sentences that follow the result."""
+    report = writer.report
+    yield from make_paragraphs(describe_events(writer))
+    is_in_final_state = writer.reader == "customer" and _has_answer(writer) and not facts.get_section(report, "window")
+    if not is_in_final_state:
+        yield from make_paragraphs(*(writer.read_markup(entry["text"]) for entry in writer.postmortem["summary"]))
+    if writer.reader == "engineer" and facts.get_rows(report, "sequences") and not facts.get_section(report, "window"):
+        from pcmklog.report.sequences.timing import describe_good_sequences  # noqa: PLC0415 - few reports need it
+
+        yield from make_paragraphs(writer.mark(describe_good_sequences(report)))
+
+
+def is_only_planned_work(writer: Writer) -> bool:
+    """Return whether the logs show planned interruptions, and nothing to act on or to doubt."""
+    postmortem, report = writer.postmortem, writer.report
+    work = postmortem.get("planned_work", [])
+    is_open = any(entry["outcome"] == "unfinished" for entry in work)
+    is_open |= not all(entry.get("is_of_work") for entry in postmortem.get("other_stops", ()))
+    is_open |= "steps" in writer.noted
+    has_more = postmortem["summary"] or is_open or facts.get_section(report, "window") or facts.is_excerpt(report)
+    return postmortem["mood"] == "healthy" and bool(postmortem["planned"] or work) and not has_more
