@@ -12,10 +12,9 @@ from pcmklog.report.html.accounts import PageAccounts
 from pcmklog.report.html.secret_signs import list_secret_signs
 from pcmklog.report.narrative.parts import actions
 from pcmklog.report.narrative.parts.account import Account
-from pcmklog.report.narrative.types import NOT_FOUND
+from pcmklog.report.narrative.types import NOT_ESTABLISHED, NOT_FOUND
 from pcmklog.report.notes import authored, note_phrases
 from pcmklog.report.notes.anchors import is_foreign_reference, write_heading
-from pcmklog.report.notes.note_incident import NOT_ESTABLISHED
 from pcmklog.report.notes.timeline_edits import QUOTATION_OPENING
 
 MAX_TITLE = 120  # characters

@@ -6,6 +6,7 @@ from typing import Any, Literal, NotRequired, TypedDict
 
 WORDING = "the wording of an incident"  # the part of pcmklog that an internal error is attributed to
 NOT_FOUND = "The cause was not found."
+NOT_ESTABLISHED = "Not established."  # in the place of a cause
 STATE_HEADING = "State at the end of the logs"
 
 Outcome = Literal["down", "open", "partial", "ended", "recovered", "unknown"]

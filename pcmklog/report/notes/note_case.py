@@ -5,7 +5,7 @@ from __future__ import annotations
 from copy import deepcopy
 
 from pcmklog.report.facts import Report, format_cluster_name
-from pcmklog.report.narrative.keys.types import Incident, NotedParts, Postmortem, Statement
+from pcmklog.report.narrative.keys.types import Incident, NotedParts, Postmortem, Statement, has_disputing_part
 from pcmklog.report.notes import note_parts
 from pcmklog.report.notes.note_incident import withdraw_steps
 from pcmklog.report.notes.note_steps import list_replaced_kinds
@@ -48,11 +48,6 @@ def conclude_case(postmortem: Postmortem, conclusion: Conclusion, statement: Sta
         shown = (event for event in ours if not event.get("is_hidden"))
         postmortem["other_events"] = [event | {"text": []} if "noted_text" in event else event for event in shown]
     parts["events"] = [event for event in select_added_events(ours, added) if not event.get("is_hidden")]
-
-
-def has_disputing_part(parts: NotedParts) -> bool:
-    """Return whether an author has written a part that could contradict the result of a report without an incident."""
-    return not parts.keys().isdisjoint(("title", "cause", "impact", "state"))
 
 
 def withdraw_review_title(report: Report) -> None:

@@ -9,6 +9,7 @@ from typing import Final
 from pcmklog.report.chart.inferences import drop_inferences
 from pcmklog.report.code_blocks import join_texts
 from pcmklog.report.narrative.keys.types import NOTES, Entry, Incident, NotedParts, make_entry
+from pcmklog.report.narrative.types import NOT_ESTABLISHED
 from pcmklog.report.notes import note_parts
 from pcmklog.report.notes.note_phrases import REJECTED_ELSEWHERE
 from pcmklog.report.notes.note_steps import list_replaced_kinds, replace_steps
@@ -17,7 +18,6 @@ from pcmklog.report.notes.note_types import STEP_PARTS, Conclusion
 from pcmklog.report.notes.restatements import withdraw_chart_labels
 from pcmklog.report.notes.timeline_edits import edit_timeline, list_own_events
 
-NOT_ESTABLISHED = "Not established."
 DIAGNOSIS: Final = "cause", "trigger", "grounds", "reactions", "suspects", "evidence", "key_lines", "nearby", "worse"
 ABOUT_STEPS: Final = "key_steps", "precautions", "closing_steps", "for_engineer"
 REPLACED = frozenset(

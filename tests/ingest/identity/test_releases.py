@@ -141,8 +141,8 @@ def test_the_report_shows_what_the_wordings_tell(tmp_path):
     assert node["releases"]["pacemaker"]["range"] == "1.1.10-1.1.12"
     assert node["releases"]["pacemaker"]["evidence"]["file"].endswith("node1/messages")
     assert facts.get_versions(node)["pacemaker"] == "1.1.10-1.1.12, estimated from its messages"
-    for view in ("html", "md"):
-        assert "1.1.10-1.1.12, estimated from its messages" in render(report, view)
+    assert "1.1.10-1.1.12, estimated from its messages" in render(report, "html")
+    assert "Pacemaker 1.1.10-1.1.12 (estimated) |" in render(report, "md")
     assert "1.1.10-1.1.12 (estimated)" in render(report, "text")
 
 

@@ -553,3 +553,8 @@ def list_closing_checks(incident: Incident) -> list[str]:
     """Return the check that follows our own steps, where none of them has it."""
     check = incident.get("verification")
     return [check] if check and incident["actions"] else []
+
+
+def has_disputing_part(parts: NotedParts) -> bool:
+    """Return whether an author has written a part that could contradict the result of a report without an incident."""
+    return not parts.keys().isdisjoint(("title", "cause", "impact", "state"))

@@ -17,9 +17,9 @@ from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.log_excerpt.excerpt import describe_events
 from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.keys.build import choose_review_title
+from pcmklog.report.narrative.keys.types import has_disputing_part
 from pcmklog.report.narrative.parts import answer
 from pcmklog.report.notes import authored
-from pcmklog.report.notes.note_case import has_disputing_part
 from pcmklog.report.notes.withdrawal import omit_restatements
 
 

@@ -23,8 +23,7 @@ from pcmklog.report.code_blocks import extract_opening
 from pcmklog.report.narrative.parts.account import Account
 from pcmklog.report.narrative.parts.answer import write_outage_table
 from pcmklog.report.narrative.parts.environment import name_cluster
-from pcmklog.report.narrative.types import InterruptionRow
-from pcmklog.report.notes.note_incident import NOT_ESTABLISHED
+from pcmklog.report.narrative.types import NOT_ESTABLISHED, InterruptionRow
 from pcmklog.words import join_in_order, natural, times
 
 MAX_SINGLE_ROWS = 40  # of more incidents, those with the same cause share a row
