@@ -41,6 +41,7 @@ from pcmklog.report.data.file_list import list_sources
 from pcmklog.report.data.impact import describe_impact
 from pcmklog.report.data.incidents import build_incident_row
 from pcmklog.report.data.left_down import describe_down_services
+from pcmklog.report.data.lines.applications import LineFilter, allow_any_line, make_line_filter
 from pcmklog.report.data.lines.withheld_changes import withhold_changes
 from pcmklog.report.data.lines.withheld_events import withhold_timelines
 from pcmklog.report.data.missing_files import list_missing_inputs, select_open_questions
@@ -54,16 +55,16 @@ from pcmklog.report.data.sequences import add_diagnosed_faults, build_missing_ro
 from pcmklog.report.data.services import list_services, list_unobserved
 from pcmklog.report.data.settings_matrix import list_settings
 from pcmklog.report.data.snapshots import list_hana_secondaries, list_snapshots
+from pcmklog.report.data.span import build_span
 from pcmklog.report.data.types import Report
 from pcmklog.report.data.unnamed_node import reword_unnamed_node
 from pcmklog.report.data.verdict import complete_verdict, serialize_verdict
+from pcmklog.report.log_excerpt.lines import list_known_problems, write_line_entries
 from pcmklog.report.narrative.cluster import write_cluster_narrative
+from pcmklog.report.narrative.keys.build import FindLeads, add_planned_work, add_review_title, build_postmortem
+from pcmklog.report.narrative.keys.scope import list_log_limits
+from pcmklog.report.narrative.keys.types import Entry, Paste, Postmortem, Waterfall, WorkEntry, make_entry
 from pcmklog.report.narrative.other_events import list_other_events
-from pcmklog.report.postmortem.build import FindLeads, add_planned_work, build_postmortem
-from pcmklog.report.postmortem.lines import list_known_problems, write_line_entries
-from pcmklog.report.postmortem.scope import list_log_limits
-from pcmklog.report.postmortem.span import build_span
-from pcmklog.report.postmortem.types import Entry, Paste, Postmortem, Waterfall, WorkEntry, make_entry
 from pcmklog.rule import Rule
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.dropped import report_dropped
@@ -178,16 +179,15 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     readable = cast("Report", result)
     with use_report_zone(readable):
         stops = [find_stops(own, incidents, window) for own in stores]
-        planned = [entry for own in stops for entry in describe_planned(own)]
+        may_quote = allow_any_line if application_lines else make_line_filter(store, result)
+        planned = [entry for own in stops for entry in describe_planned(own, may_quote)]
         build_waterfall = partial(_build_waterfall, store, readable, parts, faults)
         meanings = []
         if not (parts or window):
             with contain_errors(store, "the explanation of single lines"):
                 meanings = answer_lines(store, findings, incidents, unexplained[:MAX_LISTED_TEXTS])
         lines = [*write_line_entries(store, meanings, incidents)]
-        works: list[Sequence[WorkEntry]] = [[] for _ in stops]
-        with contain_errors(store, "the list of planned work"):
-            works = [[*describe_work(own)] for own in stops]
+        works = _list_work(store, stops, may_quote)
         work = [entry for own in works for entry in own]
         paste = None if parts or window else _explain_excerpt(store, meanings, incidents)
         outcome = decide_result(
@@ -218,13 +218,13 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             noted=noted,
         )
         add_diagnosed_faults(result["sequences"], findings, postmortem)
-        add_planned_work(readable, postmortem, work, verdict.next_step)
+        add_planned_work(postmortem, work, verdict.next_step)
         postmortem["summary"][:0] = _describe_down(stores, incidents)
         _add_meanings(postmortem, meanings, incidents, paste)
         _add_omissions(store, readable, postmortem["not_covered"])
         postmortem |= {
             "incomplete": _summarize_missing_input(store, has_incidents=bool(incidents)),
-            "other_stops": [entry for own in stops for entry in describe_others(own)],
+            "other_stops": [entry for own in stops for entry in describe_others(own, may_quote)],
             "reactions": _list_reactions(store, stores, incidents, window),
             "expected": [] if incidents else _list_expected(store, stores, findings, window),
             "span": build_span(stops, incidents, window),
@@ -233,6 +233,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             postmortem, _map_stores(store, parts), narratives, stops, window,
             withhold=None if application_lines else partial(withhold_timelines, store, result),
         )  # fmt: skip
+        add_review_title(readable, postmortem)
         _add_charts(postmortem, _map_stores(store, parts), incidents if find_leads else ())
         return reword_unnamed_node(result | {"postmortem": postmortem})
 
@@ -299,6 +300,13 @@ def _add_charts(
         add_charts(postmortem, stores, incidents)
 
 
+def _list_work(store: Store, stops: Sequence[Stops], may_quote: LineFilter) -> list[Sequence[WorkEntry]]:
+    """Return the planned work of each cluster."""
+    with contain_errors(store, "the list of planned work"):
+        return [describe_work(own, may_quote) for own in stops]
+    return [[] for _ in stops]
+
+
 def _list_reactions(
     store: Store, of_clusters: Sequence[Store], incidents: Sequence[IncidentReport], window: Window | None
 ) -> list[Entry]:
@@ -336,7 +344,7 @@ def _explain_excerpt(store: Store, answers: Sequence[LineAnswer], incidents: Seq
     """Return the explanation of a paste; None for other input."""
     with contain_errors(store, "the explanation of the paste"):
         if is_excerpt(store):
-            from pcmklog.report.postmortem.paste import explain_paste  # noqa: PLC0415 - only for excerpts
+            from pcmklog.report.log_excerpt.paste import explain_paste  # noqa: PLC0415 - only for excerpts
 
             return explain_paste(store, answers, incidents)
     return None
@@ -363,7 +371,7 @@ def _build_waterfall(
     faults: Mapping[int, Sequence[SequenceFault]],
     incident: IncidentReport,
 ) -> Waterfall | None:
-    from pcmklog.report.postmortem.waterfall import build_waterfall  # noqa: PLC0415 - only an incident needs it
+    from pcmklog.report.data.waterfall import build_waterfall  # noqa: PLC0415 - only an incident needs it
 
     peers = next((part.nodes for part in parts if part.name == incident.cluster), None)
     with contain_errors(store, "the comparison of sequences"):

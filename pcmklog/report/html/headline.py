@@ -7,9 +7,9 @@ from typing import NamedTuple
 from markupsafe import Markup
 
 from pcmklog.report import facts
-from pcmklog.report.document.account import Account
-from pcmklog.report.document.model import Piece, spell_plainly
+from pcmklog.report.blocks.model import Piece, spell_plainly
 from pcmklog.report.html.document import format_text
+from pcmklog.report.narrative.parts.account import Account
 from pcmklog.report.narrative.types import Outcome
 
 CHECK_MARK = Markup('<svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d="m3 8.5 3.2 3.2L13 4.5"/></svg>')
@@ -34,12 +34,8 @@ MOODS = {"healthy": Tag("No incident", "well"), "warned": Tag("Warning", "cautio
 
 
 def find_outcome(account: Account) -> Outcome:
-    """Return whether an incident is over.  A report of an earlier release says less about that."""
-    if brief := account.narrative.get("brief"):
-        return brief["outcome"]
-    if account.row.get("open"):
-        return "open"
-    return "recovered" if account.row.get("recovered") else "unknown"
+    """Return whether an incident is over."""
+    return account.narrative["brief"]["outcome"]
 
 
 def format_tag(tag: Tag) -> Markup:

@@ -8,7 +8,7 @@ from itertools import groupby
 from textwrap import indent
 from typing import assert_never
 
-from pcmklog.report.document.model import (
+from pcmklog.report.blocks.model import (
     Block,
     Code,
     Document,
@@ -37,6 +37,20 @@ def render_document(document: Document, level: int = 1) -> str:
 def list_blocks(document: Document, level: int = 1) -> list[str]:
     """Return the blocks of a document, each of which is complete in itself."""
     return [*_write_block(Section(document.title, document.blocks), level)]
+
+
+def cut_document(document: Document, room: int, closing: Sequence[Block]) -> str:
+    """Return the beginning of a document within `room` characters, followed by some `closing` blocks."""
+    kept = []
+    for block in list_blocks(document):
+        if len(block) > room:
+            has_rows = block.startswith(("| ", "- ")) and "```" not in block
+            if has_rows:  # the first rows of a table or list are complete without the others
+                kept.append(block[:room].rpartition("\n")[0])
+            break
+        kept.append(block)
+        room -= len(block) + 2
+    return "\n\n".join(filter(None, (*kept, *_write_blocks(closing, 1)))) + "\n"
 
 
 def format_text(text: Text, *, is_in_table: bool = False) -> str:
