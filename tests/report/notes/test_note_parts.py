@@ -367,11 +367,11 @@ def test_a_title_replaces_the_line_of_a_small_incident(tmp_path, title, line):
     assert re.fullmatch(line, cut(postmortem, "Other incidents"))
 
 
-def test_an_impact_leaves_the_outages_outside_its_incident():
+def test_an_impact_also_replaces_the_outages_outside_its_incident():
     apply = prepare(examine_once(SAMPLES / "bundles/plugin-v0-child-killed.tar.bz2"))
     others = cut(write(apply("Author: Dana")), "Other incidents")
     assert "down" in others
-    assert cut(write(apply("Impact: The impact.")), "Other incidents") == others
+    assert others not in write(apply("Impact: The impact."))
 
 
 def test_a_reworded_entry_has_only_the_words_of_the_author():

@@ -28,7 +28,7 @@ def write_other_incidents(main: Account, small: Sequence[Account]) -> list[Block
         is_removed = account.noted.get("title") == "" and account.writer.reader == "customer"
         if not is_removed:
             alike.setdefault(spell_plainly(account.title), []).append(account)
-    interruptions = write_interruptions(main.writer)
+    interruptions = [] if main.has_noted_impact else write_interruptions(main.writer)
     return make_section(
         headings.OTHER_INCIDENTS, [*interruptions, *make_paragraphs(*map(_describe_small, alike.values()))]
     )
