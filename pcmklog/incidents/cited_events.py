@@ -92,6 +92,11 @@ def _list_claims(report: IncidentReport) -> Iterator[tuple[Role, AnyClaim]]:
     yield from (("exposure", claim) for claim in earlier if claim.finding.operation)
     yield from (("worse", claim) for claim in report.worse if _is_linked(claim))
     yield from (("repair", claim) for claim in report.repairs)
+    yield from _list_main_findings(report)
+
+
+def _list_main_findings(report: IncidentReport) -> Iterator[tuple[Role, AnyClaim]]:
+    """Yield the findings from the root to the most severe one, and the milestones next to that chain."""
     headline = report.headline.finding
     ancestors = list_ancestors(headline, {finding.id: finding for finding in report.findings})
     milestones = [finding for finding in report.findings if _is_milestone(finding)]

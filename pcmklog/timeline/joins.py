@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from math import inf, nextafter
+from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row
@@ -27,34 +28,48 @@ JOIN_S = 120.0  # in which Pacemaker follows Corosync into the cluster, includin
 LATE_START_S = 15.0  # after a join, from which a start of Pacemaker is a separate act
 
 
+class _Signs(NamedTuple):
+    """The entries that show whether Pacemaker followed Corosync into the cluster, by node."""
+
+    changes: TimeIndex
+    failures: TimeIndex
+    stops: TimeIndex
+    starts: TimeIndex
+    crashes: TimeIndex
+
+
 def qualify_joins(store: Store, entries: Sequence[Entry]) -> Iterator[Entry]:
     """Yield the entries.  A join is only one of Corosync unless the logs show that Pacemaker followed."""
-    changes = _index([entry for entry in entries if entry.kind in MEMBERSHIP_CHANGES])
-    failures = _index([entry for entry in entries if entry.kind in FAILED_JOINS])
-    stops = _index([entry for entry in entries if _is_stop_of_pacemaker(entry)])
-    starts = _index([entry for entry in entries if _is_start_of_pacemaker(entry)])
-    crashes = _index([entry for entry in entries if entry.kind in DAEMON_ENDS])
+    signs = _Signs(
+        changes=_index([entry for entry in entries if entry.kind in MEMBERSHIP_CHANGES]),
+        failures=_index([entry for entry in entries if entry.kind in FAILED_JOINS]),
+        stops=_index([entry for entry in entries if _is_stop_of_pacemaker(entry)]),
+        starts=_index([entry for entry in entries if _is_start_of_pacemaker(entry)]),
+        crashes=_index([entry for entry in entries if entry.kind in DAEMON_ENDS]),
+    )
     for entry in entries:
-        if entry.kind not in JOINS or entry.node is None:
+        if entry.kind not in JOINS or entry.node is None or _has_pacemaker_joined(store, signs, entry.node, entry.ts):
             yield entry
-            continue
-        next_change = changes.first(entry.node, nextafter(entry.ts, inf))
-        until = next_change.ts if next_change else inf
-        soon = min(until, entry.ts + JOIN_S)
-        failure = failures.first(entry.node, entry.ts, until)
-        work = _index_work(store).first(entry.node, entry.ts - SLACK_S, soon)
-        late = entry.ts + LATE_START_S
-        if starts.has(entry.node, late, soon) and not _has_pacemaker_run(store, entry.node, entry.ts, late):
-            has_joined = False
-        elif work is not None:
-            has_joined = failure is None or work.ts < failure.ts
-        elif failure is not None or stops.has(entry.node, entry.ts, soon):
-            has_joined = False
-        elif crashes.has(entry.node, entry.ts - SLACK_S, min(soon, entry.ts + CRASH_S)):
-            has_joined = False  # a daemon that is respawned in a loop runs, but never joins
-        else:  # many logs have no message about the join itself
-            has_joined = _has_pacemaker_run(store, entry.node, entry.ts, soon)
-        yield entry if has_joined else entry._replace(details=entry.details._replace(program=COROSYNC))
+        else:
+            yield entry._replace(details=entry.details._replace(program=COROSYNC))
+
+
+def _has_pacemaker_joined(store: Store, signs: _Signs, node: str, joined: float) -> bool:
+    """Return whether Pacemaker followed when the Corosync of a node `joined` the membership."""
+    next_change = signs.changes.first(node, nextafter(joined, inf))
+    until = next_change.ts if next_change else inf
+    soon, late = min(until, joined + JOIN_S), joined + LATE_START_S
+    if signs.starts.has(node, late, soon) and not _has_pacemaker_run(store, node, joined, late):
+        return False
+    failure = signs.failures.first(node, joined, until)
+    work = _index_work(store).first(node, joined - SLACK_S, soon)
+    if work is not None:
+        return failure is None or bool(work.ts < failure.ts)
+    if failure is not None or signs.stops.has(node, joined, soon):
+        return False
+    if signs.crashes.has(node, joined - SLACK_S, min(soon, joined + CRASH_S)):
+        return False  # a daemon that is respawned in a loop runs, but never joins
+    return _has_pacemaker_run(store, node, joined, soon)  # many logs have no message about the join itself
 
 
 def _index(entries: Sequence[Entry]) -> TimeIndex:

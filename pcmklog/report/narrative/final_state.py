@@ -149,9 +149,20 @@ def _judge_without_recovery(store: Store, reports: Sequence[IncidentReport]) -> 
 def _judge_outages(store: Store, reports: Sequence[IncidentReport], rows: Sequence[Outage]) -> tuple[Outcome, Prose]:
     services = [state for report in reports for state in report.state if isinstance(state, ServiceEndState)]
     down = {name for state in services if state.place.state in ("down", "unpromoted") for name in state.resources}
-    running = {name for state in services if state.is_well for name in state.resources}
-    unfinished = [row for row in rows if row.ended is None and not row.is_removed]
     is_several = sum(bool(report.outages) for report in reports) > 1
+    unfinished = [row for row in rows if row.ended is None and not row.is_removed]
+    if judgement := _judge_unfinished(unfinished, services, down, is_several=is_several):
+        return judgement
+    if down or list_down_services(store):
+        noun = "outages" if is_several else "outage"
+        return "ended", [f"The {noun} ended, but not all services were running afterwards."]
+    return _judge_recovery(reports, "All outages are over" if is_several else "The outage is over")
+
+
+def _judge_unfinished(
+    unfinished: Sequence[Outage], services: Sequence[ServiceEndState], down: set[str], *, is_several: bool
+) -> tuple[Outcome, Prose] | None:
+    """Return the outcome of the outages without a logged end; None if all their services are running."""
     outage = "the outage of `<names>`" if is_several else "the outage"
     if lasting := [row.resource for row in unfinished if down.intersection(row.resources)]:
         if _are_only_blocked(services, down):
@@ -159,12 +170,10 @@ def _judge_outages(store: Store, reports: Sequence[IncidentReport], rows: Sequen
         if all(row.role == "started" and not row.is_partial for row in unfinished if row.resource in lasting):
             return "down", say("`<names>` <is> still down", _conjugate(lasting), names=lasting)
         return "down", say(f"{outage} is not over", names=lasting)
+    running = {name for state in services if state.is_well for name in state.resources}
     if unknown := [row.resource for row in unfinished if not running.issuperset(row.resources)]:
         return "unknown", say(f"No end of {outage} was found in the logs", names=unknown)
-    if down or list_down_services(store):
-        noun = "outages" if is_several else "outage"
-        return "ended", [f"The {noun} ended, but not all services were running afterwards."]
-    return _judge_recovery(reports, "All outages are over" if is_several else "The outage is over")
+    return None
 
 
 def _are_only_blocked(services: Sequence[ServiceEndState], down: set[str]) -> bool:

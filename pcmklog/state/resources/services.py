@@ -73,26 +73,37 @@ def fill_services(store: Store) -> None:
     config: Config = {}
     for row in store.rows(PRIMITIVES):
         config.setdefault(row.name, {})[row.key] = row.value
-    forms = {row.name: row.form for row in store.rows(FORMS)}
-    forms |= {name: "fencing" for name, keys in config.items() if keys.get("class") == "stonith"}
-    forms |= {name: "connection" for name, keys in config.items() if (keys.get("class"), keys.get("type")) == REMOTE}
+    forms = _map_forms(store, config)
     is_cloned = {name: True for name, form in forms.items() if form == "clone"}
     tracker = Tracker(store, is_cloned | {name: not keys.keys().isdisjoint(WRAPPERS) for name, keys in config.items()})
     tracker.follow()
     if services := [one for one in tracker.services.values() if one.running.known or one.promoted.known]:
         guessed = (one.name for one in services if one.name not in config and is_fence_device(store, one.name))
         forms = dict.fromkeys(guessed, "fencing") | forms
-        for service in services if store.has("dc.another") else ():
-            service.outages = [one for one in service.outages if not _has_run_on(store, service, one)]
-        date_beginnings(store, services, config)
-        _bound_by_cut_off(store, services)
-        _bound_unseen_ends(store, services)
-        for pause in find_pauses(store) if store.has("totem.not_scheduled", "totem.paused") else ():
-            _add_pause(services, pause)
-        for service in (one for one in services if one.promoted.known):
-            _add_write_gaps(store, service)
-        date_ends(store, services, config)
+        _refine_outages(store, services, config)
         _write(store, services, config, forms)
+
+
+def _map_forms(store: Store, config: Config) -> dict[str, str]:
+    """Return the form of each resource that the logs or the CIB show to be a fence device, connection or clone."""
+    forms = {row.name: row.form for row in store.rows(FORMS)}
+    forms |= {name: "fencing" for name, keys in config.items() if keys.get("class") == "stonith"}
+    forms |= {name: "connection" for name, keys in config.items() if (keys.get("class"), keys.get("type")) == REMOTE}
+    return forms
+
+
+def _refine_outages(store: Store, services: list[Course], config: Config) -> None:
+    """Correct the outages that Pacemaker's operations show by all other evidence, and add those that they miss."""
+    for service in services if store.has("dc.another") else ():
+        service.outages = [one for one in service.outages if not _has_run_on(store, service, one)]
+    date_beginnings(store, services, config)
+    _bound_by_cut_off(store, services)
+    _bound_unseen_ends(store, services)
+    for pause in find_pauses(store) if store.has("totem.not_scheduled", "totem.paused") else ():
+        _add_pause(services, pause)
+    for service in (one for one in services if one.promoted.known):
+        _add_write_gaps(store, service)
+    date_ends(store, services, config)
 
 
 def _write(store: Store, services: list[Course], config: Config, forms: Mapping[str, str]) -> None:

@@ -252,36 +252,61 @@ def advise_on_line(case: Case, subject: Subject, lines: Sequence[Telling]) -> Re
     steps = [known or get_step("who-stopped" if TERMINATED.search(cause.message) else "correct")]
     if precise := _choose_precise_step(case, finding, name, cause, found.get("path", "")):
         steps, found = [get_step(precise[0])], found | precise[1]
-    if name == "missing file" and found.get("path", "").startswith(EMPTIED_AT_BOOT):
-        steps.append(get_step("create-at-boot"))
-    if subject.is_operation and name == "missing file" and found.get("path", "").startswith(MADE_AT_RUNTIME):
-        steps.append(get_step("newer-agent"))
-    if subject.is_operation and name == "busy" and (cib := case.load_cib()):
-        resource = cib.resources.get(strip_instance(finding.resources[0]))
-        steps += (
-            [get_step("force-unmount")] if resource and resource.parameters.text("force_unmount") == "false" else []
-        )
+    steps += _list_follow_ups(case, subject, name, found.get("path", ""))
     values = {"program": _name_program(cause, finding), **_name_unit(case, subject), **found}
     if name in OF_WRONG_VALUES and (parameter := _find_untried_parameter(case, subject, cause)):
         steps.append(get_step("or-set-parameter"))
         values["name"] = parameter
-    others = (classify_reason(one.line.message) for one in lines[1:] if one.is_cause)
-    if name == "syntax" and any(one and one.name == "missing module" for one in others):
+    if name == "syntax" and _lacks_module(lines[1:]):
         steps.insert(0, get_step("enable-module"))
-    is_unplaced = name in OF_SETTINGS or (name in OF_NAMES and "path" not in found)
-    is_open = "name" not in values and "line" not in found and not TERMINATED.search(cause.message)
-    if is_open and name in (*OF_SETTINGS, *OF_NAMES) and (place := _locate_setting(case, subject, cause)):
-        is_numbered = has_original_lines(case.store, finding.node, place["file"])
-        steps, values = [*steps, get_step("correct-where-set" if is_numbered else "correct-in-file")], values | place
-    elif is_open and is_unplaced:
-        further, arguments = _advise_search(case, subject, cause)
-        steps, values = [*steps, *further], values | arguments
-    steps += [get_step("end-leftover")] * (name not in OF_EXITS and _is_timed_out_start(case, finding))
+    further, arguments = _advise_where_set(case, subject, cause, name, values)
+    steps += [*further, *_list_leftover_steps(case, finding, name)]
     is_stuck = is_given_up(case.store, finding)
-    steps += ["@goal pacemaker-restarted"] if is_stuck else []
+    if is_stuck:
+        steps.append("@goal pacemaker-restarted")
     is_specific = bool(known) or is_stuck or (lines[0].is_fatal and grades.is_symptom(finding))
     prevention = "" if known and name in WITH_LASTING_FIX else find_reason_lesson(name, "prevent")
-    return Remedy(name_subject(finding), "\n".join(steps), values, prevention, finding, is_specific=is_specific)
+    text = "\n".join(steps)
+    return Remedy(name_subject(finding), text, values | arguments, prevention, finding, is_specific=is_specific)
+
+
+def _list_follow_ups(case: Case, subject: Subject, reason: str | None, path: str) -> list[str]:
+    """Return the steps that keep a file from going missing again, or a mount from staying busy."""
+    steps = []
+    if reason == "missing file" and path.startswith(EMPTIED_AT_BOOT):
+        steps.append(get_step("create-at-boot"))
+    if subject.is_operation and reason == "missing file" and path.startswith(MADE_AT_RUNTIME):
+        steps.append(get_step("newer-agent"))
+    if subject.is_operation and reason == "busy" and (cib := case.load_cib()):
+        resource = cib.resources.get(strip_instance(subject.finding.resources[0]))
+        if resource and resource.parameters.text("force_unmount") == "false":
+            steps.append(get_step("force-unmount"))
+    return steps
+
+
+def _lacks_module(lines: Sequence[Telling]) -> bool:
+    """Return whether one of the errors among some lines says that a module is missing."""
+    reasons = (classify_reason(telling.line.message) for telling in lines if telling.is_cause)
+    return any(reason and reason.name == "missing module" for reason in reasons)
+
+
+def _advise_where_set(
+    case: Case, subject: Subject, cause: LogLine, reason: str | None, values: dict[str, str]
+) -> tuple[list[str], dict[str, str]]:
+    """Return the steps that locate the setting behind an error, and their values; none if the error locates it."""
+    if "name" in values or "line" in values or TERMINATED.search(cause.message):
+        return [], {}
+    if reason in (*OF_SETTINGS, *OF_NAMES) and (place := _locate_setting(case, subject, cause)):
+        is_numbered = has_original_lines(case.store, subject.finding.node, place["file"])
+        return [get_step("correct-where-set" if is_numbered else "correct-in-file")], place
+    if reason in OF_SETTINGS or (reason in OF_NAMES and "path" not in values):
+        return _advise_search(case, subject, cause)
+    return [], {}
+
+
+def _list_leftover_steps(case: Case, finding: Finding, reason: str | None) -> list[str]:
+    """Return the step that ends what a start has left running after its timeout."""
+    return [get_step("end-leftover")] if reason not in OF_EXITS and _is_timed_out_start(case, finding) else []
 
 
 def _choose_precise_step(
