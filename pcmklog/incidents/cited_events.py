@@ -7,7 +7,7 @@ from typing import Literal, NamedTuple
 
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import NOT_RULED_OUT, EffectStands, ParameterChanged
+from pcmklog.incidents.claims.concluded import NOT_RULED_OUT, EffectStands, ParameterChanged, is_divergence
 from pcmklog.incidents.claims.observed import CommandRun, Found, PacemakerStarted, ProgramLogged, ShutdownRequested
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS
@@ -92,7 +92,14 @@ def _list_claims(report: IncidentReport) -> Iterator[tuple[Role, AnyClaim]]:
     yield from (("exposure", claim) for claim in earlier if claim.finding.operation)
     yield from (("worse", claim) for claim in report.worse if _is_linked(claim))
     yield from (("repair", claim) for claim in report.repairs)
+    yield from (("change", claim) for claim in _list_suspected_acts(report)[:1])
     yield from _list_main_findings(report)
+
+
+def _list_suspected_acts(report: IncidentReport) -> list[AnyClaim]:
+    """Return what was done that may be the cause, if none is established."""
+    suspects = report.select_graded("suspect") if report.grade != "cause" else []
+    return [claim for claim in suspects if isinstance(claim, ACTS) and claim.role == "candidate" and _is_linked(claim)]
 
 
 def _list_main_findings(report: IncidentReport) -> Iterator[tuple[Role, AnyClaim]]:
@@ -163,6 +170,8 @@ def is_same_event(event: CitedEvent, entry: Entry) -> bool:
         return True
     if isinstance(event.subject, Found):
         return _is_same_fault(event, event.subject.finding, entry)
+    if not isinstance(event.subject, RankedChange) and is_divergence(event.subject) and entry.kind == "command":
+        return False  # its first line shows what went wrong, and the command only led up to that
     is_same_moment = abs(entry.ts - event.at) <= SAME_ACT_S
     shares_line = not set(event.proofs).isdisjoint(entry.proofs)
     return shares_line or (is_same_moment and _is_same_act(event, entry, is_on_node=_is_on_node(event, entry)))

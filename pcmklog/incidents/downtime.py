@@ -7,7 +7,6 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce
-from pcmklog.state.resources.service_outages import MOMENT_S
 from pcmklog.state.resources.tables import NO_SERVICES, Outage
 
 
@@ -23,12 +22,6 @@ def list_down_meanwhile(outages: Iterable[Outage], since: float | None, until: f
 def is_lasting(outage: Outage) -> bool:
     """Return whether a service is known to be still down when the logs end."""
     return outage.ended is None and not (outage.is_removed or outage.is_partial)
-
-
-def was_cut_off(outage: Outage) -> bool:
-    """Return whether a service ran on, on a node that had lost its peers, until it was stopped or the node fenced."""
-    is_dated = outage.latest - outage.began <= MOMENT_S < outage.began - coalesce(outage.earliest, inf)
-    return bool(outage.sign in ("operation", "fencing") and is_dated)
 
 
 class Length(NamedTuple):

@@ -108,7 +108,7 @@ def _list_logged_bars(entries: Sequence[Entry]) -> Iterator[Leftover]:
     places = {
         Leftover("barred", entry.details.resource, entry.node): place
         for place, entry in enumerate(entries)
-        if entry.kind in ("resource-barred", "resource-barred-everywhere")
+        if entry.kind in ("resource-barred", "resource-still-barred", "resource-barred-everywhere")
     }
     return (bar for bar, place in places.items() if not _may_be_cleared(bar, entries[place + 1 :]))
 

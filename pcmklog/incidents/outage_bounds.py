@@ -7,10 +7,10 @@ from math import floor, inf
 
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims.concluded import EffectStands
-from pcmklog.incidents.downtime import was_cut_off
-from pcmklog.state.resources.service_outages import MOMENT_S, merge_outages
+from pcmklog.state.resources.service_outages import MOMENT_S, merge_outages, was_cut_off
 from pcmklog.state.resources.tables import Outage
 from pcmklog.timeline.entry import Bounds, Entry, load_kinds
+from pcmklog.timeline.services import date_beginning
 
 DYING_S = 15.0  # from the kill or stop of a process to the line about the end of its unit
 CUT_OFF_S = 120.0  # from the loss of an interface to the cluster's answer
@@ -61,7 +61,10 @@ def date_entries(entries: Sequence[Entry], outages: Iterable[Outage], bounded: I
         new = changed.get((entry.details.service, entry.ts))
         if new is None or load_kinds()[entry.kind].milestone != "down":
             return entry
-        return entry._replace(ts=new.began, bounds=Bounds(new.earliest, new.latest))
+        if was_cut_off(new):
+            return date_beginning(entry, new)
+        details = entry.details._replace(seconds=None)
+        return entry._replace(ts=new.began, bounds=Bounds(new.earliest, new.latest), details=details)
 
     return sorted(map(redate, entries), key=lambda entry: floor(entry.ts)) if changed else [*entries]
 

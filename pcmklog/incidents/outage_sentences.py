@@ -6,8 +6,7 @@ from collections.abc import Iterable, Sequence
 from math import inf
 
 from pcmklog.incidents.claims import observed
-from pcmklog.incidents.downtime import was_cut_off
-from pcmklog.state.resources.service_outages import MOMENT_S
+from pcmklog.state.resources.service_outages import MOMENT_S, was_cut_off
 from pcmklog.state.resources.tables import IN_PLACE, NO_WRITES
 from pcmklog.store import Row
 from pcmklog.words import (

@@ -26,6 +26,7 @@ from pcmklog.timeline.build import read_timeline
 from pcmklog.timeline.commands import COMMAND_S as SLOW_COMMAND_S
 from pcmklog.timeline.commands import PACKAGE_TOOL, PACKAGE_TOOL_S
 from pcmklog.timeline.entry import Entry, load_kinds
+from pcmklog.timeline.software import SAME_FAILURE_S
 
 MAX_LEAD_S = 900.0  # a change that was made longer before the incident gets only its own row
 MAX_TAIL_S = 900.0  # after the last fault of an incident that does not end
@@ -78,6 +79,7 @@ def select_entries(store: Store, report: IncidentReport) -> list[Entry]:
     """Return the entries of an incident in their order: those of its period, and earlier or later ones that it cites.
 
     A routine entry is selected only if the cause cites it, or if it is a start after which its node failed.
+    A start that failed at once has only the entry of that failure.
     """
     timeline, period = read_timeline(store), find_period(store, report)
     places: set[int] = set()
@@ -88,6 +90,7 @@ def select_entries(store: Store, report: IncidentReport) -> list[Entry]:
         places.update(_find_mode_beginnings(timeline, period))
         places.update(_fill_short_gaps(timeline, period, list_cited_events(report)))
         places.update(_find_late_start_commands(timeline, period))
+        places.difference_update(_find_failed_starts(timeline, in_period))
     for event in list_cited_events(report):
         matching = find_entries_of(timeline, event)
         if event.is_of_cause and places.isdisjoint(matching):
@@ -164,6 +167,20 @@ def _find_fruitless_starts(timeline: Sequence[Entry], places: range) -> Iterator
             yield place
 
 
+def _find_failed_starts(timeline: Sequence[Entry], places: range) -> Iterator[int]:
+    """Yield the places of the starts of the cluster software that the next entry about it reports as failed."""
+    starts: dict[tuple[str | None, str], int] = {}
+    for place in places:
+        entry = timeline[place]
+        software = entry.node, entry.details.program
+        if entry.kind == "software-started":
+            starts[software] = place
+            continue
+        start = starts.pop(software, None)
+        if start is not None and entry.kind == "start-failed" and entry.ts - timeline[start].ts <= SAME_FAILURE_S:
+            yield start
+
+
 def _joins_soon(timeline: Sequence[Entry], start: Entry) -> bool:
     near = _select_between(timeline, start.ts - JOINING_S, start.ts + JOINING_S)
     return any(entry.kind in ("node-joined", "node-rejoined") and entry.node == start.node for entry in near)
@@ -205,7 +222,7 @@ def _list_own_times(store: Store, report: IncidentReport) -> Iterator[float]:
     for outage in (*incident.outages, *(claim.outage for claim in report.outages)):
         times += [outage.began, outage.ended]
     for absence in (*incident.absences, *(claim.absence for claim in report.returns)):
-        times += [absence.left, absence.fenced, absence.booted, absence.rejoined]
+        times += [absence.noticed, absence.fenced, absence.booted, absence.rejoined]
     for absence in (*incident.absences, *list_absences_at_begin(store, incident)):
         if absence.is_planned:
             times += [absence.left, _date_shutdown(read_timeline(store), absence)]
@@ -224,15 +241,13 @@ def _date_shutdown(timeline: Sequence[Entry], absence: Absence) -> float | None:
 def select_preceding_reboot(store: Store, period: Period) -> list[Entry]:
     """Return the entries from the shutdown of a node that was rebooted just before a period, up to that period.
 
-    They are context and no part of the incident, so nothing is returned if anything failed during that time,
-    or if the period has a boot of its own.
+    They are context and no part of the incident, so nothing is returned if anything failed during that time.
+    If the period has a boot of its own, only the shutdown before that boot is returned.
     """
     timeline = read_timeline(store)
-    if any(entry.kind == "booted" for entry in _select_between(timeline, period.since, period.until)):
-        return []
+    has_boot = any(entry.kind == "booted" for entry in _select_between(timeline, period.since, period.until))
     for absence in read_absences(store):
-        is_recent = absence.rejoined is not None and 0 <= period.since - absence.rejoined <= PRECEDING_REBOOT_S
-        if not (is_recent and absence.is_planned and absence.booted):
+        if not _is_preceding_reboot(absence, period, has_boot=has_boot):
             continue
         since = _find_beginning(timeline, _date_shutdown(timeline, absence) or absence.left, ())
         entries = [entry for entry in _select_between(timeline, since, period.since - 1) if not entry.is_routine]
@@ -241,15 +256,27 @@ def select_preceding_reboot(store: Store, period: Period) -> list[Entry]:
     return []
 
 
+def _is_preceding_reboot(absence: Absence, period: Period, *, has_boot: bool) -> bool:
+    if not absence.is_planned or absence.booted is None:
+        return False
+    if has_boot:
+        is_own_boot = period.since - SAME_MOMENT_S <= absence.booted <= period.until
+        return is_own_boot and 0 < period.since - absence.left <= SHORT_GAP_S
+    return absence.rejoined is not None and 0 <= period.since - absence.rejoined <= PRECEDING_REBOOT_S
+
+
 def _find_beginning(timeline: Sequence[Entry], began: float, cited_times: Sequence[float]) -> float:
     """Return the time of the earliest cited event that is not separated from the incident by another fault."""
     earlier = _select_between(timeline, began - MAX_LEAD_S, began - SAME_MOMENT_S - 1)
     last_fault = max((entry.ts for entry in earlier if is_fault(entry)), default=began - MAX_LEAD_S)
     since = min([began, *(at for at in cited_times if last_fault <= at + SAME_MOMENT_S)])
+    is_before_command = False
     for entry in reversed(_select_between(timeline, since - COMMAND_S, since)):
         is_preparation = entry.kind in PREPARATIONS or load_kinds()[entry.kind].subject == "administration"
-        if entry.ts < since - SAME_MOMENT_S and not (is_preparation or entry.is_routine):
+        is_earlier = entry.ts < since - SAME_MOMENT_S or (is_before_command and entry.kind == "service-started")
+        if is_earlier and not (is_preparation or entry.is_routine):
             break
+        is_before_command = is_before_command or entry.kind == "command"
         if not entry.is_routine:
             since = min(since, entry.ts)
     return _date_shutdown_command(timeline, since)

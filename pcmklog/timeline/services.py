@@ -7,10 +7,11 @@ from itertools import pairwise
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows, make_row
+from pcmklog.model import Event
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.nodes.shutdowns import find_shutdown
 from pcmklog.state.resources.failures import Failure, find_failures
-from pcmklog.state.resources.service_outages import MOMENT_S, merge_outages, name_outage
+from pcmklog.state.resources.service_outages import MOMENT_S, merge_outages, name_outage, was_cut_off
 from pcmklog.state.resources.tables import (
     NO_SERVICES,
     NO_WRITES,
@@ -28,6 +29,7 @@ from pcmklog.timeline.quotes import cite_reason
 from pcmklog.timeline.sudden_ends import list_sudden_ends
 
 PLAN_TO_STOP_S = 300.0  # the earlier members of a group wait for the stops of the later ones
+FAILURE_TO_BAN_S = 60.0  # a later line only repeats that a resource is barred
 VERBS = {"migrate_to": "migrate", "migrate_from": "migrate"} | {
     task: task for task in ("start", "stop", "promote", "demote", "reload")
 }
@@ -91,11 +93,9 @@ def _list_outage(store: Store, outage: Outage, moves: TimeIndex, proofs: tuple[P
     name = name_outage(store, outage)
     details = Details(service=outage.service, resource=name)
     if proofs:
-        is_exact = outage.earliest is not None and outage.latest - outage.earliest <= MOMENT_S
-        bounds = None if is_exact else Bounds(outage.earliest, outage.latest)
-        down = Entry(outage.began, down_kind, outage.source, proofs, details, bounds=bounds)
+        down = date_beginning(Entry(outage.began, down_kind, outage.source, proofs, details), outage)
         if down_kind == "service-down" and _is_only_request(outage):
-            down = down._replace(details=details._replace(operation="stop"))
+            down = down._replace(details=down.details._replace(operation="stop"))
         if down_kind == "service-down" and (planned := _find_move(store, outage, moves)):
             down = down._replace(
                 proofs=(*down.proofs, planned.id), details=down.details._replace(peer=planned.move.target or "")
@@ -105,6 +105,20 @@ def _list_outage(store: Store, outage: Outage, moves: TimeIndex, proofs: tuple[P
         if name != outage.parent:  # a replacement runs under its own name
             details = details._replace(resource=outage.resource)
         yield Entry(outage.ended, up_kind, outage.target, (outage.ended_proof,), details)
+
+
+def date_beginning(entry: Entry, outage: Outage) -> Entry:
+    """Return the entry for the beginning of an outage with its time and bounds.
+
+    A service on a node that was cut off kept running, so the time of that cut is a detail and not a bound.
+    """
+    earliest = outage.earliest
+    if entry.kind == "service-down" and earliest is not None and was_cut_off(outage):
+        details = entry.details._replace(seconds=float(int(outage.began) - int(earliest)))
+        bounds = None if outage.sign == "operation" else Bounds(outage.began, outage.latest)
+        return entry._replace(ts=outage.began, bounds=bounds, details=details)
+    is_exact = earliest is not None and outage.latest - earliest <= MOMENT_S
+    return entry._replace(ts=outage.began, bounds=None if is_exact else Bounds(earliest, outage.latest))
 
 
 def _is_only_request(outage: Outage) -> bool:
@@ -187,17 +201,21 @@ def _list_limits(store: Store, failures: Sequence[Failure]) -> Iterator[Entry]:
     reported: set[tuple[str, str, str | None, float | None]] = set()
     for event in store.events(*LIMITS):
         resource, node = strip_instance(event.fields.get("rsc", "")), event.fields.get("node")
-        if event.kind == "resource.unrecoverable":
-            kind = "resource-blocked"
-        elif node:
-            kind = "resource-barred"
-        elif "anywhere" in event.text:
-            kind = "resource-barred-everywhere"
-        else:
-            continue
-        if event.ts is None or not resource:
+        kind = _choose_limit_kind(event)
+        if event.ts is None or not (resource and kind):
             continue
         failure = failed.last(f"{resource} {node}", event.ts + 1) if node else anywhere.last(resource, event.ts + 1)
         if (key := (kind, resource, node, failure.ts if failure else None)) not in reported:
             reported.add(key)
+            is_reminder = kind == "resource-barred" and (failure is None or event.ts - failure.ts > FAILURE_TO_BAN_S)
+            kind = "resource-still-barred" if is_reminder else kind
             yield Entry(event.ts, kind, node, (event.id,), Details(resource=resource))
+
+
+def _choose_limit_kind(event: Event) -> str:
+    """Return the kind of entry for a line about a limit; nothing if the line does not say where the limit applies."""
+    if event.kind == "resource.unrecoverable":
+        return "resource-blocked"
+    if event.fields.get("node"):
+        return "resource-barred"
+    return "resource-barred-everywhere" if "anywhere" in event.text else ""

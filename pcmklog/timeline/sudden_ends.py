@@ -67,7 +67,10 @@ def _is_ended_by_fencing(node: str, onset: Onset, fencings: TimeIndex) -> bool:
 
 
 def _make_end(store: Store, loss: NodeLoss, onset: Onset) -> Entry:
-    bounds = None if onset.basis == "seen" else Bounds(onset.earliest, onset.latest)
+    earliest = onset.earliest
+    if earliest is not None and loss.last_line is not None:  # a node that was only cut off still logged
+        earliest = min(max(earliest, loss.last_line), onset.ts)
+    bounds = None if onset.basis == "seen" else Bounds(earliest, onset.latest)
     return Entry(onset.ts, "host-down", loss.node, _cite_end(store, loss, onset), bounds=bounds)
 
 

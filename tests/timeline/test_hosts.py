@@ -50,7 +50,7 @@ def test_a_log_that_breaks_off_with_the_token_shows_when_the_node_went_down(tmp_
 
 def test_a_quiet_node_that_is_fenced_may_only_have_hung(tmp_path):
     entries = read_entries(tmp_path, chatter(250), *LOST, *boot(400))
-    silent = "The node stopped responding, and logged nothing more until its next boot."
+    silent = "The node's log broke off, and the node stopped responding."
     assert list_rows(entries, *ENDS) == [(300, "n1", silent), (324, "n1", FENCED)]
     assert next(entry.bounds for entry in entries if entry.kind == "host-silent") == (T0 + 300, T0 + 302)
 

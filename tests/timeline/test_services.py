@@ -5,7 +5,7 @@ from tests.support.timelines import list_rows, pacemakerd, read_entries
 
 OUTAGE = ("service-down", "service-doubtful", "service-up", "service-found")
 ROLES = ("primary-down", "primary-up", "promoted", "demoted")
-LIMITS = ("resource-barred", "resource-barred-everywhere", "resource-blocked")
+LIMITS = ("resource-barred", "resource-still-barred", "resource-barred-everywhere", "resource-blocked")
 PROMOTABLE = CIB.replace(
     "</resources>",
     '<clone id="pg-clone"><meta_attributes id="m"><nvpair id="p" name="promotable" value="true"/></meta_attributes>'
@@ -75,6 +75,13 @@ def test_a_limit_that_the_scheduler_repeats_has_one_entry_for_each_failure(tmp_p
         (101, "n2", "Pacemaker barred db from this node."),
         (300, "n2", "db failed to start."),
         (301, "n2", "Pacemaker barred db from this node."),
+    ]
+
+
+def test_a_ban_without_a_recent_failure_is_not_dated_by_its_reminder(tmp_path):
+    entries = read_entries(tmp_path, scheduler(100, "Forcing db away from n2 after 1000000 failures (max=1000000)"))
+    assert list_rows(entries, *LIMITS) == [
+        (100, "n2", "Pacemaker reported that earlier failures had barred db from this node.")
     ]
 
 

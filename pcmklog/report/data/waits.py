@@ -4,12 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
-from pcmklog.incidents.downtime import was_cut_off
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.outage_sentences import SHORTEST_S, format_whole
 from pcmklog.model import Evidence, Section
 from pcmklog.state.resources.activities import Wait, WaitKind
-from pcmklog.state.resources.service_outages import MOMENT_S
+from pcmklog.state.resources.service_outages import MOMENT_S, was_cut_off
 from pcmklog.state.resources.waits import sum_by_kind
 from pcmklog.store import Row
 from pcmklog.words import duration, format_iso

@@ -5,21 +5,28 @@ No sentence says that one event led to the next, because the timeline has their 
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from math import inf
 from operator import attrgetter
 
+from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS, is_symptom
 from pcmklog.incidents.main_cause import has_several_harms, name_cause
 from pcmklog.model import Finding
 from pcmklog.report.narrative import findings
-from pcmklog.report.narrative.changes import describe_linked_changes
+from pcmklog.report.narrative.changes import describe_edit, describe_linked_changes, list_cited_edits
 from pcmklog.report.narrative.claims import ANONYMOUS, list_names, word_claim, word_entry, word_mechanism
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.report.narrative.failures import DatedSentence, list_course, list_main_failures
+from pcmklog.report.narrative.failures import (
+    DatedSentence,
+    date_failure,
+    describe_trigger,
+    list_course,
+    list_main_failures,
+)
 from pcmklog.report.narrative.laws import Precedes, Statement, holds, list_quotations, settle
 from pcmklog.report.narrative.prose import (
     command,
@@ -33,6 +40,7 @@ from pcmklog.report.narrative.prose import (
     unmarked,
 )
 from pcmklog.report.narrative.types import NOT_FOUND, Prose
+from pcmklog.rules.engine.causes import load_graph
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.state.host.changes.as_activities import TOOLS
 from pcmklog.timeline.entry import Proof
@@ -40,32 +48,60 @@ from pcmklog.words import NOBODY, listing
 
 MAX_CAUSES = 3
 NOT_SOUGHT = "This incident was not examined for its cause."
+SEPARATE_CAUSES = "There were separate causes."
 CHANGES = (*ACTS, concluded.EffectStands, concluded.ParameterChanged)
 """The claims whose time is when the cause came about.  Any other claim is dated by the line that revealed it."""
 
 
 def list_cause_sentences(case: IncidentContext) -> list[Prose]:
-    """Return the sentences of the part.  What happened after the cause is in order of time."""
-    changes = [*describe_linked_changes(case)]
+    """Return the sentences of the part: the change, the fault, and then what followed in order of time."""
     if case.cause is None:
-        opening: Prose = [NOT_SOUGHT if case.report.diagnosis is None else NOT_FOUND]
-        course = list_course(case, [case.first_failure])
-        sentences = [opening, write_cause(case), write_error(case), *changes]
-    else:
-        course = list_course(case, _list_stated_findings(case))
-        course.append(DatedSentence(_date_deciding_error(case), quote_deciding_error(case)))
-        sentences = [*changes, write_cause(case), _describe_mechanism(case.cause)]
-    return drop_repeats([*sentences, *(sentence.text for sentence in sorted(course, key=attrgetter("at")))])
+        return drop_repeats(_list_open_sentences(case))
+    main, *further = _list_worded_causes(case)
+    is_several = bool(further) and has_several_harms(case.report)
+    before = [DatedSentence(coalesce(act.at, -inf), word_cause(case, act)) for act in _list_separate_acts(case)]
+    after = [*list_course(case, _list_stated_findings(case)), *_list_deciding_error(case)]
+    companions = []
+    for claim in further:
+        sentence = DatedSentence(coalesce(claim.at, -inf), word_cause(case, claim))
+        if is_several or claim.at is None:
+            companions.append(sentence.text)
+        elif isinstance(claim, CHANGES) and claim.at <= coalesce(main.at, inf):
+            before.append(sentence)
+        else:
+            after.append(sentence)
+    for trigger in describe_trigger(case):
+        (before if trigger.at <= coalesce(main.at, -inf) else after).append(trigger)
+    opening: Prose = [SEPARATE_CAUSES] if is_several else []
+    fault = [opening, word_cause(case, main), _describe_mechanism(main), *companions]
+    edits = [describe_edit(case, edit) for edit in list_cited_edits(case)]
+    return drop_repeats([*describe_linked_changes(case), *edits, *_sort(before), *fault, *_sort(after)])
 
 
-def _date_deciding_error(case: IncidentContext) -> float:
-    """Return a time that puts the error directly after the sentence on its failure, which is logged a little later."""
-    error = next(_list_cause_errors(case), None)
-    logged = error.at if error else case.date_finding(case.report.headline.finding)
+def _list_open_sentences(case: IncidentContext) -> list[Prose]:
+    """Return the sentences for an incident whose cause was not found."""
+    opening: Prose = [NOT_SOUGHT if case.report.diagnosis is None else NOT_FOUND]
+    course, began = list_course(case, [case.first_failure]), date_failure(case, case.first_failure)
+    # A fencing that no finding explains counts as the first failure, although others may have come before it.
+    earlier = [one for one in course if -inf < one.at < began - 1] if case.first_failure in case.fencings else []
+    later = [sentence for sentence in course if sentence not in earlier]
+    failure = [write_cause(case), write_error(case)]
+    return [opening, *_sort(earlier), *failure, *describe_linked_changes(case), *_sort(later)]
+
+
+def _sort(sentences: Iterable[DatedSentence]) -> list[Prose]:
+    return [sentence.text for sentence in sorted(sentences, key=attrgetter("at"))]
+
+
+def _list_deciding_error(case: IncidentContext) -> list[DatedSentence]:
+    """Return the error with a time that puts it directly after its failure, which is logged a little later."""
+    error, headline = next(_list_cause_errors(case), None), case.report.headline.finding
+    logged, node = (error.at, error.node) if error else (case.date_finding(headline), None)
     if logged is None:
-        return -inf
-    failures = (case.date_finding(failure) for failure in list_main_failures(case))
-    return min((at for at in failures if at is not None and at >= logged - 1), default=logged)
+        return [DatedSentence(-inf, quote_deciding_error(case))]
+    own = (failure for failure in list_main_failures(case) if node is None or failure.node in (None, node))
+    times = (date_failure(case, failure) for failure in own)
+    return [DatedSentence(min((at for at in times if at >= logged - 1), default=logged), quote_deciding_error(case))]
 
 
 def list_causes(case: IncidentContext) -> list[AnyClaim]:
@@ -78,6 +114,19 @@ def list_causes(case: IncidentContext) -> list[AnyClaim]:
     further = [claim for claim in further if not (claim.finding and claim.finding.id in restated)]
     further = [claim for claim in further if claim is not case.cause and claim not in _list_alike(case, case.cause)]
     return [case.cause, *further][:MAX_CAUSES]
+
+
+def _list_worded_causes(case: IncidentContext) -> list[AnyClaim]:
+    """Return the causes that get a sentence.  That of a pause says all that its rule states about the pause."""
+    main, *further = causes = list_causes(case)
+    pauses = [
+        claim for claim in further if isinstance(claim, observed.Found) and claim.finding.code in load_graph().pauses
+    ]
+    for pause in pauses:
+        is_stated_of_pause = isinstance(main, observed.RuleStates) and main.evidence[:1] == pause.finding.evidence[:1]
+        if is_stated_of_pause and findings.word_lesson(pause.finding, "cause"):
+            return [pause, *(claim for claim in further if claim is not pause)]
+    return causes
 
 
 def list_acts(case: IncidentContext) -> list[AnyClaim]:
@@ -114,8 +163,8 @@ def write_cause(case: IncidentContext) -> Prose:
     """Return the root cause, or the first failure if the cause was not found."""
     if case.cause is None:
         return _describe_first_failure(case)
-    causes = list_causes(case)
-    opening: Prose = ["There were separate causes."] if causes[1:] and has_several_harms(case.report) else []
+    causes = _list_worded_causes(case)
+    opening: Prose = [SEPARATE_CAUSES] if causes[1:] and has_several_harms(case.report) else []
     acts = [word_cause(case, act) for act in _list_separate_acts(case)]
     return join_sentences([opening, *acts, *(word_cause(case, claim) for claim in causes)])
 

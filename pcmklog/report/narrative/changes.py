@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from dataclasses import replace
 
 from pcmklog.incidents.cited_events import find_linked_change, list_undismissed_changes
+from pcmklog.incidents.claims.concluded import EffectStands
 from pcmklog.incidents.claims.observed import CommandRun
+from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.since_success import sentences
 from pcmklog.incidents.since_success.value import CommandRan, JobRan, NodeRebooted, RankedChange, SinceSuccess
 from pcmklog.report.narrative.claims import word_command
@@ -20,15 +23,19 @@ from pcmklog.report.narrative.prose import (
     join_sentences,
     make_sentence,
     quote,
+    say,
     split_names,
     unmarked,
 )
 from pcmklog.report.narrative.types import Prose
+from pcmklog.timeline.entry import Entry
+from pcmklog.words import NOBODY, clock
 
 QUOTED = '"<message>"'
 COMMANDS = ("command", "job")  # the placeholders for whole command lines
 FOREIGN_TEXTS = ("edits", "needed")  # outside backticks, these still come from the input
 MAX_CHANGES = 2
+CONFIGURATION_FILE = re.compile(r"(?<![\w.-])[\w.-]{1,100}\.(?:conf|cnf|cfg|ini)\b")
 
 
 def describe_linked_changes(case: IncidentContext) -> Iterator[Prose]:
@@ -61,6 +68,27 @@ def list_linked_changes(case: IncidentContext) -> list[RankedChange]:
         return [*filter(None, [find_linked_change(case.report)])]
     strong = [change for change in changes if change.strength == "strong"]
     return strong[:MAX_CHANGES] or [change for change in changes[:1] if change.is_linked]
+
+
+def list_cited_edits(case: IncidentContext) -> list[Entry]:
+    """Return the last command on a file that the cause's own line names, if no other change is linked to the cause."""
+    cause, claims = case.cause, case.report.cause
+    if cause is None or cause.at is None or not case.has_timeline:
+        return []
+    if list_linked_changes(case) or any(isinstance(claim, (*ACTS, EffectStands)) for claim in claims):
+        return []
+    line = case.report.find_line(cause)
+    files = set(CONFIGURATION_FILE.findall(line.text)) if line else set()
+    commands = (entry for entry in case.entries if entry.kind == "command" and entry.ts <= cause.at)
+    return [entry for entry in commands if files.intersection(CONFIGURATION_FILE.findall(entry.details.command))][-1:]
+
+
+def describe_edit(case: IncidentContext, edit: Entry) -> Prose:
+    """Return who ran such a command, when and where."""
+    clause = word_command(edit.details.user, edit.details.command)
+    template = "At <time>, <clause>" if edit.node in (None, NOBODY) else "At <time>, <clause> on `<node>`"
+    sentence = say(template, time=clock(edit.ts), clause=clause, node=edit.node or "")
+    return settle(case, Statement(sentence, list_quotations(sentence, edit.proofs)))
 
 
 def _describe_change(

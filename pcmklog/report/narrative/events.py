@@ -43,7 +43,7 @@ class IncidentRow(NamedTuple):
     line: EventLine
     entries: Sequence[Entry]
     cited: Sequence[Proof]
-    is_omission: bool = False  # it says that something did not happen
+    is_omission: bool = False  # it says that a step of a startup or shutdown did not happen
 
 
 def list_incident_rows(case: IncidentContext) -> list[IncidentRow]:
@@ -169,12 +169,16 @@ def _list_omission_rows(
     """Yield a row for each step that did not happen, unless the row of a failure already cites the same line."""
     failures = [row.line for row in entry_rows if row.line["is_fault"]]
     places = [place for line in failures for place in (line["line"], *line["further_lines"])]
+    commands = [row.line["line"] for row in entry_rows if row.line["kind"] == "command"]
     shown = {finding for line in failures for finding in line["findings"]}
     for event in events:
         line = _write_evidence(case, event)
         if line and shown.isdisjoint(line["findings"]) and line["line"] not in places:
             shown.update(line["findings"])
-            yield IncidentRow(line, (), event.proofs, is_omission=True)
+            is_of_command = line["line"] in commands  # so its time is not that of a whole startup
+            if is_of_command:
+                line["is_inferred"] = True
+            yield IncidentRow(line, (), event.proofs, is_omission=not is_of_command)
 
 
 def _is_same_act(event: CitedEvent, other: CitedEvent) -> bool:

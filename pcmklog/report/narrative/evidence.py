@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce
-from pcmklog.incidents.cited_events import SAME_ACT_S, cite_finding
+from pcmklog.incidents.cited_events import SAME_ACT_S, cite_finding, is_inferred
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS
@@ -16,18 +16,20 @@ from pcmklog.incidents.since_success.value import FileModified
 from pcmklog.model import Evidence, Finding, Line
 from pcmklog.report import wording
 from pcmklog.report.narrative.cause import find_error, list_acts, list_causes
-from pcmklog.report.narrative.changes import list_linked_changes
+from pcmklog.report.narrative.changes import list_cited_edits, list_linked_changes
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.failures import list_main_failures
 from pcmklog.report.narrative.types import Prose
 from pcmklog.report.postmortem.types import Waterfall, WaterfallSequence, WaterfallStep
 from pcmklog.state.host.logs.lines import read_lines
-from pcmklog.timeline.entry import Proof
+from pcmklog.timeline.entry import Entry, Proof
 from pcmklog.words import format_iso
 
 MAX_LINES, MAX_SUPPORTING = 6, 3
+LAST_LINE_S = 10.0  # by which a line may precede the event that it shows, such as the last one before a crash
 SAME_END = 32  # characters with which a message ends in each of the logs that have it
 PACEMAKER_START, UNIT_START = "pacemakerd started", "start of {}"  # steps of a waterfall
+SUDDEN_ENDS = ("host-down", "host-silent")  # kinds of entries
 SECTION_HEADER = re.compile(r"\[\w+\]")
 
 
@@ -42,6 +44,7 @@ def list_evidence(case: IncidentContext, waterfall: Waterfall | None) -> list[Pr
     """Return a quotation of each line in order of time.  Lines without a time, such as settings, come last."""
     proofs: dict[tuple[str | None, str], _Proof] = {}
     candidates = [*_list_boot_lines(case, waterfall)]
+    candidates += _read_entry_lines(case, list_cited_edits(case))
     candidates += (proof for claim in _list_proven(case) for proof in _list_lines(case, claim))
     candidates += _list_further_lines(case)
     for proof in candidates:
@@ -79,13 +82,11 @@ def _is_repeat(error: observed.ProgramLogged, first: observed.ProgramLogged, cau
 
 def _list_lines(case: IncidentContext, claim: AnyClaim) -> Iterator[_Proof]:
     """Yield the best line of a claim.  A conclusion also has its second line, which shows what it was compared with."""
+    if isinstance(claim, observed.Found) and (ends := _list_sudden_ends(case, claim.finding)):
+        yield from _read_entry_lines(case, ends)
+        return
     if isinstance(claim, observed.Found):
-        shown = case.locate_event(claim.finding)[1]
-        proofs = [proof for proof in claim.finding.evidence[:MAX_LINES] if case.report.read_line(proof) == shown][:1]
-        proofs += _find_quoted_line(case, claim.finding)
-        if claim.finding.code in load_finding_roles()["inferred"]:  # no single line shows that something did not happen
-            proofs += claim.finding.evidence[:MAX_SUPPORTING]
-        proofs += (proof for proof in claim.finding.evidence[:2] if isinstance(proof, Line) and claim is case.cause)
+        proofs = _list_finding_proofs(case, claim)
     else:
         proofs = [*claim.evidence[: 1 if isinstance(claim, (*ACTS, observed.ProgramLogged)) else 2]]
     for proof in proofs:
@@ -93,6 +94,33 @@ def _list_lines(case: IncidentContext, claim: AnyClaim) -> Iterator[_Proof]:
         is_only_file_time = isinstance(claim, concluded.EffectStands) and line is not None and line.line <= 1
         if line and not is_only_file_time:
             yield _Proof(line, _date_line(case, claim, proof))
+
+
+def _list_finding_proofs(case: IncidentContext, claim: observed.Found) -> list[Proof]:
+    finding = claim.finding
+    shown = case.locate_event(finding)[1]
+    proofs = [proof for proof in finding.evidence[:MAX_LINES] if case.report.read_line(proof) == shown][:1]
+    proofs += _find_quoted_line(case, finding)
+    if finding.code in load_finding_roles()["inferred"]:  # no single line shows that something did not happen
+        proofs += finding.evidence[:MAX_SUPPORTING]
+    proofs += (proof for proof in finding.evidence[:2] if isinstance(proof, Line) and claim is case.cause)
+    return proofs
+
+
+def _list_sudden_ends(case: IncidentContext, finding: Finding) -> list[Entry]:
+    """Return the entry of the crash that a finding infers.  It cites the node's last line, and who missed the node."""
+    if not (case.has_timeline and is_inferred(finding) and finding.at is not None) or finding.resources:
+        return []
+    ends = (entry for entry in case.entries if entry.kind in SUDDEN_ENDS and entry.node == finding.node)
+    return [entry for entry in ends if abs(entry.ts - finding.at) <= SAME_ACT_S][:1]
+
+
+def _read_entry_lines(case: IncidentContext, entries: Iterable[Entry]) -> Iterator[_Proof]:
+    for entry in entries:
+        # Events come first, because a line without a timestamp, such as the mark of a boot, has its time only as one.
+        for proof in sorted(entry.proofs[:MAX_SUPPORTING], key=lambda proof: isinstance(proof, Line)):
+            if line := case.report.read_line(proof):
+                yield _Proof(line, _find_logged_time(case, proof, entry.node, entry.ts))
 
 
 def _find_quoted_line(case: IncidentContext, finding: Finding) -> list[Proof]:
@@ -116,18 +144,29 @@ def _list_further_lines(case: IncidentContext) -> Iterator[_Proof]:
 
 
 def _date_line(case: IncidentContext, claim: AnyClaim, proof: Proof) -> float | None:
+    is_dated_by_line = isinstance(claim, (*ACTS, observed.ProgramLogged, concluded.EffectStands))
+    if isinstance(proof, Line) and is_dated_by_line and proof == claim.evidence[0]:
+        source = case.store.find_source(proof.source)
+        if source is not None and (source.role == "log" or source.format == "journal"):
+            return claim.at
+    return _find_logged_time(case, proof, claim.node, claim.at)
+
+
+def _find_logged_time(case: IncidentContext, proof: Proof, node: str | None, about: float | None) -> float | None:
+    """Return the time of an event, or of a log line that was written on a node at `about` a time."""
     if isinstance(proof, int):
         event = case.store.known({proof}).get(proof)
         return event.ts if event else None
-    is_dated_by_line = isinstance(claim, (*ACTS, observed.ProgramLogged, concluded.EffectStands))
-    source = case.store.find_source(proof.source)
-    is_log = source is not None and (source.role == "log" or source.format == "journal")
-    if not is_log or claim.at is None:
+    if about is None or (cited := case.report.read_line(proof)) is None:
         return None
-    if is_dated_by_line and proof == claim.evidence[0]:
-        return claim.at
-    near = read_lines(case.store, claim.node, claim.at - SAME_ACT_S, claim.at + SAME_ACT_S)
-    return next((line.ts for line in near if line.proof == proof), None)
+    near = read_lines(case.store, node, about - LAST_LINE_S, about + SAME_ACT_S)
+    # Of a line that several logs have, only one copy is read.
+    copies = (
+        line
+        for line in near
+        if line.program and line.program in cited.text and cited.text.endswith(f": {line.message}")
+    )
+    return next((line.ts for line in near if line.proof == proof), None) or next((line.ts for line in copies), None)
 
 
 def _list_boot_lines(case: IncidentContext, waterfall: Waterfall | None) -> Iterator[_Proof]:

@@ -45,21 +45,26 @@ class DatedSentence(NamedTuple):
 
 
 def list_course(case: IncidentContext, stated: Sequence[Finding]) -> list[DatedSentence]:
-    """Return the sentences on the trigger, the main failures and the reaction.  Some failures are `stated` already."""
+    """Return the sentences on the main failures and the reaction.  Some failures are `stated` already."""
     failures = [failure for failure in list_main_failures(case) if not any(_is_same(failure, one) for one in stated)]
     if case.cause is not None:
         failures = [failure for failure in failures if failure.code not in load_finding_roles()["coincidences"]]
     is_in_title = not (case.main_outages or case.fenced) and case.first_failure is not case.report.headline.finding
     if is_in_title and case.cause is not None and not case.report.headline.finding.quote:
         failures = [failure for failure in failures if failure is not case.report.headline.finding]
-    times = [coalesce(case.date_finding(failure), -inf) for failure in failures]
-    if failures and failures[0] is case.first_failure:  # the crash of a node is logged only at its next boot
-        times[0] = min(*times, *(entry.ts for entry in case.fencing_entries), inf)
-    sentences = [DatedSentence(at, _describe_failure(case, own)) for at, own in zip(times, failures, strict=True)]
-    return [*_describe_trigger(case), *sentences, *_describe_reaction(case)]
+    sentences = [DatedSentence(date_failure(case, failure), _describe_failure(case, failure)) for failure in failures]
+    return [*sentences, *_describe_reaction(case)]
 
 
-def _describe_trigger(case: IncidentContext) -> Iterator[DatedSentence]:
+def date_failure(case: IncidentContext, failure: Finding) -> float:
+    """Return the time by which the sentence on a failure is sorted."""
+    shown = coalesce(case.date_finding(failure), -inf)
+    if failure is case.first_failure and is_inferred(failure):  # the crash of a node is logged only at its next boot
+        return min(shown, coalesce(failure.at, shown), *(entry.ts for entry in case.fencing_entries))
+    return shown
+
+
+def describe_trigger(case: IncidentContext) -> Iterator[DatedSentence]:
     """Yield the command that made the cluster stop or move a service, if the fault was already there."""
     causes = {claim.evidence for claim in case.report.cause}
     commands = (one for one in case.report.first_triggers if isinstance(one, observed.CommandRun) and one.at)

@@ -8,6 +8,7 @@ from math import inf
 from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims.observed import NodeEndState, SecondaryMissing, ServiceEndState
 from pcmklog.incidents.end_states import sort_end_states
+from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.leftovers import list_leftovers, map_unready_nodes
 from pcmklog.ingest.files.excerpts import is_excerpt
@@ -138,12 +139,19 @@ def _describe_unreachable(reports: Sequence[IncidentReport]) -> Prose:
 
 
 def _judge_without_recovery(store: Store, reports: Sequence[IncidentReport]) -> tuple[Outcome, Prose]:
-    if is_excerpt(store):
+    if is_excerpt(store) or all(map(_was_only_refused, reports)):
         return "unknown", []
     states = (report.headline.finding for report in reports if report.headline.finding.code in load_graph().lasting)
     if any(lasts_to_end(store, finding) for finding in states):
         return "open", ["The problem is not resolved."]
     return "unknown", ["No recovery was found in the logs."]
+
+
+def _was_only_refused(report: IncidentReport) -> bool:
+    """Return whether the cluster software only refused a start or a stop, so that nothing had to recover."""
+    headline, refusals = report.headline.finding, load_finding_roles()["refusals"]
+    is_refusal = headline.code in refusals or f"{headline.code}:{headline.variant}" in refusals
+    return is_refusal and all(state.is_well for state in report.state)
 
 
 def _judge_outages(store: Store, reports: Sequence[IncidentReport], rows: Sequence[Outage]) -> tuple[Outcome, Prose]:

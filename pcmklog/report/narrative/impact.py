@@ -14,7 +14,6 @@ from pcmklog.incidents.claims.observed import (
     SecondaryMissing,
     ServiceDown,
 )
-from pcmklog.incidents.downtime import was_cut_off
 from pcmklog.incidents.leftovers import lacks_services
 from pcmklog.incidents.outage_sentences import group_alike
 from pcmklog.incidents.sentences import describe_claim
@@ -30,6 +29,7 @@ from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.nodes.absences import Absence
 from pcmklog.state.resources.operation_spans import list_operation_spans
+from pcmklog.state.resources.service_outages import was_cut_off
 from pcmklog.state.resources.tables import NO_WRITES, Outage
 from pcmklog.state.resources.waits import is_stop_unfinished, select_main_waits
 from pcmklog.state.sequences.start_failure import PACEMAKER
@@ -225,9 +225,14 @@ def _describe_open_outage(
         template += f" and {state} at the end of the logs{_spell_time_to_end(case, row.latest)}"
     else:
         template += ", and the logs do not show a recovery"
-    values = {"begin": spell_begin(row), "node": row.source}
+    values = {"begin": _spell_open_begin(case, row), "node": row.source}
     sentence = say(template, values, subject=subject, day=dating.day, zone=dating.zone)
     return join_sentences([sentence, *_qualify_outage(claim)])
+
+
+def _spell_open_begin(case: IncidentContext, row: Outage) -> str:
+    """Return when a lasting outage began.  If its node was cut off before, `_explain_length` adds that."""
+    return f"at about {clock(row.began)}" if _ran_while_cut_off(case, row) else spell_begin(row)
 
 
 def _spell_time_to_end(case: IncidentContext, at: float) -> str:
@@ -374,11 +379,14 @@ def has_unexplained_range(case: IncidentContext) -> bool:
 
 
 def _ran_while_cut_off(case: IncidentContext, row: Outage) -> bool:
-    return bool(was_cut_off(row) and row.ended and not case.select_findings(load_graph().pauses))
+    return bool(was_cut_off(row) and not case.select_findings(load_graph().pauses))
 
 
 def _explain_length(case: IncidentContext, row: Outage) -> Iterator[Prose]:
-    if _ran_while_cut_off(case, row):
+    if _ran_while_cut_off(case, row) and row.ended is None:
+        template = "It is not known whether clients still reached `<name>` on `<node>` after <time>"
+        yield say(template, name=row.resource, node=row.source, time=clock(row.earliest))
+    elif _ran_while_cut_off(case, row):
         template = (
             "`<name>` kept running on `<node>` until <time>, and it is not known whether clients reached it there"
         )

@@ -20,7 +20,7 @@ from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.cause import CHANGES
 from pcmklog.report.narrative.claims import list_names, word_because
 from pcmklog.report.narrative.context import FENCING_RULES, IncidentContext
-from pcmklog.report.narrative.impact import name_condition
+from pcmklog.report.narrative.impact import name_condition, name_nodes_out
 from pcmklog.report.narrative.laws import Precedes, holds
 from pcmklog.report.narrative.lengths import measure_outage, spell_outage, spell_range
 from pcmklog.report.narrative.outages import list_failures
@@ -230,13 +230,16 @@ def _spell_extent(rows: Sequence[Outage], names: Sequence[str]) -> str:
 
 
 def _name_absence(case: IncidentContext) -> Prose:
-    """Return that a node is out of the cluster, if a change is the cause and no service was down."""
+    """Return that a node is out of the cluster, if no service was down and a change or a failed start is the cause."""
     report = case.report
     states = (state for state in report.state if isinstance(state, NodeEndState))
     out = [state.name for state in states if has_stayed_out(state, report)]
     is_by_change = isinstance(case.cause, concluded.EffectStands) and case.cause.effect != "killed"
     if len(out) == 1 and is_by_change and not (report.outages or report.headline.finding.resources):
         return compose("`<node>` is out of the cluster", node=out[0])
+    is_side_effect = report.headline.finding is not case.first_failure
+    if len(out) == 1 and concluded.is_divergence(case.cause) and is_side_effect and out == name_nodes_out(case):
+        return [] if report.outages else compose("`<node>` cannot run services", node=out[0])
     return []
 
 

@@ -67,6 +67,7 @@ class _Leave(NamedTuple):
     fencing: int | None = None
     departure: Departure | None = None
     asked: float = -inf  # when that fencing was asked for
+    started: float = -inf  # when the run of Corosync began whose end it is
 
 
 def fill_absences(store: Store) -> None:
@@ -137,7 +138,7 @@ def _follow_node(leaves: Sequence[_Leave], joins: TimeIndex, returns: Returns) -
         fencing = _find_fencing(node, left, until, fencings)
         fenced, number = (fencing.ts, fencing.fencing) if fencing else (None, None)
         end = max(until, coalesce(fenced, until))
-        is_orderly = all(leave.is_planned for leave in own.between([node], left, left + SHUTDOWN_S))
+        is_orderly = _has_left_in_order(own.between([node], left, left + SHUTDOWN_S), left)
         departures = [leave.departure for leave in own.between([node], left, end) if leave.departure]
         # A Corosync that dies takes Pacemaker along, whose stop then looks like a shutdown.
         is_own = first.fencing is None and first.departure is None
@@ -150,6 +151,11 @@ def _follow_node(leaves: Sequence[_Leave], joins: TimeIndex, returns: Returns) -
             node, kind, left, lost, fenced, boot and boot.date_boot(left), join and join.ts, observers, number
         )
         first = own.after(node, end) if join else None
+
+
+def _has_left_in_order(leaves: Iterable[Row], left: float) -> bool:
+    """Return whether all signs of a departure are planned.  The failure of the next start is no such sign."""
+    return all(leave.is_planned for leave in leaves if leave.started <= left)
 
 
 def _judge_kind(lost: float | None, fenced: float | None, *, is_orderly: bool) -> AbsenceKind:
@@ -190,7 +196,9 @@ def _list_leaves(store: Store) -> Iterator[_Leave]:
     for run in read_runs(store):
         has_left = _was_member(run) and run.how not in ("running", *NO_START)
         if has_left and (end := coalesce(run.ended, run.last)) is not None:
-            yield _Leave(next(numbers), run.node, end, is_planned=run.how == "stopped")
+            yield _Leave(
+                next(numbers), run.node, end, is_planned=run.how == "stopped", started=coalesce(run.began, -inf)
+            )
     for one in list_departures(store):
         yield _Leave(next(numbers), one.node, one.ts, one.is_planned, departure=one)
 

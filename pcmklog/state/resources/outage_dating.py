@@ -31,6 +31,7 @@ def date_beginnings(store: Store, services: Sequence[Course], config: Config) ->
     _date_failures(store, services, config, lines)
     _date_stops(store, services, config, lines)
     _bound_hung_primaries(store, services, config, lines)
+    _bound_failed_checks(store, services, config, lines)
 
 
 def date_ends(store: Store, services: Sequence[Course], config: Config) -> None:
@@ -159,4 +160,21 @@ def _bound_hung_primaries(store: Store, services: Sequence[Course], config: Conf
         own = (run for run in service.runs if (run.role, run.node, run.until) == ("started", node, onset.ts))
         stopped = next((run.stopped for run in own), None)
         if stopped and (effect := lines.find_stop(Period(service.name, node, onset.latest, stopped))):
+            outage.onset = onset._replace(latest=effect.ts)
+
+
+def _bound_failed_checks(store: Store, services: Sequence[Course], config: Config, lines: ServiceLines) -> None:
+    """Widen the outages that began with an error of a monitor: a service that the stop found may have served on."""
+    found = [
+        (outage, service)
+        for outage, service in _list_latest_first(services)
+        if (outage.role, outage.onset.sign) == ("started", "monitor") and service.name in config
+    ]
+    operations = read_witnesses(store).operations if found else ()
+    found_stopped = {row.event for row in operations if row.result == "not running"}
+    for outage, service in [pair for pair in found if pair[0].onset.event not in found_stopped][:MAX_SEARCHED]:
+        onset = outage.onset
+        if outage.stopped and (
+            effect := lines.find_stop(Period(service.name, outage.source, onset.latest, outage.stopped))
+        ):
             outage.onset = onset._replace(latest=effect.ts)

@@ -85,3 +85,9 @@ def _find_last_stop(rows: Sequence[Outage], requested: float | None) -> float | 
 def _is_wholly_stopped(rows: Sequence[Outage]) -> bool:
     """Return whether any resource had no running instance, and did not merely lack a promoted instance."""
     return any(row.role == "started" and not row.is_partial for row in rows)
+
+
+def was_cut_off(outage: Outage) -> bool:
+    """Return whether a service ran on, on a node that had lost its peers, until it was stopped or the node fenced."""
+    is_dated = outage.latest - outage.began <= MOMENT_S < outage.began - coalesce(outage.earliest, inf)
+    return bool(outage.sign in ("operation", "fencing") and is_dated)

@@ -89,3 +89,20 @@ def test_a_sentence_that_quotes_a_line_lacks_the_same(store, name):
 )
 def test_an_edit_or_a_timeout_lacks_only_what_may_be_secret(text):
     assert masked(SECRET.sub(r"\1", text)) == SECRET.sub(HIDDEN, text)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "sed -i /^host.replication.all.10/d /srv/db/pg_hba.conf",
+        "sed -i /^<host.replication.all.10>/d /etc/shop/db.inc",
+        "sed -i /^<host.all.all.ten.ldap.ldapbindpasswd.walnut>/d /srv/db/pg_hba.conf",
+        "sed -i /^<walnut.pecan.10>/d /srv/db/pg_hba.conf",
+        "mount -o credentials=/root/filer.cred,_netdev,nofail //filer2/docs /srv/d",
+        "mount -o credentials=</root/filer.cred,walnut> //filer2/docs /srv/d",
+        "mount -o credentials=<walnut,_netdev> //filer2/docs /srv/d",
+        "mount -o password=</root/walnut,_netdev> //filer2/docs /srv/d",
+    ],
+)
+def test_addresses_and_mount_flags_stay_readable_only_where_they_cannot_be_secret(text):
+    assert masked(SECRET.sub(r"\1", text)) == SECRET.sub(HIDDEN, text)

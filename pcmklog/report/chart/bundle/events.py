@@ -40,6 +40,7 @@ CAPTIONS = {
     "operation-failed": "Failed",
     "monitor-failed": "Failed",
     "resource-barred": "Barred",
+    "resource-still-barred": "Barred",
     "resource-barred-everywhere": "Barred",
     "resource-blocked": "Blocked",
     "booted": "Booted",

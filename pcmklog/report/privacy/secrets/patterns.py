@@ -80,6 +80,11 @@ IN_SUBSTITUTION = re.compile(r"""[\s'";]s([/|#,])""")
 ASSIGNMENT = re.compile(r"([\w.-]+)(?: ?[=:] ?| )(\S+)")
 FILE_NAME = re.compile(r"(?i)[_-](?:script|file)(?![\w-])")
 """The end of a name whose value is a file, such as `passwd_script`."""
+PATH_AND_MOUNT_FLAGS = re.compile(
+    r"(?P<path>[^,]+)(?:,(?:_netdev|defaults|r[ow]|hard|soft|seal|multiuser|mfsymlinks|x-systemd\.automount"
+    r"|(?:no)?(?:auto|exec|suid|dev|user|atime|perm|serverino|brl)|nofail|relatime))+"
+)
+"""The value of one option of a mount, and the options without a value that follow it."""
 RANDOM = re.compile(r"(?<![A-Za-z0-9])(?=[A-Za-z0-9]{10})(?=\d*[A-Za-z]+\d+[A-Za-z]|[A-Za-z0-9]{24})[A-Za-z0-9]+")
 """A word as generated keys have them, and names do not: long, with digits between its letters."""
 MIXED = re.compile(r"(?![A-Za-z]+\d*$)[^_./:-]+")
@@ -210,7 +215,7 @@ class SecretPattern(NamedTuple):
         while place < len(text) and (found := compile_pattern(self.expression).search(text, place)):
             group = "quoted" if found["quoted"] else "bare"
             value, place = found[group] or "", max(found.end(), place + 1)
-            is_file = (FILE.fullmatch(value) and "key" in found["head"].lower()) or names_file(found["head"], value)
+            is_file = _is_file_of_secret(found["head"], value)
             if COVERED_VALUE.fullmatch(value) or ANY_TEXT.fullmatch(value) or is_file or self.exempt(value):
                 continue
             begin = found.start(group)
@@ -224,6 +229,13 @@ class SecretPattern(NamedTuple):
                     continue
                 begin += locate_secret(name, value)
             yield SecretSpan(begin + offset, found.end(group) + offset, self.is_certain)
+
+
+def _is_file_of_secret(head: str, value: str) -> bool:
+    """Return whether a value is only the path of a file with a key, or with the credentials for a mount."""
+    if head.lower() == "credentials=" and (options := PATH_AND_MOUNT_FLAGS.fullmatch(value)):
+        return FILE.fullmatch(options["path"]) is not None
+    return bool(FILE.fullmatch(value) and "key" in head.lower()) or names_file(head, value)
 
 
 def _read_last_name(found: re.Match[str]) -> tuple[str, str]:

@@ -18,7 +18,8 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from pcmklog.lazy_regex import compile_lazily
-from pcmklog.state.host.peers.line_values import classify_files, has_account_section, list_hidden_spans
+from pcmklog.state.host.peers.known_formats import blank_known_parts
+from pcmklog.state.host.peers.line_values import Secrecy, classify_files, has_account_section, list_hidden_spans
 from pcmklog.state.host.peers.plain_values import IsPublic, Span
 
 MARKS = (
@@ -63,6 +64,7 @@ SUBSTITUTION = compile_lazily(
 SYNTAX = r"(?>(?:\[\[:[a-z]+:\]\]|\[(?:0-9| ?\\t| |#)\]|\\[sbd]|\\?[?+*.#$=<>()]| )*)"
 SELECTED_SETTING = compile_lazily(rf"\^?{SYNTAX}(?P<name>[A-Za-z][A-Za-z_.-]{{0,60}}[A-Za-z]){SYNTAX}")
 """A pattern that consists of one word and the syntax of regular expressions."""
+DOTTED_WORDS = compile_lazily(r"\^[a-z]{2,20}(?:\.[a-z]{2,20}){1,6}(?:\.\d{1,3}){0,4}")
 INSERTION = compile_lazily(rf"[aic](?:\\|{BLANK})*")
 DELETION = compile_lazily(r"[dp](?![\w./-])|\{")
 INSERTION_END = compile_lazily(
@@ -98,6 +100,7 @@ class WrittenText(NamedTuple):
     counterpart: str = ""
     setting: str = ""
     section: str | None = None
+    is_address: bool = False  # it selects the lines for a command of sed
 
 
 class FileEdit(NamedTuple):
@@ -140,6 +143,8 @@ def find_hidden_in_edit(text: str, edit: FileEdit, is_public: IsPublic) -> Itera
         headings = [f"[{written.section or ''}]", *(text[start:stop] for start, stop in lines)]
         has_accounts = has_account_section(headings)
         for start, stop in lines:
+            if written.is_address and _selects_known_fields(text[start:stop], secrecy, paths):
+                continue
             begin, name = _find_setting(text, start, written)
             is_doubtful = has_accounts or (bool(name) and written.section is None)
             spans = list_hidden_spans(
@@ -152,6 +157,16 @@ def find_hidden_in_edit(text: str, edit: FileEdit, is_public: IsPublic) -> Itera
                 has_doubtful_names=is_doubtful,
             )
             yield from ((begin + first, begin + last) for first, last in spans)
+
+
+def _selects_known_fields(address: str, secrecy: Secrecy, paths: list[str]) -> bool:
+    """Return whether an address, such as `^host.all.all.10`, has dots for the blanks between harmless fields.
+
+    The format of the file must be known to have no secret in any of these fields.
+    """
+    if secrecy == "secret" or not DOTTED_WORDS.fullmatch(address):
+        return False
+    return not blank_known_parts(address[1:].replace(".", " "), paths).strip()
 
 
 def locate_lines(text: str, span: Span) -> Iterator[Span]:
@@ -185,7 +200,7 @@ def _parse_step(rest: str, place: int, *, is_first: bool) -> tuple[list[WrittenT
         # A name alone selects the line of that setting.
         is_name = not address["text"] or (address["text"][0] == "^" and address["text"][1:].replace("_", "").isalpha())
         is_name = is_name or _selects_line_to_edit(address["text"], rest[address.end() :])
-        texts += [] if is_name else [WrittenText(address.span("text"))]
+        texts += [] if is_name else [WrittenText(address.span("text"), is_address=True)]
         selected = address["text"] or selected
         place = address.end()
     if found := SUBSTITUTION.match(rest, place):

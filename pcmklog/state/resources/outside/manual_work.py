@@ -23,6 +23,7 @@ COPYING = ("cp", "rsync", "scp", "dd")  # they only read their sources
 UNPACKING = ("tar", "unzip", "cpio")  # they write to the working directory
 IMMEDIATE = ("mode", "opened", "owner", "created", "immutable", "mutable", "unmounted", "writable", "exec")
 """The effects that leave the data as it is, and nothing to wait for."""
+CONFIGURATION_SUFFIXES = (".conf", ".cnf", ".cfg", ".ini")  # a database may keep such files among its data
 LVM_TOOL = re.compile(r"(?:lv|vg)[a-z]+")
 MAPPED_VOLUME = re.compile(r"/dev/mapper/((?:[^-/]|--)+)-((?:[^-/]|--)+)")
 TAG_OPTION = re.compile(r"-[UL] *|--(?:uuid|label)[ =]")
@@ -74,7 +75,12 @@ def _map_storage_owners(cib: Cib) -> dict[str, list[str]]:
 
 def _has_only_immediate_effects(effects: Sequence[Change]) -> bool:
     """Return whether a command has known effects, all of which finish immediately and leave the data unchanged."""
-    return bool(effects) and all(effect.kind in IMMEDIATE and not effect.is_recursive for effect in effects)
+    return bool(effects) and all(_is_immediate(effect) for effect in effects)
+
+
+def _is_immediate(effect: Change) -> bool:
+    is_edit_of_settings = effect.kind == "written" and effect.target.endswith(CONFIGURATION_SUFFIXES)
+    return (effect.kind in IMMEDIATE or is_edit_of_settings) and not effect.is_recursive
 
 
 def _describe_work(store: Store, activity: Activity, effects: Sequence[Change]) -> ManualWork:
