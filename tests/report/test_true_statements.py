@@ -71,5 +71,5 @@ def test_an_edit_of_settings_among_the_data_is_no_work_on_the_storage(tmp_path):
     ]
     store = Store()
     load([write_shop(tmp_path, *edits)], store)
-    works = map_manual_work(store, parse_cib(cib))["db"]
+    works = map_manual_work(store, parse_cib(cib.encode()))["db"]
     assert [work.activity.subject for work in works] == ["sed -i s/a/b/ /srv/db/ibdata1"]
