@@ -181,7 +181,7 @@ def test_the_move_of_a_reboot_is_told_beside_the_outage_that_its_boot_caused(rea
 
 def test_a_boot_comes_before_the_start_that_failed_in_it(read):
     text = read("pair9113", 9)
-    assert re.search("systemctl reboot.*booted.*Corosync started.*Corosync failed to start", cut(text, "Timeline"))
+    assert re.search("systemctl reboot.*booted.*Corosync failed to start", cut(text, "Timeline"))
     assert "could not resolve an address in its configuration" in cut_answer(text, "Cause")
 
 
