@@ -134,6 +134,8 @@ class UnitOutOfOrder(Claim):
 class UnitStoppedFirst(UnitOutOfOrder):
     """In a shutdown, systemd stopped a unit before the cluster had stopped a resource, or before Pacemaker had."""
 
+    seconds: float | None = None  # after which Corosync logged that its link was down
+
 
 Lateness = Literal["late", "unready", "probably unready", "dropped", "not started"]
 """A unit finished starting after a failure; systemd called it started before it was ready, which its messages show or

@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from pcmklog.parsers.inventory.network import Lines
 
-NAMES = ("After", "Before", "Wants", "Requires", "BindsTo", "Description", "ActiveState")
+NAMES = ("After", "Before", "Wants", "Requires", "BindsTo", "PartOf", "Description", "ActiveState")
 DUMPED_NAMES = {name: name for name in NAMES} | {"Unit Active State": "ActiveState"}
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
@@ -14,11 +15,21 @@ from pcmklog.report.narrative.changes import describe_missing_history, list_chan
 from pcmklog.report.narrative.claims import word_claim, word_link
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.laws import Statement, list_quotations, settle
-from pcmklog.report.narrative.prose import add_citation, drop_repeats, join_sentences, make_sentence, say, unmarked
+from pcmklog.report.narrative.prose import (
+    add_citation,
+    command,
+    drop_repeats,
+    join_sentences,
+    make_sentence,
+    say,
+    unmarked,
+)
 from pcmklog.report.narrative.types import Prose
+from pcmklog.rules.advice.arguments import is_valid
 
 MAX_SUSPECTS, MAX_OPEN_FAILURES = 3, 2
 UNCERTAIN_TIMES = ("typed then", "undated")  # grounds of a cause
+UNIT_DEPENDENCIES = {"stopped-with-unit": "unit", "started-by-unit": "other"}  # with the value of the dependent unit
 SUSPECT_ROLES = ("cause", "candidate", "before", "clue")
 
 
@@ -34,11 +45,34 @@ def _describe_inference(case: IncidentContext) -> Iterator[Prose]:
     """Yield what an established cause rests on, if no line states it."""
     if case.cause is None:
         return
+    yield from _describe_inferred_unit(case.cause)
     kinds = {ground.kind for ground in case.cause.grounds}
     if "only" in kinds:
         yield ["The cause is inferred from the timing, and no other logged change explains the failure."]
     if uncertain := tuple(ground for ground in case.cause.grounds if ground.kind in UNCERTAIN_TIMES):
         yield unmarked(describe_grounds(replace(case.cause, grounds=uncertain)))
+
+
+def _describe_inferred_unit(cause: AnyClaim) -> Iterator[Prose]:
+    """Yield that no line states the link between a unit and the failure, and the command that would confirm it."""
+    if isinstance(cause, concluded.UnitOutOfOrder) and cause.inferred_from:
+        provided = "`<thing>`" if cause.thing else "<service>"
+        values = {"unit": cause.unit, "thing": cause.thing, "service": cause.service, "basis": cause.inferred_from}
+        lack: Prose = [] if cause.has_file else ["The bundle does not contain the unit file."]
+        inference = say(f"That `<unit>` provides {provided} is inferred from <basis> and from the timing", values)
+        yield join_sentences([lack, inference, _name_confirmation(cause.unit)])
+    elif (
+        isinstance(cause, concluded.Concluded) and cause.kind in UNIT_DEPENDENCIES and not cause.get_value("directive")
+    ):
+        dependent = cause.get_value(UNIT_DEPENDENCIES[cause.kind])
+        inference = say("The dependency of `<unit>` is inferred from the order of systemd's messages", unit=dependent)
+        yield join_sentences([inference, _name_confirmation(dependent)])
+
+
+def _name_confirmation(unit: str) -> Prose:
+    if not is_valid("unit", unit):  # an older systemd logs only the description
+        return []
+    return say("To confirm it, run <text>", text=command(f"systemctl cat {shlex.quote(unit)}"))
 
 
 def _describe_open_failures(case: IncidentContext) -> Iterator[Prose]:

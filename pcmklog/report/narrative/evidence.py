@@ -7,7 +7,6 @@ from collections.abc import Iterable, Iterator
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.database.rows import coalesce
 from pcmklog.incidents.cited_events import SAME_ACT_S, cite_finding, is_inferred
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.finding_roles import load_finding_roles
@@ -50,8 +49,15 @@ def list_evidence(case: IncidentContext, waterfall: Waterfall | None) -> list[Pr
     for proof in candidates:
         if _shows_something(proof.line):
             proofs.setdefault((proof.line.node, proof.line.text.strip()[-SAME_END:]), proof)
-    chosen = sorted([*proofs.values()][:MAX_LINES], key=lambda proof: coalesce(proof.at, inf))
+    chosen = sorted([*proofs.values()][:MAX_LINES], key=_order_proof)
     return [[{"kind": "quote", "text": "", "line": line._asdict() | {"at": format_iso(at)}}] for line, at in chosen]
+
+
+def _order_proof(proof: _Proof) -> tuple[float, str, int]:
+    """Return the key of a line.  Lines with the same time keep the order of their file."""
+    if proof.at is None:
+        return inf, "", 0
+    return proof.at, proof.line.file, proof.line.line
 
 
 def _shows_something(line: Evidence) -> bool:
@@ -87,6 +93,8 @@ def _list_lines(case: IncidentContext, claim: AnyClaim) -> Iterator[_Proof]:
         return
     if isinstance(claim, observed.Found):
         proofs = _list_finding_proofs(case, claim)
+    elif isinstance(claim, concluded.UnitOutOfOrder):  # the order, and the lines that tie the unit to the failure
+        proofs = [*claim.evidence[: MAX_LINES - 1]]
     else:
         proofs = [*claim.evidence[: 1 if isinstance(claim, (*ACTS, observed.ProgramLogged)) else 2]]
     for proof in proofs:

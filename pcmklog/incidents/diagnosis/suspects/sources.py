@@ -10,6 +10,7 @@ from pcmklog.incidents.diagnosis.questions import (
     Case,
     Link,
     Question,
+    WhoRanUnit,
     WhyFailed,
     WhyNoTakeover,
     WhyNotJoined,
@@ -44,6 +45,7 @@ from pcmklog.incidents.diagnosis.suspects.ordering import (
     absent_units,
     boots,
     constraints,
+    dependencies,
     faults,
     host,
     late_nodes,
@@ -103,5 +105,7 @@ def list_sources(case: Case, question: Question) -> list[tuple[Source, object]]:
         return [(source, failure) for source in OF_FAILURES]
     if isinstance(question, WhyNotJoined):
         return [(reboots.list_isolating_changes, (case, question))]
+    if isinstance(question, WhoRanUnit):
+        return [(dependencies.list_enforced_dependencies, (case, question))]
     traps = {WhyNoTakeover: OF_RECOVERY, WhyRedundancyFailed: OF_REDUNDANCY}.get(type(question), ())
     return [(source, case) for source in traps]

@@ -52,7 +52,7 @@ class UnitOrder:
     def __init__(self, properties: Iterable[UnitProperty] = ()) -> None:
         self._earlier: dict[str, list[str]] = defaultdict(list)
         self._described: dict[str, set[str]] = defaultdict(set)
-        self._bindings: dict[str, set[str]] = defaultdict(set)
+        self._dependencies: dict[str, set[tuple[str, str]]] = defaultdict(set)
         self._started = {COROSYNC, PACEMAKER, AGENT_NEEDS}
         for unit, others in PACKAGED_ORDER.items():
             self._earlier[unit] = [*others]
@@ -64,10 +64,11 @@ class UnitOrder:
             self._described[value].add(unit)
         elif name == "ActiveState":
             self._started |= {unit} if value == "active" else set()
-        elif name == "BindsTo":
-            self._bindings[unit].update(value.split())
         else:
             for other in value.split():
+                self._dependencies[unit].add((name, other))
+                if name in ("BindsTo", "PartOf"):
+                    continue
                 if name == "Before":
                     self._earlier[other].append(unit)
                 elif name == "After" or (unit.endswith(".target") and other in (COROSYNC, PACEMAKER)):
@@ -84,7 +85,11 @@ class UnitOrder:
 
     def get_bindings(self, unit: str) -> Collection[str]:
         """Return the units with whose end systemd stops a unit."""
-        return self._bindings.get(unit, ())
+        return [other for directive, other in self.get_dependencies(unit) if directive == "BindsTo"]
+
+    def get_dependencies(self, unit: str) -> Collection[tuple[str, str]]:
+        """Return each directive of a unit with a unit that it names."""
+        return self._dependencies.get(unit, ())
 
     def find_chain(self, later: str, goals: Collection[str], *, only_started: bool = False) -> tuple[str, ...]:
         """Return the shortest chain of units from one to a goal in which each starts after the next; empty if none."""

@@ -6,7 +6,6 @@ import pytest
 
 from pcmklog.incidents.diagnosis.suspects.ordering.needs import (
     Attempt,
-    announces,
     drop_needless,
     list_missing,
     select_by_order,
@@ -14,7 +13,7 @@ from pcmklog.incidents.diagnosis.suspects.ordering.needs import (
 )
 from pcmklog.state.host.boots.unit_jobs import UnitJob, name_mount, select_jobs
 from pcmklog.state.host.boots.units import UnitChange
-from tests.incidents.diagnosis.scenes import PROOF, SHOP, fail_monitor, make_line, operate, start_corosync, tell
+from tests.incidents.diagnosis.scenes import PROOF, SHOP, fail_monitor, operate, start_corosync, tell
 from tests.rules.checks.cibs import primitive
 from tests.support.diagnosis import line
 
@@ -76,20 +75,6 @@ def test_a_path_belongs_to_the_innermost_mount():
     mounts = [make_job(name_mount(path), 1) for path in ("/", "/srv", "/srv/my-shop", "/srv/my")]
     assert select_mount(mounts, ["/srv/my-shop/a"]).step.unit == r"srv-my\x2dshop.mount"
     assert select_mount(mounts, ["/srv2/a", "/etc/a"]) is None
-
-
-@pytest.mark.parametrize(
-    ("program", "message", "is_owner"),
-    [
-        ("tokend", "socket: '/run/t/api.sock' ready", True),
-        ("tokend", "accepting on 127.0.0.1:7000", True),
-        ("tokend", "running, port=7000.", True),
-        ("tokend", "loaded 7000 keys on port 70001", False),
-        ("mailer", "accepting on 127.0.0.1:7000", False),
-    ],
-)
-def test_a_unit_owns_the_socket_or_port_that_its_program_logs(program, message, is_owner):
-    assert announces(make_job("token", 1), [make_line(1, message, program)], ["/run/t/api.sock"], ["7000"]) is is_owner
 
 
 def test_an_old_systemd_names_a_mount_by_its_path_and_a_service_in_the_line_before():

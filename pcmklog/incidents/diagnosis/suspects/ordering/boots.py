@@ -5,11 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import Concluded
+from pcmklog.incidents.claims.concluded import Concluded, conclude
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.failure import Failure
-from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S
+from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S, WhoRanUnit
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
+from pcmklog.incidents.diagnosis.suspects.ordering.dependencies import list_enforced_dependencies
+from pcmklog.state.host.boots.enabled_by_package import list_enabling_lines
 from pcmklog.state.host.boots.remote_boots import find_remote_boot
 from pcmklog.state.resources.outside.boot_copies import find_boot_copy
 from pcmklog.state.sequences.coverage import find_coverage
@@ -36,7 +38,17 @@ def list_boot_copies(failure: Failure) -> Iterator[Suspect]:
     )
     kind = "probed-second-copy" if is_second else "probed-boot-copy"
     claim = Concluded(kind=kind, values=tuple(values.items()), **cite("inferred", copy.proof, copy.ts, node))
-    yield Suspect(PROVEN, [claim], [make_remedy("probed-boot-copy", failure.finding, values)])
+    claims = [claim, *_list_enabling_package(failure, f"{copy.unit}.service")]
+    yield Suspect(PROVEN, claims, [make_remedy("probed-boot-copy", failure.finding, values)])
+    yield from list_enforced_dependencies((failure.case, WhoRanUnit(copy.unit, node, copy.ts)))
+
+
+def _list_enabling_package(failure: Failure, unit: str) -> Iterator[Concluded]:
+    """Yield that a package enabled a unit on the node of a failure, and on which other nodes it did the same."""
+    lines = dict(list_enabling_lines(failure.store, unit))
+    if failure.node in lines:
+        support = cite("logged", lines[failure.node], None, failure.node)
+        yield conclude("enabled-by-package", support, unit=unit, nodes=sorted(lines))
 
 
 def _list_unlogged_copy(failure: Failure, node: str) -> Iterator[Suspect]:

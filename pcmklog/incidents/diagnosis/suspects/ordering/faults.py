@@ -25,6 +25,7 @@ from pcmklog.state.host.boots.unit_jobs import Phase, find_phase, read_unit_jobs
 from pcmklog.state.host.boots.unit_order import PACEMAKER
 from pcmklog.state.sequences.units import identify_unit
 
+LINK_DOWN = "MEM404"
 ISOLATED_START = "isolated-start"  # the variant of a finding on a Corosync that started without reaching its peers
 
 
@@ -141,4 +142,7 @@ def _claim_stopped(victim: Victim, unit: StoppedUnit, shutdown: Phase, *, is_pro
     )
     jobs = read_unit_jobs(failure.store, shutdown)
     pacemaker = (job.step.proof for job in jobs if identify_unit(job.key) == "Pacemaker")
-    return replace(claim, evidence=(*dict.fromkeys((step.proof, *_list_tie_proofs(victim, unit.tie), *pacemaker)),))
+    loss = failure.finding.evidence[:1] if failure.finding.code == LINK_DOWN else ()
+    proofs = dict.fromkeys((step.proof, *loss, *_list_tie_proofs(victim, unit.tie), *pacemaker))
+    delay = victim.at - step.ts
+    return replace(claim, evidence=(*proofs,), seconds=delay if loss and delay >= 1 else None)

@@ -84,7 +84,7 @@ def mention_later_order(remedy: Remedy, phase: str) -> Remedy:
 
 def advise_on_cut_link(victim: Victim, drop_in: Remedy) -> Iterator[Remedy]:
     """Yield the steps for a node that lost its peers in a shutdown: its data, the order, and a precaution."""
-    outages = (member for outage in victim.failure.case.incident.outages for member in outage.members)
+    outages = (member for outage in victim.failure.case.incident.outages for member in outage.members or [outage])
     cut_short = [row.resource for row in outages if row.source == victim.node and is_stop_unfinished(row)]
     for resource in cut_short[:1]:
         values = {"resource": resource, "node": victim.node}

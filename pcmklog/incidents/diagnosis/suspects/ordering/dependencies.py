@@ -1,0 +1,67 @@
+"""Explain a resource's unit that was stopped or started outside the cluster by a dependency that systemd enforces."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from pcmklog.incidents.claims.base import cite
+from pcmklog.incidents.claims.concluded import conclude
+from pcmklog.incidents.diagnosis.catalogue import make_remedy
+from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S, Case, WhoRanUnit
+from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
+from pcmklog.state.host.actions.activities import read_activities
+from pcmklog.state.host.boots.dependencies import Dependency, list_start_dependencies, list_stop_dependencies
+from pcmklog.state.host.boots.unit_jobs import find_phase
+from pcmklog.state.host.commands.kinds import is_command_of_kind
+from pcmklog.state.resources.outside.units import map_units
+
+
+def list_enforced_dependencies(asked: tuple[Case, WhoRanUnit]) -> Iterator[Suspect]:
+    """Yield the other unit whose stop or start systemd passed on to the unit of a resource."""
+    case, question = asked
+    store, node, unit = case.store, question.node, f"{question.unit}.service"
+    units = map_units(store)
+    resource = next((name for name, own in units.items() if unit in own), None)
+    if node is None or resource is None:
+        return
+    phase, named = find_phase(store, node, question.at), _list_commanded_units(case, question)
+    if question.unit in named or (phase and phase.kind == "shutdown"):
+        return
+    find = list_stop_dependencies if question.has_ended else list_start_dependencies
+    found = find(store, node, unit, question.at)
+    if phase:  # a boot starts many units at once
+        found = [dependency for dependency in found if dependency.directive]
+    managed = {name for own in units.values() for name in own}
+    found = [dependency for dependency in found if dependency.directive or dependency.step.unit not in managed]
+    commanded = [dependency for dependency in found if _name_service(dependency) in named]
+    if len(chosen := commanded or found) == 1:
+        is_proven = bool(chosen[0].directive or commanded or chosen[0].step.action == "failed")
+        yield _suspect_dependency(case, question, resource, chosen[0], is_proven=is_proven)
+
+
+def _list_commanded_units(case: Case, question: WhoRanUnit) -> Sequence[str]:
+    """Return the words of the commands that started or stopped a unit on the node just before."""
+    activities = read_activities(case.store, question.at - REACTION_S, question.at + SLACK_S)
+    own = (act for act in activities if act.node == question.node)
+    commands = (act.subject for act in own if is_command_of_kind(act.subject, "starts_or_stops_unit"))
+    return [word.removesuffix(".service") for command in commands for word in command.split()]
+
+
+def _name_service(dependency: Dependency) -> str:
+    return dependency.step.unit.removesuffix(".service")
+
+
+def _suspect_dependency(
+    case: Case, question: WhoRanUnit, resource: str, dependency: Dependency, *, is_proven: bool
+) -> Suspect:
+    step, unit = dependency.step, f"{question.unit}.service"
+    entry = "stopped-with-unit" if question.has_ended else "started-by-unit"
+    values = {"unit": unit, "other": step.name, "resource": resource, "directive": dependency.directive}
+    support = cite("inferred", step.proof, min(step.ts, question.at), step.node)
+    claim = conclude(entry, support, None, has_failed=dependency.has_failed, **values)
+    claim = replace(claim, evidence=(step.proof, *filter(None, [dependency.line])))
+    findings = (finding for finding in case.findings if finding.extra.get("unit") == question.unit)
+    remedy = make_remedy(entry, next(findings, resource), values | {"node": step.node, "name": step.name})
+    further = [WhoRanUnit(_name_service(dependency), step.node, question.at, question.has_ended)] if step.unit else []
+    return Suspect(PROVEN if is_proven else POSSIBLE, [claim], [remedy], questions=further if is_proven else ())

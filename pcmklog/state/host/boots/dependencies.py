@@ -1,0 +1,95 @@
+"""Find the unit because of which systemd stopped or started another one.
+
+With Requires=, PartOf= or BindsTo=, a stop or restart of one unit becomes a job for the other one too.  BindsTo= also
+acts if the unit ends by itself.  systemd does not log that reason, but it runs the two jobs without a pause.
+
+Source: systemd.unit(5); transaction_add_job_and_dependencies in src/core/transaction.c.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from pcmklog.model import Line
+from pcmklog.state.host.boots.unit_order import get_unit_order, list_unit_files
+from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
+from pcmklog.state.host.collected.outputs import number_lines
+from pcmklog.state.sequences.units import identify_unit
+from pcmklog.store import Store
+
+STOPPING, STARTING = ("Requires", "PartOf", "BindsTo"), ("Requires", "Wants", "BindsTo")
+AT_ONCE_S = 0.25  # between two jobs of one transaction
+SAME_SECOND_S = 1.0
+LONGEST_JOB_S = 300.0
+ENDS = ("stopping", "stopped", "deactivated", "failed")
+
+
+class Dependency(NamedTuple):
+    """The step of the other unit.  The `directive` and its line are known if the bundle has the unit's settings."""
+
+    step: UnitChange
+    directive: str = ""
+    line: Line | None = None
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether the other unit ended by itself, so that nobody asked for a stop."""
+        return self.step.action in ("failed", "deactivated")
+
+
+def list_stop_dependencies(store: Store, node: str, unit: str, at: float) -> list[Dependency]:
+    """Return the units that went down together with a unit.  One that it is known to depend on excludes the others."""
+    steps = read_unit_changes(store, node, at - SAME_SECOND_S, at + LONGEST_JOB_S, with_mounts=True)
+    own = [step for step in steps if step.unit == unit and step.action in ("stopping", "stopped")]
+    if not own:
+        return []
+    began, ended = own[0].ts, next((step.ts for step in own if step.action == "stopped"), own[0].ts)
+    firsts = {step.name: step for step in reversed(steps) if step.action in ENDS and _is_other(step, unit)}
+    declared = (_find_declaration(store, step, unit, step.unit, STOPPING) for step in firsts.values())
+    if known := [found for found in declared if found and found.step.ts <= ended + SAME_SECOND_S]:
+        return sorted(known, key=lambda found: found.step.ts)[:1]
+    return [Dependency(step) for step in firsts.values() if _is_adjacent(step, began, ended)]
+
+
+def list_start_dependencies(store: Store, node: str, unit: str, at: float) -> list[Dependency]:
+    """Return the units that were started together with a unit.  One that is known to pull it in excludes the others."""
+    steps = read_unit_changes(store, node, at - LONGEST_JOB_S, at + LONGEST_JOB_S)
+    starts = [step for step in steps if step.action in ("starting", "started", "finished")]
+    own = [step.ts for step in starts if step.unit == unit and step.ts >= at - SAME_SECOND_S][:2]
+    near = [step for step in starts if own and own[0] - SAME_SECOND_S <= step.ts <= own[-1] + SAME_SECOND_S]
+    firsts = {step.name: step for step in reversed(near) if _is_other(step, unit)}
+    declared = (_find_declaration(store, step, step.unit, unit, STARTING) for step in firsts.values())
+    if known := [*filter(None, declared)]:
+        return known[:1]
+    return [Dependency(step) for step in firsts.values() if _is_adjacent(step, own[0], own[-1])]
+
+
+def _is_other(step: UnitChange, unit: str) -> bool:
+    is_unit = not step.unit or step.unit.endswith((".service", ".mount"))
+    return is_unit and step.unit != unit and not (step.is_base_system or identify_unit(step.name))
+
+
+def _is_adjacent(step: UnitChange, began: float, ended: float) -> bool:
+    """Return whether a job began with another one, or directly after it, as it does if the two are ordered."""
+    if step.action in ("failed", "deactivated"):
+        return 0 <= began - step.ts <= AT_ONCE_S
+    return min(abs(step.ts - began), abs(step.ts - ended)) <= AT_ONCE_S
+
+
+def _find_declaration(
+    store: Store, step: UnitChange, dependent: str, needed: str, directives: Sequence[str]
+) -> Dependency | None:
+    known = get_unit_order(store, step.node).get_dependencies(dependent)
+    directive = next((name for name in directives if (name, needed) in known), None)
+    if directive is None:
+        return None
+    return Dependency(step, directive, next(_find_lines(store, step.node, dependent, directive, needed), None))
+
+
+def _find_lines(store: Store, node: str, dependent: str, directive: str, needed: str) -> Iterator[Line]:
+    setting = re.compile(rf"\s*{directive}\s*=(?:.*\s)?{re.escape(needed)}(?!\S)")
+    for unit, source in list_unit_files(store):
+        if unit == dependent and source.node in (node, None):
+            yield from (proof for proof, text in number_lines(store, source) if setting.match(text))
