@@ -10,6 +10,7 @@ from pcmklog.incidents.leads.objects import NamedObject, is_general, list_direct
 from pcmklog.incidents.since_success.value import Failed, Link
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.history.change import Change, is_within
+from pcmklog.state.host.boots.dependencies import list_stop_dependencies
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.host.peers.peer_files import FileLine, read_etc_files
@@ -68,10 +69,10 @@ def link_companions(store: Store, failed: Failed, units: Collection[str]) -> Ite
     """Yield the units that systemd stopped together with a failed one, as it does when one requires the other."""
     steps = read_unit_changes(store, failed.node, failed.at - MONITOR_S, failed.at + TOGETHER_S)
     stops = [(step.name.removesuffix(".service"), step) for step in steps if step.action in ("stopping", "stopped")]
-    last = max((step.ts for name, step in stops if name in units), default=None)
-    for name, step in stops:
-        if last is not None and abs(step.ts - last) <= TOGETHER_S and name not in units and not step.is_base_system:
-            yield Link("companion", NamedObject("unit", name), failed.resource)
+    own = [step for name, step in stops if name in units]
+    first = next((step for step in reversed(own) if step.action == "stopping"), own[-1] if own else None)
+    for dependency in list_stop_dependencies(store, first.node, first.name, first.ts) if first else ():
+        yield Link("companion", NamedObject("unit", dependency.step.name.removesuffix(".service")), failed.resource)
 
 
 def resolve_symlinks(links: Sequence[Link], effects: Iterable[Change]) -> Iterator[Link]:

@@ -34,8 +34,9 @@ from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import add_columns, coalesce, make_row
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
-from pcmklog.state.divergence.jobs import list_new_units
+from pcmklog.state.divergence.jobs import find_dropped_job, list_new_units
 from pcmklog.state.divergence.missed_starts import (
+    EARLY_S,
     MissedStart,
     find_end_of_system_log,
     find_start_command,
@@ -43,6 +44,7 @@ from pcmklog.state.divergence.missed_starts import (
     list_unfinished_units,
 )
 from pcmklog.state.host.actions.activities import read_activities, read_effects
+from pcmklog.state.host.boots.boot_history import read_boot_history
 from pcmklog.state.host.boots.boot_spans import BootSpan, list_boot_spans
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.collected.inventory import find_inventory
@@ -120,7 +122,7 @@ def pacemaker_never_started(store: Store) -> Iterator[Finding]:
         needed = LATE if run.pacemaker is not None else SHORT if run.until == run.ended or run.ended is None else LONG
         if MENDED <= alone < needed and (_was_switched_off(store, run) or _find_better_boot(store, run)):
             needed = MENDED
-        if QUIET <= alone < needed and _is_left_alone(store, run):
+        if QUIET <= alone < needed and (_is_left_alone(store, run) or _was_dropped(store, run)):
             needed = QUIET
         if alone < needed:
             continue
@@ -287,6 +289,12 @@ def _add_obstacle(store: Store, run: Row, finding: Finding) -> Finding:
         title = f"{lead} at boot. The system log ends before that boot, so syslog may not have started either."
         return replace(finding, title=title, evidence=(last.proof, *finding.evidence), variant="syslog-awaited")
     return finding
+
+
+def _was_dropped(store: Store, run: Row) -> bool:
+    """Return whether systemd deleted the start of Pacemaker in the boot that started a Corosync."""
+    boots = [boot.ts for boot in read_boot_history(store) if boot.node == run.node and 0 <= run.up - boot.ts <= BOOT_S]
+    return any(find_dropped_job(store, run.node, "pacemaker.service", ts - EARLY_S, run.up) for ts in boots[-1:])
 
 
 def _is_first_boot(store: Store, run: Row) -> bool:

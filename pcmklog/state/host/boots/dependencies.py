@@ -21,6 +21,7 @@ from pcmklog.store import Store
 
 STOPPING, STARTING = ("Requires", "PartOf", "BindsTo"), ("Requires", "Wants", "BindsTo")
 AT_ONCE_S = 0.25  # between two jobs of one transaction
+IMMEDIATE_S = 0.02  # the same, if nothing delays systemd
 SAME_SECOND_S = 1.0
 LONGEST_JOB_S = 300.0
 ENDS = ("stopping", "stopped", "deactivated", "failed")
@@ -32,6 +33,7 @@ class Dependency(NamedTuple):
     step: UnitChange
     directive: str = ""
     line: Line | None = None
+    is_immediate: bool = False  # systemd went directly from one unit to the other
 
     @property
     def has_failed(self) -> bool:
@@ -40,7 +42,7 @@ class Dependency(NamedTuple):
 
 
 def list_stop_dependencies(store: Store, node: str, unit: str, at: float) -> list[Dependency]:
-    """Return the units that went down together with a unit.  One that it is known to depend on excludes the others."""
+    """Return the units that went down together with a unit.  A declared or immediate one excludes the others."""
     steps = read_unit_changes(store, node, at - SAME_SECOND_S, at + LONGEST_JOB_S, with_mounts=True)
     own = [step for step in steps if step.unit == unit and step.action in ("stopping", "stopped")]
     if not own:
@@ -50,7 +52,9 @@ def list_stop_dependencies(store: Store, node: str, unit: str, at: float) -> lis
     declared = (_find_declaration(store, step, unit, step.unit, STOPPING) for step in firsts.values())
     if known := [found for found in declared if found and found.step.ts <= ended + SAME_SECOND_S]:
         return sorted(known, key=lambda found: found.step.ts)[:1]
-    return [Dependency(step) for step in firsts.values() if _is_adjacent(step, began, ended)]
+    adjacent = [step for step in firsts.values() if _is_adjacent(step, began, ended)]
+    found = [Dependency(step, is_immediate=_is_immediate(steps, step, unit)) for step in adjacent]
+    return [dependency for dependency in found if dependency.is_immediate] or found
 
 
 def list_start_dependencies(store: Store, node: str, unit: str, at: float) -> list[Dependency]:
@@ -64,6 +68,13 @@ def list_start_dependencies(store: Store, node: str, unit: str, at: float) -> li
     if known := [*filter(None, declared)]:
         return known[:1]
     return [Dependency(step) for step in firsts.values() if _is_adjacent(step, own[0], own[-1])]
+
+
+def _is_immediate(steps: Sequence[UnitChange], step: UnitChange, unit: str) -> bool:
+    """Return whether no other step lies between a unit's and this one, and too little time for a second command."""
+    place = steps.index(step)
+    neighbours = [*steps[max(place - 1, 0) : place], *steps[place + 1 : place + 2]]
+    return any(other.unit == unit and 0 < abs(other.ts - step.ts) <= IMMEDIATE_S for other in neighbours)
 
 
 def _is_other(step: UnitChange, unit: str) -> bool:

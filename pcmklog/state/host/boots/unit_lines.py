@@ -11,14 +11,18 @@ import re
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from math import inf
+from math import floor, inf
 from operator import attrgetter
 
 from pcmklog.parsers import daemons
 from pcmklog.state.host.boots.unit_jobs import UnitJob
-from pcmklog.state.host.logs.lines import LogLine
+from pcmklog.state.host.boots.units import read_unit_changes
+from pcmklog.state.host.logs.lines import LogLine, read_lines
+from pcmklog.store import Store
 
 ADJACENT_S = 1.0  # between a message and the line of systemd that it belongs to
+NEAR_S = 30.0  # between the failure of a unit and the time of its finding
+EARLIER_S = 60.0  # before a start, in which other processes are seen
 COMM_LENGTH = 15  # characters of a program's name that the kernel keeps
 OF_SYSTEM = re.compile(r"(?i)systemd.*|kernel|sudo|su|cron|crond|sshd.*|rsyslogd|dbus.*|ansible.*|\(.*\)")
 SHARED_PROGRAMS = re.compile(r"(?:ba|da)?sh|python[\d.]*|perl|env|ip|u?mount|sleep|root|logger")
@@ -102,3 +106,26 @@ def _list_new_processes(
 def _select_between(lines: Sequence[LogLine], since: float, until: float) -> Sequence[LogLine]:
     get_time = attrgetter("ts")
     return lines[bisect_left(lines, since, key=get_time) : bisect_right(lines, until, key=get_time)]
+
+
+def read_failed_start(store: Store, node: str, unit: str, at: float) -> list[LogLine]:
+    """Return what was logged for a unit just before the start that failed nearest to a time, the last line first.
+
+    These are systemd's own lines about the unit, and the lines of the processes that appeared during that start.
+    """
+    steps = [step for step in read_unit_changes(store, node, at - NEAR_S, at + NEAR_S) if step.unit == unit]
+    failed = min((step.ts for step in steps if step.action == "failed"), key=lambda ts: abs(ts - at), default=None)
+    if failed is None:
+        return []
+    began = max(
+        (step.ts for step in steps if step.action in ("starting", "started") and step.ts <= failed), default=failed
+    )
+    lines = read_lines(store, node, began - EARLIER_S, failed)
+    since = floor(max(began, failed - ADJACENT_S))  # another log may have whole seconds
+    older = {(line.program, line.pid) for line in lines if line.ts < floor(began)}
+    last = [line for line in lines if line.ts >= since]
+    return [line for line in reversed(last) if line.message.startswith(f"{unit}: ") or _is_new_output(line, older)]
+
+
+def _is_new_output(line: LogLine, older: Collection[Process]) -> bool:
+    return not OF_SYSTEM.fullmatch(line.program) and (line.program, line.pid) not in older

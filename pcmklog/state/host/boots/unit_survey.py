@@ -14,7 +14,7 @@ from operator import attrgetter
 from typing import Literal, NamedTuple
 
 from pcmklog.model import Line
-from pcmklog.state.host.boots.boot_spans import list_boots
+from pcmklog.state.host.boots.boot_history import read_boot_history
 from pcmklog.state.host.boots.shutdowns import SLACK_S, list_host_shutdowns
 from pcmklog.state.host.boots.unit_jobs import UnitJob, select_jobs
 from pcmklog.state.host.boots.unit_lines import attribute_lines
@@ -25,12 +25,11 @@ from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.store import Row, Store, once
 
 WINDOW_S = 600.0  # that are read of a boot, of a shutdown, and after a failure
-EARLY_S = 10.0  # by which the first jobs of a boot may precede the line that shows the boot
+EARLY_S = 3.0  # by which the first jobs of a boot may precede the line that shows the boot
 NEAREST_PHASES = 2  # boots, and shutdowns, of the node itself
-ACTING = re.compile(
-    r"(?P<key>Exec\w+|Where|Listen\w+|Environment|RuntimeDirectory|SyslogIdentifier|Description) ?= ?(?P<value>.+)"
-)
-"""The settings of a unit file that say what the unit does.  Conditions and dependencies say what it needs."""
+ACTING = re.compile(r"Exec\w+|Where|Listen\w+|Environment")
+"""The settings of a unit file that say what the unit does.  Others say what it needs."""
+SETTING = re.compile(r"(?P<key>\w+) ?= ?(?P<value>\S.*)")
 
 Origin = Literal["log", "file", "description"]
 
@@ -93,7 +92,7 @@ def _survey(store: Store, node: str, at: float) -> list[SurveyedUnit]:
 
 def _list_windows(store: Store, node: str, at: float, *, is_own: bool) -> list[tuple[float, float]]:
     """Return the time ranges of a node that are read; none of them extends into the next boot or shutdown."""
-    boots = [boot.began - EARLY_S for boot in list_boots(store) if boot.node == node]
+    boots = [boot.ts - EARLY_S for boot in read_boot_history(store) if boot.node == node]
     shutdowns = [shutdown.began - SLACK_S for shutdown in list_host_shutdowns(store, node)]
     count = NEAREST_PHASES if is_own else 1
     beginnings = [*_select_nearest(boots, at, count), *_select_nearest(shutdowns, at, count)]
@@ -101,7 +100,7 @@ def _list_windows(store: Store, node: str, at: float, *, is_own: bool) -> list[t
         beginnings.append(at)
     windows = []
     for since in beginnings:
-        following = min((ts for ts in (*boots, *shutdowns) if ts > since + EARLY_S + SLACK_S), default=inf)
+        following = min((ts for ts in (*boots, *shutdowns) if ts > since + EARLY_S), default=inf)
         windows.append((since, min(since + WINDOW_S, following)))
     return windows
 
@@ -122,7 +121,7 @@ def _add_name(store: Store, step: UnitChange) -> UnitChange:
 
 def _describe(store: Store, key: str, step: UnitChange, messages: Sequence[LogLine]) -> SurveyedUnit:
     texts = [UnitText("log", line.message, line.proof, line.ts, line.node) for line in messages]
-    texts += read_unit_settings(store, step.node, step.unit)
+    texts += _list_actions(store, step.node, step.unit)
     if mount_point := UnitJob(key, step, step.ts, step.ts).mount_point:
         texts.append(UnitText("file", mount_point, step.proof))  # systemd requires that its name is the mount point
     texts.append(UnitText("description", step.description, step.proof))
@@ -130,19 +129,18 @@ def _describe(store: Store, key: str, step: UnitChange, messages: Sequence[LogLi
     return SurveyedUnit(key, step, tuple(texts), frozenset(programs))
 
 
-def read_unit_settings(store: Store, node: str, unit: str) -> Iterator[UnitText]:
-    """Yield the values in the files of a unit that say what it does.  A peer's files stand in for missing ones."""
-    for key, value, proof in _read_settings(store, node, unit):
+def _list_actions(store: Store, node: str, unit: str) -> Iterator[UnitText]:
+    for key, value, proof in read_unit_settings(store, node, unit):
         if key == "RuntimeDirectory":
             yield UnitText("file", f"/run/{value}", proof)
-        elif key not in ("SyslogIdentifier", "Description"):
+        elif ACTING.fullmatch(key):
             yield UnitText("file", value, proof)
 
 
 def _list_programs(store: Store, step: UnitChange) -> set[str]:
     """Return the names under which a unit's programs probably log."""
     names = {step.unit.rpartition(".")[0].partition("@")[0]}
-    for key, value, _ in _read_settings(store, step.node, step.unit):
+    for key, value, _ in read_unit_settings(store, step.node, step.unit):
         if key == "SyslogIdentifier":
             names.add(value)
         elif key.startswith("Exec"):
@@ -150,13 +148,14 @@ def _list_programs(store: Store, step: UnitChange) -> set[str]:
     return names - {""}
 
 
-def _read_settings(store: Store, node: str, unit: str) -> Iterator[tuple[str, str, Line]]:
+def read_unit_settings(store: Store, node: str, unit: str) -> Iterator[tuple[str, str, Line]]:
+    """Yield the key, value and line of each setting in the files of a unit.  A peer's files replace missing ones."""
     files = _map_unit_files(store).get(unit, ())
     owner = node if any(source.node == node for source in files) else next((source.node for source in files), None)
     for source in files:
         if source.node == owner:
             for proof, text in number_lines(store, source, None):
-                if setting := ACTING.fullmatch(text.strip()):
+                if setting := SETTING.fullmatch(text.strip()):
                     yield setting["key"], setting["value"], proof
 
 

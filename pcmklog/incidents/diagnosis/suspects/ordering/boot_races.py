@@ -14,7 +14,8 @@ from pcmklog.incidents.diagnosis.suspects.ordering.ties import Strength, Tie, se
 from pcmklog.incidents.diagnosis.suspects.ordering.victims import Victim
 from pcmklog.model import Line
 from pcmklog.state.divergence.jobs import find_dropped_job
-from pcmklog.state.host.boots.boot_spans import BOOT_S, Boot, list_boots
+from pcmklog.state.host.boots.boot_history import read_boot_history
+from pcmklog.state.host.boots.boot_spans import BOOT_S, Boot, list_boot_spans
 from pcmklog.state.host.boots.unit_jobs import select_jobs
 from pcmklog.state.host.boots.unit_survey import EARLY_S, WINDOW_S, UnitText
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
@@ -48,17 +49,31 @@ def find_late_units(victim: Victim) -> list[LateUnit]:
     if log is None:
         return []
     late = [unit for tie in victim.list_ties() if (unit := _judge_unit(victim, log, tie))]
+    if victim.lacks and not late:
+        late = [*_list_untied_drops(victim, log)]
     best = select_best([unit.tie for unit in late])
     return [unit for unit in late if unit.tie in best]
 
 
+def _list_untied_drops(victim: Victim, log: _BootLog) -> Iterator[LateUnit]:
+    """Yield the units that an ordering cycle kept from starting.  That is so unusual that it needs no tie."""
+    for unit in victim.list_foreign_units():
+        late = _judge_unit(victim, log, Tie(unit, Strength.SIMILAR, None))
+        if late and late.how == "dropped":
+            yield late
+
+
 def _read_boot(victim: Victim) -> _BootLog | None:
     store = victim.failure.store
-    boots = [boot for boot in list_boots(store) if boot.node == victim.node]
-    boot = next((boot for boot in reversed(boots) if boot.began - EARLY_S <= victim.at), None)
-    if boot is None:
+    boots = [boot.ts for boot in read_boot_history(store) if boot.node == victim.node]
+    if not boots:  # a boot at the beginning of the logs is not in the history until systemd has finished it
+        boots = [event.ts for event in store.events("journal.started", node=victim.node) if event.ts][:1]
+    began = max((ts for ts in boots if ts - EARLY_S <= victim.at), default=None)
+    if began is None:
         return None
-    until = min((later.began - EARLY_S for later in boots if later.began > boot.began), default=inf)
+    until = min((ts - EARLY_S for ts in boots if ts > began), default=inf)
+    ends = (span.ended for span in list_boot_spans(store, victim.node, began, until) if span.is_exact)
+    boot = Boot(victim.node, began, next(ends, None))
     steps = read_unit_changes(
         store, victim.node, boot.began - EARLY_S, min(until, victim.at + WINDOW_S), with_mounts=True
     )
@@ -88,14 +103,16 @@ def _judge_unit(victim: Victim, log: _BootLog, tie: Tie) -> LateUnit | None:
 def _find_missed_start(victim: Victim, log: _BootLog, tie: Tie) -> LateUnit | None:
     """Return a unit that the boot did not start at all, if the log of that boot is complete."""
     store, boot = victim.failure.store, log.boot
-    if boot.ended is None or tie.strength < Strength.INFERRED or not victim.lacks:
+    if line := find_dropped_job(store, victim.node, tie.unit.step.unit, boot.began - EARLY_S, boot.began + BOOT_S):
+        return LateUnit(tie, "dropped", line.ts, line.proof)
+    is_tied = tie.strength is Strength.SHOWN or (tie.strength is Strength.INFERRED and victim.lacks)
+    # A mount that a script or an agent makes has no start job in any boot.
+    if boot.ended is None or not is_tied or tie.unit.step.unit.endswith(".mount"):
         return None
     if find_coverage(store).is_logged(victim.node, boot.began + SLACK_S, victim.at).is_no:
         return None
     if _list_messages(victim, tie, boot.began, victim.at):  # it was started before the log began
         return None
-    if line := find_dropped_job(store, victim.node, tie.unit.step.unit, boot.began - EARLY_S, boot.ended):
-        return LateUnit(tie, "dropped", line.ts, line.proof)
     return LateUnit(tie, "not started", boot.began, log.steps[0].proof)
 
 

@@ -36,8 +36,9 @@ def list_enforced_dependencies(asked: tuple[Case, WhoRanUnit]) -> Iterator[Suspe
     found = [dependency for dependency in found if dependency.directive or dependency.step.unit not in managed]
     commanded = [dependency for dependency in found if _name_service(dependency) in named]
     if len(chosen := commanded or found) == 1:
-        is_proven = bool(chosen[0].directive or commanded or chosen[0].step.action == "failed")
-        yield _suspect_dependency(case, question, resource, chosen[0], is_proven=is_proven)
+        only = chosen[0]
+        is_proven = bool(only.directive or only.is_immediate or commanded or only.step.action == "failed")
+        yield _suspect_dependency(case, question, resource, only, is_proven=is_proven)
 
 
 def _list_commanded_units(case: Case, question: WhoRanUnit) -> Sequence[str]:

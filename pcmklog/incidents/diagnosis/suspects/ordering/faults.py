@@ -72,8 +72,8 @@ def _describe_tie(victim: Victim, tie: Tie, *, is_proven: bool) -> _TieFields:
         unit=tie.unit.step.name,
         resource=victim.name,
         daemon="" if victim.failure.is_operation else victim.daemon,
-        thing=tie.provided if is_proven and tie.thing else "",
-        service=tie.provided if is_proven and not tie.thing else "",
+        thing=tie.provided_name if is_proven else "",
+        service=tie.provided_service if is_proven else "",
         inferred_from=tie.inferred_from,
         has_file=tie.unit.has_file,
     )
@@ -83,7 +83,10 @@ def _list_tie_proofs(victim: Victim, tie: Tie) -> tuple[Line, ...]:
     """Return the line in which the unit names the thing, if possible on the same node, and those that configure it."""
     naming = [text for text in tie.texts if text.origin != "description"]
     naming.sort(key=lambda text: (text.node != victim.node, abs((text.ts or inf) - victim.at)))
-    return (*(text.proof for text in naming[:1]), *(tie.thing.proofs if tie.thing else ()))
+    proofs = [text.proof for text in naming[:1]]
+    if victim.output:
+        proofs.append(victim.output.proof)
+    return (*proofs, *(tie.thing.proofs if tie.thing else ()))
 
 
 # ---------------------------------------------------------------------- at boot

@@ -18,6 +18,7 @@ from pcmklog.state.fencing.sbd_disks import list_sbd_disks
 from pcmklog.state.host.boots.unit_survey import read_unit_settings
 from pcmklog.state.host.collected.inventory import find_inventory, read_interfaces
 from pcmklog.state.host.network.bound_addresses import list_bound_addresses
+from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.state.resources.outside.units import map_units
 from pcmklog.store import Store
 from pcmklog.table_keys import read_record
@@ -26,6 +27,7 @@ HOST_PARAMETER = re.compile(r"(?i)host|server|addr|^ip$|portal|url")
 HOST_NAME = re.compile(r"[A-Za-z][\w-]*(?:\.[\w-]+)*")
 DOMAIN_NAME = re.compile(r"(?<![\w./@-])[A-Za-z][\w-]*(?:\.[A-Za-z][\w-]*)+(?![\w/-])")
 CONFIGURED_PATHS = ("parameter", "data", "configured", "program")  # parts of a footprint
+ENVIRONMENTS = ("/etc/default", "/etc/sysconfig")
 COROSYNC_SETTINGS = {
     "corosync": ("totem.keyfile", "logging.logfile"),
     "corosync-qdevice": ("quorum.device.net.host",),
@@ -75,9 +77,14 @@ def list_lacks(errors: Iterable[str]) -> list[Lack]:
     return sorted(shown, key=lambda lack: not lack.subject)
 
 
-def list_used_things(failure: Failure) -> list[UsedThing]:
+def list_own_units(failure: Failure) -> list[str]:
+    """Return the systemd units that run the resource or daemon of a failure."""
+    return [f"{failure.unit}.service"] if failure.unit else [*map_units(failure.store).get(failure.name, ())]
+
+
+def list_used_things(failure: Failure, errors: Iterable[str]) -> list[UsedThing]:
     """Return what the errors of a failure name, and then what the configuration of the resource or daemon names."""
-    things = [*_list_error_things(failure)]
+    things = [*_list_error_things(errors), *_list_unit_things(failure)]
     if failure.resource:
         things += _list_resource_things(failure, failure.resource)
     elif failure.unit and failure.node:
@@ -86,8 +93,8 @@ def list_used_things(failure: Failure) -> list[UsedThing]:
     return [*{(thing.kind, thing.value): thing for thing in reversed(things)}.values()][::-1]
 
 
-def _list_error_things(failure: Failure) -> Iterator[UsedThing]:
-    for message in failure.errors:
+def _list_error_things(errors: Iterable[str]) -> Iterator[UsedThing]:
+    for message in errors:
         is_lookup = load_lacks()["name"].is_shown_by(message)
         for kind, value in list_named_things(message):
             if kind != "word":
@@ -99,7 +106,6 @@ def _list_error_things(failure: Failure) -> Iterator[UsedThing]:
 
 
 def _list_resource_things(failure: Failure, resource: Resource) -> Iterator[UsedThing]:
-    store, node = failure.store, failure.node or ""
     for need in failure.needs:
         if need.part in CONFIGURED_PATHS and need.source:
             yield UsedThing("path", need.name)
@@ -110,9 +116,18 @@ def _list_resource_things(failure: Failure, resource: Resource) -> Iterator[Used
         yield from _list_things_in(value)
         if HOST_PARAMETER.search(name) and not name.startswith("pcmk_") and HOST_NAME.fullmatch(value):
             yield UsedThing("host", value)
-    for unit in map_units(store).get(failure.name, ()):
-        for setting in read_unit_settings(store, node, unit):
-            yield from _list_things_in(setting.text, setting.proof)
+
+
+def _list_unit_things(failure: Failure) -> Iterator[UsedThing]:
+    """Yield what the unit files and the environment files of a resource or daemon name."""
+    store, node = failure.store, failure.node or ""
+    for unit in list_own_units(failure):
+        for key, value, proof in read_unit_settings(store, node, unit):
+            if key not in ("Description", "Documentation"):
+                yield from _list_things_in(value.lstrip("-"), proof)
+        paths = {f"{directory}/{unit.removesuffix('.service')}" for directory in ENVIRONMENTS}
+        for lines in read_etc_files(store, node, paths.__contains__).values():
+            yield from (thing for line in lines for thing in _list_things_in(line.text, line.proof))
 
 
 def _list_things_in(text: str, *proofs: Line) -> Iterator[UsedThing]:

@@ -10,7 +10,7 @@ from enum import IntEnum
 from ipaddress import ip_address, ip_network
 from typing import NamedTuple
 
-from pcmklog.incidents.diagnosis.suspects.ordering.lacks import Lack, UsedThing
+from pcmklog.incidents.diagnosis.suspects.ordering.lacks import Lack, UsedThing, load_lacks
 from pcmklog.incidents.diagnosis.suspects.owners.units import COMMON_STEMS, LOOPBACK
 from pcmklog.incidents.failures.reasons import list_named_things
 from pcmklog.incidents.failures.subjects import find_stems
@@ -46,26 +46,41 @@ class Tie(NamedTuple):
     thing: UsedThing | None
     texts: tuple[UnitText, ...] = ()
     lack: Lack | None = None
+    is_of_subnet: bool = False  # the unit names another address in the network of the thing
 
     @property
     def rank(self) -> tuple[bool, ...]:
         """What decides between two units.  A unit that only uses a thing names it too, but is not of its kind."""
         is_in_error = self.thing is not None and self.thing.is_in_error
         is_shown = self.strength is Strength.SHOWN
-        return self.strength >= Strength.INFERRED, self.thing is not None, is_in_error, self.lack is not None, is_shown
+        is_named = self.thing is not None
+        is_of_kind = self.lack is not None
+        return self.strength >= Strength.INFERRED, is_named, not self.is_of_subnet, is_in_error, is_of_kind, is_shown
 
     @property
-    def provided(self) -> str:
-        """What the unit provides, for a sentence."""
+    def provided_name(self) -> str:
+        """The path, address or name that the unit provides; empty if `provided_service` describes that."""
+        return self.thing.value if self.thing and not self.provided_service else ""
+
+    @property
+    def provided_service(self) -> str:
+        """What the unit provides in words, where that is not simply the thing."""
         if self.thing is None:
             return self.lack.subject if self.lack else ""
-        return f"port {self.thing.value}" if self.thing.kind == "port" else self.thing.value
+        if self.thing.kind == "port":
+            return f"port {self.thing.value}"
+        is_remote = not any(self.thing.value in text.text for text in self.texts)
+        if self.thing.kind == "address" and is_remote:
+            return f"the network path to {self.thing.value}"
+        return f"the resolution of {self.thing.value}" if self.thing.kind == "host" else ""
 
     @property
     def inferred_from(self) -> str:
         """What the tie rests on, unless the unit's file or a message shows it."""
         if self.strength is Strength.SHOWN:
             return ""
+        if self.is_of_subnet:
+            return "an address that it names in the same network"
         if self.texts:
             return "its description"
         return "its name" if self.thing else "its name, description or messages"
@@ -77,6 +92,8 @@ def tie_unit(unit: SurveyedUnit, things: Sequence[UsedThing], lacks: Sequence[La
     wanted = [thing for thing in things if (not lacks or thing.kind in kinds) and not _is_common(thing)]
     own_lack = next((lack for lack in lacks if _provides_kind(unit, lack)), None)
     ties = [tie for thing in wanted if (tie := _tie_to_thing(unit, thing, own_lack))]
+    if load_lacks()["address"] in lacks:
+        ties += _list_ties_to_subnet(unit, wanted)
     if own_lack:
         ties.append(Tie(unit, Strength.INFERRED if own_lack.subject else Strength.SIMILAR, None, lack=own_lack))
     return max(ties, key=lambda tie: tie.rank, default=None)
@@ -106,6 +123,16 @@ def _tie_to_thing(unit: SurveyedUnit, thing: UsedThing, own_lack: Lack | None) -
     if thing.is_in_error and any(stems & words for stems in (*names, _find_own_stems(unit.step.description))):
         return Tie(unit, Strength.INFERRED if own_lack else Strength.SIMILAR, thing, lack=own_lack)
     return None
+
+
+def _list_ties_to_subnet(unit: SurveyedUnit, things: Sequence[UsedThing]) -> Iterator[Tie]:
+    """Yield the ties of a unit that names an IPv4 address next to one whose network the node lacked."""
+    for thing in things:
+        subnet = thing.value.rpartition(".")[0]
+        if thing.kind == "address" and subnet and not thing.proofs:
+            neighbour = re.compile(rf"(?<![\d.]){re.escape(subnet)}\.\d+")
+            if texts := tuple(text for text in unit.texts if neighbour.search(text.text)):
+                yield Tie(unit, Strength.INFERRED, thing, texts, load_lacks()["address"], is_of_subnet=True)
 
 
 def _is_mount_of(unit: SurveyedUnit, text: UnitText, thing: UsedThing) -> bool:

@@ -11,13 +11,17 @@ from pcmklog.incidents.diagnosis.suspects.ordering.lacks import (
     UsedThing,
     list_lacks,
     list_link_things,
+    list_own_units,
     list_used_things,
     load_lacks,
 )
 from pcmklog.incidents.diagnosis.suspects.ordering.ties import Tie, tie_unit
 from pcmklog.incidents.diagnosis.suspects.owners.units import is_foreign
+from pcmklog.state.host.boots.unit_jobs import name_mount
+from pcmklog.state.host.boots.unit_lines import read_failed_start
 from pcmklog.state.host.boots.unit_order import COROSYNC, PACEMAKER
 from pcmklog.state.host.boots.unit_survey import SurveyedUnit, survey_units
+from pcmklog.state.host.logs.lines import LogLine
 
 
 class Victim(NamedTuple):
@@ -30,13 +34,20 @@ class Victim(NamedTuple):
     at: float
     things: Sequence[UsedThing]
     lacks: Sequence[Lack]
+    output: LogLine | None = None  # the line that shows the lack, if the failure's own errors do not
+
+    def list_foreign_units(self) -> Iterator[SurveyedUnit]:
+        """Yield the units that belong neither to the operating system nor to the cluster and its resources."""
+        failure = self.failure
+        managed = {name_mount(mount.directory) for mount in failure.mounts}
+        for unit in survey_units(failure.store, self.node, self.at):
+            if is_foreign(failure.store, unit.step, failure.subject) and unit.step.unit not in managed:
+                yield self._trim(unit)
 
     def list_ties(self) -> Iterator[Tie]:
-        """Yield the ties of the units that belong neither to the operating system nor to the cluster."""
-        store, subject = self.failure.store, self.failure.subject
-        for unit in survey_units(store, self.node, self.at) if self.things or self.lacks else ():
-            if is_foreign(store, unit.step, subject) and (tie := tie_unit(self._trim(unit), self.things, self.lacks)):
-                yield tie
+        """Yield the ties of those units."""
+        units = self.list_foreign_units() if self.things or self.lacks else ()
+        return filter(None, (tie_unit(unit, self.things, self.lacks) for unit in units))
 
     def _trim(self, unit: SurveyedUnit) -> SurveyedUnit:
         """Return a unit without its complaints, which show that it needs a thing, and not that it provides one."""
@@ -53,14 +64,23 @@ def describe_victim(failure: Failure) -> Victim | None:
     """Return the resource or daemon of a failure; None if its error gives a reason that no missing unit explains."""
     if failure.node is None or not failure.name:
         return None
-    lacks, things = list_lacks(failure.errors), list_used_things(failure)
+    errors, at = [*failure.errors], failure.error.at if failure.has_spoken else failure.at
+    output = [] if list_lacks(errors) else _read_output(failure, failure.node)
+    errors += (line.message for line in output)
+    lacks = list_lacks(errors)
     if failure.error.reason and not lacks:
         return None
-    if failure.has_spoken and not lacks:  # an error of an unknown kind counts only with what it names itself
-        things = [thing for thing in things if thing.is_in_error]
     daemon = f"{failure.unit}.service" if failure.unit else PACEMAKER
-    at = failure.error.at if failure.has_spoken else failure.at
-    return Victim(failure, failure.name, daemon, failure.node, at, things, lacks)
+    things = list_used_things(failure, errors)
+    return Victim(failure, failure.name, daemon, failure.node, at, things, lacks, output[0] if output else None)
+
+
+def _read_output(failure: Failure, node: str) -> list[LogLine]:
+    """Return the lines of a unit's failed start that show a lack.  They may come from a helper program."""
+    lines = (
+        line for unit in list_own_units(failure) for line in read_failed_start(failure.store, node, unit, failure.at)
+    )
+    return [line for line in lines if list_lacks([line.message])][:1]
 
 
 def describe_link(failure: Failure, node: str, at: float) -> Victim:
