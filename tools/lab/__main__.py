@@ -11,6 +11,7 @@ from pathlib import Path
 from tools.lab import runs
 from tools.lab.campaign.driver import Campaign, play_campaign
 from tools.lab.machine import HOME, LabError, check_machine
+from tools.lab.ordering.command import add_ordering
 from tools.lab.plays.driver import PLAYS, perform_play
 from tools.lab.plays.judge import PASSED
 from tools.lab.procedures.desk import TOOLS
@@ -64,6 +65,7 @@ def build_parser() -> argparse.ArgumentParser:
     add_procedures(commands.add_parser("procedures", help="play planned work, right or with one mistake"))
     add_runbooks(commands.add_parser("runbooks", help="play the runbooks of the advice, and renew their records"))
     add_sweep(commands.add_parser("sweep", help="break one thing that a start or stop needs, in many episodes"))
+    add_ordering(commands.add_parser("ordering", help="record ordering faults between a site's units and the cluster"))
     add_play(commands.add_parser("play", help="make the copies of a database differ, and note their records"))
 
     judge = commands.add_parser("judge", help="tell whether each record of a held play is in the primary or a backup")

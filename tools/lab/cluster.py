@@ -67,8 +67,12 @@ class Cluster:
         for node in self.nodes:
             if not node.wait_until_joined(self.join_s):
                 raise LabError(f"{node.name} has not joined the new cluster.")
+        self.start_site()
+
+    def start_site(self) -> None:
+        """Start the everyday activity of the site, if the cluster has a site seed."""
         if self._site:
-            self._site.start()
+            self._site.start(self.setup.site_streams)
 
     def get_running_node(self) -> Node:
         if running := [node for node in self.nodes if node.pid]:
@@ -137,7 +141,7 @@ class Cluster:
         if tool == "tar":
             self.bundles = self.pack_logs(f"{name}-logs", also)
         elif tool == "sos":
-            self.bundles = collectors.run_sos(self.nodes, self._out)
+            self.bundles = collectors.run_sos(self.nodes, self._out, self.setup.sos_plugins)
         else:
             since = self._began - 60
             self.bundles = collectors.run_report(tool, node, self.nodes, f"{name}-report", since, self._out)

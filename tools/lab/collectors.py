@@ -56,9 +56,10 @@ def run_report(tool: str, node: Node, members: Sequence[Node], name: str, since:
     return [fetch_result(node, command, out)]
 
 
-def run_sos(nodes: Sequence[Node], out: Path) -> list[Path]:
+def run_sos(nodes: Sequence[Node], out: Path, more_plugins: Sequence[str] = ()) -> list[Path]:
     """Make an sosreport on each node that is on."""
-    return [fetch_result(node, SOS_COMMAND, out) for node in nodes if node.pid]
+    command = ",".join([SOS_COMMAND, *more_plugins])
+    return [fetch_result(node, command, out) for node in nodes if node.pid]
 
 
 def fetch_result(node: Node, command: str, out: Path) -> Path:

@@ -11,6 +11,7 @@ from tools.lab import network
 from tools.lab.machine import call
 from tools.lab.node import Node
 from tools.lab.site.install import install_site
+from tools.lab.site.plan import STREAMS, Stream
 from tools.lab.trees import OPERATOR, SUITES, get_tree
 
 SSH_CONFIG = "Host *\n StrictHostKeyChecking no\n UserKnownHostsFile /dev/null\n LogLevel ERROR\n"
@@ -30,6 +31,8 @@ class Setup:
     timezone: str = "Etc/UTC"
     disk_mb: int = 300  # the size of the shared disk
     site_seed: int | None = None  # with a number, the nodes have the life of a site: see site/life.toml
+    site_streams: Sequence[Stream] = STREAMS  # the stream "changes" runs Ansible, which needs much CPU time
+    sos_plugins: Sequence[str] = ()  # in addition to the usual ones
     kind: Literal["container", "guest"] = "container"  # a guest has a kernel and disks of its own: see guest/
     memory_mb: int = 512  # of a guest
 

@@ -25,9 +25,9 @@ class SiteLife:
         self._stopping = threading.Event()
         self._threads: list[threading.Thread] = []
 
-    def start(self) -> None:
+    def start(self, streams: Sequence[Stream] = STREAMS) -> None:
         self._journal.add(None, f"{MARK}its life begins, with the seed {self._seed}")
-        self._threads = [threading.Thread(target=self._play, args=[stream], daemon=True) for stream in STREAMS]
+        self._threads = [threading.Thread(target=self._play, args=[stream], daemon=True) for stream in streams]
         for thread in self._threads:
             thread.start()
 

@@ -2,22 +2,15 @@
 
 import fcntl
 import json
-import signal
-import subprocess
-import sys
-import time
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from tools.lab.machine import LabError, find_cgroup, read_stalled_seconds
+from tools.lab.machine import LabError
+from tools.lab.parallel import Play, play_side_by_side
 from tools.lab.sweep.catalogue import FAMILIES, Fault
 from tools.lab.sweep.draw import HEALTHY, Episode, draw_episode, load_episode, save_episode
-
-ATTEMPTS = 2
-LAUNCH_EVERY_S = 8  # so that the clusters do not boot together
-BUSY_SHARE = 0.2  # no episode begins while the running ones wait for a CPU for more of their time
 
 
 class Sweep(NamedTuple):
@@ -102,49 +95,10 @@ def play_sweep(sweep: Sweep, jobs: int, minutes: float) -> int:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             raise LabError(f"Another sweep is writing to {sweep.folder}.") from None
-        signal.signal(signal.SIGTERM, signal.default_int_handler)
-        return _play_episodes(sweep, jobs, time.monotonic() + 60 * minutes)
+        return play_side_by_side(_list_plays(sweep), "sweep", jobs, minutes)
 
 
-def _play_episodes(sweep: Sweep, jobs: int, end: float) -> int:
-    planned = plan_episodes(sweep)
-    running: dict[subprocess.Popen[bytes], Episode] = {}
-    failures: Counter[str] = Counter()
-    again: list[Episode] = []
-    stalled = 0.0
-    try:
-        while time.monotonic() < end:
-            for process in [process for process in running if process.poll() is not None]:
-                ended = running.pop(process)
-                print(ended.name, "is discarded" if process.returncode else "is recorded", flush=True)
-                if process.returncode:
-                    failures[ended.name] += 1
-                    if failures[ended.name] < ATTEMPTS:
-                        again.append(ended)
-            has_room = not running or (len(running) < jobs and stalled < BUSY_SHARE)
-            if has_room and (episode := again.pop() if again else next(planned, None)):
-                running[_launch_episode(sweep, episode)] = episode
-            if not running:
-                break
-            stalled = _measure_stalls(LAUNCH_EVERY_S)
-    finally:
-        for process in running:
-            process.terminate()
-        for process in running:
-            process.wait()
-    return sum(count == ATTEMPTS for count in failures.values())
-
-
-def _measure_stalls(seconds: float) -> float:
-    """Wait, and return the mean share of that time in which the clusters of sweeps got no CPU."""
-    before = {group: read_stalled_seconds(group) for group in find_cgroup("").glob("sweep-*")}
-    time.sleep(seconds)
-    stalls = [max(0, read_stalled_seconds(group) - earlier) for group, earlier in before.items()]
-    return sum(stalls) / max(1, len(stalls)) / seconds
-
-
-def _launch_episode(sweep: Sweep, episode: Episode) -> subprocess.Popen[bytes]:
-    draw = sweep.get_draw(episode)
-    command = ["setpriv", "--pdeathsig", "TERM", sys.executable, "-m", "tools.lab", "sweep", str(sweep.seed)]
-    with draw.with_suffix(".log").open("a") as log:  # in a session of its own, a Ctrl-C interrupts it only once
-        return subprocess.Popen([*command, "--draw", str(draw)], stdout=log, stderr=log, start_new_session=True)
+def _list_plays(sweep: Sweep) -> Iterator[Play]:
+    for episode in plan_episodes(sweep):
+        draw = sweep.get_draw(episode)
+        yield Play(episode.name, ["sweep", str(sweep.seed), "--draw", str(draw)], draw.with_suffix(".log"))

@@ -54,7 +54,7 @@ def prepare_cluster(cluster: Cluster) -> None:
     parts = [site, resources.prefer_node("site", VICTIM)]
     install_cib(cluster.nodes, tree, cib.fill_cib(build_cib(tree, cluster.setup.nodes), parts, 0, {}))
     if cluster.hosts:
-        _add_quorum_device(cluster)
+        add_quorum_device(cluster)
     for node in (*cluster.nodes, *cluster.hosts):
         for stamp in ("/etc/.updated", "/var/.updated"):  # or the first boot rebuilds caches
             node.install(stamp, "")
@@ -65,7 +65,8 @@ def prepare_cluster(cluster: Cluster) -> None:
             os.utime(node.upper / path[1:], (long_ago, long_ago))
 
 
-def _add_quorum_device(cluster: Cluster) -> None:
+def add_quorum_device(cluster: Cluster) -> None:
+    """Before the first boot, make the host `arbiter` the quorum device of two nodes."""
     (host,) = cluster.hosts
     host.install("/etc/default/corosync-qnetd", 'COROSYNC_QNETD_OPTIONS="-s off"\n')
     host.enable("corosync-qnetd.service")

@@ -44,10 +44,10 @@ def list_daemons(node: Node) -> list[str]:
 def measure_state(cluster: Cluster) -> State:
     """Ask systemd on the node with the fault, and Corosync and Pacemaker on its peer."""
     peer, victim, *_ = cluster.nodes
-    shown = _ask(victim, "systemctl show -p ActiveState,ExecMainStatus corosync pacemaker")
+    shown = ask_node(victim, "systemctl show -p ActiveState,ExecMainStatus corosync pacemaker")
     units, statuses = re.findall(r"ActiveState=(\S+)", shown), re.findall(r"ExecMainStatus=(\d+)", shown)
     try:
-        status = ET.fromstring(_ask(peer, "crm_mon --output-as=xml"))  # noqa: S314 (our own node wrote it)
+        status = ET.fromstring(ask_node(peer, "crm_mon --output-as=xml"))  # noqa: S314 (our own node wrote it)
     except ET.ParseError:
         status = ET.Element("unknown")
     nodes = {node.attrib["name"]: _classify_node(node) for node in status.findall("nodes/node")}
@@ -56,7 +56,7 @@ def measure_state(cluster: Cluster) -> State:
     return State(
         units=dict(zip(UNITS, units, strict=False)),
         daemons=list_daemons(victim),
-        is_member=nodes.get(VICTIM) == "online" or "joined" in _ask(peer, membership),
+        is_member=nodes.get(VICTIM) == "online" or "joined" in ask_node(peer, membership),
         nodes=nodes,
         service_on=[host.attrib["name"] for host in hosts],
         is_served=cluster.clients[SERVICE].is_up,
@@ -66,7 +66,8 @@ def measure_state(cluster: Cluster) -> State:
     )
 
 
-def _ask(node: Node, command: str) -> str:
+def ask_node(node: Node, command: str) -> str:
+    """Return the output of a command, or nothing if the node is off."""
     try:
         return node.try_run(f"timeout 30 {command} 2>/dev/null").stdout
     except LabError:
