@@ -24,7 +24,7 @@ class Play(NamedTuple):
     log: Path
 
 
-def play_side_by_side(planned: Iterator[Play], prefix: str, jobs: int, minutes: float) -> int:
+def play_side_by_side(planned: Iterator[Play], prefix: str, jobs: int, minutes: float, busy_share: float = BUSY_SHARE) -> int:
     """Run the episodes until the time is over, and return how many were discarded at every attempt.
 
     The names of their runs must begin with `prefix` and a dash.
@@ -44,7 +44,7 @@ def play_side_by_side(planned: Iterator[Play], prefix: str, jobs: int, minutes: 
                     failures[ended.name] += 1
                     if failures[ended.name] < ATTEMPTS:
                         again.append(ended)
-            has_room = not running or (len(running) < jobs and stalled < BUSY_SHARE)
+            has_room = not running or (len(running) < jobs and stalled < busy_share)
             if has_room and (play := again.pop() if again else next(planned, None)):
                 running[_launch(play)] = play
             if not running:

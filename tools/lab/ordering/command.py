@@ -19,6 +19,7 @@ from tools.lab.ordering.play import play_episode
 from tools.lab.parallel import Play, play_side_by_side
 from tools.lab.sweep.draw import write_json
 
+BUSY_SHARE = 0.35  # these episodes tolerate more waiting for a CPU than those of the sweep
 WORK = ".lab"  # the directory for draws, logs and the recordings that are not cases
 
 
@@ -80,7 +81,7 @@ def run_ordering(options: argparse.Namespace) -> int:
             if options.fix or options.fix_file:
                 arguments.append("--fix")
             plays.append(Play(episode.name, arguments, draw.with_suffix(".log")))
-    play_side_by_side(iter(plays), "ordering", options.jobs, options.minutes)
+    play_side_by_side(iter(plays), "ordering", options.jobs, options.minutes, BUSY_SHARE)
     results = Counter(report_result(episode, out) for episode in episodes)
     print(", ".join(f"{count} {result}" for result, count in sorted(results.items())))
     return 0 if set(results) <= {"faulty", "healthy"} else 2
@@ -100,6 +101,8 @@ def run_episode(options: argparse.Namespace) -> int:
     """Launch a run, and record the episode inside it. Only a complete episode that went as intended becomes a case."""
     draw: Path = options.draw
     episode = load_episode(draw)
+    if (case := draw.parents[1] / episode.name).exists():  # another command has recorded it in the meantime
+        return 0
     name, setup = f"ordering-{zlib.crc32(bytes(draw)):x}", stage.build_setup(episode)
     if not options.inside:
         return runs.launch(name, setup, [*sys.argv[1:], "--inside"])
@@ -112,5 +115,5 @@ def run_episode(options: argparse.Namespace) -> int:
     except LabError:
         cluster.pack_logs("discarded", [UNITS])  # these logs show the author of an episode what went wrong
         raise
-    unfinished.rename(unintended if truth["harmed"] == episode.healthy else draw.parents[1] / episode.name)
+    unfinished.rename(unintended if truth["harmed"] == episode.healthy else case)
     return 0

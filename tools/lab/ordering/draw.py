@@ -195,7 +195,9 @@ def add_dependency(draft: Draft) -> None:
     ]
     table["trigger_logged"] = dice.random() < 0.6
     table["recovery"] = ["systemctl start @unit@", *table["recovery"]]
-    table["fixes"] = [{"name": f"replace {setting}=", "commands": [f"sed -i 's/^{setting}=/Wants=/' {path}"]}]
+    # Pacemaker 3.0 counts a start as failed while systemd still waits for a slow provider, so the fix orders it too.
+    fix = {"name": f"replace {setting}=", "commands": [f"sed -i 's/^{setting}=/Wants=/' {path}"]}
+    table["fixes"] = [draft.build_ordering_fix() | fix]
     draft.details |= {"dependency": setting, "verb": verb, "dependent_unit": draft.victim["unit"], "declared_in": path}
 
 

@@ -12,6 +12,7 @@ from tools.lab import network
 from tools.lab.client import Client
 from tools.lab.cluster import Cluster
 from tools.lab.collectors import Collector
+from tools.lab.guest.node import Guest
 from tools.lab.machine import LabError, read_cpu_seconds, read_if_there, read_stalled_seconds
 from tools.lab.node import wait_until
 from tools.lab.ordering import stage
@@ -123,7 +124,8 @@ class Player:
         return {**asdict(fix), "succeeded": not harm, "harm": harm, "bundle": bundle.name}
 
     def read_syslogs(self) -> str:
-        return "".join(read_if_there(node.upper / "var/log/syslog") for node in self.cluster.nodes)
+        paths = [node.syslog if isinstance(node, Guest) else node.upper / "var/log/syslog" for node in self.cluster.nodes]
+        return "".join(map(read_if_there, paths))
 
 
 def play_episode(episode: Episode, cluster: Cluster, case: Path, *, tests_fixes: bool) -> dict[str, Any]:
@@ -144,7 +146,9 @@ def play_episode(episode: Episode, cluster: Cluster, case: Path, *, tests_fixes:
     measured = {"triggered": round(triggered, 1), "harmed": bool(harm), "harm": harm, "state": state._asdict()}
     measured["recovered"] = player.recover() if harm and episode.recovers and episode.recovery else None
     stalled = read_stalled_seconds(group) / (time.time() - began)
-    if stalled > MOST_STALLED or STARVED in player.read_syslogs():
+    # A guest is pinned to one processor, so it waits much of the time even when its Corosync is on time.
+    has_waited_too_long = stalled > MOST_STALLED and not episode.guests
+    if has_waited_too_long or STARVED in player.read_syslogs():
         raise LabError(f"The machine is too busy: the nodes waited for a CPU {stalled:.0%} of the time.")
     measured["dropped_jobs"] = sorted(set(re.findall(r"Job (\S+)/start deleted", player.read_syslogs())))
     time.sleep(GLANCE_S)
