@@ -16,7 +16,9 @@ from tools.lab.ordering.state import State
 
 EXAMPLE = Path(draw.__file__).with_name("example.toml")
 REQUIRED = 'unit = "a.service"\ncause = "It was late."\n'
-WELL = State(is_booting=False, stopped_units=[], is_online=True, misplaced=[], failed_actions=[], fenced=[], passes_check=True)
+WELL = State(
+    is_booting=False, stopped_units=[], is_online=True, misplaced=[], failed_actions=[], fenced=[], passes_check=True
+)
 
 
 @pytest.fixture(scope="module")

@@ -24,7 +24,9 @@ class Play(NamedTuple):
     log: Path
 
 
-def play_side_by_side(planned: Iterator[Play], prefix: str, jobs: int, minutes: float, busy_share: float = BUSY_SHARE) -> int:
+def play_side_by_side(
+    planned: Iterator[Play], prefix: str, jobs: int, minutes: float, busy_share: float = BUSY_SHARE
+) -> int:
     """Run the episodes until the time is over, and return how many were discarded at every attempt.
 
     The names of their runs must begin with `prefix` and a dash.

@@ -124,7 +124,9 @@ class Player:
         return {**asdict(fix), "succeeded": not harm, "harm": harm, "bundle": bundle.name}
 
     def read_syslogs(self) -> str:
-        paths = [node.syslog if isinstance(node, Guest) else node.upper / "var/log/syslog" for node in self.cluster.nodes]
+        paths = [
+            node.syslog if isinstance(node, Guest) else node.upper / "var/log/syslog" for node in self.cluster.nodes
+        ]
         return "".join(map(read_if_there, paths))
 
 
