@@ -36,6 +36,7 @@ class Cluster:
             for number, name in enumerate((*setup.nodes, *setup.hosts), FIRST_NODE_NUMBER)
         ]
         self.nodes, self.hosts = machines[: len(setup.nodes)], machines[len(setup.nodes) :]
+        self.remote_nodes: list[Node] = []  # the hosts that run Pacemaker Remote
         self.power_switch = PowerSwitch(work / "pdu", machines, self.journal)
         self.clients: dict[str, Client] = {}
         self._work, self._out, self._began = work, out, time.time()
@@ -149,4 +150,4 @@ class Cluster:
 
     def pack_logs(self, name: str, also: Sequence[str]) -> list[Path]:
         """Pack the logs so far as NAME.tar.xz, while everything goes on."""
-        return collectors.pack_folders(self.nodes, name, also, self._work, self._out)
+        return collectors.pack_folders([*self.nodes, *self.remote_nodes], name, also, self._work, self._out)

@@ -1,5 +1,7 @@
 """Real services. Each function sets up the nodes, and returns the resource in crmsh's syntax for Cluster.configure."""
 
+import os
+
 from tools.lab import network
 from tools.lab.cluster import Cluster
 from tools.lab.machine import FILES
@@ -148,6 +150,17 @@ def define_pgsql(cluster: Cluster, name: str, data: str) -> str:
     )
 
 
+def remote_node(cluster: Cluster, host: Node) -> str:
+    """Pacemaker Remote on a host, whose logs the collector "tar" then packs with those of the nodes."""
+    key = os.urandom(64).hex()
+    for node in (*cluster.nodes, host):
+        node.write("/etc/pacemaker/authkey", key)
+        node.run("chown root:haclient /etc/pacemaker/authkey; chmod 640 /etc/pacemaker/authkey")
+    host.run("systemctl enable --now pacemaker_remote")
+    cluster.remote_nodes.append(host)
+    return f"primitive {host.name} ocf:pacemaker:remote params server={host.address} op monitor interval=20s"
+
+
 def install_agent(cluster: Cluster, name: str, *, start: str = ":", stop: str = ":", parameter: str = "") -> str:
     """Give all nodes an agent of the site whose start and stop run these shell commands, and return its name."""
     text = (FILES / "site-agent.sh").read_text()
@@ -155,7 +168,7 @@ def install_agent(cluster: Cluster, name: str, *, start: str = ":", stop: str = 
     values = {"NAME": name, "START": start, "STOP": stop, "PARAMETERS": described if parameter else ""}
     for hole, value in values.items():
         text = text.replace(f"@{hole}@", value)
-    for node in cluster.nodes:
+    for node in (*cluster.nodes, *cluster.remote_nodes):
         node.write(f"/usr/lib/ocf/resource.d/site/{name}", text, executable=True)
     return f"ocf:site:{name}"
 
