@@ -332,6 +332,10 @@ FORMS: dict[str, Form] = {
         feature_set=Keys("third_number_ignored_since source", first=WORDS),
         schema=Keys("dropped_since dropped_names dropped source", first=WORDS),
         request=Keys("name since from_peer source"),
+        gate=Keys(
+            "name repository file function versions kinds text rules variant compares cause is_tolerated "
+            "is_ambiguous packages"
+        ),
     ),
     "state/sequences/companions.toml": Names(Keys("ready stopping ended")),
     "state/sequences/models/orders.toml": Keys(order=Keys("parent versions roles")),

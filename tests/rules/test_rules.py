@@ -62,6 +62,7 @@ NAMES = {
     "VER313": "plugin-not-configured",
     "VER314": "stack-deprecated",
     "VER315": "release-newer-than-known",
+    "VER316": "protocol-refused",
 }
 
 

@@ -29,10 +29,12 @@ from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.versions._mixtures import Mixture, NodeValue, compare_listed_releases, describe_period, read_mixtures
 from pcmklog.state.releases.compatibility import Request, find_request, shorten_release
+from pcmklog.state.releases.gates import list_kinds, select_gates
+from pcmklog.state.releases.installed import find_remote_nodes, list_releases
 from pcmklog.store import Query, Store
 from pcmklog.words import NOBODY, clock, listing, times, version_key
 
-UNKNOWN_REQUESTS = ("controller.request_unexpected", "cib.operation_refused")
+UNKNOWN_REQUESTS = list_kinds(select_gates("VER305", "request"))
 MAX_EVIDENCE = 6
 SIGNS = Query(
     requires="pacemakerd.started | pacemakerd.stopped | corosync.engine_loaded | corosync.exited",
@@ -109,16 +111,25 @@ def _report_unknown_requests(store: Store) -> Iterator[Finding]:
     for (node, request), group in groups.items():
         first, again = group[0], f" ({times(len(group))})" if len(group) > 1 else ""
         dumps = (one for one in events if one.node == node and f'"{request.name}"' in one.text)
+        is_from_peer = request.from_peer and _may_have_newer_peer(store, request, first.ts)
         yield Finding(
             node,
             f"Pacemaker on {node or NOBODY} did not recognise the request {request.name} at {clock(first.ts)}{again}.",
             at=first.ts,
             until=group[-1].ts if len(group) > 1 else None,
             evidence=tuple(one.id for one in (*group[:MAX_EVIDENCE], *islice(dumps, MAX_EVIDENCE))),
-            severity=None if request.from_peer else "error",
-            variant="peer-request" if request.from_peer else "tool-request",
+            severity=None if is_from_peer else "error",
+            variant="peer-request" if is_from_peer else "tool-request",
             extra={"request": request.name},
         )
+
+
+def _may_have_newer_peer(store: Store, request: Request, at: float | None) -> bool:
+    """Return whether a cluster node can have sent a request. If all of them are too old, a tool sent it."""
+    members = {row.name for row in store.table("node")} - find_remote_nodes(store)
+    releases = list_releases(store, "pacemaker", at)
+    too_old = {one.node for one in releases if version_key(one.release) < version_key(request.since)}
+    return len(members) < 2 or not members <= too_old
 
 
 def _builds(store: Store) -> Iterator[Finding]:

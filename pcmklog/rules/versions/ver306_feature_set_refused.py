@@ -31,16 +31,12 @@ from pcmklog.model import SAYS_WHY, Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.versions._mixtures import describe_lines_period
 from pcmklog.state.disruptions import split_episodes
+from pcmklog.state.releases.gates import list_kinds, select_gates
 from pcmklog.state.releases.refusals import RefusedChange, find_refused_change
 from pcmklog.store import Store
 from pcmklog.words import clock, times
 
-KINDS = (
-    "feature_set.incompatible",
-    "feature_set.unsupported",
-    "feature_set.update_discarded",
-    "join.feature_set_refused",
-)
+KINDS = list_kinds(select_gates("VER306", "feature_set"))
 EPISODE = 900.0  # seconds: attempts to join that follow each other are one refusal
 ECHOES = """
 select id, node, ts from event

@@ -5,7 +5,8 @@ Nodes that were up at the same time on the same stack with different releases of
 that cannot run together, and lines in which a node rejects packets of another release: `bad magic number (probably sent
 by ...)`, `features not supported by this version`, libknet's `Received packet version ... Rejecting`, and CMAN's
 `reject message from` and `incompatible daemon protocol`. Packets that may be knet's can also come from the same release
-with another transport. Releases that can run together are only information.
+with another transport, and packets with a `different crypto type` from a node with other encryption settings. Releases
+that can run together are only information.
 
 ## Why it matters
 Nodes whose releases [cannot run together](stacks.md#releases-that-run-together) form separate clusters, and fence each
@@ -35,6 +36,7 @@ from pcmklog.rules.versions._mixtures import (
     read_mixtures,
 )
 from pcmklog.state.releases.compatibility import shorten_release
+from pcmklog.state.releases.gates import Refusal, list_kinds, list_refusals, select_gates
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import listing, times, version_key
 
@@ -48,26 +50,18 @@ where e.ts is not null and e.node is not null and e.kind in ('corosync.started',
 order by e.ts, e.id
 """,
 )
-REJECTED = Query(
-    requires="totem.version_differs | knet.version_rejected | cman.version_refused",
-    sql="""
-select id, ts, node, coalesce(fields->>'sender', '') like '%Kronosnet%' as may_be_knet from event
-where kind in ('totem.version_differs', 'knet.version_rejected')
-  or (kind = 'cman.version_refused' and regexp_matches(text, '^(reject message|incompatible)'))
-order by ts nulls first, id
-""",
-)
+GATES = select_gates("VER307")
 
 
 @rule(
     "VER307",
     "corosync-version-differs",
     "warning",
-    reads=("corosync.started", "totem.version_differs", "cman.version_refused"),
+    reads=("corosync.started", *list_kinds(GATES)),
 )
 def corosync_version_differs(store: Store) -> Iterator[Finding]:
     """Report periods in which nodes with different Corosync releases were up together, else rejected packets alone."""
-    rejected = store.rows(REJECTED)
+    rejected = list_refusals(store, GATES)
     rows = store.rows(SIGNS)
     families = dict.fromkeys(row.family for row in rows)
     found = [
@@ -80,21 +74,25 @@ def corosync_version_differs(store: Store) -> Iterator[Finding]:
             Finding(None, title, evidence=listed.evidence, nodes=listed.nodes, severity="error", variant="incompatible")
         )
     yield from found
-    if rejected and not any(one.variant == "incompatible" for one in found):
+    if any(one.variant == "incompatible" for one in found):
+        return
+    # Corosync 2 also logs an invalid digest for each rejected packet, and CFG705 lists the possible causes of that.
+    is_left_to_digests = store.has("totem.digest_invalid") and all(one.gate.is_ambiguous for one in rejected)
+    if rejected and not is_left_to_digests:
         yield _report_rejections(store, rejected)
 
 
-def _report_rejections(store: Store, rejected: list[Row]) -> Finding:
-    is_certain = any(not row.may_be_knet for row in rejected)
-    nodes = tuple(dict.fromkeys(row.node for row in rejected if row.node))
-    period = describe_lines_period(store, nodes, rejected[0].ts, rejected[-1].ts)
+def _report_rejections(store: Store, rejected: list[Refusal]) -> Finding:
+    is_certain = any(not one.gate.is_ambiguous for one in rejected)
+    nodes = tuple(dict.fromkeys(one.event.node for one in rejected if one.event.node))
+    period = describe_lines_period(store, nodes, rejected[0].event.ts, rejected[-1].event.ts)
     what = "from a different version of Corosync" if is_certain else "in a different format"
     return Finding(
         None,
         f"{listing(nodes)} rejected packets {what} {period} ({times(len(rejected))}).",
-        at=rejected[0].ts,
-        until=rejected[-1].ts,
-        evidence=tuple(row.id for row in rejected[:12]),
+        at=rejected[0].event.ts,
+        until=rejected[-1].event.ts,
+        evidence=tuple(one.event.id for one in rejected[:12]),
         nodes=nodes,
         severity="critical",
         variant="incompatible" if is_certain else "other-format",
@@ -111,15 +109,15 @@ def _signs(rows: list[Row], family: str | None) -> Iterator[NodeValue]:
             yield NodeValue(row.ts, row.node, shorten_release(row.version), row.id)
 
 
-def _report_mixture(mixture: Mixture, rejected: list[Row]) -> Finding:
-    apart = mixture.is_incompatible("corosync") or any(not row.may_be_knet for row in rejected)
+def _report_mixture(mixture: Mixture, rejected: list[Refusal]) -> Finding:
+    apart = mixture.is_incompatible("corosync") or any(not one.gate.is_ambiguous for one in rejected)
     kind = "incompatible" if apart else "different"
     return Finding(
         None,
         f"Nodes ran {kind} versions of Corosync {describe_period(mixture.at, mixture.until)}: {mixture.words()}.",
         at=mixture.at,
         until=mixture.until,
-        evidence=(*mixture.events, *(row.id for row in rejected[:8] if apart)),
+        evidence=(*mixture.events, *(one.event.id for one in rejected[:8] if apart)),
         nodes=mixture.nodes,
         severity="critical" if apart else "info",
         variant="incompatible" if apart else "",

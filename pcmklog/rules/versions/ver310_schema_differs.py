@@ -26,6 +26,7 @@ from pcmklog.model import SAYS_WHY, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.membership.tenures import date_removals
 from pcmklog.state.releases.compatibility import is_dropped_schema
+from pcmklog.state.releases.gates import list_refusals, select_gates
 from pcmklog.state.releases.installed import compare_releases, find_release_change, list_releases
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, times
@@ -34,7 +35,6 @@ FAILED = Query(
     requires="cib.invalid | cib.upgrade_refused | join.request_refused",
     sql="""
 select id, ts, kind, text, node as reader,
-  case when regexp_matches(text, 'unknown schema|known schema\\)') then fields->>'schema' end as unknown_schema,
   fields->>'schema' as used_schema,
   case when kind = 'join.request_refused' then coalesce(fields->>'node', node) else node end as node
 from event
@@ -70,10 +70,12 @@ def schema_differs(store: Store) -> Iterator[Finding]:
     for row in store.rows(FAILED):
         is_latest = row.kind == "cib.upgrade_refused" and "already the latest" in row.text
         (latest if is_latest else groups).setdefault(row.node, []).append(row)
+    certain = [gate for gate in select_gates("VER310", "schema") if not gate.is_ambiguous]
+    of_unknown_schemas = {refusal.event.id for refusal in list_refusals(store, certain)}
     yield from (_report_latest(store, rows[0]) for rows in latest.values())
     for rows in (part for own in groups.values() for part in _split_by_release(store, own)):
         node, first, until = rows[0].node, rows[0], rows[-1].ts
-        key = "schema" if first.unknown_schema else "used schema"
+        key = "schema" if first.id in of_unknown_schemas else "used schema"
         schema = _name_schema(store, first) if first.used_schema == "unknown" else first.used_schema
         again = f" ({times(len(rows))})" if len(rows) > 1 else ""
         yield Finding(
@@ -82,7 +84,7 @@ def schema_differs(store: Store) -> Iterator[Finding]:
             at=first.ts,
             until=until if until != first.ts else None,
             evidence=tuple(row.id for row in rows[:12]),
-            severity="error" if any(row.kind == "cib.invalid" for row in rows) else None,
+            severity="error" if any(row.kind != "cib.upgrade_refused" for row in rows) else None,
             extra={"rejection": first.text.rstrip(".")}
             | ({key: schema, "reader": first.reader or ""} if first.used_schema else {}),
         )

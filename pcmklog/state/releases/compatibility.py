@@ -51,7 +51,7 @@ def can_host(host: str, remote: str) -> bool:
 def can_join(feature_set: str, dc_feature_set: str) -> bool:
     """Return whether a DC lets a node with this feature set join."""
     own, dc = _parse(feature_set), _parse(dc_feature_set)
-    length = 2 if dc >= _parse(_load_table()["feature_set"]["third_number_ignored_since"]) else 3
+    length = 2 if dc >= _parse(load_table()["feature_set"]["third_number_ignored_since"]) else 3
     return own[:1] == dc[:1] and own[:length] >= dc[:length]
 
 
@@ -65,25 +65,25 @@ def list_intermediate_releases(old: str, new: str) -> list[str]:
 
 def find_feature_set(release: str) -> str:
     """Return the feature set of an upstream release of Pacemaker; empty if that is older than the table."""
-    first: dict[str, str] = _load_table()["feature_set"]["first"]
+    first: dict[str, str] = load_table()["feature_set"]["first"]
     return next((value for value, since in reversed(first.items()) if _parse(since) <= _parse(release)), "")
 
 
 def find_first_release(kind: Literal["feature_set", "schema"], value: str) -> str | None:
     """Return the first upstream release of Pacemaker that supports a feature set or a schema, if the table has one."""
-    first: dict[str, str] = _load_table()[kind]["first"]
+    first: dict[str, str] = load_table()[kind]["first"]
     return next((since for known, since in first.items() if _parse(known) >= _parse(value) > ()), None)
 
 
 def is_dropped_schema(schema: str) -> bool:
     """Return whether later releases no longer know a schema, such as `pacemaker-1.1`."""
-    table = _load_table()["schema"]
+    table = load_table()["schema"]
     return schema in table["dropped_names"] or _parse(schema) in map(_parse, table["dropped"])
 
 
 def has_dropped_schema(release: str, schema: str) -> bool:
     """Return whether a release of Pacemaker is too new for a schema."""
-    return is_dropped_schema(schema) and _parse(release) >= _parse(_load_table()["schema"]["dropped_since"])
+    return is_dropped_schema(schema) and _parse(release) >= _parse(load_table()["schema"]["dropped_since"])
 
 
 def find_newest_schema(release: str) -> str:
@@ -92,14 +92,14 @@ def find_newest_schema(release: str) -> str:
     >>> find_newest_schema("2.1.6")
     'pacemaker-3.9'
     """
-    first: dict[str, str] = _load_table()["schema"]["first"]
+    first: dict[str, str] = load_table()["schema"]["first"]
     known = (value for value, since in reversed(first.items()) if _parse(since) <= _parse(release))
     return f"pacemaker-{next(known, '1.0')}"
 
 
 def find_request(name: str) -> Request | None:
     """Return a request to a daemon of Pacemaker, if only later releases know it."""
-    entry = next((entry for entry in _load_table()["request"] if entry["name"] == name), None)
+    entry = next((entry for entry in load_table()["request"] if entry["name"] == name), None)
     return Request(name, entry["since"], entry.get("from_peer", False)) if entry else None
 
 
@@ -114,7 +114,7 @@ def list_lost_settings(old: str, new: str, transport: str | None, cipher: str | 
 
 
 def _find_entry(section: str, release: str) -> dict[str, Any]:
-    entries: list[dict[str, Any]] = _load_table()[section]
+    entries: list[dict[str, Any]] = load_table()[section]
     return next((entry for entry in reversed(entries) if _parse(entry["since"]) <= _parse(release)), entries[0])
 
 
@@ -123,5 +123,6 @@ def _parse(release: str) -> Version:
 
 
 @cache
-def _load_table() -> dict[str, Any]:
+def load_table() -> dict[str, Any]:
+    """Return the parsed `compatibility.toml`."""
     return packaged.table("pcmklog.state.releases", "compatibility.toml")

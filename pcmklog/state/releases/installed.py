@@ -50,14 +50,11 @@ class Mismatch(NamedTuple):
 
     def format_releases(self) -> str:
         """Return `2.1.5 on alpha, 3.0.0 on beta and gamma`."""
-        nodes: dict[str, list[str]] = {}
-        for one in (*self.behind, *self.ahead):
-            nodes.setdefault(one.release, []).append(one.node)
-        return ", ".join(f"{release} on {listing(names)}" for release, names in nodes.items())
+        return format_releases((*self.behind, *self.ahead))
 
 
 class ReleaseChange(NamedTuple):
-    """A node had run Pacemaker `before`, and has run the release `after` since a `startup`."""
+    """A node had run the release `before`, and has run the release `after` since a `startup`."""
 
     before: str
     after: str
@@ -68,9 +65,19 @@ class ReleaseChange(NamedTuple):
         return version_key(self.before) < version_key(self.after)
 
 
-def find_release_change(store: Store, node: str, at: float | None) -> ReleaseChange | None:
-    """Return the last change of a node's Pacemaker up to a time, as its startups show it."""
-    startups = (one for one in store.events(STARTUPS["pacemaker"], node=node) if (one.ts or inf) <= (at or 0.0))
+def format_releases(releases: Sequence[NodeRelease]) -> str:
+    """Return `2.1.5 on alpha, 3.0.0 on beta and gamma`, with the oldest release first."""
+    nodes: dict[str, list[str]] = {}
+    for one in sorted(releases, key=lambda one: version_key(one.release)):
+        nodes.setdefault(one.release, []).append(one.node)
+    return ", ".join(f"{release} on {listing(names)}" for release, names in nodes.items())
+
+
+def find_release_change(
+    store: Store, node: str, at: float | None, product: Product = "pacemaker"
+) -> ReleaseChange | None:
+    """Return the last change of a product's release on a node up to a time, as its startups show it."""
+    startups = (one for one in store.events(STARTUPS[product], node=node) if (one.ts or inf) <= (at or 0.0))
     stated = [(release, one) for one in startups if (release := shorten_release(one.fields.get("version", "")))]
     changes = [ReleaseChange(old, new, startup) for (old, _), (new, startup) in pairwise(stated) if old != new]
     return changes[-1] if changes else None

@@ -12,7 +12,8 @@ from pcmklog.words import version_key
 
 
 def test_every_entry_has_a_source_and_releases_ascend() -> None:
-    for section in packaged.table("pcmklog.state.releases", "compatibility.toml").values():
+    table = packaged.table("pcmklog.state.releases", "compatibility.toml")
+    for section in (table[name] for name in table if name != "gate"):  # test_version_gates.py checks their sources
         entries = section if isinstance(section, list) else [section]
         assert all(entry["source"] for entry in entries)
         releases = [entry["since"] for entry in section] if isinstance(section, list) else [*section["first"].values()]

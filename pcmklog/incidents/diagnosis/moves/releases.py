@@ -1,7 +1,8 @@
 """Can the releases run together?  Look them up in the table of `state/releases`.
 
 Where the bundle states the releases, the table decides.  Where it has only a symptom, they are one candidate among
-others; `release_symptoms.toml` has the symptoms.
+others; `release_symptoms.toml` has the symptoms.  A refusal at a version gate is a cause even without the releases,
+and `gates.py` words it.
 """
 
 from __future__ import annotations
@@ -17,6 +18,8 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, Support, cite
 from pcmklog.incidents.claims.concluded import Concluded, ReleasesDiffer, UsualReason, conclude
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy
+from pcmklog.incidents.diagnosis.moves import gates
+from pcmklog.incidents.diagnosis.moves.gates import ABOUT
 from pcmklog.incidents.diagnosis.questions import SLACK_S, Case, Link, WhyFound
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, Suspect, link_suspect
 from pcmklog.incidents.failures.successes import list_joins
@@ -26,15 +29,14 @@ from pcmklog.rules.engine.causes import list_ancestors
 from pcmklog.state.config import config_files
 from pcmklog.state.nodes.run_index import find_running_pacemaker
 from pcmklog.state.releases import compatibility
+from pcmklog.state.releases.actions import RECENT_S
 from pcmklog.state.releases.compatibility import PRODUCT_NAMES, Product
+from pcmklog.state.releases.gates import Refusal, find_refusal
 from pcmklog.state.releases.installed import Mismatch, compare_releases, find_release_change, list_releases
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.store import Store
 from pcmklog.table_keys import read_records
-from pcmklog.words import clock, listing, version_key
-
-ABOUT = "releases"  # of the remedies
-RECENT_S = 30 * 86400.0  # from a change of the release to a failure beside which it is named
+from pcmklog.words import listing, version_key
 
 
 class Symptom(NamedTuple):
@@ -44,29 +46,56 @@ class Symptom(NamedTuple):
     products: Sequence[Product]
     variant: str | None = None
     suspects: Sequence[UsualReason] = ()
-    cause: str = ""
 
 
 def judge_symptom(case: Case, question: WhyFound) -> Link | None:
     """Return the releases as the cause of a finding, or the candidates for it."""
-    finding = question.finding
+    store, finding = case.store, question.finding
     # Repeated refusals are one finding, and that is part of the first of their incidents only.
     finding = next((one for one in list_ancestors(finding, case.by_id) if one.extra.get("feature_set")), finding)
-    symptom = _find_symptom(finding)
-    if symptom is None:
+    symptom, refusal = _find_symptom(finding), find_refusal(store, finding)
+    if symptom is None and refusal is None:
         return _note_release_change(case, question)
-    if symptom.cause:
-        return Link((Concluded(role="cause", kind=symptom.cause, values=(*finding.extra.items(),), **_cite(finding)),))
-    return _explain_dropped_schema(case) or _judge_releases(case, finding, symptom)
+    link = None
+    if refusal and refusal.gate.compares == "request":
+        link = _explain_request(store, finding, refusal)
+    elif symptom and finding.variant != "pushed":  # the versions of the nodes say nothing about a pushed file
+        link = _explain_dropped_schema(case) or _judge_releases(case, finding, symptom)
+    if link and link.is_conclusive:
+        refusal = refusal or _find_refused_feature_set(case)
+    elif refusal and refusal.gate.cause:
+        link = gates.explain_refusal(store, finding, refusal)
+    else:
+        return link
+    return gates.add_actions(store, link, refusal) if refusal else link
+
+
+def _find_refused_feature_set(case: Case) -> Refusal | None:
+    """Return the refusal that followed in an incident which began with the different releases themselves."""
+    refused = (finding for finding in case.findings if finding.extra.get("feature_set"))
+    return next((find_refusal(case.store, finding) for finding in refused), None)
+
+
+def _explain_request(store: Store, finding: Finding, refusal: Refusal) -> Link | None:
+    """Return that the sender of an unknown request is newer than the daemon, if only later releases know it."""
+    request = compatibility.find_request(finding.extra.get("request", ""))
+    if request is None:
+        return None
+    releases = gates.describe_releases(store, refusal)
+    claim = conclude(
+        "ReleaseTooOld",
+        _cite(finding),
+        "cause",
+        kind="request",
+        name=request.name,
+        since=request.since,
+        releases=releases,
+    )
+    return Link((claim,))
 
 
 def _judge_releases(case: Case, finding: Finding, symptom: Symptom) -> Link | None:
     store = case.store
-    if request := compatibility.find_request(finding.extra.get("request", "")):
-        claim = conclude(
-            "ReleaseTooOld", _cite(finding), "cause", kind="request", name=request.name, since=request.since
-        )
-        return Link((claim,))
     refusal = next((one for one in (finding, *case.findings) if one.extra.get("feature_set")), None)
     at = (refusal or finding).at
     releases = {one: list_releases(store, one, None if at is None else at + SLACK_S) for one in symptom.products}
@@ -99,10 +128,7 @@ def _note_release_change(case: Case, question: WhyFound) -> Link | None:
     runs = (run for run in list_runs(store) if run.resource in names and run.node == finding.node)
     if any(since <= run.first_seen < finding.at for run in runs):
         return None
-    values = {"node": finding.node, "before": change.before, "after": change.after, "time": clock(since)}
-    kind = "came-back-upgraded" if change.is_upgrade else "came-back-downgraded"
-    support = cite("logged", change.startup.id, since, finding.node)
-    return Link((Concluded(role="before", kind=kind, values=(*values.items(),), **support),))
+    return Link((gates.cite_release_change(change, "pacemaker"),))
 
 
 def _explain_dropped_schema(case: Case) -> Link | None:
@@ -172,18 +198,43 @@ def _explain_schema(store: Store, finding: Finding) -> Link | None:
         return None
     own = next((one.release for one in list_releases(store, "pacemaker", finding.at) if one.node == node), None)
     is_too_old = version_key(own) < version_key(since) if own and since else "schema" in finding.extra
-    if not is_too_old:
-        return None
+    return _explain_newer_schema(store, finding, schema, own) if is_too_old else None
+
+
+def _explain_newer_schema(store: Store, finding: Finding, schema: str, own: str | None) -> Link:
+    """Return why a node with the release `own` has a CIB whose schema is too new for it, with the matching fix."""
+    node, since = finding.extra.get("reader"), compatibility.find_first_release("schema", schema)
     support = cite("inferred", finding.evidence[0], finding.at, node)
     claim = conclude("ReleaseTooOld", support, "cause", kind="schema", name=schema, since=since)
     values = {"node": node or "that node", "target": f"{since} or later" if since else "the release of the other nodes"}
     last = (one.release for one in list_releases(store, "pacemaker") if one.node == node)
     is_done = own and since and any(version_key(one) >= version_key(since) for one in last)
-    if own and not is_done and (back := _explain_downgrade(store, node, own, finding)):
-        return replace(back, claims=(*back.claims, claim))
+    if own and not is_done:
+        if back := _explain_downgrade(store, node, own, finding):
+            return replace(back, claims=(*back.claims, claim))
+        if local := _explain_local_cib(store, finding, schema, own):
+            return local
     return Link(
         (claim,), remedies=(make_remedy("schema-known-now" if is_done else "upgrade-for-schema", ABOUT, values),)
     )
+
+
+def _explain_local_cib(store: Store, finding: Finding, schema: str, release: str) -> Link | None:
+    """Return that only this node's CIB is too new, if a peer with the same release is running."""
+    node = finding.node
+    if node is None or node != finding.extra.get("reader"):
+        return None
+    rejecting = {event.node for event in store.events("cib.invalid")}
+    peers = (one for one in list_releases(store, "pacemaker") if one.release == release and not one.is_remote)
+    working = (one.node for one in peers if one.node not in rejecting and find_running_pacemaker(store, one.node))
+    if (other := next(working, None)) is None:
+        return None
+    since = compatibility.find_first_release("schema", schema) or ""
+    values = {"node": node, "other": other, "schema": schema, "since": since, "release": release}
+    claim = Concluded(role="cause", kind="local-cib-too-new", values=(*values.items(),), **_cite(finding))
+    has_joined = any(join.at > (finding.until or finding.at or inf) for join in list_joins(store, node))
+    entry = "schema-accepted-now" if has_joined else "local-cib-too-new"
+    return Link((claim,), remedies=(make_remedy(entry, ABOUT, values | {"nodes": node}),))
 
 
 def _explain_downgrade(store: Store, node: str | None, release: str, finding: Finding) -> Link | None:

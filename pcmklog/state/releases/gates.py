@@ -1,0 +1,108 @@
+"""The version gates of `compatibility.toml`, and the events in which a component was refused at one of them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import cache
+from typing import Literal, NamedTuple
+
+from pcmklog.model import Event, Finding
+from pcmklog.state.releases.compatibility import load_table
+from pcmklog.store import Store, once
+from pcmklog.table_keys import read_records
+
+Compared = Literal["feature_set", "schema", "request"]
+OUTPUT_S = 5.0  # between the output of an agent and the result of its operation
+
+
+class Gate(NamedTuple):
+    """A place where a component refuses another one because of a version. The table explains the fields."""
+
+    name: str
+    repository: str
+    file: str
+    function: str
+    versions: str
+    kinds: Sequence[str]
+    text: str = ""
+    rules: Sequence[str] = ()
+    variant: str | None = None
+    compares: Compared | None = None
+    cause: str = ""
+    is_tolerated: bool = False
+    is_ambiguous: bool = False
+    packages: Sequence[str] = ("pacemaker", "pacemaker-remote")
+
+
+class Refusal(NamedTuple):
+    """An event at a gate, with the versions and names that its message states."""
+
+    gate: Gate
+    event: Event
+    values: Mapping[str, str]
+
+
+@cache
+def load_gates() -> list[Gate]:
+    """Return all gates, in the order in which they are tried."""
+    return read_records(Gate, load_table(), "gate", "compatibility.toml")
+
+
+def select_gates(rule: str, compares: Compared | None = None) -> list[Gate]:
+    """Return the gates that a rule reports, or only those of them that compare one kind of value."""
+    return [gate for gate in load_gates() if rule in gate.rules and compares in (None, gate.compares)]
+
+
+def list_kinds(gates: Iterable[Gate]) -> tuple[str, ...]:
+    """Return the kinds of events that show a refusal at these gates."""
+    return tuple(dict.fromkeys(kind for gate in gates for kind in gate.kinds))
+
+
+def list_refusals(store: Store, gates: Sequence[Gate]) -> list[Refusal]:
+    """Return the refusals at these gates, in order of time."""
+    return [*_match_events(store.events(*list_kinds(gates)), gates)]
+
+
+def find_refusal(store: Store, finding: Finding) -> Refusal | None:
+    """Return the refusal that a finding cites, or the one that a tool printed during its failed operation."""
+    if finding.operation and finding.resources:
+        return _find_refused_tool(store, finding)
+    gates = [gate for gate in select_gates(finding.code) if gate.variant in (None, finding.variant)]
+    if not gates:
+        return None
+    events = store.known([proof for proof in finding.evidence if isinstance(proof, int)])
+    refusals = _match_events((events[number] for number in sorted(events)), gates)
+    return min(refusals, key=lambda refusal: refusal.gate.is_ambiguous, default=None)
+
+
+def _find_refused_tool(store: Store, finding: Finding) -> Refusal | None:
+    """Return the most detailed refusal in the output of a failed operation."""
+    if finding.at is None:
+        return None
+    task = "monitor" if finding.operation == "probe" else finding.operation
+    refusals = _index_refused_tools(store).get((finding.node, f"{finding.resources[0].partition(':')[0]}_{task}"), [])
+    near = (one for one in refusals if one.event.ts is not None and abs(one.event.ts - finding.at) <= OUTPUT_S)
+    return min(near, key=lambda refusal: load_gates().index(refusal.gate), default=None)
+
+
+@once
+def _index_refused_tools(store: Store) -> dict[tuple[str | None, str], list[Refusal]]:
+    """Return the refusals in the output of agents, by the node on which the agent ran and by `RESOURCE_TASK`."""
+    index: dict[tuple[str | None, str], list[Refusal]] = {}
+    for refusal in list_refusals(store, [gate for gate in load_gates() if not gate.rules]):
+        node = refusal.values.get("node", refusal.event.node)
+        is_of_remote_node = node != refusal.event.node
+        if refusal.gate.is_ambiguous and not is_of_remote_node:
+            continue
+        index.setdefault((node, refusal.values.get("op_key", "").rpartition("_")[0]), []).append(refusal)
+    return index
+
+
+def _match_events(events: Iterable[Event], gates: Sequence[Gate]) -> Iterator[Refusal]:
+    for event in events:
+        for gate in gates:
+            if event.kind in gate.kinds and (match := re.search(gate.text, event.text)):
+                groups = {name: value for name, value in match.groupdict().items() if value}
+                yield Refusal(gate, event, {**event.fields, **groups})
+                break
