@@ -38,7 +38,8 @@ RULE_TABLE = Keys(
     statement=Keys("variant role kinds text because"),
     lesson=Keys(
         "variant prevent repair impact risk phrase silent in_cause blind "
-        "event cause because mechanism explanation possible proof also daemon operation"
+        "event cause because mechanism explanation possible proof also daemon operation source",
+        needs=Keys("pacemaker corosync stack init"),
     ),
 )
 
@@ -237,7 +238,9 @@ FORMS: dict[str, Form] = {
     ),
     "rules/advice/commands/*": Names(Keys(_SPELLING, needs=_WHEN, variant=Keys(_SPELLING, when=_WHEN), run_with=WORDS)),
     "rules/advice/damages.toml": Names(Keys("state signs otherwise check")),
-    "rules/advice/guides.toml": Names(Keys("title outline safe_if steps", needs=Keys("manager stack pacemaker"))),
+    "rules/advice/guides.toml": Names(
+        Keys("title aliases outline tested safe_if steps way_back", needs=Keys("manager stack pacemaker"))
+    ),
     "rules/advice/hazards.toml": CheckedByLoader(
         hazard=Names(CheckedByLoader(guide_for=WORDS, until_for=WORDS)),
         lag=CheckedByLoader(guide_for=WORDS, until_for=WORDS),

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import re
+from collections.abc import Iterator, Mapping
+from typing import Any
 
 from pcmklog.parsers.software.facts import list_software
 from pcmklog.rules.advice.cautions import WITH_STOPS, load_cautions
@@ -10,12 +12,15 @@ from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.hazard_steps import load_words
 from pcmklog.rules.advice.render import render_steps, state_goals
 from pcmklog.rules.advice.runbook import Runbook, load_guides, load_runbooks
+from pcmklog.state.nodes.stacks import SYSV
 from pcmklog.words import fill_placeholders
 
 Row = tuple[str, str]
 NOT_PLAYED = "We have not played this guide on a cluster, and nothing here is checked against yours."
 PLAYED = "We have played this runbook in our lab. `pcmklog analyze` checks it against your cluster; this page does not."
 SPELLING = "Unless a step says otherwise, the commands are for current releases with systemd."
+SYSV_SPELLING = "Unless a step says otherwise, the commands are for systems with init scripts."
+WAY_BACK = "The way back, only if you need to undo the change"
 ABOUT_RESOURCES = ("first-start", "moves", "stops", "checks", "restarts", "resync")  # the others name nodes
 REPLICA_GUIDE = "rebuild-replica"
 REPLICA_CASES = {
@@ -28,17 +33,37 @@ REPLICA_CASES = {
 
 def describe_recovery(name: str, shell: str | None = None) -> Iterator[tuple[str, list[Row]]]:
     """Yield the heading and the rows of each section on a guide or a goal; nothing for another name."""
-    if guide := load_guides().get(name):
-        rows = [("untested", f"{NOT_PLAYED} {SPELLING}"), ("only if", guide["safe_if"])]
-        yield f"{name}: {guide['title']}", [*rows, *_list_steps(guide["steps"], "step {number}", shell)]
+    for guide_name, guide in load_guides().items():
+        if name == guide_name or _normalise(name) in map(_normalise, guide.get("aliases", ())):
+            yield from _describe_guide(guide_name, guide, shell)
     if name == REPLICA_GUIDE:
         yield from _describe_replicas(shell)
     if book := load_runbooks().get(name):
         yield f"{name}: {book.form['default']['aim']}", [*_list_limits(book), *_list_forms(book, shell)]
 
 
-def _list_steps(template: str, label: str, shell: str | None) -> Iterator[Row]:
-    for number, step in enumerate(render_steps(template, Environment().with_facts(shell=shell)), 1):
+def _normalise(alias: str) -> str:
+    """Return a setting without the spaces and separators, in which `ver: 0`, `ver:0` and `ver=0` differ."""
+    return re.sub(r"[\s:=`]", "", alias).lower()
+
+
+def _describe_guide(name: str, guide: Mapping[str, Any], shell: str | None) -> Iterator[tuple[str, list[Row]]]:
+    """Yield the steps of a guide, and its way back as a separate section."""
+    stacks = guide["needs"].get("stack", [])
+    stacks = [stacks] if isinstance(stacks, str) else stacks
+    init = "sysv" if stacks and SYSV.issuperset(stacks) else None
+    if "tested" in guide:
+        status = "tested", guide["tested"]
+    else:
+        status = "untested", f"{NOT_PLAYED} {SYSV_SPELLING if init else SPELLING}"
+    steps = _list_steps(guide["steps"], "step {number}", shell, init)
+    yield f"{name}: {guide['title']}", [status, ("only if", guide["safe_if"]), *steps]
+    if "way_back" in guide:
+        yield WAY_BACK, [*_list_steps(guide["way_back"], "undo {number}", shell, init)]
+
+
+def _list_steps(template: str, label: str, shell: str | None, init: str | None = None) -> Iterator[Row]:
+    for number, step in enumerate(render_steps(template, Environment().with_facts(shell=shell, init=init)), 1):
         for at, line in enumerate(state_goals(step).text.splitlines()):
             yield "" if at else label.format(number=number), line.strip()
 

@@ -30,7 +30,8 @@ def test_a_page_has_commands_and_says_whether_it_was_played(name):
     page = describe_name(name, ())
     assert re.search(r"(?m)^ {16}\S", page)
     assert not re.search(r"@[a-z]|\[(?:reads|changes|interrupts|loses-data|goal)", page)
-    assert (NOT_PLAYED in read_page(name)) != (name in load_runbooks())
+    is_tested = name in load_runbooks() or "tested" in load_guides()[name]
+    assert (NOT_PLAYED in read_page(name)) != is_tested
 
 
 def test_the_guide_for_replicas_has_the_steps_of_each_service():

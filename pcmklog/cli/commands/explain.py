@@ -37,6 +37,7 @@ def explain(
 
     You can also give a rule code (ORD101), the name of a known problem, an agent (galera), a cluster option
     (on-fail=block or totem.token), or a guide or goal that the advice mentions (rebuild-replica or node-runs).
+    For the migration of the Corosync plugin, give "ver: 0".
 
     `pcmklog explain agents` prints the guide for AI agents.
 

@@ -25,7 +25,7 @@ Resources can be neither monitored nor stopped, so the node may be fenced. pacem
 4. [reads] A CIB manager that could not fork no longer writes the configuration to disk.
    @goal cib-saved when='If it logged "Disabling disk writes"'
 5. [interrupts] If Corosync itself starts the daemons (plugin with `ver: 0`), change to `ver: 1` with pacemakerd, to
-   CMAN, or to a current Corosync.
+   CMAN, or to a current Corosync. For `ver: 1`, see `pcmklog explain migrate-to-ver-1`.
 """
 
 from __future__ import annotations

@@ -19,7 +19,7 @@ restarted within a second.
    @show-free-space-of files=/dev/shm
 4. [reads] pacemakerd with signal 6 and `child->pid != -1` could not create a process: see FRK201.
 5. [interrupts] With the plugin's `ver: 0` such crashes are common because Corosync itself forks: change to `ver: 1`,
-   CMAN or a current Corosync.
+   CMAN or a current Corosync. For `ver: 1`, see `pcmklog explain migrate-to-ver-1`.
 """
 
 from __future__ import annotations

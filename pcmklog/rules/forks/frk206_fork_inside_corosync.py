@@ -9,12 +9,10 @@ A daemon that is forked from the multi-threaded Corosync process can inherit a l
 line. Corosync waits for it without limit at the next shutdown.
 
 ## What to do
-1. [goal: restart-all-nodes] all nodes run with `ver: 1` in the `service { name: pacemaker }` block; the change stops
-   every resource.
-2. With `ver: 1` Pacemaker is a service of its own. After the change, enable it at boot:
-   @enable-service unit=pacemaker on=each
-3. [interrupts] Alternatively use CMAN, or better a current Corosync, where only pacemakerd starts the daemons.
-4. [reads] Corosync replaces a daemon that has ended, but not one that hangs.
+1. [goal: migrate-to-ver-1] all nodes run the plugin with `ver: 1`, which needs Pacemaker 1.1.3 or later and an outage
+   of all services.
+2. [interrupts] Alternatively use CMAN, or better a current Corosync, where only pacemakerd starts the daemons.
+3. [reads] Corosync replaces a daemon that has ended, but not one that hangs.
 """
 
 from __future__ import annotations

@@ -9,13 +9,10 @@ Pacemaker's daemons may hang or crash without a message, because they are forked
 process. If a fork fails, Corosync aborts, and nothing prevents Corosync from being stopped before Pacemaker.
 
 ## What to do
-1. [goal: restart-all-nodes] all nodes run with `ver: 1` in the `service { name: pacemaker }` block (Pacemaker 1.1.3 or
-   later); the change needs a maintenance window.
-2. With `ver: 1` Pacemaker is a service of its own. After the change, enable it at boot:
-   @enable-service unit=pacemaker on=each
-3. [interrupts] On RHEL 6 and its derivatives use CMAN with pacemakerd instead. Better is a current Corosync with
-   Pacemaker 2 or later, which have no plugin.
-4. [reads] Do not run `ver: 0` and `ver: 1` together for longer than the change takes.
+1. [goal: migrate-to-ver-1] all nodes run the plugin with `ver: 1`, which needs Pacemaker 1.1.3 or later and an outage
+   of all services.
+2. [interrupts] On RHEL 6 and its derivatives, use CMAN instead (`pcmklog explain migrate-to-cman`). In the long term,
+   upgrade to a current Corosync with Pacemaker 2 or later, which need no plugin.
 """
 
 from __future__ import annotations

@@ -10,13 +10,11 @@ The nodes with `ver: 1` run no resources and cannot shut down: a DC with `ver: 0
 membership looks healthy meanwhile.
 
 ## What to do
-1. [goal: restart-all-nodes] all nodes run with `ver: 1` in the `service { name: pacemaker }` block; the change stops
-   every resource.
-2. With `ver: 1` Pacemaker is a service of its own. After the change, enable it at boot:
-   @enable-service unit=pacemaker on=each
-3. [reads] Check that the blocks are equal; without `ver` it is 0:
+1. [goal: migrate-to-ver-1] all nodes run the plugin with `ver: 1`, which needs Pacemaker 1.1.3 or later and an outage
+   of all services.
+2. [reads] Check that the blocks are equal; without `ver` it is 0:
    @show-service-block
-4. [reads] A node with `ver: 1` can hang for as long as the DC has `ver: 0`.
+3. [reads] A node with `ver: 1` can hang for as long as the DC has `ver: 0`.
 """
 
 from __future__ import annotations

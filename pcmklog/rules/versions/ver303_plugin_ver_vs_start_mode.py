@@ -14,7 +14,7 @@ With `ver: 1` and no pacemakerd the node runs no resources. With `ver: 0` the in
    Do not run that script manually either:
    @disable-service unit=pacemaker
 2. [reads] pacemakerd (recommended) needs `ver: 1` in the `service { name: pacemaker }` block on all nodes, and the init
-   script enabled. For that change see `pcmklog explain restart-all-nodes`.
+   script enabled. For that change see `pcmklog explain migrate-to-ver-1`.
 """
 
 from __future__ import annotations

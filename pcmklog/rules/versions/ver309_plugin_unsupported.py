@@ -12,8 +12,8 @@ plugin counts quorum separately, and the two may differ.
 1. [changes] Remove the `service { name: pacemaker }` block on all nodes; nothing depends on it.
 2. Enable Pacemaker as a service of its own:
    @enable-service unit=pacemaker
-3. On RHEL 6 and its derivatives convert the cluster to CMAN with /etc/cluster/cluster.conf:
-   @enable-cman
+3. [interrupts] On RHEL 6 and its derivatives, convert the cluster to CMAN instead. See
+   `pcmklog explain migrate-to-cman`.
 """
 
 from __future__ import annotations

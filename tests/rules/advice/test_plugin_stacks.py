@@ -20,7 +20,7 @@ def list_steps(sample):
 def test_a_double_start_offers_no_change_of_ver_on_one_node():
     steps = list_steps("pacemakerd-beside-v0")
     assert "chkconfig pacemaker off" in steps[0]
-    assert all("all nodes" in step and "restart-all-nodes" in step for step in steps if "ver: 1" in step)
+    assert all("all nodes" in step and "migrate-to-ver-1" in step for step in steps if "ver: 1" in step)
 
 
 @pytest.mark.parametrize("sample", ["pacemakerd-fork-fails", "fork-failed"])
