@@ -336,6 +336,7 @@ class Finding:
     omits_node: bool = False  # the title names none of its nodes; set by the engine
     spared: tuple[str, ...] = ()  # resources that it is known not to have reached; it causes no failure of theirs
     is_of_line: bool = False  # an entry of a table made it from one log line or status line; set by the engine
+    unmet_needs: tuple[str, ...] = ()  # the conditions of its rule's lessons that its nodes fail; set by the engine
 
     @property
     def is_only_quoted(self) -> bool:

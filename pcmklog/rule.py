@@ -26,7 +26,7 @@ from pathlib import Path
 from pcmklog.model import SEVERITIES, Finding, Line, PcmklogError
 from pcmklog.rules import NO_FAMILIES
 from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
-from pcmklog.rules.advice.environment import Environment, stack_environment
+from pcmklog.rules.advice.environment import Environment, detect_environment, stack_environment
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.guard import list_marks
 from pcmklog.rules.advice.plan import plan_options
@@ -156,7 +156,13 @@ class Rule:
             explanation=explanation,
             advice=print_steps([action.step for action in plan.actions]),
             steps=steps,
+            unmet_needs=self._list_unmet_needs(store, found),
         )
+
+    def _list_unmet_needs(self, store: Store, found: Finding) -> tuple[str, ...]:
+        if not any(lesson.needs for lesson in self.table.lessons):
+            return ()
+        return self.table.list_unmet_needs(detect_environment(store, found).satisfies)
 
     def _choose_texts(self, store: Store, found: Finding) -> tuple[str, str]:
         """Return the explanation of a finding and the template of its advice."""

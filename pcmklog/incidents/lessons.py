@@ -22,7 +22,7 @@ def find_lesson(finding: Finding, key: str) -> str:
     """Return an entry for a finding: that of its variant, else of its operation, else of its code."""
     lessons = find_table(finding.code).lessons
     variants = (*filter(None, (finding.variant, finding.operation)), "")
-    values = (getattr(lesson, key) for variant in variants for lesson in lessons if lesson.variant == variant)
+    values = (lesson.get(key, finding) for variant in variants for lesson in lessons if lesson.variant == variant)
     return str(next(filter(None, values), ""))
 
 

@@ -30,6 +30,7 @@ create table finding (
   omits_node boolean,     -- the title names none of its nodes
   names_end boolean,      -- the time in the title is `until`
   is_of_line boolean,     -- an entry of a table made it from one log line or status line
+  unmet_needs varchar[],  -- the conditions of the rule's lessons that its nodes fail
   steps varchar           -- JSON: the advice, each step as the list of the fields of `AdviceStep`
 );
 create table incident (

@@ -18,6 +18,7 @@ from pcmklog.ingest.files.read import read_bundle
 from pcmklog.ingest.origins import find_function
 from pcmklog.model import Event, Line, PcmklogError
 from pcmklog.parsers.result_codes import DecodedNumber, decode_numbers
+from pcmklog.query.explain_lessons import format_lessons
 from pcmklog.query.explain_options import describe_options
 from pcmklog.query.explain_recoveries import describe_recovery
 from pcmklog.query.explain_services import describe_agent_line, describe_service
@@ -143,7 +144,8 @@ def describe_rule(code: str, rules: Sequence[Rule], shell: str | None = None) ->
     page = find_documentation(found.code)
     more = f"\n## Documentation\n{page.title}:\n{page.url}\n" if page else ""
     heading = f"{found.code} {found.name} ({found.severity})"
-    return f"{heading}\n\n{found.write_page(shell).strip()}\n\n## Detectors\n{found.detectors}\n{more}"
+    lessons = format_lessons(found.table.lessons)
+    return f"{heading}\n\n{found.write_page(shell).strip()}\n{lessons}\n## Detectors\n{found.detectors}\n{more}"
 
 
 def format_problem(problem: Problem) -> str:

@@ -12,6 +12,7 @@ from typing import get_args
 import pytest
 
 from pcmklog.report.narrative.findings import LessonText
+from pcmklog.rules.engine.tables import GENERAL_TEXTS
 from tests.support.paths import ROOT, list_rule_files
 
 STANDARD = {"node", "nodes", "resource", "daemon", "operation"}
@@ -76,3 +77,10 @@ def test_a_rule_has_the_keys_of_its_shared_modules_but_not_those_of_other_rules(
     assert any("<outcome>" in sentence for sentence in SENTENCES[path])
     assert "outcome" in list_extra_keys(path)
     assert "obstacle" not in list_extra_keys(path)
+
+
+def test_each_general_statement_about_ordering_forks_and_versions_has_a_source_and_its_versions():
+    paths = [path for path in SENTENCES if path.parent.name in ("ordering", "forks", "versions")]
+    general = [(path.name, one) for path in paths for one in TABLES[path]["lesson"] if one.keys() & {*GENERAL_TEXTS}]
+    assert general
+    assert [(name, one) for name, one in general if not (one.get("source") and "needs" in one)] == []

@@ -31,7 +31,7 @@ ON_NODE = " on `<node>`"
 
 def find_template(finding: Finding, key: LessonText) -> str:
     """Return the most specific sentence for a finding.  A variant inherits none, because it may be another event."""
-    lessons = [lesson for lesson in find_table(finding.code).lessons if getattr(lesson, key)]
+    lessons = [lesson for lesson in find_table(finding.code).lessons if lesson.get(key, finding)]
     fitting = [lesson for lesson in lessons if _is_about(lesson, finding)]
     if fitting[1:]:  # a sentence whose values are missing gives way to a more general one
         fitting = [lesson for lesson in fitting if fill_template(getattr(lesson, key), finding)]

@@ -11,11 +11,12 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from pcmklog import packaged
-from pcmklog.model import ONLY_QUOTED, SEVERITIES, Event, PcmklogError
+from pcmklog.model import ONLY_QUOTED, SEVERITIES, Event, Finding, PcmklogError
 from pcmklog.packaged import USER_ENCODING, USER_TOML
 from pcmklog.parsers import daemons
 from pcmklog.parsers.user_patterns import forget_patterns
 from pcmklog.rules import NO_FAMILIES
+from pcmklog.rules.engine.needs import Need, read_needs
 from pcmklog.rules.engine.patterns import Context, EventPattern, read_contexts
 from pcmklog.rules.engine.strict_toml import Section, read_section
 from pcmklog.rules.engine.user_causes import parse_causes, use_user_causes
@@ -104,8 +105,10 @@ class StatementEntry(NamedTuple):
 CHART_ROWS = ("membership", "host", "corosync", "pacemaker", "none")
 LESSON_TEXTS = (
     "variant", "prevent", "repair", "impact", "risk", "phrase",
-    "event", "cause", "because", "mechanism", "explanation", "possible", "proof", "daemon", "operation",
+    "event", "cause", "because", "mechanism", "explanation", "possible", "proof", "daemon", "operation", "source",
 )  # fmt: skip
+GENERAL_TEXTS = ("explanation", "mechanism", "possible", "impact", "risk", "prevent")
+"""The keys of a lesson that say how the software behaves.  The other keys describe what the logs show."""
 
 
 class Lesson(NamedTuple):
@@ -131,6 +134,14 @@ class Lesson(NamedTuple):
     also: tuple[str, ...] = ()
     daemon: str = ""
     operation: str = ""
+    # Where its general statements were checked, and the versions and stacks for which they hold.
+    source: str = ""
+    needs: tuple[Need, ...] = ()
+
+    def get(self, key: str, finding: Finding) -> Any:
+        """Return the value of a key; nothing for a general statement that does not hold on the finding's nodes."""
+        is_ruled_out = key in GENERAL_TEXTS and any(need.name in finding.unmet_needs for need in self.needs)
+        return "" if is_ruled_out else getattr(self, key)
 
 
 class ChartEntry(NamedTuple):
@@ -179,6 +190,11 @@ class RuleTable:
     lessons: tuple[Lesson, ...] = ()
     declaration: Declaration | None = None
     chart: tuple[ChartEntry, ...] = ()
+
+    def list_unmet_needs(self, satisfies: Callable[[Mapping[str, Any]], bool | None]) -> tuple[str, ...]:
+        """Return the names of the lessons' conditions that are known to be false in an environment."""
+        needs = dict.fromkeys(need for lesson in self.lessons for need in lesson.needs)
+        return tuple(need.name for need in needs if satisfies({need.key: need.wanted}) is False)
 
     def extended(self, other: RuleTable) -> RuleTable:
         """Return this table with the entries of a user's table, which come first."""
@@ -378,6 +394,7 @@ def _read_lesson(entry: Section) -> Lesson:
         in_cause=entry.flag("in_cause"),
         blind=entry.flag("blind"),
         also=entry.strings("also"),
+        needs=read_needs(entry),
     )
 
 

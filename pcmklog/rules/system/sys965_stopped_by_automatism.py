@@ -9,8 +9,8 @@ Also a stop of Pacemaker that systemd began within 20 ms of the end of another s
 In a log of whole seconds, that unit must have failed, or a unit file of the cluster must be bound to it.
 
 ## Why it matters
-Such a stop is not supervised, and it recurs. A restart of Corosync restarts Pacemaker, which stops all resources of
-the node. If all nodes do so at once, none can take over.
+Such a stop is not supervised, and it recurs. A clean stop of Pacemaker stops the managed resources on the node, and
+systemd stops Pacemaker whenever Corosync is stopped or restarted. If all nodes do so at once, none can take over.
 
 ## What to do
 1. [changes] Change <place> on <hosts> so that it neither stops nor restarts corosync and pacemaker, nor reboots. If a
