@@ -56,6 +56,7 @@ def test_only_a_clean_stop_of_pacemaker_is_said_to_stop_the_managed_resources():
     [
         ("FRK209", "", "regularly checks", ("corosync", "2.1.3"), ("corosync", "2.1.2")),
         ("ORD103", "too-early", "retries", ("cman", "1.1.7"), ("cman", "1.1.6")),
+        ("ORD103", "", "Before version 1.1.7", ("cman", "1.1.6"), ("proxmox", None)),
         ("ORD114", "join-stalled", "`join-finalization-timeout`", ("corosync", "2.0.0"), ("corosync", "1.1.24")),
         ("ORD101", "stopped", "must be stopped before", ("plugin-v1", "1.1.7"), ("plugin-v0", "1.1.7")),
         ("FRK210", "", "shuts down", ("plugin-v1", "1.1.7"), ("plugin-v1", "1.1.6")),
