@@ -14,6 +14,7 @@ from pcmklog.report.narrative.findings import find_template
 from pcmklog.rules.advice.environment import Environment, stack_environment
 from pcmklog.rules.engine.tables import find_table, parse_table
 from pcmklog.words import version_key
+from tests.support.paths import RULE_SAMPLES
 
 
 def make_finding(code, variant="", stack=None, pacemaker=None):
@@ -105,3 +106,9 @@ def test_explain_shows_the_versions_and_the_source():
 def test_an_invalid_condition_is_refused(needs):
     with pytest.raises(PcmklogError, match=next(iter(needs))):
         parse_table({"code": "XYZ001", "lesson": [{"explanation": "x", "needs": needs}]}, "A table", thorough=True)
+
+
+@pytest.mark.parametrize(("sample", "is_reported"), [("good-quorum-follows", False), ("bad", True)])
+def test_a_start_before_quorum_is_a_fault_only_if_a_daemon_then_fails(sample, is_reported):
+    findings = examine([RULE_SAMPLES / "ORD112" / sample], jobs=1).findings
+    assert any(one.variant == "before-quorum" for one in findings) == is_reported

@@ -21,7 +21,7 @@ killed now, it must be fenced first.
 3. [changes: enable-fencing] Give the stop operation a sufficient timeout, and configure fencing: it recovers from
    failed stops automatically.
 4. [interrupts] The plugin with `ver: 0` does not kill a controller that hangs: change to `ver: 1`, CMAN or a current
-   Corosync.
+   Corosync. For `ver: 1`, see `pcmklog explain migrate-to-ver-1`.
 """
 
 from __future__ import annotations

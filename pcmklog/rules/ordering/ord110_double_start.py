@@ -14,8 +14,8 @@ places, such as an init script and systemd. Corosync before 2.4.4 could crash wh
 1. [reads] Find out what starts it twice on <node>:
    @list-starters
 2. [changes] Disable one of the two. With CMAN only `service cman start` may start Corosync.
-3. [changes] With the plugin, set `ver: 1` on all nodes if pacemakerd is to start the daemons; with `ver: 0` disable the
-   pacemaker init script.
+3. [changes] With the plugin and `ver: 0`, disable Pacemaker's init script. If pacemakerd is to start the daemons
+   instead, see `pcmklog explain migrate-to-ver-1`.
 """
 
 from __future__ import annotations

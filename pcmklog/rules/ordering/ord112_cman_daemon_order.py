@@ -1,7 +1,8 @@
 """CMAN's daemons and Pacemaker were started or stopped in the wrong order.
 
 ## What it finds
-- fenced, dlm_controld, gfs_controld or clvmd that started before CMAN was running or had quorum.
+- fenced, dlm_controld, gfs_controld or clvmd that started before CMAN was running.
+- A start before quorum, but only if one of these daemons then failed. CMAN may complete its start without quorum.
 - Daemons that could not connect to CMAN (`cman_init error`) or found no fence domain (`no fence domain`).
 - Daemons of CMAN that ended while Pacemaker was still running.
 
@@ -14,12 +15,12 @@ After a shutdown in the wrong order lock spaces may be left in the kernel; then 
 ## What to do
 1. [changes] Correct the script or runbook that has another order than CMAN, clvmd, Pacemaker at startup, and the
    reverse at shutdown. Since Pacemaker 1.1.9 its init script stops CMAN as well.
-2. [changes] If quorum comes late at boot, raise CMAN_QUORUM_TIMEOUT in /etc/sysconfig/cman.
 """
 
 from __future__ import annotations
 
 from collections.abc import Iterator
+from math import inf
 
 from pcmklog.model import SAYS_WHY, Finding
 from pcmklog.rule import rule
@@ -31,7 +32,8 @@ DAEMONS = ("fenced", "dlm", "gfs", "clvmd")
 EARLY = Query(
     requires="fenced.started | dlm.started | gfs.started",
     sql="""
-select d.id, d.node, d.ts, d.daemon, m.began_event, q.id as quorum_event, q.ts as quorum, m.id as cman
+select d.id, d.node, d.ts, d.daemon, m.began_event, q.id as quorum_event, q.ts as quorum, m.id as cman,
+  m.ended as cman_ended
 from event d
 left join life m on m.node = d.node and m.role = 'messaging' and m.how not in ('refused', 'failed')
   and coalesce(m.began, 0) <= d.ts + ?::double and coalesce(m.ended, 'infinity'::double) >= d.ts
@@ -84,7 +86,10 @@ def cman_daemon_order(store: Store) -> Iterator[Finding]:
 
 
 def _early(store: Store) -> Iterator[Finding]:
-    for node, rows in _by_node(store.rows(EARLY, SLACK, SLACK)).items():
+    refusals = _by_node(store.rows(REFUSED, list(DAEMONS)))
+    starts = store.rows(EARLY, SLACK, SLACK)
+    faulty = [row for row in starts if row.cman is None or _failed_before_quorum(row, refusals.get(row.node, []))]
+    for node, rows in _by_node(faulty).items():
         first = rows[0]
         if first.cman is None:
             why = "before CMAN was started"
@@ -101,6 +106,12 @@ def _early(store: Store) -> Iterator[Finding]:
             evidence=tuple(dict.fromkeys(proofs)),
             variant="" if first.cman is None else "before-quorum",
         )
+
+
+def _failed_before_quorum(start: Row, refusals: list[Row]) -> bool:
+    """Return whether a daemon failed after this start, while that run of CMAN still had no quorum."""
+    end = next((at for at in (start.quorum, start.cman_ended) if at is not None), inf)
+    return any(row.ts is not None and start.ts <= row.ts <= end for row in refusals)
 
 
 def _refused(store: Store) -> Iterator[Finding]:
