@@ -291,7 +291,7 @@ FORMS: dict[str, Form] = {
     "rules/known/problems/*": KNOWN_PROBLEM,
     "rules/*/[a-z][a-z][a-z][0-9][0-9][0-9]_*": RULE_TABLE,
     "state/divergence/jobs.toml": Keys(
-        "begun refused closed cycle dropped invalid default", awaited=WORDS, results=WORDS, reasons=WORDS
+        "begun refused closed cycle invalid default", awaited=WORDS, results=WORDS, reasons=WORDS
     ),
     "state/divergence/readings.toml": Keys(
         steps=WORDS, explanations=WORDS, harms=WORDS, attempts=WORDS, variables=WORDS, reading=Names(RECORD)

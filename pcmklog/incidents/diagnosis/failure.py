@@ -26,6 +26,7 @@ from pcmklog.state.config.properties import find_maintenance
 from pcmklog.state.placement.history import find_input
 from pcmklog.state.resources import failures
 
+NOT_TRIED = ("unit.dependency_failed", "unit.job_failed", "unit.job_deleted")
 FAILED_STARTS = ("unit.start_failed", "unit.dependency_failed", "corosync.config_error", "corosync.start_failed")
 
 
@@ -182,11 +183,7 @@ class Failure:
 
 def _name_failed_unit(finding: Finding, events: Sequence[Event]) -> str | None:
     """Return the daemon that failed, by its unit; that of a failed dependency, and not the one that waited for it."""
-    failed = [
-        one
-        for one in events
-        if one.kind.startswith("unit.") and one.kind not in ("unit.dependency_failed", "unit.job_failed")
-    ]
+    failed = [one for one in events if one.kind.startswith("unit.") and one.kind not in NOT_TRIED]
     units = (one.fields.get("unit", "").removesuffix(".service") for one in failed)
     writers = (one.daemon for one in events if one.level in ERROR_LEVELS or one.kind in FAILED_STARTS)
     programs = (name for one in (finding.daemon, *writers) if one for name in (one, daemons.get_family(one)))

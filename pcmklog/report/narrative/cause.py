@@ -42,6 +42,7 @@ from pcmklog.report.narrative.prose import (
 from pcmklog.report.narrative.types import NOT_FOUND, Prose
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
+from pcmklog.state.host.boots.shutdowns import find_host_shutdown
 from pcmklog.state.host.changes.as_activities import TOOLS
 from pcmklog.timeline.entry import Proof
 from pcmklog.words import NOBODY, listing
@@ -81,12 +82,24 @@ def list_cause_sentences(case: IncidentContext) -> list[Prose]:
 def _list_open_sentences(case: IncidentContext) -> list[Prose]:
     """Return the sentences for an incident whose cause was not found."""
     opening: Prose = [NOT_SOUGHT if case.report.diagnosis is None else NOT_FOUND]
+    opening = join_sentences([opening, _describe_shutdown(case)])
     course, began = list_course(case, [case.first_failure]), date_failure(case, case.first_failure)
     # A fencing that no finding explains counts as the first failure, although others may have come before it.
     earlier = [one for one in course if -inf < one.at < began - 1] if case.first_failure in case.fencings else []
     later = [sentence for sentence in course if sentence not in earlier]
     failure = [write_cause(case), write_error(case)]
     return [opening, *_sort(earlier), *failure, *describe_linked_changes(case), *_sort(later)]
+
+
+def _describe_shutdown(case: IncidentContext) -> Prose:
+    """Return that a stop failed, or a node was lost, while its host was shutting down."""
+    failure = case.first_failure
+    if failure.operation not in ("", "stop"):
+        return []
+    for node in [failure.node] if failure.operation else case.fenced:
+        if node and failure.at is not None and find_host_shutdown(case.store, node, failure.at):
+            return say("The failure happened while `<node>` was shutting down", node=node)
+    return []
 
 
 def _sort(sentences: Iterable[DatedSentence]) -> list[Prose]:

@@ -9,7 +9,7 @@ started and failed, or was stopped on request, and a node without a log in which
 
 Also a node on which not even Corosync was started: by a boot, although the boot before or that of a peer did so or the
 logs show the cluster on that node at no time, or within a minute of a `systemctl start`. A unit whose start has not
-ended is named.
+ended is named. A start that systemd deleted to break an ordering cycle is always reported.
 
 ## Why it matters
 The node is a member and has a vote, but it runs no resources. The other nodes wait for it in elections.
@@ -32,11 +32,10 @@ from math import inf
 
 from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import add_columns, coalesce, make_row
-from pcmklog.model import Finding, Line
+from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
-from pcmklog.state.divergence.jobs import find_dropped_job, list_new_units
+from pcmklog.state.divergence.jobs import STACK_UNITS, list_new_units
 from pcmklog.state.divergence.missed_starts import (
-    EARLY_S,
     MissedStart,
     find_end_of_system_log,
     find_start_command,
@@ -44,7 +43,6 @@ from pcmklog.state.divergence.missed_starts import (
     list_unfinished_units,
 )
 from pcmklog.state.host.actions.activities import read_activities, read_effects
-from pcmklog.state.host.boots.boot_history import read_boot_history
 from pcmklog.state.host.boots.boot_spans import BootSpan, list_boot_spans
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.collected.inventory import find_inventory
@@ -115,6 +113,39 @@ where node = ? and kind = 'plugin.send_failed' and text like '%local.%' and ts b
 @rule("ORD104", "pacemaker-never-started", "error", reads=("corosync.started", "corosync.synced", "plugin.mcp_mode"))
 def pacemaker_never_started(store: Store) -> Iterator[Finding]:
     """Report nodes that ran Corosync without Pacemaker while their peers ran both."""
+    findings = [*_list_long_omissions(store)]
+    yield from findings
+    yield from _list_dropped_starts(store, findings)
+
+
+def _list_dropped_starts(store: Store, reported: Sequence[Finding]) -> Iterator[Finding]:
+    """Yield the starts that systemd deleted to break an ordering cycle, however soon somebody made up for them."""
+    known = [(finding.node, finding.at or inf) for finding in reported]
+    for event in store.events("unit.job_deleted"):
+        unit, node, at = event.fields.get("unit"), event.node, event.ts
+        if unit not in STACK_UNITS or node is None or at is None or event.pid not in (None, 1):
+            continue
+        if not any(other == node and -QUIET <= ts - at <= BOOT_S for other, ts in known):
+            known.append((node, at))
+            yield _report_dropped_start(store, node, at, event)
+
+
+def _report_dropped_start(store: Store, node: str, at: float, deletion: Event) -> Finding:
+    starts = (run.began for run in read_runs(store) if (run.node, run.role) == (node, "mcp") and run.began)
+    started = min((ts for ts in starts if ts > at), default=None)
+    is_of_both = deletion.fields["unit"] == "corosync.service"
+    subject = "Corosync and Pacemaker were" if is_of_both else "Pacemaker was"
+    return Finding(
+        node,
+        f"{subject} not started on {node} during the boot at {clock(at)}.",
+        at=at,
+        until=started,
+        evidence=(deletion.id,),
+        variant="both-skipped" if is_of_both else "skipped-at-boot",
+    )
+
+
+def _list_long_omissions(store: Store) -> Iterator[Finding]:
     yield from (_add_omission(store, _report_missed_start(start)) for start in list_missed_starts(store))
     for run in _waiting(store):
         until = run.until if run.pacemaker is None else run.pacemaker
@@ -122,7 +153,7 @@ def pacemaker_never_started(store: Store) -> Iterator[Finding]:
         needed = LATE if run.pacemaker is not None else SHORT if run.until == run.ended or run.ended is None else LONG
         if MENDED <= alone < needed and (_was_switched_off(store, run) or _find_better_boot(store, run)):
             needed = MENDED
-        if QUIET <= alone < needed and (_is_left_alone(store, run) or _was_dropped(store, run)):
+        if QUIET <= alone < needed and _is_left_alone(store, run):
             needed = QUIET
         if alone < needed:
             continue
@@ -289,12 +320,6 @@ def _add_obstacle(store: Store, run: Row, finding: Finding) -> Finding:
         title = f"{lead} at boot. The system log ends before that boot, so syslog may not have started either."
         return replace(finding, title=title, evidence=(last.proof, *finding.evidence), variant="syslog-awaited")
     return finding
-
-
-def _was_dropped(store: Store, run: Row) -> bool:
-    """Return whether systemd deleted the start of Pacemaker in the boot that started a Corosync."""
-    boots = [boot.ts for boot in read_boot_history(store) if boot.node == run.node and 0 <= run.up - boot.ts <= BOOT_S]
-    return any(find_dropped_job(store, run.node, "pacemaker.service", ts - EARLY_S, run.up) for ts in boots[-1:])
 
 
 def _is_first_boot(store: Store, run: Row) -> bool:

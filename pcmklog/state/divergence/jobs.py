@@ -12,6 +12,7 @@ from functools import cache
 from typing import Any, NamedTuple
 
 from pcmklog import packaged
+from pcmklog.model import Event
 from pcmklog.state.divergence.exits import ROUNDING_S
 from pcmklog.state.host.boots.boot_spans import BootSpan, find_last_boot, list_boot_spans
 from pcmklog.state.host.boots.units import UNIT_NAME, read_unit_changes
@@ -109,10 +110,10 @@ def find_cycle(store: Store, node: str, since: float, until: float) -> tuple[lis
     return (names, found[0][1]) if table["awaited"].keys() & names else None
 
 
-def find_dropped_job(store: Store, node: str, unit: str, since: float, until: float) -> LogLine | None:
-    """Return the line with which systemd deleted the start of a unit to break an ordering cycle."""
-    pattern, lines = _get_table()["dropped"], read_lines(store, node, since, until)
-    return next((line for line in lines if unit and _match_job(pattern, line) == unit), None)
+def find_dropped_job(store: Store, node: str, unit: str, since: float, until: float) -> Event | None:
+    """Return the message with which systemd deleted the start of a unit to break an ordering cycle."""
+    own = (event for event in store.events("unit.job_deleted", node=node) if event.fields.get("unit") == unit)
+    return next((event for event in own if event.ts is not None and since <= event.ts <= until), None)
 
 
 def list_invalid_units(store: Store, node: str, since: float, until: float) -> Iterator[tuple[str, LogLine]]:

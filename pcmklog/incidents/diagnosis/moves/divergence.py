@@ -8,7 +8,7 @@ from dataclasses import replace
 from pcmklog.incidents.assessment import CHANGES
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import conclude
+from pcmklog.incidents.claims.concluded import UnitOutOfOrder, conclude
 from pcmklog.incidents.diagnosis.catalogue import Remedy
 from pcmklog.incidents.diagnosis.questions import Case, Link
 from pcmklog.incidents.diagnosis.undo.missing import find_missing_name, mention_similar_name, offer_supply, refers_to
@@ -26,6 +26,8 @@ def explain_divergence(case: Case, failure: Finding, claims: Sequence[AnyClaim])
     """Return the first divergence, unless the `claims` go deeper; an unknown line also yields to a known reason."""
     store, deeper = case.store, [*filter(is_root_cause, claims)]
     if deeper and any(isinstance(claim, ACTS) and claim.role != "trigger" for claim in claims):
+        return None
+    if any(isinstance(claim, UnitOutOfOrder) for claim in deeper):  # it says why the thing in that line was missing
         return None
     failure = replace(failure, node=failure.nodes[0]) if len(failure.nodes) == 1 else failure
     has_reason = any(gives_reason(claim) and classify_reason(getattr(claim, "quote", "")) for claim in claims)

@@ -71,10 +71,10 @@ def list_start_dependencies(store: Store, node: str, unit: str, at: float) -> li
 
 
 def _is_immediate(steps: Sequence[UnitChange], step: UnitChange, unit: str) -> bool:
-    """Return whether no other step lies between a unit's and this one, and too little time for a second command."""
+    """Return whether no other step and no noticeable time lies between a step of a unit and this one."""
     place = steps.index(step)
     neighbours = [*steps[max(place - 1, 0) : place], *steps[place + 1 : place + 2]]
-    return any(other.unit == unit and 0 < abs(other.ts - step.ts) <= IMMEDIATE_S for other in neighbours)
+    return any(other.unit == unit and abs(other.ts - step.ts) <= IMMEDIATE_S for other in neighbours)
 
 
 def _is_other(step: UnitChange, unit: str) -> bool:

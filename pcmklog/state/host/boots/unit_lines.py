@@ -35,7 +35,7 @@ def attribute_lines(
     lines: Sequence[LogLine], jobs: Sequence[UnitJob], programs: Mapping[str, Collection[str]]
 ) -> dict[str, list[LogLine]]:
     """Return the lines of each unit by its key.  `programs` has the names that are known to belong to each unit."""
-    messages = [line for line in lines if not (OF_SYSTEM.fullmatch(line.program) or daemons.get_role(line.program))]
+    messages = [line for line in lines if not (line.continues or _is_of_system_or_cluster(line.program))]
     owners = _map_named_programs(programs)
     unowned = [line for line in messages if line.program not in owners]
     by_position = _map_processes(unowned, jobs)
@@ -50,6 +50,10 @@ def attribute_lines(
         if key := owners.get(line.program) or by_position.get((line.program, line.pid), ""):
             found[key].append(line)
     return found
+
+
+def _is_of_system_or_cluster(program: str) -> bool:
+    return bool(OF_SYSTEM.fullmatch(program) or daemons.get_role(program))
 
 
 def _map_named_programs(programs: Mapping[str, Collection[str]]) -> dict[str, str]:
@@ -82,7 +86,7 @@ def _map_processes(lines: Sequence[LogLine], jobs: Sequence[UnitJob]) -> dict[Pr
 
 
 def _narrow(at_beginning: set[str], at_end: set[str]) -> set[str]:
-    return at_beginning & at_end or at_end or at_beginning
+    return (at_beginning & at_end) or at_end or at_beginning
 
 
 def _find_last_message(lines: Sequence[LogLine], job: UnitJob) -> LogLine | None:

@@ -10,7 +10,7 @@ from typing import NamedTuple
 from pcmklog.incidents.claims.concluded import Lateness
 from pcmklog.incidents.diagnosis.questions import SLACK_S
 from pcmklog.incidents.diagnosis.suspects.ordering import attempts
-from pcmklog.incidents.diagnosis.suspects.ordering.ties import Strength, Tie, select_best
+from pcmklog.incidents.diagnosis.suspects.ordering.ties import WAITER, Strength, Tie, select_best
 from pcmklog.incidents.diagnosis.suspects.ordering.victims import Victim
 from pcmklog.model import Line
 from pcmklog.state.divergence.jobs import find_dropped_job
@@ -22,6 +22,7 @@ from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.sequences.coverage import find_coverage
 
 READY_S = 300.0  # after its start, in which a unit may still be getting ready
+FALSE_START_S = 30.0  # after a start, in which a failure shows that the service never worked
 SETTLED_S = 5.0  # after a unit is ready, in which an operation that had begun before may still fail
 
 
@@ -31,7 +32,7 @@ class LateUnit(NamedTuple):
     tie: Tie
     how: Lateness
     at: float
-    proof: Line
+    proof: int | Line
     further_proofs: tuple[Line, ...] = ()
 
 
@@ -46,7 +47,7 @@ class _BootLog(NamedTuple):
 def find_late_units(victim: Victim) -> list[LateUnit]:
     """Return the units with the best tie to a failure, among those that were not available when it happened."""
     log = _read_boot(victim)
-    if log is None:
+    if log is None or _has_worked_between(victim, log.boot.began, victim.at - FALSE_START_S):
         return []
     late = [unit for tie in victim.list_ties() if (unit := _judge_unit(victim, log, tie))]
     if victim.lacks and not late:
@@ -88,7 +89,7 @@ def _judge_unit(victim: Victim, log: _BootLog, tie: Tie) -> LateUnit | None:
     boot_ended = log.boot.ended or log.boot.began + BOOT_S
     if not steps or (steps[0].ts > max(victim.at, boot_ended + SLACK_S) and job):
         late = _find_missed_start(victim, log, tie)
-    elif job and job.done >= victim.at and steps[0].action != "failed":
+    elif job and job.done >= victim.at and steps[0].action != "failed" and not victim.waits_for(tie.unit.step):
         late = LateUnit(tie, "late", job.done, job.step.proof)
     elif job and victim.at - job.done <= READY_S and steps[-1].action != "failed":
         late = _find_late_readiness(victim, log, tie, job.step)
@@ -103,8 +104,8 @@ def _judge_unit(victim: Victim, log: _BootLog, tie: Tie) -> LateUnit | None:
 def _find_missed_start(victim: Victim, log: _BootLog, tie: Tie) -> LateUnit | None:
     """Return a unit that the boot did not start at all, if the log of that boot is complete."""
     store, boot = victim.failure.store, log.boot
-    if line := find_dropped_job(store, victim.node, tie.unit.step.unit, boot.began - EARLY_S, boot.began + BOOT_S):
-        return LateUnit(tie, "dropped", line.ts, line.proof)
+    if event := find_dropped_job(store, victim.node, tie.unit.step.unit, boot.began - EARLY_S, boot.began + BOOT_S):
+        return LateUnit(tie, "dropped", event.ts or boot.began, event.id)
     is_tied = tie.strength is Strength.SHOWN or (tie.strength is Strength.INFERRED and victim.lacks)
     # A mount that a script or an agent makes has no start job in any boot.
     if boot.ended is None or not is_tied or tie.unit.step.unit.endswith(".mount"):
@@ -122,11 +123,14 @@ def _find_late_readiness(victim: Victim, log: _BootLog, tie: Tie, started: UnitC
     later = _list_messages(victim, tie, victim.at, min(started.ts + READY_S, log.until))
     news = [text for text in later if _strip_numbers(text.text) not in said_before]
     ready = next((text for text in news if text in tie.texts), None) or next(iter(news), None)
-    if ready and tie.strength >= Strength.INFERRED:
+    if WAITER.search(tie.unit.step.unit):
+        return None
+    if ready:
         return LateUnit(tie, "unready", ready.ts or victim.at, ready.proof, (started.proof,))
     has_announced = any(text.ts is not None and started.ts <= text.ts < victim.at for text in tie.texts)
     is_plausible = tie.thing is not None and tie.strength >= Strength.INFERRED and bool(victim.lacks)
-    if is_plausible and not has_announced and _has_worked_between(victim, victim.at, log.until):
+    is_confirmed = _has_worked_between(victim, victim.at, log.until) or victim.at - started.ts <= SETTLED_S
+    if is_plausible and not has_announced and is_confirmed:
         return LateUnit(tie, "probably unready", started.ts, started.proof)
     return None
 

@@ -37,7 +37,8 @@ def list_enforced_dependencies(asked: tuple[Case, WhoRanUnit]) -> Iterator[Suspe
     commanded = [dependency for dependency in found if _name_service(dependency) in named]
     if len(chosen := commanded or found) == 1:
         only = chosen[0]
-        is_proven = bool(only.directive or only.is_immediate or commanded or only.step.action == "failed")
+        is_exact = only.is_immediate and only.step.ts % 1 != 0  # within a whole second, two jobs can meet by chance
+        is_proven = bool(only.directive or is_exact or commanded or only.step.action == "failed")
         yield _suspect_dependency(case, question, resource, only, is_proven=is_proven)
 
 

@@ -25,6 +25,7 @@ from pcmklog.state.host.boots.unit_jobs import Phase, find_phase, read_unit_jobs
 from pcmklog.state.host.boots.unit_order import PACEMAKER
 from pcmklog.state.sequences.units import identify_unit
 
+STAYED_ALONE = ("MEM408", "QRM502")
 LINK_DOWN = "MEM404"
 ISOLATED_START = "isolated-start"  # the variant of a finding on a Corosync that started without reaching its peers
 
@@ -53,7 +54,7 @@ def list_missing_units(failure: Failure) -> Iterator[Suspect]:
 def _suspect_tied_units(failure: Failure) -> Suspect | None:
     if cut := find_cut_link(failure):
         return _suspect_stopped(*cut)
-    if failure.node and failure.finding.variant == ISOLATED_START:
+    if failure.node and (failure.finding.variant == ISOLATED_START or failure.finding.code in STAYED_ALONE):
         return _suspect_late(describe_link(failure, failure.node, failure.at))
     if (victim := describe_victim(failure)) is None:
         return None

@@ -42,6 +42,7 @@ class Lack(NamedTuple):
     reasons: tuple[str, ...] = ()
     error: str = ""
     subject: str = ""
+    is_single: bool = False
     wait: Mapping[str, str] = {}
 
     def is_shown_by(self, message: str) -> bool:

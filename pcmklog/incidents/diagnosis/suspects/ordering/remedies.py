@@ -54,7 +54,8 @@ def advise_on_late_unit(victim: Victim, tie: Tie, how: Lateness, *, is_proven: b
     if how in UNREADY:
         entry, thing = _choose_wait(victim, tie)
         values = {**remedy.values, **({_name_argument(thing): thing.value} if thing else {})}
-        return replace(remedy, step=f"{get_step(entry)}\n{remedy.step}", values=values)
+        order = get_step("reload-after-wait") if victim.waits_for(step) else remedy.step
+        return replace(remedy, step=f"{get_step(entry)}\n{order}", values=values)
     if how == "dropped":
         return make_remedy("break-cycle", victim.failure.finding, {**remedy.values, "unit": step.unit})
     if how == "not started":

@@ -26,6 +26,7 @@ STANDARD_PATH = re.compile(
 )
 """Paths that every host has, so that two texts can share them by chance."""
 NETWORK = re.compile(r"(?<![\w.:/])[\da-fA-F.:]{3,45}/\d{1,3}\b")
+WAITER = re.compile(r"wait-(?:online|for)")  # such a unit names what it waits for, but does not provide it
 SMALLEST_PREFIX = 8  # a wider network contains almost any address
 PATH_STEMS = frozenset({"data", "conf", "config", "sock", "site", "share", "disk", "mapper", "corosync", "pacemaker"})
 
@@ -94,8 +95,8 @@ def tie_unit(unit: SurveyedUnit, things: Sequence[UsedThing], lacks: Sequence[La
     ties = [tie for thing in wanted if (tie := _tie_to_thing(unit, thing, own_lack))]
     if load_lacks()["address"] in lacks:
         ties += _list_ties_to_subnet(unit, wanted)
-    if own_lack:
-        ties.append(Tie(unit, Strength.INFERRED if own_lack.subject else Strength.SIMILAR, None, lack=own_lack))
+    if own_lack and not _provides_other_thing(unit, own_lack):
+        ties.append(Tie(unit, Strength.INFERRED if own_lack.is_single else Strength.SIMILAR, None, lack=own_lack))
     return max(ties, key=lambda tie: tie.rank, default=None)
 
 
@@ -154,6 +155,18 @@ def _find_own_stems(name: str) -> set[str]:
 def _provides_kind(unit: SurveyedUnit, lack: Lack) -> bool:
     texts = (unit.step.unit.replace("-", " "), *(text.text for text in unit.texts))
     return any(re.search(lack.words, text, re.IGNORECASE) for text in texts)
+
+
+def _provides_other_thing(unit: SurveyedUnit, lack: Lack) -> bool:
+    """Return whether a unit that is not tied to a missing address names addresses of its own."""
+    named = (kind for text in unit.texts for kind, _ in list_named_things(text.text))
+    return "address" in lack.things and "path" not in lack.things and "address" in named
+
+
+def weaken_rivals(ties: Sequence[Tie]) -> list[Tie]:
+    """Return the ties of all units.  The kind of a unit identifies it only if no other unit is of that kind."""
+    of_kind = [tie for tie in ties if tie.lack and tie.lack.is_single and not WAITER.search(tie.unit.step.unit)]
+    return [tie if tie.thing or of_kind == [tie] else tie._replace(strength=Strength.SIMILAR) for tie in ties]
 
 
 def names_thing(text: str, thing: UsedThing) -> bool:

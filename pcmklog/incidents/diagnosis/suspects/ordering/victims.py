@@ -15,12 +15,13 @@ from pcmklog.incidents.diagnosis.suspects.ordering.lacks import (
     list_used_things,
     load_lacks,
 )
-from pcmklog.incidents.diagnosis.suspects.ordering.ties import Tie, tie_unit
+from pcmklog.incidents.diagnosis.suspects.ordering.ties import Tie, tie_unit, weaken_rivals
 from pcmklog.incidents.diagnosis.suspects.owners.units import is_foreign
 from pcmklog.state.host.boots.unit_jobs import name_mount
 from pcmklog.state.host.boots.unit_lines import read_failed_start
-from pcmklog.state.host.boots.unit_order import COROSYNC, PACEMAKER
+from pcmklog.state.host.boots.unit_order import COROSYNC, PACEMAKER, get_unit_order
 from pcmklog.state.host.boots.unit_survey import SurveyedUnit, survey_units
+from pcmklog.state.host.boots.units import UnitChange
 from pcmklog.state.host.logs.lines import LogLine
 
 
@@ -44,10 +45,14 @@ class Victim(NamedTuple):
             if is_foreign(failure.store, unit.step, failure.subject) and unit.step.unit not in managed:
                 yield self._trim(unit)
 
-    def list_ties(self) -> Iterator[Tie]:
-        """Yield the ties of those units."""
+    def list_ties(self) -> list[Tie]:
+        """Return the ties of those units."""
         units = self.list_foreign_units() if self.things or self.lacks else ()
-        return filter(None, (tie_unit(unit, self.things, self.lacks) for unit in units))
+        return weaken_rivals([tie for unit in units if (tie := tie_unit(unit, self.things, self.lacks))])
+
+    def waits_for(self, step: UnitChange) -> bool:
+        """Return whether the unit files in the bundle already order a unit before the daemon."""
+        return get_unit_order(self.failure.store, self.node).enforces(step.unit, self.daemon)
 
     def _trim(self, unit: SurveyedUnit) -> SurveyedUnit:
         """Return a unit without its complaints, which show that it needs a thing, and not that it provides one."""
@@ -65,7 +70,10 @@ def describe_victim(failure: Failure) -> Victim | None:
     if failure.node is None or not failure.name:
         return None
     errors, at = [*failure.errors], failure.error.at if failure.has_spoken else failure.at
-    output = [] if list_lacks(errors) else _read_output(failure, failure.node)
+    last_lines = _read_last_lines(failure, failure.node)
+    if not (failure.is_operation or errors or last_lines):  # the daemon did not fail to start
+        return None
+    output = [] if list_lacks(errors) else [line for line in last_lines if list_lacks([line.message])][:1]
     errors += (line.message for line in output)
     lacks = list_lacks(errors)
     if failure.error.reason and not lacks:
@@ -75,12 +83,10 @@ def describe_victim(failure: Failure) -> Victim | None:
     return Victim(failure, failure.name, daemon, failure.node, at, things, lacks, output[0] if output else None)
 
 
-def _read_output(failure: Failure, node: str) -> list[LogLine]:
-    """Return the lines of a unit's failed start that show a lack.  They may come from a helper program."""
-    lines = (
-        line for unit in list_own_units(failure) for line in read_failed_start(failure.store, node, unit, failure.at)
-    )
-    return [line for line in lines if list_lacks([line.message])][:1]
+def _read_last_lines(failure: Failure, node: str) -> list[LogLine]:
+    """Return the lines of a unit's failed start.  They may come from a helper program that the unit runs."""
+    units = list_own_units(failure)
+    return [line for unit in units for line in read_failed_start(failure.store, node, unit, failure.at)]
 
 
 def describe_link(failure: Failure, node: str, at: float) -> Victim:
