@@ -7,6 +7,7 @@ hosts.py, software.py, membership.py, fencing.py, services.py, administration.py
                        the entries of each subject
 sudden_ends.py, links.py, joins.py, commands.py
                        the parts of these subjects that need more work
+service_support.py     the further lines that show the names and nodes in the entries about services
 order.py               the order of entries whose timestamps do not decide it
 selection.py           the entries of a time range or of some nodes, with repeats folded
 wanted.py              the time range, nodes and filters that a user asks for

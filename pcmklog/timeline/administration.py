@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
+from pcmklog.model import Line
 from pcmklog.state.config.changes import Change, read_changes
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.changes.as_activities import TOOLS
@@ -15,6 +16,8 @@ from pcmklog.timeline.commands import list_linked_activities
 from pcmklog.timeline.entry import MAX_CHANGES, Details, Entry, Proof
 from pcmklog.words import version_key
 
+SWITCH_NAMES = ("standby", "maintenance", "maintenance-mode", "is-managed")
+
 
 def list_administration_entries(store: Store) -> Iterator[Entry]:
     """Yield the entries about administration.  An effect of a command that has an entry is routine."""
@@ -23,20 +26,39 @@ def list_administration_entries(store: Store) -> Iterator[Entry]:
     changes = read_changes(store)
     shown = {activity.subject for activity in activities}
     switches = [*_list_switches(store, changes, shown)]
-    yield from switches
+    yield from _support_switches(switches, changes)
     switched = {entry.proofs[0] for entry in switches}
     for change in changes:
         is_only_switch = all(change.get_proof(difference.element_id) in switched for difference in change.differences)
         if change.by_hand and not is_only_switch:
             details = Details(user=change.user, changes=change.edits)
             is_routine = change.is_of_agent or _has_command(change, shown)
-            yield Entry(change.ts, "cib-changed", change.node, _cite_edits(change), details, is_routine)
+            entry = Entry(change.ts, "cib-changed", change.node, _cite_edits(change), details, is_routine)
+            yield entry.add_support(*_cite_values(change), change.origin_proof)
 
 
 def _cite_edits(change: Change) -> tuple[Proof, ...]:
     """Return the first line that differs, and the line of each edit that the entry's sentence lists."""
     lines = {difference.text: change.get_proof(difference.element_id) for difference in reversed(change.differences)}
     return tuple(dict.fromkeys((change.proof, *(lines[edit] for edit in change.edits[:MAX_CHANGES]))))
+
+
+def _cite_values(change: Change) -> list[Line]:
+    """Return the lines with the names and values of the edits that the entry's sentence lists."""
+    lines = {difference.text: difference.proofs for difference in reversed(change.differences)}
+    return [line for edit in change.edits[:MAX_CHANGES] for line in lines[edit]]
+
+
+def _support_switches(switches: Iterable[Entry], changes: Sequence[Change]) -> Iterator[Entry]:
+    """Yield each switch with the line of its value, because it may cite the tag that opens a set of attributes."""
+    lines: dict[tuple[float, str], tuple[Line, ...]] = {}
+    for change in changes:
+        for difference in change.differences:
+            if difference.attribute.endswith(SWITCH_NAMES):
+                _, owner, *_ = difference.terms
+                lines[change.ts, owner] = difference.proofs[:1]
+    for entry in switches:
+        yield entry.add_support(*lines.get((entry.ts, entry.node or entry.details.resource), ()))
 
 
 def _list_activities(store: Store, activities: Sequence[Activity]) -> Iterator[Entry]:

@@ -54,6 +54,10 @@ class Entry(NamedTuple):
     `ts` is on the cluster clock.  It is an estimate if the entry has `bounds`.  If the entry `is_coarse`, the logs have
     only its second.  The first of the `proofs` shows the event, and the others show its details.  A post-mortem leaves
     out an entry that `is_routine`.
+
+    Every name and value in the entry's sentence must be in a cited line.  `support` has the lines that are cited only
+    for that purpose, such as the one with an old value.  They belong to other events, so they never identify the entry.
+    An entry `is_inferred` if its lines suggest the event or one of its details, but do not state it.
     """
 
     ts: float
@@ -64,6 +68,12 @@ class Entry(NamedTuple):
     is_routine: bool = False
     bounds: Bounds | None = None
     is_coarse: bool = False
+    support: tuple[Proof, ...] = ()
+    is_inferred: bool = False
+
+    def add_support(self, *proofs: Proof | None) -> Entry:
+        """Return the entry with those of the supporting lines that are known."""
+        return self._replace(support=(*self.support, *(proof for proof in proofs if proof is not None)))
 
     @property
     def is_fencing(self) -> bool:

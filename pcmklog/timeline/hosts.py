@@ -22,7 +22,8 @@ SAME_JUMP_S = 120.0  # within which the time daemon's line and the comparison of
 def list_host_entries(store: Store) -> Iterator[Entry]:
     """Yield the entries about the hosts of all nodes."""
     for boot in read_boot_history(store):
-        yield Entry(boot.ts, "booted", boot.node, boot.events)
+        booted = Entry(boot.ts, "booted", boot.node, boot.events, is_inferred=boot.confirmation is None)
+        yield booted.add_support(boot.confirmation)
     for node in store.table("node"):
         for shutdown in list_host_shutdowns(store, node.name):
             is_requested = follows_command(store, [node.name], shutdown.began, "reboots")

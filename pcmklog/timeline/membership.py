@@ -86,8 +86,10 @@ def _list_rejoins(store: Store) -> Iterator[Entry]:
         if absence.rejoined is None:
             continue
         span = max(absence.rejoined - SLACK_S, absence.left), absence.rejoined + SLACK_S
-        if line := find_member_line(lines, absence.node, *span) or views.first(absence.node, *span):
+        if line := find_member_line(lines, absence.node, *span):
             yield Entry(line.ts, "node-rejoined", absence.node, (line.id,))
+        elif view := views.first(absence.node, *span):  # a list of members does not say which of them is new
+            yield Entry(view.ts, "node-rejoined", absence.node, (view.id,), is_inferred=True)
 
 
 @once
@@ -103,13 +105,17 @@ def _index_shared_views(store: Store) -> TimeIndex:
 
 
 class _Join(NamedTuple):
-    """The first event that shows a node in one membership with some `peers`, after its Corosync had `started`."""
+    """The first event that shows a node in one membership with some `peers`, after its Corosync had `started`.
+
+    A join `is_inferred` if that event only lists the members.
+    """
 
     node: str
     started: float
     ts: float
     event: int
     peers: tuple[str, ...]
+    is_inferred: bool = False
 
 
 def _list_first_joins(store: Store, rejoins: Sequence[Entry]) -> list[Entry]:
@@ -129,7 +135,7 @@ def _list_first_joins(store: Store, rejoins: Sequence[Entry]) -> list[Entry]:
         if all(starts.has(peer, join.started + SLACK_S, join.ts + SLACK_S) for peer in join.peers):
             continue
         kind = "node-rejoined" if absence and absence.left < join.started else "node-joined"
-        entries[join.node, join.ts] = Entry(join.ts, kind, join.node, (join.event,))
+        entries[join.node, join.ts] = Entry(join.ts, kind, join.node, (join.event,), is_inferred=join.is_inferred)
     return [*entries.values()]
 
 
@@ -147,7 +153,7 @@ def _find_join(store: Store, run: DaemonRunRow) -> _Join | None:
         peers = tuple(peer for peer in view.members if peer != run.node)
         # Without the log of a peer, a list of members does not show which of them came last.
         if any((peer, MESSAGING) in group_runs(store) for peer in peers):
-            return _Join(run.node, run.began, view.ts, view.id, peers)
+            return _Join(run.node, run.began, view.ts, view.id, peers, is_inferred=True)
     return None if line is None else _Join(run.node, run.began, line.ts, line.id, (line.observer,))
 
 

@@ -26,6 +26,7 @@ from pcmklog.store import Row, Store
 from pcmklog.timeline.entry import Bounds, Details, Entry, Proof
 from pcmklog.timeline.fencing import list_fencing_results
 from pcmklog.timeline.quotes import cite_reason
+from pcmklog.timeline.service_support import support_beginning, support_end, support_names
 from pcmklog.timeline.sudden_ends import list_sudden_ends
 
 PLAN_TO_STOP_S = 300.0  # the earlier members of a group wait for the stops of the later ones
@@ -38,6 +39,10 @@ LIMITS = ("resource.banned", "resource.restart_prevented", "resource.unrecoverab
 
 def list_service_entries(store: Store) -> Iterator[Entry]:
     """Yield the entries about all services.  Fence devices and remote connections have only their failures."""
+    return support_names(store, [*_list_entries(store)])
+
+
+def _list_entries(store: Store) -> Iterator[Entry]:
     outages = [outage for outage in list_outages(store) if outage.form not in NO_SERVICES]
     moves = _index_planned_moves(store) if outages else TimeIndex(())
     merged = merge_outages(outages)
@@ -100,11 +105,12 @@ def _list_outage(store: Store, outage: Outage, moves: TimeIndex, proofs: tuple[P
             down = down._replace(
                 proofs=(*down.proofs, planned.id), details=down.details._replace(peer=planned.move.target or "")
             )
-        yield down
+        yield support_beginning(store, down, outage)
     if outage.ended is not None and outage.ended_proof is not None:
         if name != outage.parent:  # a replacement runs under its own name
             details = details._replace(resource=outage.resource)
-        yield Entry(outage.ended, up_kind, outage.target, (outage.ended_proof,), details)
+        up = Entry(outage.ended, up_kind, outage.target, (outage.ended_proof,), details)
+        yield support_end(store, up, outage)
 
 
 def date_beginning(entry: Entry, outage: Outage) -> Entry:
@@ -185,6 +191,8 @@ def _list_failures(store: Store, failures: Sequence[Failure]) -> Iterator[Entry]
         proofs, reason = cite_reason(failure.events, events, reasons)
         if "rsc" in events[proofs[-1]].fields:  # the line with the reason also shows the failure, unlike one of systemd
             proofs = proofs[-1:]
+        elif reason == "error" and "error output" in events[proofs[-1]].text:  # that word only introduces the output
+            proofs, reason = cite_reason(failure.events[:1], events, [failure.reason])
         is_monitor = failure.is_task_read and failure.task == "monitor"
         operation = VERBS.get(failure.task, "") if failure.is_task_read else ""
         details = Details(resource=failure.rsc, operation=operation, reason=reason)

@@ -2,17 +2,19 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from math import inf, nextafter
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import add_columns, make_row
+from pcmklog.model import Event
 from pcmklog.state.host.boots.boot_history import read_boot_history
 from pcmklog.state.nodes.ends.pauses import find_pauses
 from pcmklog.state.sequences.daemon_run import CONTROLLER, MESSAGING, DaemonRunRow, EndSign, read_runs
 from pcmklog.state.sequences.failed_starts import list_failed_starts
 from pcmklog.state.sequences.processes import SILENT_ATTEMPTS, list_leading_runs, map_last_child_ends
-from pcmklog.state.sequences.start_failure import COROSYNC, PACEMAKER, UNDATED, FailureKind
+from pcmklog.state.sequences.start_failure import COROSYNC, PACEMAKER, UNDATED, FailedStart, FailureKind
 from pcmklog.store import Row, Store, once
 from pcmklog.timeline.commands import follows_command
 from pcmklog.timeline.entry import Details, Entry, Proof
@@ -22,6 +24,7 @@ SLACK_S = 1.0  # for timestamps of whole seconds
 BOOT_TO_START_S = 300.0
 SAME_FAILURE_S = 10.0
 MESSAGING_NAMES = {"heartbeat": "Heartbeat", "aisexec": "OpenAIS", "openais": "OpenAIS"}
+NUMBER = re.compile(r"\d+")
 PLUGIN = "Pacemaker's plugin"
 ENDS_BY_SIGN: dict[str | None, str] = {
     EndSign.ABORT: "daemon-failed",
@@ -29,6 +32,10 @@ ENDS_BY_SIGN: dict[str | None, str] = {
     EndSign.CLIENTS: "daemon-vanished",
 }
 PLUGIN_LINES = {"plugin.stopping": ("software-stopping", PACEMAKER), "plugin.refused": ("stop-refused", COROSYNC)}
+RETRIES = {
+    FailureKind.CIB_UNREACHABLE: "controller.cib_failed",
+    FailureKind.EXECUTOR_UNREACHABLE: "controller.executor_failed",
+}
 STALLS = frozenset({
     FailureKind.CIB_UNREACHABLE, FailureKind.EXECUTOR_UNREACHABLE, FailureKind.NO_DC_FOUND, FailureKind.NO_DC_ELECTED,
     FailureKind.OWN_WELCOME_DISCARDED, FailureKind.STAYED_PENDING, FailureKind.STAYED_STARTING,
@@ -96,7 +103,21 @@ def _list_reported_failures(store: Store, runs: Sequence[DaemonRunRow]) -> Itera
         proofs, reason = cite_reason(failure.evidence, events, [failure.reason])
         shown = events.get(failure.evidence[0])
         ts = shown.ts if shown and shown.ts is not None else failure.at
-        yield Entry(ts, kind, failure.node, proofs, Details(program=failure.name, reason=reason))
+        entry = Entry(ts, kind, failure.node, proofs, Details(program=failure.name, reason=reason))
+        yield entry.add_support(_find_last_retry(store, failure))
+
+
+def _find_last_retry(store: Store, failure: FailedStart) -> int | None:
+    """Return the last attempt of a controller to reach another daemon.  A single attempt shows no stall."""
+    if failure.kind not in RETRIES:
+        return None
+    retry = _index_retries(store)[failure.kind].last(failure.node, failure.until)
+    return retry.id if retry and retry.ts >= failure.at else None
+
+
+@once
+def _index_retries(store: Store) -> dict[FailureKind, TimeIndex]:
+    return {kind: TimeIndex(store.events(message)) for kind, message in RETRIES.items()}
 
 
 def _list_failed_runs(store: Store, runs: Sequence[DaemonRunRow]) -> Iterator[Entry]:
@@ -206,7 +227,7 @@ def _has_given_up(node: str, ended: float, failed: TimeIndex) -> bool:
 def _list_ends(store: Store, cited: set[Proof]) -> Iterator[Entry]:
     """Yield the ends of daemons that were not asked to stop, unless the entry of a failed start shows them."""
     runs = [run for run in read_runs(store) if run.how in ("killed", "exited") and run.ended_event not in cited]
-    complaints = store.known({run.ended_event for run in runs if run.ended_event and run.end_sign == EndSign.COMPLAINT})
+    events = store.known({event for run in runs for event in _list_own_events(run)})
     for run in runs:
         if run.ended is None or run.ended_event is None:
             continue
@@ -214,12 +235,28 @@ def _list_ends(store: Store, cited: set[Proof]) -> Iterator[Entry]:
         proofs: tuple[Proof, ...] = (run.ended_event,)
         details = Details(program=run.daemon, pid=run.pid)
         if run.end_sign == EndSign.COMPLAINT:
-            details = details._replace(reason=complaints[run.ended_event].text.rstrip("!. "))
+            details = details._replace(reason=events[run.ended_event].text.rstrip("!. "))
         elif run.end_sign == EndSign.CLIENTS and run.last_event is not None:
             proofs += (run.last_event,)
         elif run.end_sign not in ENDS_BY_SIGN:
             details = details._replace(status=run.status, signal=run.signal)
-        yield Entry(run.ended, kind, run.node, proofs, details)
+        entry = Entry(run.ended, kind, run.node, proofs, details, is_inferred=run.end_sign == EndSign.COMPLAINT)
+        yield _support_pid(entry, [events[event] for event in _list_own_events(run) if event in events])
+
+
+def _list_own_events(run: DaemonRunRow) -> list[int]:
+    return [event for event in (run.ended_event, run.last_event, run.began_event) if event is not None]
+
+
+def _support_pid(entry: Entry, events: Sequence[Event]) -> Entry:
+    """Return the end of a process with the first of its lines that has its PID.  systemd reports an end without it."""
+    pid = entry.details.pid
+    if pid is None:
+        return entry
+    for event in events:
+        if event.pid == pid or str(pid) in NUMBER.findall(event.text):
+            return entry.add_support(event.id)
+    return entry._replace(is_inferred=True)
 
 
 def _list_plugin_failures(store: Store) -> Iterator[Entry]:

@@ -71,7 +71,9 @@ def _make_end(store: Store, loss: NodeLoss, onset: Onset) -> Entry:
     if earliest is not None and loss.last_line is not None:  # a node that was only cut off still logged
         earliest = min(max(earliest, loss.last_line), onset.ts)
     bounds = None if onset.basis == "seen" else Bounds(earliest, onset.latest)
-    return Entry(onset.ts, "host-down", loss.node, _cite_end(store, loss, onset), bounds=bounds)
+    return Entry(
+        onset.ts, "host-down", loss.node, _cite_end(store, loss, onset), bounds=bounds, is_inferred=bounds is not None
+    )
 
 
 def _make_silence(store: Store, loss: NodeLoss, onset: Onset, boots: TimeIndex, fencings: TimeIndex) -> Entry | None:
@@ -88,7 +90,7 @@ def _make_silence(store: Store, loss: NodeLoss, onset: Onset, boots: TimeIndex, 
     bounds = Bounds(earliest, max(earliest, min(loss.silent_by, boot.ts)))
     kind = "host-silent" if fencings.has(loss.node, earliest, boot.ts) else "host-down"
     proofs = tuple(reversed(_cite_end(store, loss, onset))) or (boot.id,)
-    return Entry(min(onset.ts, bounds.latest), kind, loss.node, proofs, bounds=bounds)
+    return Entry(min(onset.ts, bounds.latest), kind, loss.node, proofs, bounds=bounds, is_inferred=True)
 
 
 def _cite_end(store: Store, loss: NodeLoss, onset: Onset) -> tuple[Proof, ...]:

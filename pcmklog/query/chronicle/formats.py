@@ -57,6 +57,7 @@ def _serialize_row(row: EventLine) -> dict[str, Any]:
         "subject": row["subject"],
         "kind": row["kind"],
         "is_routine": row["is_routine"],
+        "is_inferred": row["is_inferred"],
         "text": spell_prose(row["text"]),
         "details": row["details"],
         "lines": [*filter(None, [row["line"]]), *row["further_lines"]],

@@ -9,7 +9,7 @@ from typing import TypeVar
 from pcmklog.model import Evidence
 from pcmklog.report.narrative.lengths import spell_duration
 from pcmklog.report.narrative.prose import Value, command, list_prose, locate, quote, say, unmarked
-from pcmklog.report.narrative.types import EventLine, Prose
+from pcmklog.report.narrative.types import EventLine, Place, Prose
 from pcmklog.store import Store
 from pcmklog.timeline.entry import MAX_CHANGES, Details, Entry, Proof, load_kinds
 from pcmklog.timeline.selection import FoldedEntry
@@ -73,27 +73,30 @@ def write_report_rows(store: Store, entries: Sequence[FoldedEntry]) -> list[Even
 
 def write_entry_lines(store: Store, entries: Sequence[FoldedEntry]) -> list[EventLine]:
     """Return the rows for some entries."""
-    proofs = [*{proof for folded in entries for proof in folded.entry.proofs}]
+    proofs = [*{proof for folded in entries for proof in (*folded.entry.proofs, *folded.entry.support)}]
     lines = dict(zip(proofs, store.locate_lines(proofs), strict=True))
     return [_write_line(folded, lines) for folded in entries]
 
 
 def _write_line(folded: FoldedEntry, lines: Mapping[Proof, Evidence | None]) -> EventLine:
     entry, kind = folded.entry, load_kinds()[folded.entry.kind]
-    places = [*map(locate, dict.fromkeys(filter(None, (lines[proof] for proof in entry.proofs))))]
+    own = dict.fromkeys(filter(None, (lines[proof] for proof in entry.proofs)))
+    support = dict.fromkeys(filter(None, (lines[proof] for proof in entry.support)))
+    places = [*map(locate, own | support)]
     return {
         "at": format_iso(entry.ts) or "",
         "node": None if entry.node == NOBODY else entry.node,
         "text": word_entry(entry),
         "line": places[0] if places else None,
         "further_lines": places[1:],
+        "support_count": len(places) - len(own),
         "kind": entry.kind,
         "subject": kind.subject,
         "details": _select_known(entry.details),
         "is_milestone": bool(kind.milestone) or entry.is_fencing,
         "is_cause": False,
         "is_fault": kind.is_fault and not entry.is_routine,
-        "is_inferred": kind.is_inferred,
+        "is_inferred": kind.is_inferred or entry.is_inferred,
         "is_routine": entry.is_routine,
         "is_coarse": entry.is_coarse,
         "is_estimate": entry.bounds is not None,
@@ -102,6 +105,12 @@ def _write_line(folded: FoldedEntry, lines: Mapping[Proof, Evidence | None]) -> 
         "count": 1 + len(folded.repeats),
         "last": format_iso(folded.repeats[-1].ts) if folded.repeats else None,
     }
+
+
+def list_own_places(row: EventLine) -> list[Place]:
+    """Return the lines that show the event of a row, without those that only support a name or a value in it."""
+    places = [*filter(None, [row["line"]]), *row.get("further_lines", ())]
+    return places[: len(places) - row.get("support_count", 0)]
 
 
 def spell_prose(prose: Prose) -> str:

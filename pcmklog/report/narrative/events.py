@@ -18,7 +18,7 @@ from pcmklog.report.narrative import findings
 from pcmklog.report.narrative.changes import word_change
 from pcmklog.report.narrative.claims import name_claim, word_entry
 from pcmklog.report.narrative.context import IncidentContext
-from pcmklog.report.narrative.entries import limit_rows, write_report_rows
+from pcmklog.report.narrative.entries import limit_rows, list_own_places, write_report_rows
 from pcmklog.report.narrative.prose import locate, make_sentence, quote_line, say
 from pcmklog.report.narrative.types import EventLine, Prose
 from pcmklog.rules.engine.causes import load_graph
@@ -160,7 +160,7 @@ def _list_evidence_rows(
 def _list_shown_places(entry_rows: Sequence[IncidentRow]) -> list[object]:
     """Return the lines that need no further row.  The row of a mere start does not say what was wrong with it."""
     lines = (row.line for row in entry_rows if row.line["kind"] != "service-started")
-    return [place for line in lines for place in (line["line"], *line["further_lines"])]
+    return [place for line in lines for place in list_own_places(line)]
 
 
 def _list_omission_rows(
@@ -168,7 +168,7 @@ def _list_omission_rows(
 ) -> Iterator[IncidentRow]:
     """Yield a row for each step that did not happen, unless the row of a failure already cites the same line."""
     failures = [row.line for row in entry_rows if row.line["is_fault"]]
-    places = [place for line in failures for place in (line["line"], *line["further_lines"])]
+    places = [place for line in failures for place in list_own_places(line)]
     commands = [row.line["line"] for row in entry_rows if row.line["kind"] == "command"]
     shown = {finding for line in failures for finding in line["findings"]}
     for event in events:

@@ -58,7 +58,8 @@ class EventLine(TypedDict):
 
     Only a row for an entry of the bundle's timeline has a `kind` and the keys after it.  The time of its estimate lies
     between `earliest`, if the logs give such a bound, and `latest`.  It stands for `count` entries, of which the last
-    one happened at `last`, and `further_lines` show its details.
+    one happened at `last`, and `further_lines` show its details.  The last `support_count` of these lines are not about
+    the event itself, and only show a name or a value in its text.
     """
 
     at: str
@@ -86,6 +87,7 @@ class EventLine(TypedDict):
     last: NotRequired[str | None]
     details: NotRequired[dict[str, Any]]
     further_lines: NotRequired[list[Place]]
+    support_count: NotRequired[int]
 
 
 class Violation(TypedDict):

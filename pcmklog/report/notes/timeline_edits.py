@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import Sequence
 
 from pcmklog.report import facts
+from pcmklog.report.narrative.entries import list_own_places
 from pcmklog.report.narrative.keys.types import Incident
 from pcmklog.report.narrative.types import EventLine, Place, Prose
 from pcmklog.report.notes.note_types import CheckedCitation, Conclusion
@@ -106,6 +107,6 @@ def locate_event(event: EventLine) -> str:
 
 def select_added_events(ours: Sequence[EventLine], added: Sequence[EventLine]) -> list[EventLine]:
     """Return an author's entries without those that only quote a line which one of our entries cites."""
-    lines = (line for event in ours for line in (event["line"], *event.get("further_lines", ())) if line)
+    lines = (line for event in ours for line in list_own_places(event))
     cited = {*map(facts.format_location, lines)}
     return [event for event in added if not (event["text"] and locate_event(event) in cited)]

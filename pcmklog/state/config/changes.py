@@ -77,6 +77,7 @@ class Change(NamedTuple):
     proofs_by_id: tuple[tuple[str, Line], ...] = ()
     created: tuple[str, ...] = ()  # the primitives that are new
     diff: tuple[str, ...] = ()  # its lines, only for printing
+    origin_proof: Line | None = None  # the line that names `node`, if the change was logged by another node
 
     @property
     def edits(self) -> tuple[str, ...]:
@@ -176,7 +177,14 @@ def _make_change(update: CibUpdate, edits: Sequence[Edit], by: Row | None, nodes
         owners=tuple(list_owners(edits, nodes)),
         created=tuple(list_created(edits)),
         diff=tuple(line for edit in edits for line in write_diff(edit, nodes)),
+        origin_proof=_cite_origin(update),
     )
+
+
+def _cite_origin(update: CibUpdate) -> Line | None:
+    if update.origin_line is None or update.origin in ("", update.node):
+        return None
+    return Line(update.source, update.origin_line)
 
 
 def _add_command(store: Store, change: Change, update: CibUpdate, earlier: Sequence[Change]) -> Change:

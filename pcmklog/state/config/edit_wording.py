@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
+from pcmklog.model import Line
 from pcmklog.state.config.updates.edit import Edit
 from pcmklog.state.config.values import HIDDEN, RESOURCES, SECTIONS, find_owner, hide_value, name_element, read_values
 
@@ -24,7 +25,7 @@ class Difference(NamedTuple):
     """One thing that an edit of the element `element_id` made different; its `text` is only for printing.
 
     `terms` are the kind of the element, and the names and values that the difference is about.  If an attribute or an
-    operation of a `resource` was set, `attribute` is its name.
+    operation of a `resource` was set, `attribute` is its name.  `proofs` are the lines that have the terms.
     """
 
     text: str
@@ -32,16 +33,26 @@ class Difference(NamedTuple):
     element_id: str = ""
     resource: str = ""
     attribute: str = ""
+    proofs: tuple[Line, ...] = ()
 
 
 def describe_edit(edit: Edit, nodes: Mapping[str, str]) -> Iterator[Difference]:
     """Describe an edit; `nodes` are the names of nodes by their ids."""
     if edit.tag not in (*SETS, "nvpair", "op"):
-        yield from _describe_element(edit, nodes)
+        members = [one for one in edit.inside if one.tag == "primitive" and edit.how == "added"]
+        proofs = tuple(one.proof for one in (edit, *members) if one.proof)
+        yield from (difference._replace(proofs=proofs) for difference in _describe_element(edit, nodes))
         return
     for one in (edit, *edit.inside):
         found = _describe_operation(one, nodes) if one.tag == "op" else _describe_nvpair(one, nodes)
-        yield from (difference._replace(element_id=edit.id) for difference in found)
+        yield from (difference._replace(element_id=edit.id, proofs=_cite_values(one, nodes)) for difference in found)
+
+
+def _cite_values(edit: Edit, nodes: Mapping[str, str]) -> tuple[Line, ...]:
+    """Return the lines with the new and the old values of an nvpair or operation, unless a value is a secret."""
+    if any(HIDDEN in f"{value.old} {value.new}" for value in read_values(edit, nodes)):
+        return ()
+    return tuple(proof for proof in (edit.proof, edit.old_proof) if proof)
 
 
 def _describe_element(edit: Edit, nodes: Mapping[str, str]) -> Iterator[Difference]:

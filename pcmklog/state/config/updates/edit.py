@@ -7,6 +7,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
 
+from pcmklog.model import Line
+
 Element = tuple[str, Mapping[str, str]]
 
 SEGMENT = re.compile(r"/([\w-]+)(?:\[@(?:id|uname)='([^']*)'\])?")
@@ -18,7 +20,8 @@ class Edit:
     """What was done to one element: added, set, unset or removed; `inside` are the elements that came or went with it.
 
     The `values` of an `unset` are the attributes that went, each empty.  `old` has the attributes of the element before
-    the edit as far as they are known; if `id` is among them, it had no others.
+    the edit as far as they are known; if `id` is among them, it had no others.  `proof` is the line with the
+    element itself, and `old_proof` is the line from which its old attributes are known.
     """
 
     how: str
@@ -27,6 +30,8 @@ class Edit:
     inside: list[Edit] = field(default_factory=list)
     old: Mapping[str, str] | None = None
     line: int | None = field(default=None, compare=False, repr=False)  # in the log, which differs from node to node
+    proof: Line | None = field(default=None, compare=False, repr=False)
+    old_proof: Line | None = field(default=None, compare=False, repr=False)
 
     @cached_property
     def steps(self) -> list[tuple[str, str]]:

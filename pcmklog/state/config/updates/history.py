@@ -7,9 +7,10 @@ from collections.abc import Mapping
 from dataclasses import replace
 from functools import cached_property
 
+from pcmklog.model import Line
 from pcmklog.state.config.updates.edit import Edit
 from pcmklog.state.config.updates.logged import CibUpdate
-from pcmklog.state.config.updates.saved_cibs import Version, map_saved_versions, read_configuration
+from pcmklog.state.config.updates.saved_cibs import Version, map_saved_versions, read_saved_configuration
 from pcmklog.store import Store
 
 MAX_SAVED_CIBS = 32  # that are parsed for the values which the updates do not show
@@ -22,6 +23,7 @@ class ElementHistory:
     def __init__(self, store: Store) -> None:
         self._store = store
         self._known: dict[tuple[str, str], tuple[Version, Attributes]] = {}  # by tag and id, with when they were so
+        self._proofs: dict[tuple[str, str], Line | None] = {}  # the last line that shows each of these elements
         self._pairs: dict[tuple[str, str], dict[str, str]] = {}  # the paths of the nvpairs that updates put in a set
         self._version: Version = (0, 0)
         self._complete_since: Version = (0, 0)  # no update after this version is missing
@@ -52,17 +54,19 @@ class ElementHistory:
         return replace(edit, inside=[Edit("removed", path) for path in left])
 
     def _add_old_values(self, edit: Edit, removed: set[tuple[str, str]]) -> Edit:
-        old = edit.old
+        old, old_proof = edit.old, edit.old_proof
         if old is None and edit.id:
             # What is removed in one place and added in another, such as a resource that joins a group, has a past.
             is_new = edit.how == "added" and removed.isdisjoint(edit.steps)
             old = None if is_new else self._look_up(edit.steps[-1])
+            old_proof = self._proofs.get(edit.steps[-1]) if old else None
             if old and edit.how == "set" and "id" not in edit.values and self._may_be_outdated(edit.steps[-1]):
                 old = {name: value for name, value in old.items() if edit.values.get(name) != value}
                 old.pop("id", None)  # which stands for: these are all attributes
         if edit.how == "removed" and edit.values:
-            old = edit.values
-        return replace(edit, old=old, inside=[self._add_old_values(one, removed) for one in edit.inside])
+            old, old_proof = edit.values, edit.proof
+        inside = [self._add_old_values(one, removed) for one in edit.inside]
+        return replace(edit, old=old, old_proof=old_proof, inside=inside)
 
     def _look_up(self, key: tuple[str, str]) -> Attributes | None:
         if self._may_be_outdated(key):
@@ -78,10 +82,12 @@ class ElementHistory:
             return
         version, source = self._saved[place - 1]
         self._parsed.add(version)
-        for tag, attributes in read_configuration(self._store, source).values():
+        saved = read_saved_configuration(self._store, source)
+        for path, (tag, attributes) in saved.elements.items():
             key = tag, attributes.get("id", "")
             if key not in self._known or self._known[key][0] <= version:
                 self._known[key] = version, attributes
+                self._proofs[key] = saved.lines[path]
 
     @cached_property
     def _saved(self) -> list[tuple[Version, int]]:
@@ -96,6 +102,7 @@ class ElementHistory:
         else:
             now = edit.values if edit.how == "added" else {}
         self._known[edit.steps[-1]] = self._version, now
+        self._proofs[edit.steps[-1]] = edit.proof
         if edit.tag == "nvpair" and edit.steps[1:]:
             self._pairs.setdefault(edit.steps[-2], {})[edit.id] = edit.path
 

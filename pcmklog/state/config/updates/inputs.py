@@ -11,7 +11,7 @@ from itertools import pairwise
 
 from pcmklog.state.config.updates.edit import Edit
 from pcmklog.state.config.updates.logged import CibUpdate
-from pcmklog.state.config.updates.saved_cibs import Elements, read_configuration
+from pcmklog.state.config.updates.saved_cibs import SavedConfiguration, read_saved_configuration
 from pcmklog.store import Query, Store
 
 # The first run with each configuration, by the clock of the cluster.
@@ -45,29 +45,37 @@ def compare_inputs(
 
     Two inputs are not parsed if `is_known` says that the change between their times is known from elsewhere.
     """
-    parse = lru_cache(2)(partial(read_configuration, store))
+    parse = lru_cache(2)(partial(read_saved_configuration, store))
     for old, new in pairwise(store.rows(INPUTS)):
         if is_known(old.ts, new.ts):
             continue
         before, now = parse(old.source), parse(new.source)
-        edits = [*_list_edits(before, now)] if before and now else []
+        edits = [*_list_edits(before, now)] if before.elements and now.elements else []
         if edits:
             yield old.ts, CibUpdate(
                 f"{new.version}.0", new.ts, new.node, new.source, 1, edits,
-                new.origin or "", new.client or "", new.user or "", is_logged=False,
+                new.origin or "", new.client or "", new.user or "", is_logged=False, origin_line=1,
             )  # fmt: skip
 
 
-def _list_edits(before: Elements, now: Elements) -> Iterator[Edit]:
+def _list_edits(earlier: SavedConfiguration, later: SavedConfiguration) -> Iterator[Edit]:
+    before, now = earlier.elements, later.elements
     for path, inside in _group_subtrees([path for path in before if path not in now]):
-        yield Edit("removed", path, before[path][1], [Edit("removed", each, before[each][1]) for each in inside])
+        yield _make_edit("removed", earlier, path, inside)
     for path, inside in _group_subtrees([path for path in now if path not in before]):
-        yield Edit("added", path, now[path][1], [Edit("added", each, now[each][1]) for each in inside])
+        yield _make_edit("added", later, path, inside)
     for path in (path for path in now if path in before):
         changed = {name: value for name, value in now[path][1].items() if before[path][1].get(name) != value}
         if changed:
             kept = {"name": now[path][1]["name"]} if "name" in now[path][1] else {}
-            yield Edit("set", path, kept | changed, old=before[path][1])
+            proof, old_proof = later.lines[path], earlier.lines[path]
+            yield Edit("set", path, kept | changed, old=before[path][1], proof=proof, old_proof=old_proof)
+
+
+def _make_edit(how: str, saved: SavedConfiguration, path: str, inside: Sequence[str] = ()) -> Edit:
+    """Return the addition or removal of an element of the configuration that has it."""
+    children = [_make_edit(how, saved, child) for child in inside]
+    return Edit(how, path, saved.elements[path][1], children, proof=saved.lines[path])
 
 
 def _group_subtrees(paths: Sequence[str]) -> list[tuple[str, list[str]]]:

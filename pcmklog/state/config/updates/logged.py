@@ -27,12 +27,14 @@ import html
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
+from functools import partial
 from itertools import islice
 
 import numpy as np
 
 from pcmklog.ingest.files.markers import NEW_EDITS, OLD_EDITS, Marker, find_offsets
 from pcmklog.ingest.time.raw_lines import ChunkLines, read_marked_parts
+from pcmklog.model import Line
 from pcmklog.state.config.updates.edit import Edit, Element, format_step
 from pcmklog.store import Store
 
@@ -82,6 +84,7 @@ class CibUpdate:
     user: str = ""
     is_logged: bool = True
     is_replacement: bool = False  # the client sent a whole section, and not a difference
+    origin_line: int | None = None  # the line that names `origin`
 
 
 def read_logged_updates(store: Store) -> Iterator[CibUpdate]:
@@ -141,16 +144,17 @@ class _Reader:
                 continue
             known = len(self.now.edits) if self.now else 0
             text = line[found.start() :].decode("utf-8", "replace").rstrip()
+            proof = Line(lines.chunk.source, lines.chunk.first_line + index)
             if done := DONE.match(text):
-                yield from self.done(done, lines.chunk.node)
+                yield from self.done(done, lines.chunk.node, proof)
             elif version := VERSION.match(text):
                 self.begin(version[1], lines, index)
             elif old := OLD.match(text):
                 self.old(old[1], old[2], lines, index)
             elif self.now and (path := PATH.match(text)):
-                self.path(path[1], path[2], path[3], lines.chunk.first_line + index)
+                self.path(path[1], path[2], path[3], proof)
             elif self.now and not self.is_status and (child := CHILD.match(text)) and self.now.edits:
-                self.add_children(self.now.edits[-1], child[1])
+                self.add_children(self.now.edits[-1], child[1], proof)
             if self.now and not known and self.now.edits:
                 self.now.line = lines.chunk.first_line + index  # the first difference is the proof
 
@@ -160,7 +164,7 @@ class _Reader:
         self.waiting = [*self.waiting[-3:], self.now]
         self.is_status = True
 
-    def done(self, line: re.Match[str], node: str | None) -> Iterator[CibUpdate]:
+    def done(self, line: re.Match[str], node: str | None, proof: Line) -> Iterator[CibUpdate]:
         """Yield the update that a line says is done, with who asked for it."""
         origin, client, version = line.groups()
         for change in self.waiting:
@@ -169,31 +173,33 @@ class _Reader:
                 change.user = change.user if client == change.client else ""
                 change.origin, change.client = (node or "") if origin == "local" else origin, client
                 change.is_replacement = " cib_replace " in line[0]
+                change.origin_line = proof.line
                 yield change
         self.waiting = [change for change in self.waiting if change.version != version]
 
     def finished(self) -> Iterator[CibUpdate]:
         yield from (change for change in self.waiting if change.edits)
 
-    def path(self, how: str, path: str, rest: str, line: int) -> None:
+    def path(self, how: str, path: str, rest: str, proof: Line) -> None:
         """Return a line of the newer form that names a place."""
         assert self.now is not None
         self.is_status = not path.startswith("/cib/configuration")
         if self.is_status or how == "+~":
             return
+        make_edit = partial(Edit, line=proof.line, proof=proof)
         if how == "++":
             for tag, values in _parse_elements(rest)[:1]:
                 place = f"{path}/{tag}[@id='{values.get('id', '')}']"
-                self.now.edits.append(Edit("added", place, values, line=line))
+                self.now.edits.append(make_edit("added", place, values))
                 self.open = []
         elif how == "--":
             names = dict.fromkeys(UNSET.findall(rest), "")
-            edit = Edit("unset", path, names, line=line) if rest.startswith("@") else Edit("removed", path, line=line)
+            edit = make_edit("unset", path, names) if rest.startswith("@") else make_edit("removed", path)
             self.now.edits.append(edit)
         elif rest:
-            self.now.edits.append(Edit("set", path, dict(SET.findall(rest)), line=line))
+            self.now.edits.append(make_edit("set", path, dict(SET.findall(rest))))
 
-    def add_children(self, edit: Edit, text: str) -> None:
+    def add_children(self, edit: Edit, text: str, proof: Line) -> None:
         """Take a line of the newer form with elements inside the one that was added."""
         for end, tag, attributes, closed in TAG.findall(text):
             if end:
@@ -201,7 +207,7 @@ class _Reader:
                 continue
             values = _parse_attributes(attributes)
             path = (self.open[-1] if self.open else edit.path) + format_step(tag, values)
-            edit.inside.append(Edit("added", path, values))
+            edit.inside.append(Edit("added", path, values, proof=proof))
             if not closed and len(self.open) < MAX_DEPTH:
                 self.open.append(path)
 
@@ -220,23 +226,24 @@ class _Reader:
                     assert self.now is not None
                     self.now.origin, self.now.client = values.get("update-origin", ""), values.get("update-client", "")
                     self.now.user = values.get("update-user", "")
+                    self.now.origin_line = self.now.line
                     self.now.edits = self.removed
                 self.removed = []
             marker = values.pop(MARKER, "")
-            self._place(sign, tag, values, marker)
+            self._place(sign, tag, values, marker, Line(lines.chunk.source, lines.chunk.first_line + index))
             if not closed:
                 self.stack.append((tag, values | ({MARKER: marker} if marker else {})))
 
-    def _place(self, sign: str, tag: str, values: dict[str, str], marker: str) -> None:
+    def _place(self, sign: str, tag: str, values: dict[str, str], marker: str, proof: Line) -> None:
         inside = any(MARKER in above for _, above in self.stack)
         edits = self.removed if sign == "-" else self.now.edits if self.now else None
         if edits is None or not any(name == "configuration" for name, _ in self.stack):
             return
         path = "".join(format_step(*element) for element in (*self.stack[-MAX_DEPTH:], (tag, values)))
         if inside and edits:
-            edits[-1].inside.append(Edit(edits[-1].how, path, values))
+            edits[-1].inside.append(Edit(edits[-1].how, path, values, proof=proof))
         elif marker or (sign == "+" and len(values) > 1 and tag in ("nvpair", "op")):
-            edits.append(Edit("removed" if sign == "-" else "added" if marker else "set", path, values))
+            edits.append(Edit("removed" if sign == "-" else "added" if marker else "set", path, values, proof=proof))
 
 
 def _parse_elements(text: str) -> list[Element]:

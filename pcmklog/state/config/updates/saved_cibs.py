@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from typing import NamedTuple
 
+from pcmklog.model import Line
 from pcmklog.parsers.cib import tree
 from pcmklog.parsers.pasted.cib import CibText
 from pcmklog.state.config.updates.edit import Element, format_step
@@ -27,6 +29,13 @@ Version = tuple[int, int]
 """admin_epoch and epoch."""
 
 
+class SavedConfiguration(NamedTuple):
+    """The elements of a configuration and their lines, both by the paths of the elements."""
+
+    elements: Elements
+    lines: dict[str, Line]
+
+
 def map_saved_versions(store: Store) -> dict[Version, int]:
     """Return a source for each version of the configuration that the bundle has."""
     sources = {(row.admin, row.epoch): row.source for row in store.rows(VERSIONS)}
@@ -40,15 +49,24 @@ def map_saved_versions(store: Store) -> dict[Version, int]:
 
 def read_configuration(store: Store, source: int) -> Elements:
     """Return the elements of a CIB's configuration by their paths; none if it is damaged."""
+    return read_saved_configuration(store, source).elements
+
+
+def read_saved_configuration(store: Store, source: int) -> SavedConfiguration:
+    """Return the elements of a CIB's configuration together with their lines."""
     text = "\n".join(store.raw_lines(source, 1, ALL_LINES)).lstrip("\0")
     root, errors = tree.read_elements(CibText(text.encode("utf-8", "replace")))
     sections = [] if errors else root.find_all("configuration")
     above = f"{format_step(root.tag, root.attributes)}/configuration"
-    return {path: element for one in sections for path, element in _walk(one, above)}
+    found = {path: element for one in sections for path, element in _walk(one, above)}
+    return SavedConfiguration(
+        {path: (element.tag, element.attributes) for path, element in found.items()},
+        {path: Line(source, element.line) for path, element in found.items()},
+    )
 
 
-def _walk(parent: tree.Element, path: str) -> Iterator[tuple[str, Element]]:
+def _walk(parent: tree.Element, path: str) -> Iterator[tuple[str, tree.Element]]:
     for child in parent.children:
         own = path + format_step(child.tag, child.attributes)
-        yield own, (child.tag, child.attributes)
+        yield own, child
         yield from _walk(child, own)

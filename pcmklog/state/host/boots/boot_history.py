@@ -27,11 +27,15 @@ SLACK_S = 3.0  # by which a line of a boot can be written before or after the ti
 
 
 class LoggedBoot(NamedTuple):
-    """A boot of a node, with the line that dates it and its first line."""
+    """A boot of a node, with the line that dates it and its first line.
+
+    `confirmation` is a line of the kernel or of systemd, which a restart of a logging daemon does not produce.
+    """
 
     node: str
     ts: float
     events: tuple[int, ...]
+    confirmation: int | None = None
 
 
 @once
@@ -58,9 +62,10 @@ def _date_boot(node: str, signs: Sequence[Event], first_start: float) -> LoggedB
     """
     first = signs[0]
     earliest = min(signs, key=_date_kernel_start)
+    confirmation = next((sign.id for sign in signs if sign.kind in (KERNEL, SYSTEMD)), None)
     if earliest is not first and _date_kernel_start(earliest) < _get_time(first) - SLACK_S:
-        return LoggedBoot(node, min(_date_kernel_start(earliest), first_start), (earliest.id, first.id))
-    return LoggedBoot(node, min(_date_kernel_start(first), first_start), (first.id,))
+        return LoggedBoot(node, min(_date_kernel_start(earliest), first_start), (earliest.id, first.id), confirmation)
+    return LoggedBoot(node, min(_date_kernel_start(first), first_start), (first.id,), confirmation)
 
 
 def _date_kernel_start(sign: Event) -> float:
