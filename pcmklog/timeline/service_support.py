@@ -14,7 +14,7 @@ from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, make_row
 from pcmklog.model import Line
 from pcmklog.state.placement.history import find_input, load_cib
-from pcmklog.state.resources.operations import NO_EVENT, ROUNDING_S
+from pcmklog.state.resources.operations import CHANGING_TASKS, NO_EVENT, ROUNDING_S
 from pcmklog.state.resources.tables import Outage, date_by_request, list_runs
 from pcmklog.state.resources.tracker import HANDOVER_S
 from pcmklog.state.resources.witnesses import read_witnesses
@@ -23,13 +23,16 @@ from pcmklog.timeline.entry import Entry
 
 STOP_SIGNS = ("operation", "slow stop")
 FAILURE_SIGNS = ("monitor", "last words")
+OPERATION_SUFFIX = rf"_(?:{'|'.join(CHANGING_TASKS)}|monitor|notify|reload)_\d+"
 
 
 def support_beginning(store: Store, entry: Entry, outage: Outage) -> Entry:
     """Return the beginning of an outage with the lines which show that the resource stopped running on that node."""
     first = outage.members[0]
     if outage.sign in FAILURE_SIGNS:
-        return entry.add_support(outage.began_event)
+        # A monitor that fails in another way, such as by a timeout, does not show that the service had ended.
+        is_inferred = outage.sign == "monitor" and outage.began_event not in _select_found_stopped(store)
+        return entry.add_support(outage.began_event)._replace(is_inferred=is_inferred)
     if outage.sign not in STOP_SIGNS:  # the lines show what happened to the node, where the resource had been started
         start = _index_starts(store).last(f"{first.resource} {first.source}", outage.latest)
         return entry.add_support(start.id if start else None)._replace(is_inferred=True)
@@ -54,6 +57,11 @@ def support_end(store: Store, entry: Entry, outage: Outage) -> Entry:
     if starts and all(start.id != outage.ended_event for start in starts):
         return entry.add_support(starts[0].id)
     return entry
+
+
+@once
+def _select_found_stopped(store: Store) -> set[int]:
+    return {row.event for row in read_witnesses(store).operations if row.result == "not running"}
 
 
 @once
@@ -90,10 +98,10 @@ def support_names(store: Store, entries: Sequence[Entry]) -> Iterator[Entry]:
 def _has_name(text: str, name: str) -> bool:
     """Return whether a message names a resource.
 
-    >>> _has_name("Operation web_start_0: ok", "web"), _has_name("Result of start operation for web-ip", "web")
+    >>> _has_name("Operation web_start_0: ok", "web"), _has_name("Operation web_ip_start_0: ok", "web")
     (True, False)
     """
-    return re.search(rf"(?<![\w-]){re.escape(name)}(?:_[a-z_]+_\d+)?(?![\w-])", text) is not None
+    return re.search(rf"(?<![\w-]){re.escape(name)}(?:{OPERATION_SUFFIX})?(?![\w-])", text) is not None
 
 
 @once

@@ -12,6 +12,7 @@ from pcmklog.timeline.entry import MAX_CHANGES, load_kinds
 
 DERIVED_FIELDS = ("operation", "seconds")  # a verb of our own, and the difference of two times
 PRODUCTS = ("Corosync", "Pacemaker", "Pacemaker's plugin", "Heartbeat", "OpenAIS", "CMAN")
+OPERATION = r"_(?:start|stop|monitor|promote|demote|migrate_to|migrate_from|notify|reload)_\d+"
 WORD = re.compile(r"[^\W_]+")
 
 
@@ -43,4 +44,4 @@ def _is_in(text, value):
     """Return whether a text has a name as a whole, or all words of a longer value, whose quoting may differ."""
     if " " in value:
         return set(WORD.findall(value)) <= set(WORD.findall(text))
-    return re.search(rf"(?<![^\W_]){re.escape(value)}(?![^\W_]|-\w)", text, re.IGNORECASE) is not None
+    return re.search(rf"(?<![^\W_]){re.escape(value)}(?:{OPERATION})?(?!-?\w)", text, re.IGNORECASE) is not None
