@@ -13,6 +13,7 @@ import pytest
 from pcmklog import packaged
 from pcmklog.incidents.diagnosis import catalogue
 from pcmklog.incidents.diagnosis.moves import releases
+from pcmklog.incidents.diagnosis.suspects.ordering import lacks
 from pcmklog.incidents.sequences import faults
 from pcmklog.incidents.since_success import subsystems
 from pcmklog.ingest import catalog
@@ -40,6 +41,7 @@ for toml in sorted(PACKAGE.rglob("*.toml")):
 LOADERS = {
     "incidents/diagnosis/catalogue/*": catalogue._load_tables.__wrapped__,
     "incidents/diagnosis/release_symptoms.toml": releases._load_symptoms.__wrapped__,
+    "incidents/diagnosis/suspects/ordering/lacks.toml": lacks.load_lacks.__wrapped__,
     "incidents/since_success/subsystems.toml": subsystems.load_subsystems.__wrapped__,
     "ingest/time/sync/pairs.toml": causal_bounds.load_message_pairs.__wrapped__,
     "parsers/options/*": lambda: [options.load_options.__wrapped__(scope) for scope in options.SCOPES],

@@ -55,6 +55,7 @@ ReadLine = Callable[[int | Line], Evidence | None]
 ORDER = ("trigger", "cause", "candidate", "before", "clue", "worse")
 CHANGES = (*ACTS, EffectStands, ParameterChanged)
 """The claims whose time is when their state began; others have the time of the line that shows it."""
+DEVICE_UNUSABLE = "FEN608"
 STANDING_S = 60.0  # by which a fault precedes an outage, if it did not set that off
 
 
@@ -99,6 +100,8 @@ class Chains(NamedTuple):
         """Whether the fault only exposed another one, which kept the service down and is no less well known."""
         if causes.is_setting(self.fault) or self.fault.operation in BLOCKING or any(map(is_misstep, self.down)):
             return False
+        if self.fault.code == DEVICE_UNUSABLE and self.start and self.fault.id in self.start.caused_by:
+            return False  # both report the same failure of a fence device
         second, _ = self._split_recovery()
         if any(isinstance(one, NodeUnavailable) and one.finding is self.fault for one in second):
             return False  # it is why that node was missing

@@ -22,6 +22,7 @@ from pcmklog.state.dc_activity import REACTION_S, DcActivity, find_last, find_ne
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.fact import UNKNOWN, Fact
 from pcmklog.state.nodes.absences import Absence, read_absences
+from pcmklog.state.nodes.run_index import list_started_runs
 from pcmklog.state.recoveries import Mending, read_mendings
 from pcmklog.state.resources.blocked import find_blockages
 from pcmklog.state.resources.failures import find_failures
@@ -31,6 +32,7 @@ from pcmklog.state.resources.tables import NO_SERVICES, NO_WRITES, Outage, date_
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import MCP, EndSign, read_runs
 from pcmklog.state.sequences.failed_starts import find_failed_start
+from pcmklog.state.sequences.units import name_service
 from pcmklog.store import Store, once
 
 Item = TypeVar("Item")
@@ -236,7 +238,8 @@ def find_disruptions(store: Store) -> Disruptions:
         if (row.kind, row.outcome) == ("shutdown", "complete")
     )
     harms = [*_list_service_harms(store)]
-    for node, harm in (*_list_node_harms(store), *_list_daemon_harms(store), *_list_failed_startups(store)):
+    failed_starts = (*_list_failed_startups(store), *_list_refused_starts(store))
+    for node, harm in (*_list_node_harms(store), *_list_daemon_harms(store), *failed_starts):
         harms.append(_end_if_left_out(harm._replace(node=node), shutdowns, dc))
     return Disruptions(harms, dc, read_mendings(store), coalesce(find_coverage(store).find_end(), inf))
 
@@ -322,6 +325,16 @@ def _list_failed_startups(store: Store) -> Iterator[tuple[str, Harm]]:
             succeeded[row.node] = coalesce(row.ended, row.began)
         elif row.outcome != "cut off" and row.node in succeeded:
             yield row.node, Harm(row.began, row.began, row.began, succeeded[row.node])
+
+
+def _list_refused_starts(store: Store) -> Iterator[tuple[str, Harm]]:
+    """Yield the times from a start of Pacemaker that systemd reports as failed to the next start of its daemon."""
+    runs = TimeIndex(make_row(id=run.id, node=run.node, ts=run.began) for run in list_started_runs(store, "mcp"))
+    for event in store.events("unit.start_failed"):
+        if event.node is None or event.ts is None or name_service(event) != "Pacemaker":
+            continue
+        if started := runs.first(event.node, event.ts, inf):
+            yield event.node, Harm(event.ts, event.ts, event.ts, started.ts)
 
 
 def _find_handling(absence: Absence) -> float:

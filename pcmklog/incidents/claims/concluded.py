@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Literal, TypeGuard
 
 from pcmklog.incidents.claims.base import Claim, Role, Support
 from pcmklog.incidents.diagnosis.catalogue import get_entry, load_derived
+from pcmklog.model import Line
 from pcmklog.words import listing
 
 if TYPE_CHECKING:
@@ -127,6 +128,7 @@ class UnitOutOfOrder(Claim):
     service: str = ""
     inferred_from: str = ""
     has_file: bool = False
+    line_times: tuple[tuple[int | Line, float], ...] = ()  # of those lines of the evidence that come from logs
     good_orders: int = 0
     was_in_order_later: bool = False
 

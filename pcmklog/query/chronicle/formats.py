@@ -83,7 +83,7 @@ def _build_document(chronicle: Chronicle) -> Document:
     blocks = make_paragraphs(plain(f"It covers {first:%Y-%m-%d %H:%M:%S} to {end} {get_zone_name()}."))
     if chronicle.rows:
         date = f"{first:%Y-%m-%d}" if first.date() == last.date() else ""
-        blocks.append(write_event_table(writer, chronicle.rows, date))
+        blocks.append(write_event_table(writer, chronicle.rows, date, with_support=True))
     else:
         blocks += make_paragraphs(writer.read_markup(NO_ENTRIES))
     return Document(plain(f"Timeline of {chronicle.bundle}"), blocks)

@@ -74,6 +74,8 @@ def list_cause_sentences(case: IncidentContext) -> list[Prose]:
     for trigger in describe_trigger(case):
         (before if trigger.at <= coalesce(main.at, -inf) else after).append(trigger)
     opening: Prose = [SEPARATE_CAUSES] if is_several else []
+    if isinstance(main, observed.ProgramLogged):  # the error alone hides that systemd was stopping other units
+        opening = join_sentences([_describe_shutdown(case), opening])
     fault = [opening, word_cause(case, main), _describe_mechanism(main), *companions]
     edits = [describe_edit(case, edit) for edit in list_cited_edits(case)]
     return drop_repeats([*describe_linked_changes(case), *edits, *_sort(before), *fault, *_sort(after)])

@@ -103,8 +103,8 @@ def list_possible_causes(case: IncidentContext) -> list[Prose]:
     report = case.report
     is_partly_open = report.open_trigger or report.open_failures or isinstance(case.cause, observed.Found)
     suspects = [claim for claim in report.select_graded("suspect") if claim.family != concluded.NOT_RULED_OUT]
-    if case.cause is not None and not is_partly_open:  # a limit that was reached leaves open who used it up
-        suspects = [claim for claim in suspects if claim.family == observed.CONSUMER_STARTED]
+    if case.cause is not None and not is_partly_open:
+        suspects = [claim for claim in suspects if _goes_behind_cause(claim)]
     listed, sentences = list_change_lines(case), []
     for claim in list_suspects([claim for claim in suspects if not _is_only_near(claim)]):
         line = report.find_line(claim)
@@ -112,6 +112,11 @@ def list_possible_causes(case: IncidentContext) -> list[Prose]:
             sentence = word_suspect(claim, line)
             sentences.append(settle(case, Statement(sentence, list_quotations(sentence, claim.evidence))))
     return drop_repeats(sentences)
+
+
+def _goes_behind_cause(claim: AnyClaim) -> bool:
+    """Return whether a suspect says who used up a limit, or why something that an error names was missing."""
+    return claim.family == observed.CONSUMER_STARTED or isinstance(claim, concluded.UnitOutOfOrder)
 
 
 def _is_only_near(claim: AnyClaim) -> bool:

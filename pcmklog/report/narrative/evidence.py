@@ -152,6 +152,8 @@ def _list_further_lines(case: IncidentContext) -> Iterator[_Proof]:
 
 
 def _date_line(case: IncidentContext, claim: AnyClaim, proof: Proof) -> float | None:
+    if isinstance(claim, concluded.UnitOutOfOrder) and (logged := dict(claim.line_times).get(proof)):
+        return logged
     is_dated_by_line = isinstance(claim, (*ACTS, observed.ProgramLogged, concluded.EffectStands))
     if isinstance(proof, Line) and is_dated_by_line and proof == claim.evidence[0]:
         source = case.store.find_source(proof.source)
@@ -180,8 +182,8 @@ def _find_logged_time(case: IncidentContext, proof: Proof, node: str | None, abo
 def _list_boot_lines(case: IncidentContext, waterfall: Waterfall | None) -> Iterator[_Proof]:
     """Yield the lines with which Pacemaker and a late unit started, in the failed boot and in a good one."""
     cause = case.cause
-    if not (isinstance(cause, concluded.UnitStartedLate) and waterfall):
-        return
+    if not (isinstance(cause, concluded.UnitStartedLate) and waterfall) or cause.thing or cause.service:
+        return  # with a tie, the cause has better lines of its own
     for sequence in filter(None, (waterfall["failing"], waterfall["good"])):
         for step in _find_starts(sequence, cause.unit):
             if (line := step["evidence"]) and (at := wording.parse_utc_time(step["at"])):

@@ -9,6 +9,7 @@ from typing import Any
 from pcmklog.report import wording
 from pcmklog.report.blocks.model import Piece, Table, TableRow, Text, drop_full_stop, end_sentence, join_texts, plain
 from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.narrative.entries import list_own_places
 from pcmklog.report.narrative.lengths import spell_duration
 from pcmklog.report.narrative.types import EventLine
 
@@ -16,8 +17,13 @@ QUIET_S = 3600.0  # a longer time without an event gets a row of its own
 EVENT_COLUMN = 2
 
 
-def write_event_table(writer: Writer, events: Sequence[EventLine], date: str, *, marks_gaps: bool = True) -> Table:
-    """Return events as a table.  If any is not of `date`, a time has its day wherever the day changes."""
+def write_event_table(
+    writer: Writer, events: Sequence[EventLine], date: str, *, marks_gaps: bool = True, with_support: bool = False
+) -> Table:
+    """Return events as a table.  If any is not of `date`, a time has its day wherever the day changes.
+
+    `with_support` also cites the lines that only show a name or a value in a row.
+    """
     times = [_split_time(event["at"]) for event in events]
     previous_day = date if all(day == date for day, _ in times) else ""
     rows, latest = [], ""
@@ -26,7 +32,8 @@ def write_event_table(writer: Writer, events: Sequence[EventLine], date: str, *,
             rows.append(TableRow([[], [], plain(gap), []]))
         when = ["about" if event["is_estimate"] else "", day if day != previous_day else "", time]
         node = [Piece(event["node"], "name")] if event["node"] else []
-        cells = [plain(" ".join(filter(None, when))), node, _write_event(writer, event), _cite(writer, event)]
+        source = _cite(writer, event, with_support=with_support)
+        cells = [plain(" ".join(filter(None, when))), node, _write_event(writer, event), source]
         rows.append(TableRow(cells, EVENT_COLUMN if event["is_milestone"] else None))
         previous_day, latest = day, max(latest, event["at"], str(event.get("last") or ""))
     heads = (f"Time ({wording.get_zone_name()})", "Node", "Event", "Source")
@@ -77,12 +84,12 @@ def write_own_words(writer: Writer, event: Mapping[str, Any]) -> Text:
     return end_sentence(text)
 
 
-def _cite(writer: Writer, event: Mapping[str, Any]) -> Text:
+def _cite(writer: Writer, event: EventLine, *, with_support: bool) -> Text:
     """Return the citations of a row.  A further line of the same file is cited by its number alone."""
     if not (first := event["line"]):
         return []
     citations = [[writer.locate(first)]]
-    for line in event.get("further_lines", ()):
+    for line in event.get("further_lines", ()) if with_support else list_own_places(event)[1:]:
         citation = writer.locate(line)
         citations.append([citation._replace(text=f":{line['line']}") if line["file"] == first["file"] else citation])
     source = join_texts(*citations, separator=", ")

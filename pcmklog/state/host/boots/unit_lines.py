@@ -37,6 +37,7 @@ def attribute_lines(
     """Return the lines of each unit by its key.  `programs` has the names that are known to belong to each unit."""
     messages = [line for line in lines if not (line.continues or _is_of_system_or_cluster(line.program))]
     owners = _map_named_programs(programs)
+    owners |= _map_similar_programs({line.program for line in messages} - owners.keys(), jobs)
     unowned = [line for line in messages if line.program not in owners]
     by_position = _map_processes(unowned, jobs)
     units_by_program: dict[str, set[str]] = defaultdict(set)
@@ -64,6 +65,16 @@ def _map_named_programs(programs: Mapping[str, Collection[str]]) -> dict[str, st
             units[name].add(key)
             units[name[:COMM_LENGTH]].add(key)
     return {name: keys.pop() for name, keys in units.items() if len(keys) == 1 and not SHARED_PROGRAMS.fullmatch(name)}
+
+
+def _map_similar_programs(programs: Collection[str], jobs: Sequence[UnitJob]) -> dict[str, str]:
+    """Return the unit of each program whose name is that of one unit with a `d`, as in `tokend` and "Token store"."""
+    units: dict[str, set[str]] = defaultdict(set)
+    for job in jobs:
+        name = job.step.unit.rpartition(".")[0] or job.step.description.partition(" ")[0]
+        units[name.lower().removesuffix("d")].add(job.key)
+    similar = {program: units.get(program.lower().removesuffix("d"), set()) for program in programs}
+    return {program: min(keys) for program, keys in similar.items() if len(keys) == 1}
 
 
 def _map_processes(lines: Sequence[LogLine], jobs: Sequence[UnitJob]) -> dict[Process, str]:

@@ -33,13 +33,14 @@ class LateUnit(NamedTuple):
     how: Lateness
     at: float
     proof: int | Line
-    further_proofs: tuple[Line, ...] = ()
+    started: UnitChange | None = None  # when systemd reported it as started, where that is not the `proof`
 
 
 class _BootLog(NamedTuple):
     """The steps of the units from a boot to the next one."""
 
     boot: Boot
+    event: int  # that shows the boot
     until: float
     steps: Sequence[UnitChange]
 
@@ -66,9 +67,10 @@ def _list_untied_drops(victim: Victim, log: _BootLog) -> Iterator[LateUnit]:
 
 def _read_boot(victim: Victim) -> _BootLog | None:
     store = victim.failure.store
-    boots = [boot.ts for boot in read_boot_history(store) if boot.node == victim.node]
+    boots = {boot.ts: boot.events[0] for boot in read_boot_history(store) if boot.node == victim.node}
     if not boots:  # a boot at the beginning of the logs is not in the history until systemd has finished it
-        boots = [event.ts for event in store.events("journal.started", node=victim.node) if event.ts][:1]
+        signs = store.events("journal.started", "syslog.started", node=victim.node)
+        boots = dict([(event.ts, event.id) for event in signs if event.ts][:1])
     began = max((ts for ts in boots if ts - EARLY_S <= victim.at), default=None)
     if began is None:
         return None
@@ -79,7 +81,7 @@ def _read_boot(victim: Victim) -> _BootLog | None:
         store, victim.node, boot.began - EARLY_S, min(until, victim.at + WINDOW_S), with_mounts=True
     )
     first_start = next((place for place, step in enumerate(steps) if step.action == "starting"), 0)
-    return _BootLog(boot, until, steps[first_start:]) if steps else None
+    return _BootLog(boot, boots[began], until, steps[first_start:]) if steps else None
 
 
 def _judge_unit(victim: Victim, log: _BootLog, tie: Tie) -> LateUnit | None:
@@ -89,6 +91,7 @@ def _judge_unit(victim: Victim, log: _BootLog, tie: Tie) -> LateUnit | None:
     boot_ended = log.boot.ended or log.boot.began + BOOT_S
     if not steps or (steps[0].ts > max(victim.at, boot_ended + SLACK_S) and job):
         late = _find_missed_start(victim, log, tie)
+        late = late._replace(started=job.step) if late and job else late
     elif job and job.done >= victim.at and steps[0].action != "failed" and not victim.waits_for(tie.unit.step):
         late = LateUnit(tie, "late", job.done, job.step.proof)
     elif job and victim.at - job.done <= READY_S and steps[-1].action != "failed":
@@ -114,7 +117,7 @@ def _find_missed_start(victim: Victim, log: _BootLog, tie: Tie) -> LateUnit | No
         return None
     if _list_messages(victim, tie, boot.began, victim.at):  # it was started before the log began
         return None
-    return LateUnit(tie, "not started", boot.began, log.steps[0].proof)
+    return LateUnit(tie, "not started", boot.began, log.event)
 
 
 def _find_late_readiness(victim: Victim, log: _BootLog, tie: Tie, started: UnitChange) -> LateUnit | None:
@@ -126,7 +129,7 @@ def _find_late_readiness(victim: Victim, log: _BootLog, tie: Tie, started: UnitC
     if WAITER.search(tie.unit.step.unit):
         return None
     if ready:
-        return LateUnit(tie, "unready", ready.ts or victim.at, ready.proof, (started.proof,))
+        return LateUnit(tie, "unready", ready.ts or victim.at, ready.proof, started)
     has_announced = any(text.ts is not None and started.ts <= text.ts < victim.at for text in tie.texts)
     is_plausible = tie.thing is not None and tie.strength >= Strength.INFERRED and bool(victim.lacks)
     is_confirmed = _has_worked_between(victim, victim.at, log.until) or victim.at - started.ts <= SETTLED_S

@@ -23,6 +23,8 @@ from pcmklog.incidents.diagnosis.suspects.ordering.victims import Victim, descri
 from pcmklog.model import Line
 from pcmklog.state.host.boots.unit_jobs import Phase, find_phase, read_unit_jobs
 from pcmklog.state.host.boots.unit_order import PACEMAKER
+from pcmklog.state.host.boots.unit_survey import UnitText
+from pcmklog.state.host.logs.lines import LogLine
 from pcmklog.state.sequences.units import identify_unit
 
 STAYED_ALONE = ("MEM408", "QRM502")
@@ -38,6 +40,7 @@ class _TieFields(TypedDict):
     service: str
     inferred_from: str
     has_file: bool
+    line_times: tuple[tuple[int | Line, float], ...]
 
 
 def list_missing_units(failure: Failure) -> Iterator[Suspect]:
@@ -59,8 +62,8 @@ def _suspect_tied_units(failure: Failure) -> Suspect | None:
     if (victim := describe_victim(failure)) is None:
         return None
     phase = find_phase(failure.store, victim.node, victim.at)
-    if phase and phase.kind == "shutdown":
-        return _suspect_stopped(victim, phase) if failure.is_operation else None
+    if phase and phase.kind == "shutdown" and failure.operation in ("stop", "demote", "monitor"):
+        return _suspect_stopped(victim, phase)
     return None if failure.operation in ("stop", "demote") else _suspect_late(victim)
 
 
@@ -77,17 +80,19 @@ def _describe_tie(victim: Victim, tie: Tie, *, is_proven: bool) -> _TieFields:
         service=tie.provided_service if is_proven else "",
         inferred_from=tie.inferred_from,
         has_file=tie.unit.has_file,
+        line_times=tuple((line.proof, line.ts) for line in _list_tie_lines(victim, tie) if line.ts is not None),
     )
 
 
-def _list_tie_proofs(victim: Victim, tie: Tie) -> tuple[Line, ...]:
-    """Return the line in which the unit names the thing, if possible on the same node, and those that configure it."""
+def _list_tie_lines(victim: Victim, tie: Tie) -> list[UnitText | LogLine]:
+    """Return the line in which the unit names the thing, if possible on the same node, and the victim's own output."""
     naming = [text for text in tie.texts if text.origin != "description"]
     naming.sort(key=lambda text: (text.node != victim.node, abs((text.ts or inf) - victim.at)))
-    proofs = [text.proof for text in naming[:1]]
-    if victim.output:
-        proofs.append(victim.output.proof)
-    return (*proofs, *(tie.thing.proofs if tie.thing else ()))
+    return [*naming[:1], *([victim.output] if victim.output else [])]
+
+
+def _list_tie_proofs(victim: Victim, tie: Tie) -> tuple[Line, ...]:
+    return (*(line.proof for line in _list_tie_lines(victim, tie)), *(tie.thing.proofs if tie.thing else ()))
 
 
 # ---------------------------------------------------------------------- at boot
@@ -99,7 +104,9 @@ def _suspect_late(victim: Victim) -> Suspect | None:
         return None
     is_proven = _is_proven([unit.tie for unit in units])
     claims = [_claim_late(victim, unit, is_proven=is_proven) for unit in units]
-    remedy = remedies.advise_on_late_unit(victim, units[0].tie, units[0].how, is_proven=is_proven)
+    if units[1:]:
+        return Suspect(POSSIBLE, claims, [remedies.advise_on_candidates(victim, [unit.tie for unit in units])])
+    remedy = remedies.advise_on_late_unit(victim, units[0], is_proven=is_proven)
     if claims[0].was_in_order_later:
         remedy = remedies.mention_later_order(remedy, "boot")
     return Suspect(PROVEN if is_proven else POSSIBLE, claims, [remedy])
@@ -111,8 +118,9 @@ def _claim_late(victim: Victim, unit: LateUnit, *, is_proven: bool) -> UnitStart
         **_describe_tie(victim, unit.tie, is_proven=is_proven),
         **cite("inferred", unit.proof, unit.at, victim.node),
     )
-    proofs = dict.fromkeys((unit.proof, *unit.further_proofs, *_list_tie_proofs(victim, unit.tie)))
-    claim = replace(claim, evidence=(*proofs,))
+    started = [(unit.started.proof, unit.started.ts)] if unit.started else []
+    proofs = dict.fromkeys((unit.proof, *(proof for proof, _ in started), *_list_tie_proofs(victim, unit.tie)))
+    claim = replace(claim, evidence=(*proofs,), line_times=(*claim.line_times, *started))
     phase = find_phase(victim.failure.store, victim.node, victim.at)
     if not (is_proven and phase and unit.how == "late"):
         return claim
@@ -128,6 +136,8 @@ def _suspect_stopped(victim: Victim, shutdown: Phase) -> Suspect | None:
         return None
     is_proven = _is_proven([unit.tie for unit in units])
     claims = [_claim_stopped(victim, unit, shutdown, is_proven=is_proven) for unit in units]
+    if units[1:]:
+        return Suspect(POSSIBLE, claims, [remedies.advise_on_candidates(victim, [unit.tie for unit in units])])
     step = units[0].tie.unit.step
     drop_in = remedies.order_unit(victim, step, remedies.choose_drop_in(victim, step, "shutdown", is_proven=is_proven))
     if claims[0].was_in_order_later:

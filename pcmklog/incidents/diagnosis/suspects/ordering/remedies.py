@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from pcmklog.incidents.claims.concluded import Lateness
 from pcmklog.incidents.diagnosis.catalogue import Remedy, get_step, make_remedy
+from pcmklog.incidents.diagnosis.suspects.ordering.boot_races import LateUnit
 from pcmklog.incidents.diagnosis.suspects.ordering.lacks import UsedThing
 from pcmklog.incidents.diagnosis.suspects.ordering.ties import Tie
 from pcmklog.incidents.diagnosis.suspects.ordering.victims import Victim
@@ -15,6 +15,7 @@ from pcmklog.state.host.boots.unit_order import PACEMAKER, find_opposite_order, 
 from pcmklog.state.host.boots.units import UnitChange
 from pcmklog.state.host.network.bound_addresses import list_bound_addresses
 from pcmklog.state.resources.waits import is_stop_unfinished
+from pcmklog.words import listing
 
 UNLESS_REPAIRED = "The fault may already be fixed, because a later {phase} had the correct order. If it is not,"
 UNREADY = ("unready", "probably unready")
@@ -47,20 +48,31 @@ def choose_drop_in(victim: Victim, step: UnitChange, phase: str, *, is_proven: b
     return "order-mount" if is_mount else "order-unit"
 
 
-def advise_on_late_unit(victim: Victim, tie: Tie, how: Lateness, *, is_proven: bool) -> Remedy:
+def advise_on_late_unit(victim: Victim, late: LateUnit, *, is_proven: bool) -> Remedy:
     """Return how to make a unit available in time at the next boot."""
-    step = tie.unit.step
+    step = late.tie.unit.step
     remedy = order_unit(victim, step, choose_drop_in(victim, step, "boot", is_proven=is_proven))
-    if how in UNREADY:
-        entry, thing = _choose_wait(victim, tie)
+    if late.how in UNREADY and is_proven:
+        entry, thing = _choose_wait(victim, late.tie)
         values = {**remedy.values, **({_name_argument(thing): thing.value} if thing else {})}
         order = get_step("reload-after-wait") if victim.waits_for(step) else remedy.step
         return replace(remedy, step=f"{get_step(entry)}\n{order}", values=values)
-    if how == "dropped":
-        return make_remedy("break-cycle", victim.failure.finding, {**remedy.values, "unit": step.unit})
-    if how == "not started":
-        return replace(remedy, step=f"{get_step('start-at-boot')}\n{remedy.step}", restores=True)
+    if late.how in UNREADY:
+        return advise_on_candidates(victim, [late.tie])
+    start = [] if late.started else ["@goal unit-runs"]  # somebody may have started the unit since
+    if late.how == "dropped":
+        cycle = make_remedy("break-cycle", victim.failure.finding, {**remedy.values, "unit": step.unit})
+        return replace(cycle, step="\n".join([cycle.step, *start]))
+    if late.how == "not started":
+        return replace(remedy, step="\n".join([get_step("start-at-boot"), *start, remedy.step]), restores=True)
     return remedy
+
+
+def advise_on_candidates(victim: Victim, ties: Sequence[Tie]) -> Remedy:
+    """Return how to find out whether one of some units is needed."""
+    values = {"names": listing(tie.unit.step.name for tie in ties), "program": victim.name, "node": victim.node}
+    remedy = make_remedy("examine-units", f"units of {victim.node}", values | {"daemon": victim.daemon})
+    return replace(remedy, is_addition=True)
 
 
 def _choose_wait(victim: Victim, tie: Tie) -> tuple[str, UsedThing | None]:
@@ -90,10 +102,11 @@ def advise_on_cut_link(victim: Victim, drop_in: Remedy) -> Iterator[Remedy]:
     for resource in cut_short[:1]:
         values = {"resource": resource, "node": victim.node}
         yield make_remedy("check-interrupted-stop", f"data of {resource}", values)
-    yield drop_in if _has_several_links(victim) else replace(drop_in, prevention=get_step("second-link"))
-    yield make_remedy("stop-before-reboot", f"reboot of {victim.node}")
+    yield drop_in
+    if not _has_several_links(victim):
+        yield make_remedy("second-link", f"links of {victim.node}")
 
 
 def _has_several_links(victim: Victim) -> bool:
-    configured: Sequence[object] = victim.failure.store.settings("corosync.conf", "nodelist.node[%].ring1_addr")
+    configured = victim.failure.store.settings("corosync.conf", "nodelist.node[%].ring1_addr")
     return bool(configured) or any(bound.link for bound in list_bound_addresses(victim.failure.store, victim.node))

@@ -1,0 +1,111 @@
+"""A site's own unit is the cause only if something that it names ties it to the failure."""
+
+import pytest
+
+from pcmklog.incidents.diagnosis.suspects.ordering.lacks import UsedThing
+from pcmklog.incidents.diagnosis.suspects.ordering.ties import names_thing
+from pcmklog.report import render
+from tests.incidents.diagnosis.scenes import fail_monitor, operate, tell
+from tests.incidents.diagnosis.suspects.test_ordering import NO_FILE, boot, shut_down, systemd
+from tests.support.diagnosis import line
+from tests.support.paths import ROOT
+from tests.support.reports import sample_report
+
+NO_ADDRESS = "widgetd[700]: bind to 198.51.100.7:80 failed: Cannot assign requested address"
+STARTING = systemd(1002, "Starting prep.service - Site preparation...", "Starting other.service - Other work...")
+BOTH_LATE = boot(1000, "Finished other.service - Other work.", "Finished prep.service - Site preparation.")
+
+
+@pytest.mark.parametrize(
+    ("text", "kind", "value", "is_named"),
+    [
+        ("mounted /srv/shop", "path", "/srv/shop/a.db", True),
+        ("mounted /srv/shopping", "path", "/srv/shop/a.db", False),
+        ("cleaning /var/lib", "path", "/var/lib/shop/a.db", False),
+        ("socket /var/run/t/api.sock ready", "path", "/run/t/api.sock", True),
+        ("route to 192.0.2.0/24 added", "address", "192.0.2.7", True),
+        ("default route 0.0.0.0/0", "address", "192.0.2.7", False),
+        ("reached 192.0.2.70", "address", "192.0.2.7", False),
+        ("accepting on 127.0.0.1:7000", "port", "7000", True),
+        ("loaded 7000 keys on port 70001", "port", "7000", False),
+        ("serving the zone corp.example", "host", "db.corp.example", True),
+        ("contacting ntp.corp.example", "host", "db.corp.example", False),
+        ("Studio network on eth1", "device", "eth1", True),
+        ("Studio network on eth10", "device", "eth1", False),
+    ],
+)
+def test_a_text_names_a_thing_or_what_contains_it(text, kind, value, is_named):
+    assert names_thing(text, UsedThing(kind, value)) is is_named
+
+
+def name_units(told, *roles):
+    return {unit for unit in ("prep.service", "other.service") for text in told.said(*roles) if unit in text}
+
+
+def test_of_two_late_units_the_one_that_logs_the_path_is_the_cause(tmp_path):
+    ready = line(1059, "prep[9]: attached /srv/my-shop")
+    told = tell(tmp_path, *STARTING, *operate(1010, "start", "error", NO_FILE), ready, *BOTH_LATE)
+    assert name_units(told, "cause", "candidate") == {"prep.service"} == name_units(told, "cause")
+
+
+def test_a_unit_that_only_complains_about_the_path_is_not_its_provider(tmp_path):
+    complaint = line(1059, "prep[9]: cannot open /srv/my-shop/orders.db: No such file or directory")
+    told = tell(tmp_path, *STARTING, *operate(1010, "start", "error", NO_FILE), complaint, *BOTH_LATE)
+    assert not name_units(told, "cause")
+
+
+def test_a_late_network_unit_that_names_no_address_is_only_a_candidate(tmp_path):
+    late = boot(1000, "Finished prep.service - Backup network.")
+    told = tell(tmp_path, *operate(1010, "start", "error", NO_ADDRESS), *late)
+    assert (name_units(told, "cause"), name_units(told, "candidate")) == (set(), {"prep.service"})
+
+
+def test_a_start_that_still_fails_with_the_unit_ready_was_no_race(tmp_path):
+    failures = *operate(1010, "start", "error", NO_FILE), *operate(1100, "start", "error", NO_FILE)
+    told = tell(tmp_path, *STARTING, *failures, line(1059, "prep[9]: attached /srv/my-shop"), *BOTH_LATE)
+    assert not name_units(told, "cause")
+
+
+def test_a_unit_that_a_running_service_did_without_is_not_missing(tmp_path):
+    earlier = *boot(100, "Finished prep.service - Mount /srv/my-shop."), *systemd(900, "Stopped prep.service.")
+    later = *boot(1000, "Finished other.service - Other work."), *operate(1100, "start", "ok")
+    told = tell(tmp_path, *earlier, *later, line(2000, NO_FILE), fail_monitor(2001, "error"))
+    assert not name_units(told, "cause", "candidate")
+
+
+def test_a_stop_that_fails_in_a_shutdown_names_the_unit_that_took_its_path_away(tmp_path):
+    stops = "Stopping other.service - Other work...", "Stopping prep.service - Mount /srv/my-shop..."
+    told = tell(tmp_path, *shut_down(2000, *stops), *operate(2001, "stop", "error", NO_FILE))
+    assert name_units(told, "cause", "candidate") == {"prep.service"} == name_units(told, "cause")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("name", "cause", "fix"),
+    [
+        ("late-socket", "`firstrun.service` was not ready at boot", "After=firstrun.service"),
+        ("route-dropped", "an ordering cycle kept `wan-uplink.service` from starting", "closes the cycle"),
+        ("secret-not-enabled", "`tandem-agent.service` was not started at boot", "enable tandem-agent.service"),
+        (
+            "secret-not-ready",
+            "`dispatch-credentials.service` was reported as started",
+            "test -e /run/dispatch/pdu.pass",
+        ),
+        (
+            "corosync-dropped",
+            "ordering cycle between `corosync.service`, `discovery-agent.service`",
+            "closes the cycle",
+        ),
+        ("required-unit-stopped", "together with `site-setup.service`", "with a `Wants=` line"),
+    ],
+)
+def test_the_title_of_a_recorded_fault_names_its_unit(name, cause, fix):
+    postmortem = render(sample_report(ROOT / f"sample_logs/ordering/{name}.tar.xz"), "postmortem")
+    assert cause in postmortem.splitlines()[0]
+    assert fix in postmortem.partition("## What to do")[2]
+
+
+@pytest.mark.slow
+def test_a_fault_is_not_over_before_pacemaker_has_started():
+    postmortem = render(sample_report(ROOT / "sample_logs/ordering/late-socket.tar.xz"), "postmortem")
+    assert "The fault was over by 17:37:03." in postmortem
