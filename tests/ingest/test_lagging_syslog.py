@@ -100,8 +100,9 @@ def test_a_healthy_boot_with_late_lines_has_no_incident():
     assert sample_report(SAMPLES / "boots/late-syslog.tar.xz")["incidents"] == []
 
 
-def test_a_journal_keeps_its_times(tmp_path):
-    store = loaded(tmp_path, {"n1/journal.log": write_syslog([(30.5, BOOTED), (30.25, RSYSLOG), (40, BOOTED)])})
+@pytest.mark.parametrize("name", ["journal.log", "systemctl_status_--all"])  # the latter is sorted by unit
+def test_a_journal_keeps_its_times(tmp_path, name):
+    store = loaded(tmp_path, {f"n1/{name}": write_syslog([(30.5, BOOTED), (30.25, RSYSLOG), (40, BOOTED)])})
     assert [row.ts % 60 for row in store.rows("select ts from event order by id")] == [30.25, 30.5, 40]
 
 

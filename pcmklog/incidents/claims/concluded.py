@@ -148,6 +148,7 @@ class UnitStartedLate(UnitOutOfOrder):
     """After a boot, a unit was not available when a resource or a daemon failed."""
 
     how: Lateness = "late"
+    missed_at: float | None = None  # when the resource failed without it
 
 
 class FileDiffers(Claim):
@@ -242,6 +243,13 @@ Conclusion = (
     | UnitStoppedFirst | UnitStartedLate | FileDiffers | ParameterChanged | RuledOut | EffectStands
     | OperationWasSlow | WrongNodeFenced | ReleasesDiffer | KnownProblem | TookOverUnfenced
 )  # fmt: skip
+
+
+def date_statement(claim: Claim) -> float | None:
+    """Return when a claim held.  A late unit did harm while it was missing, and its line only shows the end of that."""
+    if isinstance(claim, UnitStartedLate) and claim.at is not None and claim.missed_at is not None:
+        return min(claim.at, claim.missed_at)
+    return claim.at
 
 
 def name_entry(claim: Claim) -> str:

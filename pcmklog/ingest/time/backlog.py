@@ -19,7 +19,7 @@ create temp table backlog_start as
 select f.id, f.source, f.line, f.node, f.logged, f.pid, r.kind = 'syslog.started' as is_of_syslog
 from raw_event r join fact f using (source, line) join source s on s.id = f.source
 where r.kind in ('syslog.started', 'corosync.started') and s.format like 'syslog%' and f.digits >= 0
-  and not contains(parse_filename(s.path), 'journal')  -- it has the time at which each line was sent
+  and not regexp_matches(parse_filename(s.path), 'journal|systemctl')  -- these have the time at which a line was sent
   and f.source not in (from upwards)
 """
 RESTORE_ORDER = Query(

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, cast
 
-from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.concluded import UnitStartedLate
+from pcmklog.incidents.claims.concluded import date_statement
 from pcmklog.incidents.claims.observed import PrimaryLost
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.incident_report import IncidentReport
@@ -75,13 +74,6 @@ def _describe_takeover(claim: PrimaryLost) -> TakeoverRow:
     }
 
 
-def _date_statement(claim: AnyClaim, report: IncidentReport) -> float | None:
-    """Return when a claim held: a late unit did harm while it was missing, and its line only shows the end of that."""
-    if isinstance(claim, UnitStartedLate) and claim.at is not None and report.root.at is not None:
-        return min(claim.at, report.root.at)
-    return claim.at
-
-
 def _describe_diagnosis(report: IncidentReport) -> DiagnosisRow | None:
     if (diagnosis := report.diagnosis) is None:
         return None
@@ -91,7 +83,7 @@ def _describe_diagnosis(report: IncidentReport) -> DiagnosisRow | None:
                 "role": claim.role,
                 "grade": grade,
                 "basis": claim.basis,
-                "at": format_iso(_date_statement(claim, report)),
+                "at": format_iso(date_statement(claim)),
                 "node": claim.node,
                 "text": describe_claim(claim),
                 "evidence": [cast("EvidenceRow", build_evidence_row(line))]

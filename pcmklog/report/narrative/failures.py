@@ -58,9 +58,10 @@ def list_course(case: IncidentContext, stated: Sequence[Finding]) -> list[DatedS
 
 def date_failure(case: IncidentContext, failure: Finding) -> float:
     """Return the time by which the sentence on a failure is sorted."""
-    shown = coalesce(case.date_finding(failure), -inf)
+    shown: float = coalesce(case.date_finding(failure), -inf)
     if failure is case.first_failure and is_inferred(failure):  # the crash of a node is logged only at its next boot
-        return min(shown, coalesce(failure.at, shown), *(entry.ts for entry in case.fencing_entries))
+        inferred = shown if failure.at is None else failure.at
+        return min(shown, inferred, *(entry.ts for entry in case.fencing_entries))
     return shown
 
 

@@ -75,7 +75,8 @@ def draw_values(dice: Random, table: Mapping[str, Any]) -> dict[str, str]:
 
 def draw_style(dice: Random, *, early: bool) -> str:
     """Return a way to start, which reports readiness either too early or correctly."""
-    return dice.choice([name for name, style in WORDINGS["styles"].items() if style["early"] == early])
+    names: list[str] = [name for name, style in WORDINGS["styles"].items() if style["early"] == early]
+    return dice.choice(names)
 
 
 def draw_unit(

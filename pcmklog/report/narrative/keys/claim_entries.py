@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from pcmklog.incidents.claims import AnyClaim
-from pcmklog.incidents.claims.concluded import Conclusion, RuledOut
+from pcmklog.incidents.claims.concluded import Conclusion, RuledOut, date_statement
 from pcmklog.incidents.claims.observed import CommandRun, Found, ProgramLogged
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.incident_report import IncidentReport
@@ -34,7 +34,7 @@ def make_claim_entry(report: IncidentReport, claim: AnyClaim, prose: Prose, *, h
         text,
         [line._asdict() | {"node": node}] if line else [],
         quote=wording.flatten_text(quote),
-        at=format_iso(claim.at),
+        at=format_iso(date_statement(claim)),
         finding=claim.finding.id if claim.finding else None,
         basis=claim.basis,
     )

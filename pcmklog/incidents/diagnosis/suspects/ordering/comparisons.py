@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
+from functools import partial
 from math import inf
 
 from pcmklog.incidents.claims.base import cite
@@ -190,7 +191,7 @@ def _misses_address_later(store: Store, phase: Phase, ready: float) -> bool:
 
 
 def _suspect_units(failure: Failure, need: Need, phase: Phase, name: str, lack: Lack | None) -> Suspect:
-    kind = UnitStartedLate if phase.kind == "boot" else UnitStoppedFirst
+    kind = partial(UnitStartedLate, missed_at=failure.at) if phase.kind == "boot" else partial(UnitStoppedFirst)
     victim = Victim(failure, name, PACEMAKER if failure.is_operation else COROSYNC, phase.node, failure.at, (), ())
     is_repaired = need.is_proven and was_in_order_later(failure, need.jobs[0].key, phase)
     claims = tuple(

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from pcmklog.incidents.claims.base import cite
-from pcmklog.incidents.claims.concluded import conclude
+from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
 from pcmklog.incidents.diagnosis.questions import REACTION_S, SLACK_S, Case, WhoRanUnit
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
@@ -61,7 +61,9 @@ def _suspect_dependency(
     entry = "stopped-with-unit" if question.has_ended else "started-by-unit"
     values = {"unit": unit, "other": step.name, "resource": resource, "directive": dependency.directive}
     support = cite("inferred", step.proof, min(step.ts, question.at), step.node)
-    claim = conclude(entry, support, None, has_failed=dependency.has_failed, **values)
+    claim = Concluded(
+        kind=entry, values=(*values.items(), ("has_failed", "yes" if dependency.has_failed else "")), **support
+    )
     claim = replace(claim, evidence=(step.proof, *filter(None, [dependency.line])))
     findings = (finding for finding in case.findings if finding.extra.get("unit") == question.unit)
     remedy = make_remedy(entry, next(findings, resource), values | {"node": step.node, "name": step.name})

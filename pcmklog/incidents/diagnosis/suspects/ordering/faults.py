@@ -115,6 +115,7 @@ def _suspect_late(victim: Victim) -> Suspect | None:
 def _claim_late(victim: Victim, unit: LateUnit, *, is_proven: bool) -> UnitStartedLate:
     claim = UnitStartedLate(
         how=unit.how,
+        missed_at=min(victim.at, victim.failure.at),
         **_describe_tie(victim, unit.tie, is_proven=is_proven),
         **cite("inferred", unit.proof, unit.at, victim.node),
     )

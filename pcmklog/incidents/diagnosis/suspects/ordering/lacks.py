@@ -151,7 +151,8 @@ def list_daemon_things(store: Store, daemon: str, node: str) -> Iterator[UsedThi
 def list_link_things(store: Store, node: str) -> Iterator[UsedThing]:
     """Yield the interfaces and addresses of a node's Corosync links, and the addresses of its peers."""
     files = read_files(store, "corosync.conf")
-    own = {bound.address: (bound.proof,) for bound in list_bound_addresses(store, node) if not bound.is_loopback}
+    bound = (address for address in list_bound_addresses(store, node) if not address.is_loopback)
+    own: dict[str, tuple[Line, ...]] = {address.address: (address.proof,) for address in bound}
     peers: dict[str, tuple[Line, ...]] = {}
     for file in [file for file in files if file.node == node] or files[:1]:
         for entry in list_nodes(file):

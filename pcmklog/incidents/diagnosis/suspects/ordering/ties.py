@@ -95,7 +95,7 @@ def tie_unit(unit: SurveyedUnit, things: Sequence[UsedThing], lacks: Sequence[La
     ties = [tie for thing in wanted if (tie := _tie_to_thing(unit, thing, own_lack))]
     if load_lacks()["address"] in lacks:
         ties += _list_ties_to_subnet(unit, wanted)
-    if own_lack and not _provides_other_thing(unit, own_lack):
+    if own_lack and not (wanted and _provides_other_thing(unit, own_lack)):
         ties.append(Tie(unit, Strength.INFERRED if own_lack.is_single else Strength.SIMILAR, None, lack=own_lack))
     return max(ties, key=lambda tie: tie.rank, default=None)
 
