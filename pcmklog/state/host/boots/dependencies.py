@@ -84,8 +84,6 @@ def _is_other(step: UnitChange, unit: str) -> bool:
 
 def _is_adjacent(step: UnitChange, began: float, ended: float) -> bool:
     """Return whether a job began with another one, or directly after it, as it does if the two are ordered."""
-    if step.action in ("failed", "deactivated"):
-        return 0 <= began - step.ts <= AT_ONCE_S
     return min(abs(step.ts - began), abs(step.ts - ended)) <= AT_ONCE_S
 
 

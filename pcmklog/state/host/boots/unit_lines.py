@@ -87,7 +87,7 @@ def _map_processes(lines: Sequence[LogLine], jobs: Sequence[UnitJob]) -> dict[Pr
     for job in jobs:
         if job.began < job.done < inf and (last := _find_last_message(lines, job)):
             is_stop = job.step.action in ("stopping", "stopped")
-            if is_stop or first_times[last.program, last.pid] >= job.began:
+            if is_stop or first_times[last.program, last.pid] >= floor(job.began):
                 at_end[last.program, last.pid].add(job.key)
         if job.step.action in ("starting", "started", "finished"):
             for process in _list_new_processes(lines, job, first_times):
@@ -102,7 +102,8 @@ def _narrow(at_beginning: set[str], at_end: set[str]) -> set[str]:
 
 def _find_last_message(lines: Sequence[LogLine], job: UnitJob) -> LogLine | None:
     """Return the message that directly precedes the end of a job."""
-    near = _select_between(lines, max(job.began, job.done - ADJACENT_S), job.done)
+    until = job.done if job.done % 1 else job.done + ADJACENT_S  # another log may have fractions of a second
+    near = _select_between(lines, floor(max(job.began, job.done - ADJACENT_S)), until)
     end = job.step.proof
     is_end_cited = job.step.ts == job.done
     earlier = [line for line in near if not (is_end_cited and line.proof.source == end.source and line.proof > end)]

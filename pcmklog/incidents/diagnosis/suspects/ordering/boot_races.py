@@ -48,7 +48,10 @@ class _BootLog(NamedTuple):
 def find_late_units(victim: Victim) -> list[LateUnit]:
     """Return the units with the best tie to a failure, among those that were not available when it happened."""
     log = _read_boot(victim)
-    if log is None or _has_worked_between(victim, log.boot.began, victim.at - FALSE_START_S):
+    margin = FALSE_START_S if victim.failure.operation == "monitor" else 0.0
+    if log is None:
+        return []
+    if victim.failure.is_operation and _has_worked_between(victim, log.boot.began, victim.at - margin):
         return []
     late = [unit for tie in victim.list_ties() if (unit := _judge_unit(victim, log, tie))]
     if victim.lacks and not late:
@@ -87,6 +90,8 @@ def _read_boot(victim: Victim) -> _BootLog | None:
 def _judge_unit(victim: Victim, log: _BootLog, tie: Tie) -> LateUnit | None:
     """Return how a unit was late; None if it was there in time, or if the failure went on with the unit."""
     steps = [step for step in log.steps if step.name == tie.unit.key]
+    if any(step.action in ("stopping", "stopped") and step.ts <= victim.at for step in steps):
+        return None  # somebody stopped it after the boot
     job = next(iter(select_jobs(steps, "boot")), None)
     boot_ended = log.boot.ended or log.boot.began + BOOT_S
     if not steps or (steps[0].ts > max(victim.at, boot_ended + SLACK_S) and job):

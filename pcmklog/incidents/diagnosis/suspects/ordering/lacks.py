@@ -27,6 +27,7 @@ HOST_PARAMETER = re.compile(r"(?i)host|server|addr|^ip$|portal|url")
 HOST_NAME = re.compile(r"[A-Za-z][\w-]*(?:\.[\w-]+)*")
 DOMAIN_NAME = re.compile(r"(?<![\w./@-])[A-Za-z][\w-]*(?:\.[A-Za-z][\w-]*)+(?![\w/-])")
 CONFIGURED_PATHS = ("parameter", "data", "configured", "program")  # parts of a footprint
+QNETD_PORT = "5403"
 ENVIRONMENTS = ("/etc/default", "/etc/sysconfig")
 COROSYNC_SETTINGS = {
     "corosync": ("totem.keyfile", "logging.logfile"),
@@ -142,7 +143,9 @@ def list_daemon_things(store: Store, daemon: str, node: str) -> Iterator[UsedThi
         for path in COROSYNC_SETTINGS.get(daemon, ()):
             if value := file.get(path):
                 yield _name_setting(value, (*file.locate(path),))
-    if daemon == "corosync":
+    if daemon == "corosync-qdevice":
+        yield UsedThing("port", next((file.get("quorum.device.net.port") for file in files), "") or QNETD_PORT)
+    elif daemon == "corosync":
         yield from list_link_things(store, node)
     elif daemon == "sbd":
         yield from (UsedThing("path", disk) for disk in list_sbd_disks(store, node))

@@ -4,14 +4,15 @@ from __future__ import annotations
 
 import posixpath
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from enum import IntEnum
 from ipaddress import ip_address, ip_network
+from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.incidents.diagnosis.suspects.ordering.lacks import Lack, UsedThing, load_lacks
-from pcmklog.incidents.diagnosis.suspects.owners.units import COMMON_STEMS, LOOPBACK
+from pcmklog.incidents.diagnosis.suspects.owners.units import COMMON_STEMS
 from pcmklog.incidents.failures.reasons import list_named_things
 from pcmklog.incidents.failures.subjects import find_stems
 from pcmklog.parsers.software.facts import list_port_units
@@ -28,7 +29,36 @@ STANDARD_PATH = re.compile(
 NETWORK = re.compile(r"(?<![\w.:/])[\da-fA-F.:]{3,45}/\d{1,3}\b")
 WAITER = re.compile(r"wait-(?:online|for)")  # such a unit names what it waits for, but does not provide it
 SMALLEST_PREFIX = 8  # a wider network contains almost any address
-PATH_STEMS = frozenset({"data", "conf", "config", "sock", "site", "share", "disk", "mapper", "corosync", "pacemaker"})
+GENERAL_WORDS = frozenset(
+    [
+        "data",
+        "conf",
+        "config",
+        "sock",
+        "site",
+        "share",
+        "mapper",
+        "corosync",
+        "pacemaker",
+        "agent",
+        "current",
+        "live",
+        "resource",
+        "client",
+        "internal",
+        "example",
+        "test",
+        "prod",
+        "node",
+        "host",
+        "main",
+        "base",
+        "cache",
+        "temp",
+    ]
+)
+"""Stems that occur in many paths and names."""
+LONG_WORD = 6  # letters, from which a word is also recognised at the beginning of a longer name
 
 
 class Strength(IntEnum):
@@ -82,22 +112,62 @@ class Tie(NamedTuple):
             return ""
         if self.is_of_subnet:
             return "an address that it names in the same network"
-        if self.texts:
-            return "its description"
-        return "its name" if self.thing else "its name, description or messages"
+        if any(text.origin == "mount" for text in self.texts):
+            return "the end of that mount during its stop"
+        return "its description" if self.texts else "its name, description or messages"
 
 
-def tie_unit(unit: SurveyedUnit, things: Sequence[UsedThing], lacks: Sequence[Lack]) -> Tie | None:
-    """Return the best tie of a unit.  If the error shows a kind of lack, only things of that kind count."""
+def tie_units(
+    units: Iterable[SurveyedUnit], things: Sequence[UsedThing], lacks: Sequence[Lack], own_names: Iterable[str]
+) -> list[Tie]:
+    """Return the best tie of each unit that has one.  If the error shows a kind of lack, only such things count.
+
+    The `own_names` of the failed service occur in the names of its helpers too, so they identify no provider.
+    """
     kinds = {kind for lack in lacks for kind in lack.things}
     wanted = [thing for thing in things if (not lacks or thing.kind in kinds) and not _is_common(thing)]
-    own_lack = next((lack for lack in lacks if _provides_kind(unit, lack)), None)
-    ties = [tie for thing in wanted if (tie := _tie_to_thing(unit, thing, own_lack))]
+    own_words = {word for name in own_names for word in _find_own_stems(name)}
+    ties = (max(_list_ties(unit, wanted, lacks, own_words), key=attrgetter("rank"), default=None) for unit in units)
+    return _weaken_ambiguous([tie for tie in ties if tie], wanted)
+
+
+def _list_ties(
+    unit: SurveyedUnit, things: Sequence[UsedThing], lacks: Sequence[Lack], own_words: set[str]
+) -> Iterator[Tie]:
+    own_lack = next((lack for lack in lacks or _guess_lacks(things) if _provides_kind(unit, lack)), None)
+    for thing in things:
+        yield from filter(None, [_tie_by_text(unit, thing, own_lack) or _tie_by_word(unit, thing, own_lack, own_words)])
     if load_lacks()["address"] in lacks:
-        ties += _list_ties_to_subnet(unit, wanted)
-    if own_lack and not (wanted and _provides_other_thing(unit, own_lack)):
-        ties.append(Tie(unit, Strength.INFERRED if own_lack.is_single else Strength.SIMILAR, None, lack=own_lack))
-    return max(ties, key=lambda tie: tie.rank, default=None)
+        yield from _list_ties_to_subnet(unit, things)
+    if own_lack and not (things and _provides_other_thing(unit, own_lack)):
+        is_identified = own_lack.is_single and own_lack in lacks
+        yield Tie(unit, Strength.INFERRED if is_identified else Strength.SIMILAR, None, lack=own_lack)
+
+
+def _guess_lacks(things: Sequence[UsedThing]) -> list[Lack]:
+    """Return what a service may lack that gives no reason, but whose configuration names an address or a host."""
+    kinds = {thing.kind for thing in things}
+    return [lack for lack in load_lacks().values() if lack.subject and kinds.intersection(lack.things)]
+
+
+def _weaken_ambiguous(ties: Sequence[Tie], things: Sequence[UsedThing]) -> list[Tie]:
+    """Return the ties, of which those are only similarities that do not single their unit out."""
+    of_kind = [tie for tie in ties if tie.lack and tie.lack.is_single and not WAITER.search(tie.unit.step.unit)]
+    by_word = [tie for tie in ties if tie.thing and not tie.texts and tie.strength is Strength.INFERRED]
+    is_error_specific = any(thing.is_in_error for thing in things)
+
+    def is_distinct(tie: Tie) -> bool:
+        if tie.thing is None:
+            return of_kind == [tie]
+        if not tie.texts:
+            return by_word == [tie]
+        if tie.thing.is_in_error:
+            return True
+        # Any monitoring tool may log an address or a path of the configuration.
+        is_provider = tie.lack is not None or any(text.origin != "log" for text in tie.texts)
+        return is_provider and not is_error_specific
+
+    return [tie if is_distinct(tie) else tie._replace(strength=Strength.SIMILAR) for tie in ties]
 
 
 def select_best(ties: Sequence[Tie]) -> list[Tie]:
@@ -109,21 +179,33 @@ def select_best(ties: Sequence[Tie]) -> list[Tie]:
 def _is_common(thing: UsedThing) -> bool:
     if thing.kind == "path":
         return not thing.value.startswith("/") or STANDARD_PATH.fullmatch(_normalize(thing.value)) is not None
-    return thing.value in ("0.0.0.0", "::", "lo") or LOOPBACK.fullmatch(thing.value) is not None  # noqa: S104
+    return thing.value in ("0.0.0.0", "::", "lo", "127.0.0.1", "::1", "localhost")  # noqa: S104
 
 
-def _tie_to_thing(unit: SurveyedUnit, thing: UsedThing, own_lack: Lack | None) -> Tie | None:
+def _tie_by_text(unit: SurveyedUnit, thing: UsedThing, own_lack: Lack | None) -> Tie | None:
     naming = tuple(text for text in unit.texts if names_thing(text.text, thing) or _is_mount_of(unit, text, thing))
-    if naming:
-        is_shown = any(text.origin != "description" for text in naming)
-        return Tie(unit, Strength.SHOWN if is_shown else Strength.INFERRED, thing, naming, own_lack)
-    words = _list_words(thing)
-    names = [stems for name in (unit.step.unit.partition("@")[0], *unit.programs) if (stems := _find_own_stems(name))]
-    if any(stems <= words for stems in names) and thing.is_in_error:
+    is_shown = any(text.origin in ("log", "file") for text in naming)
+    return Tie(unit, Strength.SHOWN if is_shown else Strength.INFERRED, thing, naming, own_lack) if naming else None
+
+
+def _tie_by_word(unit: SurveyedUnit, thing: UsedThing, own_lack: Lack | None, own_words: set[str]) -> Tie | None:
+    """Return the tie of a unit whose name has a word of a thing that the error names, as in /run/tokend/api.sock."""
+    if not thing.is_in_error:
+        return None
+    words = _find_own_stems(" ".join(list_port_units(thing.value)) if thing.kind == "port" else thing.value)
+    names = [unit.step.unit.rpartition(".")[0].partition("@")[0], *unit.programs]
+    joined = [re.sub(r"[\W_]", "", name.lower()) for name in names]
+    in_name = {word for word in words - GENERAL_WORDS if any(_is_part(word, name) for name in (*names, *joined))}
+    in_texts = (words - GENERAL_WORDS) & {word for text in unit.texts for word in _find_own_stems(text.text)}
+    if in_name - own_words or (own_lack and in_name):
         return Tie(unit, Strength.INFERRED, thing, lack=own_lack)
-    if thing.is_in_error and any(stems & words for stems in (*names, _find_own_stems(unit.step.description))):
-        return Tie(unit, Strength.INFERRED if own_lack else Strength.SIMILAR, thing, lack=own_lack)
-    return None
+    if own_lack and in_texts - own_words:
+        return Tie(unit, Strength.INFERRED, thing, lack=own_lack)
+    return Tie(unit, Strength.SIMILAR, thing, lack=own_lack) if in_name or in_texts else None
+
+
+def _is_part(word: str, name: str) -> bool:
+    return word in _find_own_stems(name) or (len(word) >= LONG_WORD and name.startswith(word))
 
 
 def _list_ties_to_subnet(unit: SurveyedUnit, things: Sequence[UsedThing]) -> Iterator[Tie]:
@@ -142,12 +224,6 @@ def _is_mount_of(unit: SurveyedUnit, text: UnitText, thing: UsedThing) -> bool:
     return bool(is_mount_point) and thing.kind == "path" and is_within(thing.value, text.text)
 
 
-def _list_words(thing: UsedThing) -> set[str]:
-    """Return the words in a thing that may be the name of its provider."""
-    text = " ".join(list_port_units(thing.value)) if thing.kind == "port" else thing.value
-    return _find_own_stems(text) - PATH_STEMS
-
-
 def _find_own_stems(name: str) -> set[str]:
     return {stem.removesuffix("d") for stem in find_stems(name) - COMMON_STEMS}
 
@@ -163,12 +239,6 @@ def _provides_other_thing(unit: SurveyedUnit, lack: Lack) -> bool:
     return "address" in lack.things and "path" not in lack.things and "address" in named
 
 
-def weaken_rivals(ties: Sequence[Tie]) -> list[Tie]:
-    """Return the ties of all units.  The kind of a unit identifies it only if no other unit is of that kind."""
-    of_kind = [tie for tie in ties if tie.lack and tie.lack.is_single and not WAITER.search(tie.unit.step.unit)]
-    return [tie if tie.thing or of_kind == [tie] else tie._replace(strength=Strength.SIMILAR) for tie in ties]
-
-
 def names_thing(text: str, thing: UsedThing) -> bool:
     """Return whether a text names a thing, or the directory, network or domain that contains it.
 
@@ -181,7 +251,10 @@ def names_thing(text: str, thing: UsedThing) -> bool:
         paths = (_normalize(value) for kind, value in list_named_things(text) if kind == "path" and value[0] == "/")
         return any(_share_directory(path, _normalize(thing.value)) for path in paths)
     if thing.kind == "port":
-        return re.search(rf"(?i)(?:\bport\W{{1,3}}|(?:[\d*\]]|localhost):){thing.value}(?![\w/:])", text) is not None
+        return (
+            re.search(rf"(?i)(?:\b(?:port|listen)\W{{1,3}}|(?:[\d*\]]|localhost):){thing.value}(?![\w/:])", text)
+            is not None
+        )
     if thing.kind == "address" and any(_is_in_network(thing.value, network) for network in NETWORK.findall(text)):
         return True
     spellings = _list_domains(thing.value) if thing.kind == "host" else [thing.value]
@@ -206,7 +279,7 @@ def _is_in_network(address: str, network: str) -> bool:
 
 
 def _list_domains(host: str) -> Iterator[str]:
-    """Yield a host name, and its domain if that has at least two labels."""
+    """Yield a host name, and each of its domains that has at least two labels."""
     yield host
-    if "." in (domain := host.partition(".")[2]):
-        yield domain
+    while "." in (host := host.partition(".")[2]):
+        yield host

@@ -15,7 +15,7 @@ from pcmklog.incidents.diagnosis.suspects.ordering.lacks import (
     list_used_things,
     load_lacks,
 )
-from pcmklog.incidents.diagnosis.suspects.ordering.ties import Tie, tie_unit, weaken_rivals
+from pcmklog.incidents.diagnosis.suspects.ordering.ties import Tie, tie_units
 from pcmklog.incidents.diagnosis.suspects.owners.units import is_foreign
 from pcmklog.state.host.boots.unit_jobs import name_mount
 from pcmklog.state.host.boots.unit_lines import read_failed_start
@@ -48,7 +48,9 @@ class Victim(NamedTuple):
     def list_ties(self) -> list[Tie]:
         """Return the ties of those units."""
         units = self.list_foreign_units() if self.things or self.lacks else ()
-        return weaken_rivals([tie for unit in units if (tie := tie_unit(unit, self.things, self.lacks))])
+        resource = self.failure.resource
+        own_names = [self.name, self.node, resource.parent, resource.agent_type] if resource else [self.name, self.node]
+        return tie_units(units, self.things, self.lacks, own_names)
 
     def waits_for(self, step: UnitChange) -> bool:
         """Return whether the unit files in the bundle already order a unit before the daemon."""
