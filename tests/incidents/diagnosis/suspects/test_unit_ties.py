@@ -7,6 +7,7 @@ from pcmklog.incidents.diagnosis.suspects.ordering.ties import names_thing
 from pcmklog.report import render
 from tests.incidents.diagnosis.scenes import fail_monitor, operate, tell
 from tests.incidents.diagnosis.suspects.test_ordering import NO_FILE, boot, shut_down, systemd
+from tests.rules.checks.cibs import primitive
 from tests.support.diagnosis import line
 from tests.support.paths import ROOT
 from tests.support.reports import sample_report
@@ -109,3 +110,17 @@ def test_the_title_of_a_recorded_fault_names_its_unit(name, cause, fix):
 def test_a_fault_is_not_over_before_pacemaker_has_started():
     postmortem = render(sample_report(ROOT / "sample_logs/ordering/late-socket.tar.xz"), "postmortem")
     assert "The fault was over by 17:37:03." in postmortem
+
+
+def test_a_unit_that_provides_another_path_of_the_same_application_is_not_the_cause(tmp_path):
+    error = "widgetd[700]: cannot open /run/payroll-keys/agent: No such file or directory"
+    ready = line(1059, "prep[9]: mounted /srv/payroll-archive")
+    told = tell(tmp_path, *STARTING, *operate(1010, "start", "error", error), ready, *BOTH_LATE)
+    assert not name_units(told, "cause")
+
+
+def test_a_tool_that_logs_a_configured_address_is_not_its_provider(tmp_path):
+    front = primitive("shop", "ocf:heartbeat:IPaddr2", {"ip": "198.51.100.7"})
+    report = line(1059, "prep[9]: sent the report on 198.51.100.7")
+    told = tell(tmp_path, *STARTING, *operate(1010, "start", "error"), report, *BOTH_LATE, resources=front)
+    assert not name_units(told, "cause")

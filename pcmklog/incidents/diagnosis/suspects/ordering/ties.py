@@ -196,7 +196,9 @@ def _tie_by_word(unit: SurveyedUnit, thing: UsedThing, own_lack: Lack | None, ow
     names = [unit.step.unit.rpartition(".")[0].partition("@")[0], *unit.programs]
     joined = [re.sub(r"[\W_]", "", name.lower()) for name in names]
     in_name = {word for word in words - GENERAL_WORDS if any(_is_part(word, name) for name in (*names, *joined))}
-    in_texts = (words - GENERAL_WORDS) & {word for text in unit.texts for word in _find_own_stems(text.text)}
+    # A word in another path shows only that the unit works on another thing of the same application.
+    prose = " ".join(word for text in unit.texts for word in text.text.split() if "/" not in word)
+    in_texts = (words - GENERAL_WORDS) & _find_own_stems(prose)
     if in_name - own_words or (own_lack and in_name):
         return Tie(unit, Strength.INFERRED, thing, lack=own_lack)
     if own_lack and in_texts - own_words:

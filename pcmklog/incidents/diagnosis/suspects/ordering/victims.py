@@ -48,8 +48,8 @@ class Victim(NamedTuple):
     def list_ties(self) -> list[Tie]:
         """Return the ties of those units."""
         units = self.list_foreign_units() if self.things or self.lacks else ()
-        resource = self.failure.resource
-        own_names = [self.name, self.node, resource.parent, resource.agent_type] if resource else [self.name, self.node]
+        resource, cib = self.failure.resource, self.failure.cib
+        own_names = [self.node, *(cib.resources if cib else [self.name]), resource.agent_type if resource else ""]
         return tie_units(units, self.things, self.lacks, own_names)
 
     def waits_for(self, step: UnitChange) -> bool:
