@@ -201,7 +201,8 @@ def _tie_by_word(unit: SurveyedUnit, thing: UsedThing, own_lack: Lack | None, ow
     in_texts = (words - GENERAL_WORDS) & _find_own_stems(prose)
     if in_name - own_words or (own_lack and in_name):
         return Tie(unit, Strength.INFERRED, thing, lack=own_lack)
-    if own_lack and in_texts - own_words:
+    # A word such as "keys" shows the kind of a unit, so it cannot also single the unit out.
+    if own_lack and any(not re.search(own_lack.words, word) for word in in_texts - own_words):
         return Tie(unit, Strength.INFERRED, thing, lack=own_lack)
     return Tie(unit, Strength.SIMILAR, thing, lack=own_lack) if in_name or in_texts else None
 
