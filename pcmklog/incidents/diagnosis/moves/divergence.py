@@ -25,9 +25,7 @@ from pcmklog.store import Store
 def explain_divergence(case: Case, failure: Finding, claims: Sequence[AnyClaim]) -> Link | None:
     """Return the first divergence, unless the `claims` go deeper; an unknown line also yields to a known reason."""
     store, deeper = case.store, [*filter(is_root_cause, claims)]
-    if deeper and any(isinstance(claim, ACTS) and claim.role != "trigger" for claim in claims):
-        return None
-    if any(isinstance(claim, UnitOutOfOrder) for claim in deeper):  # it says why the thing in that line was missing
+    if _is_settled(claims, deeper):
         return None
     failure = replace(failure, node=failure.nodes[0]) if len(failure.nodes) == 1 else failure
     has_reason = any(gives_reason(claim) and classify_reason(getattr(claim, "quote", "")) for claim in claims)
@@ -47,6 +45,12 @@ def explain_divergence(case: Case, failure: Finding, claims: Sequence[AnyClaim])
     values = {name: text.replace("`", "'") for name, text in found.values.items()}
     remedy = Remedy(failure.node or "", step, values, failure=failure)
     return Link((claim,), remedies=(_offer_missing(store, remedy, found),))
+
+
+def _is_settled(claims: Sequence[AnyClaim], causes: Sequence[AnyClaim]) -> bool:
+    """Return whether a logged act proves a cause, or a late unit explains why something was missing."""
+    has_act = any(isinstance(claim, ACTS) and claim.role != "trigger" for claim in claims)
+    return (bool(causes) and has_act) or any(isinstance(claim, UnitOutOfOrder) for claim in causes)
 
 
 def _offer_missing(store: Store, remedy: Remedy, found: Divergence) -> Remedy:

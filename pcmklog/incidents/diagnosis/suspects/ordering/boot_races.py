@@ -16,7 +16,7 @@ from pcmklog.model import Line
 from pcmklog.state.divergence.jobs import find_dropped_job
 from pcmklog.state.host.boots.boot_history import read_boot_history
 from pcmklog.state.host.boots.boot_spans import BOOT_S, Boot, list_boot_spans
-from pcmklog.state.host.boots.unit_jobs import select_jobs
+from pcmklog.state.host.boots.unit_jobs import UnitJob, select_jobs
 from pcmklog.state.host.boots.unit_survey import EARLY_S, WINDOW_S, UnitText
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.sequences.coverage import find_coverage
@@ -93,20 +93,30 @@ def _judge_unit(victim: Victim, log: _BootLog, tie: Tie) -> LateUnit | None:
     if any(step.action in ("stopping", "stopped") and step.ts <= victim.at for step in steps):
         return None  # somebody stopped it after the boot
     job = next(iter(select_jobs(steps, "boot")), None)
-    boot_ended = log.boot.ended or log.boot.began + BOOT_S
-    if not steps or (steps[0].ts > max(victim.at, boot_ended + SLACK_S) and job):
-        late = _find_missed_start(victim, log, tie)
-        late = late._replace(started=job.step) if late and job else late
-    elif job and job.done >= victim.at and steps[0].action != "failed" and not victim.waits_for(tie.unit.step):
-        late = LateUnit(tie, "late", job.done, job.step.proof)
-    elif job and victim.at - job.done <= READY_S and steps[-1].action != "failed":
-        late = _find_late_readiness(victim, log, tie, job.step)
-    else:
-        return None
+    late = _find_lateness(victim, log, tie, steps, job)
     available = job.done if job else inf
     if late and _fails_between(victim, max(late.at, available, victim.at) + SETTLED_S, log.until):
         return None
     return late
+
+
+def _find_lateness(
+    victim: Victim, log: _BootLog, tie: Tie, steps: Sequence[UnitChange], job: UnitJob | None
+) -> LateUnit | None:
+    """Return in which way a unit was late, given its steps in the boot and its first successful start."""
+    if not steps:
+        return _find_missed_start(victim, log, tie)
+    if job is None:
+        return None
+    boot_ended = log.boot.ended or log.boot.began + BOOT_S
+    if steps[0].ts > max(victim.at, boot_ended + SLACK_S):  # somebody started it afterwards
+        missed = _find_missed_start(victim, log, tie)
+        return missed._replace(started=job.step) if missed else None
+    if job.done >= victim.at and steps[0].action != "failed" and not victim.waits_for(tie.unit.step):
+        return LateUnit(tie, "late", job.done, job.step.proof)
+    if victim.at - job.done <= READY_S and steps[-1].action != "failed":
+        return _find_late_readiness(victim, log, tie, job.step)
+    return None
 
 
 def _find_missed_start(victim: Victim, log: _BootLog, tie: Tie) -> LateUnit | None:
@@ -127,12 +137,12 @@ def _find_missed_start(victim: Victim, log: _BootLog, tie: Tie) -> LateUnit | No
 
 def _find_late_readiness(victim: Victim, log: _BootLog, tie: Tie, started: UnitChange) -> LateUnit | None:
     """Return a unit that systemd called started, but that provided the missing thing only after the failure."""
+    if WAITER.search(tie.unit.step.unit):
+        return None
     said_before = {_strip_numbers(text.text) for text in _list_messages(victim, tie, log.boot.began, victim.at)}
     later = _list_messages(victim, tie, victim.at, min(started.ts + READY_S, log.until))
     news = [text for text in later if _strip_numbers(text.text) not in said_before]
     ready = next((text for text in news if text in tie.texts), None) or next(iter(news), None)
-    if WAITER.search(tie.unit.step.unit):
-        return None
     if ready:
         return LateUnit(tie, "unready", ready.ts or victim.at, ready.proof, started)
     has_announced = any(text.ts is not None and started.ts <= text.ts < victim.at for text in tie.texts)

@@ -15,31 +15,35 @@ from pcmklog.state.host.boots.dependencies import Dependency, list_start_depende
 from pcmklog.state.host.boots.unit_jobs import find_phase
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 from pcmklog.state.resources.outside.units import map_units
+from pcmklog.store import Store
 
 
 def list_enforced_dependencies(asked: tuple[Case, WhoRanUnit]) -> Iterator[Suspect]:
     """Yield the other unit whose stop or start systemd passed on to the unit of a resource."""
     case, question = asked
-    store, node, unit = case.store, question.node, f"{question.unit}.service"
-    units = map_units(store)
-    resource = next((name for name, own in units.items() if unit in own), None)
-    if node is None or resource is None:
+    unit = f"{question.unit}.service"
+    resource = next((name for name, own in map_units(case.store).items() if unit in own), None)
+    named = _list_commanded_units(case, question)
+    if question.node is None or resource is None or question.unit in named:
         return
-    phase, named = find_phase(store, node, question.at), _list_commanded_units(case, question)
-    if question.unit in named or (phase and phase.kind == "shutdown"):
-        return
-    find = list_stop_dependencies if question.has_ended else list_start_dependencies
-    found = find(store, node, unit, question.at)
-    if phase:  # a boot starts many units at once
-        found = [dependency for dependency in found if dependency.directive]
-    managed = {name for own in units.values() for name in own}
-    found = [dependency for dependency in found if dependency.directive or dependency.step.unit not in managed]
+    found = _list_candidates(case.store, question, question.node)
     commanded = [dependency for dependency in found if _name_service(dependency) in named]
     if len(chosen := commanded or found) == 1:
         only = chosen[0]
         is_exact = only.is_immediate and only.step.ts % 1 != 0  # within a whole second, two jobs can meet by chance
         is_proven = bool(only.directive or is_exact or commanded or only.step.action == "failed")
         yield _suspect_dependency(case, question, resource, only, is_proven=is_proven)
+
+
+def _list_candidates(store: Store, question: WhoRanUnit, node: str) -> list[Dependency]:
+    """Return the other units.  In a boot, and for the unit of another resource, only a declared dependency counts."""
+    phase = find_phase(store, node, question.at)
+    if phase and phase.kind == "shutdown":
+        return []
+    find = list_stop_dependencies if question.has_ended else list_start_dependencies
+    managed = {name for own in map_units(store).values() for name in own}
+    found = find(store, node, f"{question.unit}.service", question.at)
+    return [other for other in found if other.directive or not (phase or other.step.unit in managed)]
 
 
 def _list_commanded_units(case: Case, question: WhoRanUnit) -> Sequence[str]:

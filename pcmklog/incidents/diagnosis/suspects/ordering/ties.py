@@ -29,34 +29,10 @@ STANDARD_PATH = re.compile(
 NETWORK = re.compile(r"(?<![\w.:/])[\da-fA-F.:]{3,45}/\d{1,3}\b")
 WAITER = re.compile(r"wait-(?:online|for)")  # such a unit names what it waits for, but does not provide it
 SMALLEST_PREFIX = 8  # a wider network contains almost any address
-GENERAL_WORDS = frozenset(
-    [
-        "data",
-        "conf",
-        "config",
-        "sock",
-        "site",
-        "share",
-        "mapper",
-        "corosync",
-        "pacemaker",
-        "agent",
-        "current",
-        "live",
-        "resource",
-        "client",
-        "internal",
-        "example",
-        "test",
-        "prod",
-        "node",
-        "host",
-        "main",
-        "base",
-        "cache",
-        "temp",
-    ]
-)
+GENERAL_WORDS = frozenset({
+    "data", "conf", "config", "sock", "site", "share", "mapper", "corosync", "pacemaker", "agent", "current", "live",
+    "resource", "client", "internal", "example", "test", "prod", "node", "host", "main", "base", "cache", "temp",
+})  # fmt: skip
 """Stems that occur in many paths and names."""
 LONG_WORD = 6  # letters, from which a word is also recognised at the beginning of a longer name
 
@@ -64,8 +40,8 @@ LONG_WORD = 6  # letters, from which a word is also recognised at the beginning 
 class Strength(IntEnum):
     """How well a unit is tied to a failure."""
 
-    SIMILAR = 1  # It provides things of the missing kind, or its name occurs in a missing thing.
-    INFERRED = 2  # Its description names the thing, or its name and kind both fit.
+    SIMILAR = 1  # It provides things of the missing kind, or shares a word with a missing thing.
+    INFERRED = 2  # Its description names the thing, or a distinctive word of the thing singles it out.
     SHOWN = 3  # Its file or one of its messages names the thing.
 
 
