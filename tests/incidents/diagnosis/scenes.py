@@ -143,3 +143,17 @@ def set_pool(second, value, *, is_new=False):
 
 
 WORKED = *set_pool(50, "/srv/alpha", is_new=True), *operate(100, "start", "ok")
+
+
+def systemd(second, *said):
+    return [line(second, f"systemd[1]: {text}") for text in said]
+
+
+def boot(second, *ready, lasts=60):
+    """A boot that ends with these lines."""
+    return systemd(second + lasts, *ready, f"Startup finished in {lasts}s.")
+
+
+def shut_down(second, *said):
+    stopping = line(second, "pacemakerd[90]:  notice: Shutting down Pacemaker")
+    return [line(second, "systemd-logind[5]: System is rebooting."), stopping, *systemd(second, *said)]

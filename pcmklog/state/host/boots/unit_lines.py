@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import re
 from bisect import bisect_left, bisect_right
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from math import floor, inf
 from operator import attrgetter
@@ -17,12 +17,13 @@ from operator import attrgetter
 from pcmklog.parsers import daemons
 from pcmklog.state.host.boots.unit_jobs import UnitJob
 from pcmklog.state.host.boots.units import read_unit_changes
-from pcmklog.state.host.logs.lines import LogLine, read_lines
+from pcmklog.state.host.logs.lines import LogLine, read_line_at, read_lines
 from pcmklog.store import Store
 
 ADJACENT_S = 1.0  # between a message and the line of systemd that it belongs to
 NEAR_S = 30.0  # between the failure of a unit and the time of its finding
 EARLIER_S = 60.0  # before a start, in which other processes are seen
+AT_BEGINNING, BEFORE_END, DIRECTLY_BEFORE_END = 1, 2, 6  # points for the position of a message
 COMM_LENGTH = 15  # characters of a program's name that the kernel keeps
 OF_SYSTEM = re.compile(r"(?i)systemd.*|kernel|sudo|su|cron|crond|sshd.*|rsyslogd|dbus.*|ansible.*|\(.*\)")
 SHARED_PROGRAMS = re.compile(r"(?:ba|da)?sh|python[\d.]*|perl|env|ip|u?mount|sleep|root|logger")
@@ -32,14 +33,14 @@ Process = tuple[str, int | None]
 
 
 def attribute_lines(
-    lines: Sequence[LogLine], jobs: Sequence[UnitJob], programs: Mapping[str, Collection[str]]
+    store: Store, lines: Sequence[LogLine], jobs: Sequence[UnitJob], programs: Mapping[str, Collection[str]]
 ) -> dict[str, list[LogLine]]:
     """Return the lines of each unit by its key.  `programs` has the names that are known to belong to each unit."""
     messages = [line for line in lines if not (line.continues or _is_of_system_or_cluster(line.program))]
     owners = _map_named_programs(programs)
     owners |= _map_similar_programs({line.program for line in messages} - owners.keys(), jobs)
     unowned = [line for line in messages if line.program not in owners]
-    by_position = _map_processes(unowned, jobs)
+    by_position = _map_processes(store, unowned, jobs)
     units_by_program: dict[str, set[str]] = defaultdict(set)
     for (program, _), key in by_position.items():
         units_by_program[program].add(key)
@@ -68,36 +69,41 @@ def _map_named_programs(programs: Mapping[str, Collection[str]]) -> dict[str, st
 
 
 def _map_similar_programs(programs: Collection[str], jobs: Sequence[UnitJob]) -> dict[str, str]:
-    """Return the unit of each program whose name is that of one unit with a `d`, as in `tokend` and "Token store"."""
+    """Return the unit of each program whose name is the first word of one unit, as with `tokend` and "Token store"."""
     units: dict[str, set[str]] = defaultdict(set)
     for job in jobs:
         name = job.step.unit.rpartition(".")[0] or job.step.description.partition(" ")[0]
-        units[name.lower().removesuffix("d")].add(job.key)
+        units[name.lower().partition("-")[0].removesuffix("d")].add(job.key)
     similar = {program: units.get(program.lower().removesuffix("d"), set()) for program in programs}
     return {program: min(keys) for program, keys in similar.items() if len(keys) == 1}
 
 
-def _map_processes(lines: Sequence[LogLine], jobs: Sequence[UnitJob]) -> dict[Process, str]:
-    """Return the unit of each process whose lines are adjacent to the jobs of exactly one unit."""
+def _map_processes(store: Store, lines: Sequence[LogLine], jobs: Sequence[UnitJob]) -> dict[Process, str]:
+    """Return the unit of each process whose lines are closer to the jobs of one unit than to those of any other."""
     first_times: dict[Process, float] = {}
     for line in lines:
         first_times.setdefault((line.program, line.pid), line.ts)
-    at_end: dict[Process, set[str]] = defaultdict(set)
-    at_beginning: dict[Process, set[str]] = defaultdict(set)
+    points: dict[Process, Counter[str]] = defaultdict(Counter)
     for job in jobs:
-        if job.began < job.done < inf and (last := _find_last_message(lines, job)):
-            is_stop = job.step.action in ("stopping", "stopped")
-            if is_stop or first_times[last.program, last.pid] >= floor(job.began):
-                at_end[last.program, last.pid].add(job.key)
-        if job.step.action in ("starting", "started", "finished"):
-            for process in _list_new_processes(lines, job, first_times):
-                at_beginning[process].add(job.key)
-    candidates = {process: _narrow(at_beginning[process], at_end[process]) for process in first_times}
-    return {process: keys.pop() for process, keys in candidates.items() if len(keys) == 1}
+        is_stop = job.step.action in ("stopping", "stopped")
+        last = _find_last_message(lines, job) if job.done < inf else None
+        if last and (is_stop or first_times[last.program, last.pid] >= floor(job.began)):
+            points[last.program, last.pid][job.key] += BEFORE_END
+        if (writer := _find_preceding_writer(store, job)) and first_times.get(writer, -inf) >= floor(job.began):
+            points[writer][job.key] += DIRECTLY_BEFORE_END
+        for process in () if is_stop else _list_new_processes(lines, job, first_times):
+            points[process][job.key] += AT_BEGINNING
+    ranked = {process: counts.most_common(2) for process, counts in points.items()}
+    return {process: best[0] for process, (best, *second) in ranked.items() if best[1] > sum(dict(second).values())}
 
 
-def _narrow(at_beginning: set[str], at_end: set[str]) -> set[str]:
-    return (at_beginning & at_end) or at_end or at_beginning
+def _find_preceding_writer(store: Store, job: UnitJob) -> Process | None:
+    """Return who wrote the line before the end of a start in the same file.  Many jobs can end in the same second."""
+    end = job.step
+    if end.action not in ("started", "finished") or end.proof.line <= 1:
+        return None
+    line = read_line_at(store, end.proof._replace(line=end.proof.line - 1), end.ts, end.node)
+    return (line.program, line.pid) if line else None
 
 
 def _find_last_message(lines: Sequence[LogLine], job: UnitJob) -> LogLine | None:

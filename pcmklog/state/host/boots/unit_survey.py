@@ -89,7 +89,7 @@ def _survey(store: Store, node: str, at: float) -> list[SurveyedUnit]:
                 steps[job.key] = _add_name(store, job.step)
         lines = {line.proof: line for window in windows if jobs for line in read_lines(store, place, *window)}
         programs = {job.key: _list_programs(store, steps[job.key]) for job in jobs}
-        for key, own in attribute_lines(sorted(lines.values(), key=attrgetter("ts")), jobs, programs).items():
+        for key, own in attribute_lines(store, sorted(lines.values(), key=attrgetter("ts")), jobs, programs).items():
             messages[key] += own
     owned = {mount.key for own in mounts.values() for mount in own}
     return [_describe(store, key, step, messages[key], mounts[key]) for key, step in steps.items() if key not in owned]

@@ -13,7 +13,17 @@ from pcmklog.incidents.diagnosis.suspects.ordering.needs import (
 )
 from pcmklog.state.host.boots.unit_jobs import UnitJob, name_mount, select_jobs
 from pcmklog.state.host.boots.units import UnitChange
-from tests.incidents.diagnosis.scenes import PROOF, SHOP, fail_monitor, operate, start_corosync, tell
+from tests.incidents.diagnosis.scenes import (
+    PROOF,
+    SHOP,
+    boot,
+    fail_monitor,
+    operate,
+    shut_down,
+    start_corosync,
+    systemd,
+    tell,
+)
 from tests.rules.checks.cibs import primitive
 from tests.support.diagnosis import line
 
@@ -85,20 +95,6 @@ def test_an_old_systemd_names_a_mount_by_its_path_and_a_service_in_the_line_befo
 
 
 # ---------------------------------------------------------------------- whole logs
-
-
-def systemd(second, *said):
-    return [line(second, f"systemd[1]: {text}") for text in said]
-
-
-def boot(second, *ready, lasts=60):
-    """A boot that ends with these lines."""
-    return systemd(second + lasts, *ready, f"Startup finished in {lasts}s.")
-
-
-def shut_down(second, *said):
-    stopping = line(second, "pacemakerd[90]:  notice: Shutting down Pacemaker")
-    return [line(second, "systemd-logind[5]: System is rebooting."), stopping, *systemd(second, *said)]
 
 
 def mentions(told, name):

@@ -5,13 +5,13 @@ import pytest
 from pcmklog.incidents.diagnosis.suspects.ordering.lacks import UsedThing
 from pcmklog.incidents.diagnosis.suspects.ordering.ties import names_thing
 from pcmklog.report import render
-from tests.incidents.diagnosis.scenes import fail_monitor, operate, tell
-from tests.incidents.diagnosis.suspects.test_ordering import NO_FILE, boot, shut_down, systemd
+from tests.incidents.diagnosis.scenes import boot, fail_monitor, operate, shut_down, systemd, tell
 from tests.rules.checks.cibs import primitive
 from tests.support.diagnosis import line
 from tests.support.paths import ROOT
 from tests.support.reports import sample_report
 
+NO_FILE = "widgetd[700]: cannot open /srv/my-shop/orders.db: No such file or directory"
 NO_ADDRESS = "widgetd[700]: bind to 198.51.100.7:80 failed: Cannot assign requested address"
 STARTING = systemd(1002, "Starting prep.service - Site preparation...", "Starting other.service - Other work...")
 BOTH_LATE = boot(1000, "Finished other.service - Other work.", "Finished prep.service - Site preparation.")
@@ -124,3 +124,13 @@ def test_a_tool_that_logs_a_configured_address_is_not_its_provider(tmp_path):
     report = line(1059, "prep[9]: sent the report on 198.51.100.7")
     told = tell(tmp_path, *STARTING, *operate(1010, "start", "error"), report, *BOTH_LATE, resources=front)
     assert not name_units(told, "cause")
+
+
+def test_a_program_of_another_name_belongs_to_the_unit_whose_job_ends_in_the_next_line(tmp_path):
+    other, ready = (
+        systemd(1060, "Finished other.service - Other work."),
+        line(1060, "volctl[9]: /srv/my-shop is online"),
+    )
+    ends = *other, ready, *boot(1000, "Finished prep.service - Site preparation.")
+    told = tell(tmp_path, *STARTING, *operate(1010, "start", "error", NO_FILE), *ends)
+    assert name_units(told, "cause") == {"prep.service"}
