@@ -36,7 +36,7 @@ def told_of(name):
     ("name", "opening"),
     [
         ("corosync3-killed-and-fenced", "pcmk-3 was fenced because Corosync exited unexpectedly"),
-        ("corosync3-exec-failed", "pacemaker-attrd exited .* on pcmk-3 because .* process limit"),
+        ("corosync3-exec-failed", "pcmk-3 cannot run services because pacemaker-attrd .* process limit"),
         ("killed-and-no-forks", "p1 and vip were down because pacemaker-execd was killed on pcmk-2"),
         ("daemon-frozen", "p1 was down .* because pacemaker-based stopped responding on beaver"),
         ("old-release-refused", "pacemaker-controld exited .* because the Pacemaker feature set of fs-old"),
@@ -44,7 +44,7 @@ def told_of(name):
         ("unit-without-corosync", "pacemakerd .* on spool2 because Pacemaker was started while Corosync"),
         (
             "corosync-emptied",
-            "Corosync did not complete .* on enc3 because systemd could not execute /usr/sbin/corosync",
+            "enc3 cannot run services because systemd could not execute /usr/sbin/corosync",
         ),
         ("stop-refused-quorum-ignored", "Pacemaker blocked an attempt to stop Corosync on web1"),
     ],
@@ -139,7 +139,7 @@ def test_the_invariants_notice_their_breach():
         ("ordering-cycle", "not started at boot on arc2.* enabled archive-prep.* systemd-analyze", "No serious"),
         (
             "alone-until-address",
-            "stayed alone .* not proven: .* site-network.service was ready.*After=site-network",
+            "because site-network.service was not ready at boot.*After=site-network",
             "No serious|authkey",
         ),
         ("packaged-file-after-upgrade", "corosync.conf differs on nas2", "nas2 has rejoined|[Bb]oth nodes are online"),
