@@ -254,6 +254,7 @@ FORMS: dict[str, Form] = {
             "until until-also until-hazard until-unseen until-later until-stopped "
             "hazard unseen unseen-note unspelled guides runbooks"
         ),
+        other_manager=WORDS,
         standing=WORDS,
         unmet=WORDS,
         announcement=WORDS,

@@ -10,6 +10,7 @@ from pcmklog.state.procedures.model import Misstep, Work, WorkStep, load_step_ki
 from pcmklog.words import fill_placeholders, list_first, natural
 
 MAX_NAMES = 4
+LEFT_OFF = "<nodes> <was> shut down and later booted again"
 
 
 def name_work(work: Work) -> str:
@@ -19,7 +20,8 @@ def name_work(work: Work) -> str:
 
 def describe_procedure(work: Work) -> str:
     """Return what was done as a clause: `a and b were rebooted`."""
-    return _fill_work(work, work.procedure.clause)
+    was_left_off = all(mark.off_since is not None for mark in work.marks)
+    return _fill_work(work, LEFT_OFF if was_left_off else work.procedure.clause)
 
 
 def _fill_work(work: Work, template: str) -> str:
@@ -36,6 +38,8 @@ def _fill_work(work: Work, template: str) -> str:
 
 def describe_step(step: WorkStep, key: str = "text") -> str:
     """Return a step as a clause, or with the key `ended` how it was taken back; empty if that has no words."""
+    if step.off_since is not None and key == "text":
+        return f"{step.node} was booted"
     values = {"node": step.node, "subject": step.subject, "old": step.old, "new": step.new}
     return _fill(load_step_kinds()[step.kind].get(key, ""), values)
 

@@ -22,7 +22,7 @@ def test_the_reason_of_a_fencing_is_quoted_and_not_fetched(tmp_path):
     assert "web failed there" in told["cause"][0]["text"]
     assert told["impact"][0]["text"] == "Node n1 was fenced at 09:41:10."
     assert len(told["impact"]) == 1
-    assert [entry["text"] for entry in told["state"]] == ["The problem is not resolved."]
+    assert told["state"] == []  # the lines end before they could show a recovery
     [step] = told["actions"]
     assert "/var/log/messages" in step
     assert "will be fenced" not in step

@@ -22,6 +22,7 @@ CLUSTER_THING = compile_lazily(
     r"|\bha_dr_\w+ |\b(?:SAPHanaSR|susTkOver|susChkSrv|susCostOpt)\b|\bOCF_(?:RESKEY|ERR)_|\bocf-exit-reason:"
 )
 """A command or daemon of a cluster where it is typed or answers, an agent, a hook of SAP HANA, or a lock of pmxcfs."""
+PRODUCT = compile_lazily(r"(?i)\b(?:corosync|pacemaker)")
 OF_TOOL = compile_lazily(r"\b(?:pcsd|hawk|crmsh)(?:\[\d+\]:|(?:-\w+)?\.service: )")
 EXCEPTION = compile_lazily(r"(?:^|[\[:>] )\s*((?:\w+\.)*[A-Z]\w*(?:Error|Exception): .*?)(?: \])?\s*$")
 TROUBLE = compile_lazily(rf"(?i)(?<![\w=/-])(?:warning|segmentation fault|core dumped|{ERROR_WORDS})(?![\w=/-])")
@@ -35,5 +36,16 @@ def reports_trouble(line: str) -> bool:
 def is_about_cluster_trouble(lines: Sequence[str], *, is_of_tool: bool = False) -> bool:
     """Return whether lines are from a cluster's tool, or name one and report trouble; a manual or script is neither."""
     text = "\n".join(lines)
-    is_report = not (text.startswith("#!") or has_only_examples(text))
-    return is_report and (is_of_tool or (CLUSTER_THING.search(text) is not None and any(map(reports_trouble, lines))))
+    if _is_manual_or_script(text):
+        return False
+    return is_of_tool or (CLUSTER_THING.search(text) is not None and any(map(reports_trouble, lines)))
+
+
+def mentions_cluster_software(lines: Sequence[str]) -> bool:
+    """Return whether a text that is neither a manual nor a script mentions Corosync or Pacemaker."""
+    text = "\n".join(lines)
+    return PRODUCT.search(text) is not None and not _is_manual_or_script(text)
+
+
+def _is_manual_or_script(text: str) -> bool:
+    return text.startswith("#!") or has_only_examples(text)

@@ -106,16 +106,39 @@ def read_bundle(  # noqa: PLR0913 - all but three are optional
     scanner = Scanner(catalog, engine, jobs, bundle.bytes_total or LARGE_BUNDLE_BYTES, secrets)
     reader = _Reader(store, scanner, tick)
     with closing(scanner), _reduced_gc():
-        for member in bundle:
+        for member, by_hand, alone in _list_members(bundle):
             if bundle.kind == "sosreport":
                 scanner.allow_backlog()
-            by_hand = bundle.kind == "logs"
-            reader.read(member, by_hand=by_hand, alone=by_hand and member.path == bundle.name)
+            reader.read(member, by_hand=by_hand, alone=alone)
             tick()
         reader.complete_pending()
         reader.read_linked_configs(bundle.links)
         reader.complete_pending()
     reader.finish(bundle)
+
+
+def _list_members(bundle: Bundle) -> Iterator[tuple[Member, bool, bool]]:
+    """Yield each member with `by_hand` and `alone`, which are described at `Source`.
+
+    A short first file is held in memory until it is known whether another follows, so that a directory or archive with
+    one excerpt is read like the excerpt itself.
+    """
+    members = iter(bundle)
+    for first in islice(members, 1):
+        by_hand, is_whole_input = bundle.kind == "logs", first.path == bundle.name
+        if is_whole_input or not by_hand:
+            yield first, by_hand, by_hand and is_whole_input
+            break
+        head = first.stream.read(HEAD_BYTES)
+        if len(head) == HEAD_BYTES or is_journal(head):
+            yield replace(first, stream=cast("IO[bytes]", PeekableStream(head, first.stream))), True, False
+            break
+        second = next(members, None)
+        yield replace(first, stream=BytesIO(head), file=None), True, second is None
+        if second is not None:
+            yield second, bundle.kind == "logs", False
+    for member in members:
+        yield member, bundle.kind == "logs", False
 
 
 @contextmanager

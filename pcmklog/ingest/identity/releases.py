@@ -35,6 +35,8 @@ select node, template, daemon, subsystem, min(id) as event
 from event where node is not null and template >= 0
 group by all order by node, event
 """
+KNET_LINES = "select node, min(id) as event from event where node is not null and subsystem = 'KNET' group by node"
+FIRST_WITH_KNET = (3, 0, 0)  # of Corosync
 PACKAGES = Query(
     requires="setting:packages",
     sql="""
@@ -177,8 +179,14 @@ def _read_used_wordings(store: Store, catalog: Catalog) -> dict[tuple[str, str],
         if template is None:
             continue
         product = PRODUCTS[template.product]
-        if product in _list_products(row):
+        # libknet shares some wordings with the code of Corosync 2 that it replaced.
+        is_of_library = row.subsystem == "KNET" and ranges(template.versions)[-1][1] < FIRST_WITH_KNET
+        if product in _list_products(row) and not is_of_library:
             used[row.node, product].setdefault(template.versions, row.event)
+    for row in store.rows(KNET_LINES):
+        own = used[row.node, "corosync"]
+        if all(ranges(versions)[0][0] < FIRST_WITH_KNET for versions in own):
+            own[f"{_format_version(FIRST_WITH_KNET)}-"] = row.event
     return used
 
 

@@ -30,6 +30,8 @@ AGAIN = re.compile(r"activating \(auto-restart\)(?: \(Result: (?P<result>[^)]*)\
 RESULTS = {"exited": "exit-code", "killed": "signal", "dumped": "core-dump"}  # systemd's words for it
 CLEAN = ("exited, 0/SUCCESS", "exited, 0", "killed, TERM")
 PROCESS = re.compile(r"\s*(?:Main PID|Process): .*code=(?P<code>\w+), (?:status|signal)=(?P<status>[^)\s]+)\)")
+MEMBER = re.compile(r"[\s│|]*(?:[├└]─|[|`]-) *\d+ \"?(?:\S*/)?(?P<program>[\w.-]+)")  # of the unit's control group
+DAEMONS = {"pacemaker": "pacemakerd", "pacemaker_remote": "pacemaker-remoted"}  # the others are named like their unit
 
 
 def read(lines: Sequence[TextLine]) -> Snapshot | None:
@@ -45,6 +47,10 @@ def read(lines: Sequence[TextLine]) -> Snapshot | None:
                     line.number, "unit", unit or UNNAMED, state_now,
                     said=line.text, reason=f"it had been {state_now} for {turning['since']}", at=find_time(line.text),
                 )  # fmt: skip
+                unit = ""
+                continue
+            if state["state"] == "inactive" and _lists_daemon(unit, lines[at + 1 :]):
+                found.add(line.number, "unit", unit, "untracked", said=line.text)
                 unit = ""
                 continue
             again = AGAIN.search(line.text)  # it ended, and is started again and again
@@ -63,6 +69,16 @@ def name_unit(snapshot: Snapshot, command: str) -> None:
     """Name the unit of a state that was copied without its heading, if the command asks for a single one."""
     if asked := COMMAND.fullmatch(command):
         snapshot.facts = [one._replace(name=asked["unit"]) if one.name == UNNAMED else one for one in snapshot.facts]
+
+
+def _lists_daemon(unit: str, after: Sequence[TextLine]) -> bool:
+    """Return whether the main daemon of a unit is among the running processes that are listed below its state."""
+    for line in after:
+        if UNIT.match(line.text):
+            break
+        if (member := MEMBER.match(line.text)) and member["program"] == DAEMONS.get(unit, unit):
+            return True
+    return False
 
 
 def _ended(before: Sequence[TextLine], after: Sequence[TextLine]) -> str:

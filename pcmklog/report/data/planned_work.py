@@ -23,6 +23,7 @@ from pcmklog.report.narrative.keys.types import Entry, WorkEntry, WorkOutcome, m
 from pcmklog.report.narrative.lengths import spell_duration, spell_range
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.plan import Action, plan_actions
+from pcmklog.state.membership.missing_members import list_members_without_logs
 from pcmklog.state.nodes.unobserved import list_unobserved_periods
 from pcmklog.state.planned import list_interrupted
 from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, Work, WorkStep
@@ -123,7 +124,7 @@ def write_work_entry(store: Store, told: ToldWork, may_quote: LineFilter) -> Wor
         first, last = clock(work.began), clock(ended)
         period = f"At {first}" if first == last else f"From {first} to {last}"
         opening = f"{period}, {describe_procedure(work) or 'planned work was done'}."
-        cost = _describe_cost(store, told)
+        cost = [*_describe_halts(work), *_describe_cost(store, told)]
         text = " ".join((opening, *cost, *map(_describe_unobserved, unobserved), *_describe_outcome(told)))
         brief = " ".join((opening, *_describe_missteps(work)))
         steps = _write_steps(store, work, may_quote)
@@ -158,6 +159,19 @@ def _describe_unobserved(period: Span) -> str:
     return f"The logs do not show whether the services ran from {clock(since)} to {clock(until)}."
 
 
+def _describe_halts(work: Work) -> Iterator[str]:
+    for step in work.select("reboot"):
+        if step.off_since is not None:
+            yield f"{step.node} was off from {clock(step.off_since)} to {clock(step.ts)}."
+
+
+def _describe_no_outage(store: Store, work: Work) -> str:
+    """Return the cost of work that interrupted no logged service.  If the only node stops, nothing can run."""
+    if work.select("stop") and len(store.table("node")) == 1 and not list_members_without_logs(store):
+        return "The logs show no other node that could have run the cluster in that period."
+    return "The logs show no outage."
+
+
 def _describe_cost(store: Store, told: ToldWork) -> Iterator[str]:
     """Yield what was down, and for how long the cluster did not manage the services."""
     merged = merge_outages(told.outages)
@@ -176,7 +190,7 @@ def _describe_cost(store: Store, told: ToldWork) -> Iterator[str]:
         if any(row.earliest is None and row.ended for row in merged):
             yield "Any downtime in that period is not counted."
     elif not (merged or told.incidents or _is_beside_outage(store, told.work) or _list_unobserved(store, told.work)):
-        yield "The logs show no outage."
+        yield _describe_no_outage(store, told.work)
 
 
 def _describe_maintenance(holds: Sequence[WorkStep]) -> str:

@@ -79,7 +79,7 @@ def _list_further_impact(case: IncidentContext) -> Iterator[Prose]:
             yield unmarked(describe_claim(claim))
     if not (case.main_outages or nodes_out):
         yield from describe_returned_nodes(case)
-    yield describe_unrecovered(case.report, nodes_out)
+    yield describe_unrecovered(case.store, case.report, nodes_out)
 
 
 def _describe_lasting_faults(case: IncidentContext) -> Iterator[Prose]:

@@ -20,11 +20,13 @@ from pcmklog.incidents.shown_events import ShownEvents, list_shown_events
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Evidence, Finding
 from pcmklog.report.narrative.types import Violation
+from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.causes import list_ancestors, load_graph, says_why
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
 from pcmklog.state.resources.tables import Outage
 from pcmklog.state.sequences.coverage import find_coverage
-from pcmklog.store import Store
+from pcmklog.state.status.status_facts import list_status_facts
+from pcmklog.store import Store, once
 from pcmklog.timeline.entry import Entry
 from pcmklog.words import natural
 
@@ -34,6 +36,11 @@ SAME_TIME_S = 1.0
 SAME_EVENT_S = 2.0  # by which two witnesses can date one event apart
 LAST_LINES_S = 5.0  # by which the logs of the nodes of a bundle usually end apart
 NOT_DONE = ("pending", "lost-race")  # the variants of a fencing operation that is not known to have been carried out
+UNSTAMPED_AFTER_STAMP = """
+select 1 as one from event e join event earlier on earlier.source = e.source and earlier.line < e.line
+where e.id = ? and e.digits < 0 and earlier.digits >= 0 and earlier.ts = e.ts limit 1
+"""
+STATE_SUBJECTS = ("node", "resource", "unit")  # of status output
 
 
 @dataclass(frozen=True)
@@ -63,6 +70,8 @@ class IncidentContext:
 
     def is_still_down(self, outage: Outage) -> bool:
         """Return whether an outage is known to last until the end of the logs."""
+        if not shows_final_state(self.store):
+            return False
         states = (state for state in self.report.state if isinstance(state, ServiceEndState))
         down = {name for state in states if state.place.state in ("down", "unpromoted") for name in state.resources}
         return outage.ended is None and not outage.is_removed and not down.isdisjoint(outage.resources)
@@ -89,6 +98,13 @@ class IncidentContext:
             return at
         rows = (shown.folded.entry for shown in self.shown_events.entries if finding in shown.findings)
         return next((entry.ts for entry in rows if abs(entry.ts - at) <= SAME_EVENT_S), at)
+
+    def has_borrowed_time(self, finding: Finding) -> bool:
+        """Return whether the lines of a finding in an excerpt have no timestamp, and are dated by an earlier line."""
+        events = [proof for proof in finding.evidence if isinstance(proof, int)]
+        if not self.is_excerpt or not events:
+            return False
+        return self.store.one(UNSTAMPED_AFTER_STAMP, events[0]) is not None
 
     @cached_property
     def harm_ended(self) -> float | None:
@@ -177,6 +193,17 @@ def _only_names_failure(finding: Finding) -> bool:
     """Return whether a finding is unexplained, or is only a failed operation with the error that it reported."""
     is_result = bool(finding.operation) and is_symptom(finding) and not says_why(finding)
     return is_result or finding.variant in load_finding_roles()["unexplained"]
+
+
+@once
+def shows_final_state(store: Store) -> bool:
+    """Return whether the input can show that something has not recovered.
+
+    An excerpt ends wherever its author stopped copying, so only status output or a CIB can show that there.
+    """
+    if not is_excerpt(store) or read_final_state(store).placement is not None:
+        return True
+    return any(fact.subject in STATE_SUBJECTS for fact in list_status_facts(store))
 
 
 def lasts_to_end(store: Store, finding: Finding) -> bool:

@@ -125,7 +125,8 @@ def _describe_failure(case: IncidentContext, failure: Finding) -> Prose:
         return make_sentence(sentence)
     event, at = findings.word_lesson(failure, "event"), case.date_finding(failure)
     if event and at is not None:
-        return say("<event> at <time>", event=event, time=clock(at))
+        template = "<event> at or after <time>" if case.has_borrowed_time(failure) else "<event> at <time>"
+        return say(template, event=event, time=clock(at))
     return make_sentence(event) or findings.word_title(failure, has_quote=False)
 
 

@@ -14,7 +14,7 @@ from pcmklog.incidents.leftovers import list_leftovers, map_unready_nodes
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import GRAVE
 from pcmklog.report.narrative import findings
-from pcmklog.report.narrative.context import lasts_to_end
+from pcmklog.report.narrative.context import lasts_to_end, shows_final_state
 from pcmklog.report.narrative.outages import SECOND_COPY
 from pcmklog.report.narrative.prose import compose, join_sentences, list_names, list_prose, make_sentence, say
 from pcmklog.report.narrative.risks import describe_leftovers, keeps_down, list_down_resources
@@ -34,6 +34,8 @@ Clause = tuple[str, str, dict[str, str | Sequence[str]]]
 MAX_CLAUSES = 6  # on services, and as many on nodes
 MAX_NAMES = 12
 SAME_MOMENT_S = 1.0
+ANY_SETTING = "select 1 from setting limit 1"
+STILL_CONFIGURED = "The problem is not resolved. The configuration in the bundle still has this fault."
 FATES = {
     "down": "<is> not running",
     "unpromoted": "<has> no promoted instance",
@@ -54,6 +56,8 @@ def write_final_state(store: Store, reports: Sequence[IncidentReport]) -> Prose:
     services = [state for state in states if isinstance(state, ServiceEndState)]
     nodes = [state for state in states if isinstance(state, NodeEndState)]
     outcome, verdict = judge_outcome(store, reports) if reports else ("recovered", [])
+    if outcome != "recovered" and not shows_final_state(store):
+        return verdict
     named = {part["text"] for part in verdict if not isinstance(part, str)} if outcome == "down" else set()
     service_states = (
         own for own in _list_service_states(store, services) if own[0] not in named or own[1] != FATES["down"]
@@ -70,8 +74,10 @@ def write_final_state(store: Store, reports: Sequence[IncidentReport]) -> Prose:
     )
 
 
-def describe_unrecovered(report: IncidentReport, named_nodes: Container[str]) -> Prose:
+def describe_unrecovered(store: Store, report: IncidentReport, named_nodes: Container[str]) -> Prose:
     """Return the nodes of an incident that are not back, without `named_nodes`, and services that may run twice."""
+    if not shows_final_state(store):
+        return []
     states = sort_end_states(state for state in report.state if not state.is_well)
     nodes = [state for state in states if isinstance(state, NodeEndState) and state.name not in named_nodes]
     doubled = [state for state in states if isinstance(state, ServiceEndState) and state.second_copy_on]
@@ -103,7 +109,26 @@ def is_restored(store: Store, reports: Sequence[IncidentReport]) -> bool:
 
 
 def judge_outcome(store: Store, reports: Sequence[IncidentReport]) -> tuple[Outcome, Prose]:
-    """Return whether some incidents are over, as a value and as a sentence."""
+    """Return whether some incidents are over, as a value and as a sentence.
+
+    An input without a final state can show a recovery or a faulty configuration, but not that a fault continues.
+    """
+    outcome, verdict = _judge_logged_outcome(store, reports)
+    if outcome == "recovered" or shows_final_state(store):
+        return outcome, verdict
+    if any(_is_still_configured(store, report) for report in reports):
+        return "open", [STILL_CONFIGURED]
+    return "unknown", []
+
+
+def _is_still_configured(store: Store, report: IncidentReport) -> bool:
+    """Return whether a configuration file of the input has the fault, and not merely a line without a timestamp."""
+    root = report.root
+    is_logged = bool(root.evidence) and all(isinstance(proof, int) for proof in root.evidence)
+    return is_setting(root) and root.at is None and not is_logged and bool(store.rows(ANY_SETTING))
+
+
+def _judge_logged_outcome(store: Store, reports: Sequence[IncidentReport]) -> tuple[Outcome, Prose]:
     rows = [claim.outage for report in reports for claim in report.outages]
     if rows:
         outcome, verdict = _judge_outages(store, reports, rows)
@@ -112,8 +137,8 @@ def judge_outcome(store: Store, reports: Sequence[IncidentReport]) -> tuple[Outc
     unreachable = _describe_unreachable([report for report in reports if not _is_seen_recovered(report)])
     if unreachable or any(report.incident.is_open for report in reports):
         return "open", unreachable or ["The problem is not resolved."]
-    if any(is_setting(report.root) and report.root.at is None for report in reports):
-        return "open", ["The problem is not resolved. The configuration in the bundle still has this fault."]
+    if any(_is_still_configured(store, report) for report in reports):
+        return "open", [STILL_CONFIGURED]
     if _lacks_secondary(reports):
         return "partial", ["The cluster has not fully recovered, because a secondary is missing."]
     recovered = [report.incident.recovered for report in reports if _is_seen_recovered(report)]

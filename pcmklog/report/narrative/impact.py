@@ -38,6 +38,7 @@ from pcmklog.words import clock, day, display_zone, is_other_day, times
 NO_OUTAGE = "The logs show no service outage from this fault."
 NO_RESOURCES = "The cluster has no resources, so no service was affected."
 OUTAGE_UNKNOWN = "No resource operation was found in the logs, so it is not known whether any service was down."
+OUTAGE_NOT_SHOWN = "The logs do not show whether any service was down."
 TOGETHER_S = 2.0  # services that go down and come back within this time share a sentence
 MAX_SENTENCES = 3  # on outages; the table has all
 
@@ -316,12 +317,18 @@ def _describe_no_outage(case: IncidentContext) -> Iterator[Prose]:
         elif claim.open_stops or claim.unplaced or claim.left_stopped or claim.down_meanwhile:
             yield unmarked(describe_claim(replace(claim, effect="")))
         elif not (claim.is_vacuous or case.select_findings(load_graph().unreachable)):
-            yield [NO_OUTAGE if claim.are_services_logged else _judge_unlogged_services(case)]
+            yield [NO_OUTAGE if claim.are_services_logged else _word_unlogged_services(case)]
         elif claim.is_vacuous and not case.is_excerpt:
             lone = (other.alone for other in case.report.impact if isinstance(other, SecondaryMissing))
             for primary in lone:
                 template = "The logs show no outage of the primary of `<name>` on `<node>`"
                 yield say(template, name=primary.resource, node=primary.node)
+
+
+def _word_unlogged_services(case: IncidentContext) -> str:
+    """Return the sentence for logs that could not show an outage, which may have some operations all the same."""
+    sentence = _judge_unlogged_services(case)
+    return OUTAGE_NOT_SHOWN if sentence == OUTAGE_UNKNOWN and list_operation_spans(case.store) else sentence
 
 
 def _judge_unlogged_services(case: IncidentContext) -> str:

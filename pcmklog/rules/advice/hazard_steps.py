@@ -50,6 +50,7 @@ class HazardWords(NamedTuple):
     announcement: Mapping[str, str]
     caution: Mapping[str, str]
     withheld: Mapping[str, str]
+    other_manager: Mapping[str, str]
     premise: Mapping[str, str]
 
 

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
-from pcmklog.model import AdviceStep
+from pcmklog.model import AdviceStep, Goal
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.guard import continue_sentence
 from pcmklog.rules.advice.hazard_steps import find_guide, get_entry, load_words, write_condition, write_decision
 from pcmklog.rules.advice.premises import describe_urgency
 from pcmklog.rules.advice.recovery import Ruling, join_clauses
-from pcmklog.rules.advice.render import write_instruction
+from pcmklog.rules.advice.render import fill_text, list_values, write_instruction
 from pcmklog.rules.advice.resource_cautions import describe_runbook
-from pcmklog.rules.advice.runbook import load_runbooks
+from pcmklog.rules.advice.runbook import FAILURE_CLEARED, load_runbooks
 from pcmklog.state.hazards import Hazard
 from pcmklog.words import fill_placeholders
 
@@ -46,6 +46,8 @@ def _write_goal(ruling: Ruling, state: FinalState) -> str:
         return ruling.reason
     words, goal = load_words().withheld, ruling.goal
     conditions = [*(write_condition(hazard, goal, state) for hazard in ruling.hazards), *ruling.until]
+    if other := _write_for_other_manager(goal, state):
+        return " ".join([*(_write_conditions(conditions) if conditions else ()), other])
     instruction = write_instruction(goal, follows_condition=bool(conditions))
     if conditions:
         instruction = continue_sentence("After that,", instruction)
@@ -60,6 +62,15 @@ def _write_goal(ruling: Ruling, state: FinalState) -> str:
     pages = " and ".join(f"`pcmklog explain {name}`" for name in dict.fromkeys(guides or [goal.name]))
     sentences.append(fill_placeholders(words["guides" if guides else "runbooks"], {"pages": pages}))
     return " ".join(filter(None, sentences))
+
+
+def _write_for_other_manager(goal: Goal, state: FinalState) -> str:
+    """Return the step that replaces a cleanup if Pacemaker does not manage the services; otherwise nothing."""
+    sentence = load_words().other_manager.get(state.environment.facts.get("manager", ""))
+    if goal.name != FAILURE_CLEARED or sentence is None:
+        return ""
+    step = fill_text(sentence, list_values(goal).get)
+    return continue_sentence(f"{when},", step) if (when := goal.get("when")) else step
 
 
 def _write_conditions(conditions: Sequence[str]) -> list[str]:

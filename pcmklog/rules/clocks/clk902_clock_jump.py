@@ -80,7 +80,7 @@ select 1 from event where source = $1 and logged between $3 and $4 and pid is no
 having max(logged) filter (line < $2) - min(logged) filter (line >= $2) >= 1 limit 1
 """
 ANCHORS = "select event from clock_anchor where node = ? order by event limit 6"
-FILES = "select id from source where role in ('log', 'text') and same_as is null"
+FILES = "select id from source where role = 'log' and same_as is null"
 ALIVE = "select 1 from life where node = ? and role = 'messaging' and began <= ? and coalesce(ended, ?) >= ? limit 1"
 
 

@@ -8,9 +8,11 @@ A keyword does not show what a line means.  An entry that has a `subject` in pla
 
 from __future__ import annotations
 
+import re
 from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from enum import Enum, auto
 from itertools import chain
 from typing import NamedTuple
@@ -34,6 +36,7 @@ EPISODE_GAP_S = 300.0  # between lines of one fault, and between a line and a fi
 BURST_WINDOW_S = 60.0
 MAX_PASTE_LINES = 500  # of a single file that somebody may still have chosen
 MAX_QUOTED_CHARS = 160
+DETAIL_LINES = 2  # in which a daemon goes on to identify the operation that a message is about
 CONFIDENCE, QUOTE_CONFIDENCE = 0.7, 0.5
 LEVEL_NOUNS = {**dict.fromkeys(ERROR_LEVELS, "an error"), "warning": "a warning"}
 FILES = "select lines from source where role in ('log', 'text') and same_as is null limit 2"
@@ -97,7 +100,21 @@ def detect_lines(store: Store, entry: LineEntry, events: Sequence[Event], size: 
                 entry.superseded_by, "fault" if entry.fallback else "", EPISODE_GAP_S, EPISODE_GAP_S, once=is_sporadic
             )
             finding = add_recovery(store, _build_finding(entry, episode, severity), [episode[-1].event])
+            if size is not InputSize.WHOLE_LOG:
+                finding = _add_resource(store, finding, episode[0].event)
             yield Candidate(finding, Origin.LINE, merge, excuse)
+
+
+def _add_resource(store: Store, finding: Finding, event: Event) -> Finding:
+    """Return a finding on an unnamed operation with its resource, if the next lines have exactly one such operation."""
+    if finding.resources or not finding.operation:
+        return finding
+    following = "\n".join(store.raw_lines(event.source, event.line + 1, event.line + DETAIL_LINES))
+    names = set(re.findall(rf"(?<!\S)([\w.-]+)_{re.escape(finding.operation)}_\d+(?!\S)", following))
+    if len(names) != 1:
+        return finding
+    (name,) = names
+    return replace(finding, resources=(name,), extra={**finding.extra, "resource": name})
 
 
 def _is_rare_error(event: Event) -> bool:

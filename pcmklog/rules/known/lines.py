@@ -5,8 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from math import inf
 
-from pcmklog.ingest.files.cluster_talk import OF_TOOL, is_about_cluster_trouble
-from pcmklog.ingest.files.excerpts import MAX_SHORT_LINES, is_excerpt, is_paste
+from pcmklog.ingest.files.cluster_talk import OF_TOOL, is_about_cluster_trouble, mentions_cluster_software
+from pcmklog.ingest.files.excerpts import MAX_SHORT_LINES, is_excerpt, is_paste, is_short_copy
+from pcmklog.ingest.files.locations import SOFTWARE_NOTE
 from pcmklog.model import Event, Line
 from pcmklog.parsers.cleanup.copied_lines import repair_characters
 from pcmklog.parsers.explained import has_only_examples
@@ -74,6 +75,9 @@ def is_worth_answering(store: Store) -> bool:
     lines = [line.text for line, _ in _read_text(store)]
     if has_known_line(store) or (is_paste(store) and any(map(read_service_line, lines))):
         return not has_only_examples("\n".join(lines))
+    has_source_code = any(row.note == SOFTWARE_NOTE for row in store.sources)
+    if is_short_copy(store) and not has_source_code and mentions_cluster_software(lines):
+        return True
     is_of_tool = any(line.speaker for line, _ in _read_text(store)) or any(map(OF_TOOL.search, lines))
     return is_excerpt(store) and is_about_cluster_trouble(lines, is_of_tool=is_of_tool)
 

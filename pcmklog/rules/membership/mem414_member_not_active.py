@@ -9,6 +9,8 @@ an error.
 Running services that status output shows as unmanaged, frozen by rgmanager or ignored by Proxmox HA. Without any log,
 these and the maintenance mode of the whole cluster are a warning.
 
+A daemon that `systemctl status` lists as a running process of an inactive unit.
+
 A node that Proxmox HA calls dead, although other output shows that it is a member or that its HA services are disabled.
 
 From logs, as a warning: a node that was rebooted in order and has not started the cluster after a minute; one that

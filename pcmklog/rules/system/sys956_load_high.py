@@ -29,10 +29,11 @@ from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.state.nodes.ends.pauses import find_pauses
 from pcmklog.store import Query, Row, Store
-from pcmklog.words import clock, times
+from pcmklog.words import clock, day, times
 
 STARVING_LOAD = 10.0  # Pacemaker calls a load of 1 high on one CPU, which keeps no process waiting for seconds
 BEFORE_S, SLACK_S = 60.0, 2.0
+SAME_PERIOD_S = 120.0  # a peak that comes later than this after the first message gets a time of its own
 QUERY = Query(
     requires="system.load_high",
     sql="""
@@ -60,13 +61,18 @@ def load_high(store: Store) -> Iterator[Finding]:
 
 
 def _report_loads(rows: Sequence[Row], effect: str = "") -> Finding:
-    first, last, load = rows[0], rows[-1], max(row.load for row in rows)
+    first, last, peak = rows[0], rows[-1], max(rows, key=lambda row: row.load)
     count = f" ({times(len(rows))})" if len(rows) > 1 else ""
-    highest = f" (up to {load:.1f})" if load else ""
+    if peak.ts - first.ts > SAME_PERIOD_S:
+        date = f" on {day(first.ts)}" if day(first.ts) != day(peak.ts) else ""
+        what = f"on {first.node} at {clock(first.ts)}{date}{count}, and reached {peak.load:.1f} at {clock(peak.ts)}"
+    else:
+        highest = f"(up to {peak.load:.1f}) " if peak.load else ""
+        what = f"{highest}on {first.node} at {clock(first.ts)}{count}"
     return Finding(
         first.node,
-        f"The load was high{highest} on {first.node} at {clock(first.ts)}{count}{effect}.",
+        f"The load was high {what}{effect}.",
         at=first.ts,
         until=last.ts if last.ts > first.ts else None,
-        evidence=tuple(row.id for row in rows[:MAX_REPEATS]),
+        evidence=tuple(dict.fromkeys(row.id for row in (*rows[:MAX_REPEATS], peak))),
     )

@@ -93,6 +93,7 @@ def plugin_unsupported(store: Store) -> Iterator[Finding]:
             at=event.at,
             evidence=tuple(event.ids[:6]),
             severity="warning",
+            advice=get_advice("VER309", "deprecated"),
         )
 
 

@@ -24,7 +24,8 @@ class WorkStep(NamedTuple):
 
     A step that has to be taken back, such as a standby, lasts `until` then: `inf` if the logs do not show its end.
     It is about a `node`, or else the whole cluster; `subject` is a resource, link or setting, and `old` and `new` are
-    its values.  `setting` is the meta attribute that holds a resource.
+    its values.  `setting` is the meta attribute that holds a resource.  `off_since` is when a node halted that was
+    booted only much later.
     """
 
     ts: float
@@ -38,6 +39,7 @@ class WorkStep(NamedTuple):
     end_proof: int | Line | None = None
     command: Activity | None = None
     setting: str = ""
+    off_since: float | None = None
 
     @property
     def began(self) -> float:

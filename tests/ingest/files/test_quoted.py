@@ -130,6 +130,7 @@ def test_a_quoted_message_counts_only_where_nothing_else_is_there_to_be_read(tmp
     letter = tmp_path / "letter.txt"
     letter.write_text('It says "We were allegedly just fenced by a for b!" and stops.\n')
     assert [finding["code"] for finding in analyze_briefly([letter])["findings"]] == ["FEN604"]
+    (tmp_path / "other.txt").write_text("The invoice is attached.\n")
     with pytest.raises(PcmklogError, match="no cluster log"):  # a note that somebody packed is no report of a fault
         analyze([tmp_path])
 

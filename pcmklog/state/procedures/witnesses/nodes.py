@@ -9,6 +9,7 @@ from pcmklog.database.rows import group_rows
 from pcmklog.state.fencing.episodes import list_fencing_episodes
 from pcmklog.state.nodes.absences import Absence, read_absences, select_departures
 from pcmklog.state.nodes.left_out import BOOTS
+from pcmklog.state.nodes.roster import HALTING
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.nodes.shutdown_requests import index_shutdown_requests
 from pcmklog.state.placement.history import list_inputs, load_cib
@@ -20,6 +21,7 @@ from pcmklog.words import version_key
 
 STACKS = {"plugin-v0": "the plugin with ver: 0", "plugin-v1": "the plugin with ver: 1", "cman": "CMAN"}
 MAX_STOPS = 100  # of a node; the latest are examined
+MAX_REBOOT_S = 3600.0  # from the end of a shutdown to the next boot; after more, the node was left switched off
 
 
 def list_node_steps(store: Store) -> list[WorkStep]:
@@ -75,9 +77,17 @@ def _follow_restart(store: Store, run: DaemonRunRow, following: DaemonRunRow | N
     yield WorkStep(run.stopping, "stop", run.stopping_event, run.node, until=started, end_proof=start)
     if absence and absence.booted and absence.fenced is None:
         boots = (event.id for event in store.events(*BOOTS, node=run.node) if (event.ts or -inf) >= absence.booted)
-        yield WorkStep(min(absence.booted, started), "reboot", next(boots, run.stopping_event), run.node)
+        reboot = WorkStep(min(absence.booted, started), "reboot", next(boots, run.stopping_event), run.node)
+        yield reboot._replace(off_since=_find_long_halt(store, reboot, run.stopping))
     if following and start is not None:
         yield from _compare_runs(store, run, following, WorkStep(started, "", start, run.node))
+
+
+def _find_long_halt(store: Store, boot: WorkStep, stopped: float) -> float | None:
+    """Return when a node halted, if it then stayed off for longer than a reboot takes."""
+    halts = (event.ts for event in store.events(HALTING, node=boot.node) if event.ts and stopped <= event.ts <= boot.ts)
+    halted = max(halts, default=None)
+    return halted if halted is not None and boot.ts - halted > MAX_REBOOT_S else None
 
 
 def _has_later_run(store: Store, run: DaemonRunRow) -> bool:
