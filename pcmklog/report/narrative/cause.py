@@ -26,6 +26,7 @@ from pcmklog.report.narrative.failures import (
     describe_trigger,
     list_course,
     list_main_failures,
+    word_dated_title,
 )
 from pcmklog.report.narrative.laws import Precedes, Statement, holds, list_quotations, settle
 from pcmklog.report.narrative.prose import (
@@ -194,7 +195,7 @@ def _list_separate_acts(case: IncidentContext) -> list[AnyClaim]:
 def _describe_first_failure(case: IncidentContext) -> Prose:
     failure = case.first_failure
     sentence = findings.word_lesson(failure, "cause") if case.logs_end else []  # of a status, the title has more
-    return make_sentence(sentence) or findings.word_title(failure, has_quote=False)
+    return make_sentence(sentence) or word_dated_title(case, failure)
 
 
 def word_cause(case: IncidentContext, claim: AnyClaim) -> Prose:

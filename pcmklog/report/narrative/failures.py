@@ -22,6 +22,7 @@ from pcmklog.report.narrative.laws import Statement, WasFenced, holds, list_quot
 from pcmklog.report.narrative.outages import SECOND_COPY
 from pcmklog.report.narrative.prose import (
     add_citation,
+    drop_full_stop,
     drop_repeats,
     join_sentences,
     make_sentence,
@@ -127,7 +128,16 @@ def _describe_failure(case: IncidentContext, failure: Finding) -> Prose:
     if event and at is not None:
         template = "<event> at or after <time>" if case.has_borrowed_time(failure) else "<event> at <time>"
         return say(template, event=event, time=clock(at))
-    return make_sentence(event) or findings.word_title(failure, has_quote=False)
+    return make_sentence(event) or word_dated_title(case, failure)
+
+
+def word_dated_title(case: IncidentContext, failure: Finding) -> Prose:
+    """Return the title of a failure.  A time that only an earlier line has is given as the earliest possible one."""
+    at = case.date_finding(failure)
+    if at is None or not case.has_borrowed_time(failure):
+        return findings.word_title(failure, has_quote=False)
+    title = findings.word_title(failure, has_time=False, has_quote=False)
+    return say("<event> at or after <time>", event=drop_full_stop(title), time=clock(at))
 
 
 def _describe_reaction(case: IncidentContext) -> list[DatedSentence]:
