@@ -209,9 +209,10 @@ FORMS: dict[str, Form] = {
         "printed further-reading guide other-guide unprinted untitled", commands=WORDS, titles=WORDS
     ),
     "report/log_excerpt/paste.toml": Keys(
-        "routine_kinds routine_lines plain_kinds tied_lines starts deaths fence_agent_errors usual_warnings",
+        "plain_kinds tied_lines deaths fence_agent_errors usual_warnings symptoms reactions steps shutdown_begins "
+        "shutdown_ends",
+        sign=Keys("kind pattern min_lines"),
         shows=WORDS,
-        implied_by=WORDS,
         open=Keys("begins ends text"),
     ),
     "report/log_excerpt/paste_implications.toml": Keys(implication=RECORD, effects=WORDS),

@@ -59,7 +59,7 @@ from pcmklog.report.data.span import build_span
 from pcmklog.report.data.types import Report
 from pcmklog.report.data.unnamed_node import reword_unnamed_node
 from pcmklog.report.data.verdict import complete_verdict, serialize_verdict
-from pcmklog.report.log_excerpt.lines import list_known_problems, write_line_entries
+from pcmklog.report.log_excerpt.lines import ExcerptAnalysis, list_known_problems, write_line_entries
 from pcmklog.report.narrative.cluster import write_cluster_narrative
 from pcmklog.report.narrative.keys.build import FindLeads, add_planned_work, add_review_title, build_postmortem
 from pcmklog.report.narrative.keys.scope import list_log_limits
@@ -189,7 +189,8 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         lines = [*write_line_entries(store, meanings, incidents)]
         works = _list_work(store, stops, may_quote)
         work = [entry for own in works for entry in own]
-        paste = None if parts or window else _explain_excerpt(store, meanings, incidents)
+        analysis = ExcerptAnalysis(findings, incidents, meanings, unexplained)
+        paste = None if parts or window else _explain_excerpt(store, analysis, may_quote)
         outcome = decide_result(
             result,
             work,
@@ -340,13 +341,13 @@ def _add_meanings(
             postmortem["summary"] = []  # it would say that there is no log
 
 
-def _explain_excerpt(store: Store, answers: Sequence[LineAnswer], incidents: Sequence[IncidentReport]) -> Paste | None:
-    """Return the explanation of a paste; None for other input."""
+def _explain_excerpt(store: Store, analysis: ExcerptAnalysis, may_quote: LineFilter) -> Paste | None:
+    """Return the account of an excerpt; None for other input."""
     with contain_errors(store, "the explanation of the paste"):
         if is_excerpt(store):
             from pcmklog.report.log_excerpt.paste import explain_paste  # noqa: PLC0415 - only for excerpts
 
-            return explain_paste(store, answers, incidents)
+            return explain_paste(store, analysis, may_quote)
     return None
 
 

@@ -57,6 +57,12 @@ def expand_requests(
     }
 
 
+def request_all_logs(store: Store, since: float | None = None, until: float | None = None) -> CollectionStep | None:
+    """Return the command that collects the logs of all nodes, for an input that does not show which nodes exist."""
+    request = LogRequest((), since, until)
+    return _spell(request, detect_environment(store), _format_node_times(store, [request]), ())
+
+
 def merge_requests(requests: Sequence[Request], members: Sequence[str]) -> list[Request]:
     """Merge all requests for logs into one that covers their nodes and times; keep the other requests."""
     logs = [request for request in requests if isinstance(request, LogRequest)]

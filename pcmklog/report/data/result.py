@@ -22,6 +22,17 @@ NO_KNOWN_FAULT = "No known fault found"
 NO_SERIOUS_FAULT = "No serious fault found"
 TOO_FEW_LINES = "These few lines show no known fault, and cannot rule one out"
 WITHOUT_LOGS = "This input shows no known fault, and cannot rule one out"
+HARMLESS = "The warnings and errors in these lines are harmless"
+FAILURES = {
+    "crash": "These lines show a crash with an unknown cause",
+    "backtrace": "These lines show the backtrace of a process that crashed or hung for an unknown reason",
+    "respawn": "These lines show a respawn loop with an unknown cause",
+    "error": "These lines show a failure with an unknown cause",
+    "shutdown": "These lines show a shutdown that began, but they do not show that it finished",
+}
+"""The headline for each outcome of an excerpt that is a fault although no rule reported one."""
+UNKNOWN_WARNING = "These lines have a warning that pcmklog cannot explain"
+VAGUE_CONCERNS = ("", NO_KNOWN_FAULT, "Warnings found", "Found in this excerpt")
 
 
 class Result(NamedTuple):
@@ -47,7 +58,7 @@ def decide_result(
     """Return the result of a report that has no verdict or post-mortem yet.
 
     `work` is its planned work, and `unlisted` counts the errors for which `open_lines` has no room.
-    `paste` is the explanation of a short paste, and `failed` is the first command that failed in it.
+    `paste` is the account of an excerpt, and `failed` is the first command that failed in it.
     """
     mood, counts = _rate_findings(report), facts.format_severity_counts(report)
     if facts.list_internal_errors(report):
@@ -57,11 +68,9 @@ def decide_result(
     is_unexplained = _name_concern(report, work) in ("", NO_KNOWN_FAULT) and not (paste and paste["has_known_error"])
     if failed and is_unexplained:
         return Result(_describe_failed_command(failed), "faulty", "fault", quotes_error=True)
-    result = _decide_without_fault(report, work, unlisted, paste)
+    result = _decide_for_excerpt(report, work, paste) if paste else _decide_without_fault(report, work, unlisted)
     if failed and result.status != "fault":
         return Result(f"{result.text}. {_describe_failed_command(failed)}", "faulty", "fault")
-    if is_unexplained and (error := _describe_first_error(report, paste)):
-        return result._replace(text=f"{result.text}. {error}", quotes_error=True)
     return result
 
 
@@ -75,41 +84,59 @@ def _describe_failed_command(failed: FailedCommand) -> str:
     return f"The command {failed.command.program} failed{where}: {_shorten(failed.error.text)}"
 
 
-def _describe_first_error(report: Row, paste: Row | None) -> str:
-    """Return a sentence on the earliest unexplained error of a log excerpt, apart from those of unrelated programs."""
-    related = {facts.format_location(row["evidence"]) for row in get_rows(paste or {}, "quoted") if not row["is_apart"]}
-    errors = [row for row in get_rows(report, "open_lines") if facts.format_location(row["evidence"]) in related]
-    if not errors:
-        return ""
-    first = min(errors, key=lambda row: (row["at"] is None, row["at"] or ""))
-    when = f" at {at:%H:%M:%S}" if (at := wording.parse_display_time(first["at"])) else ""
-    return f"The earliest unexplained error is from {first['daemon'] or 'an unknown program'}{when}"
-
-
 def _shorten(text: str) -> str:
-    return textwrap.shorten(text, MAX_QUOTED_CHARS, placeholder=" [...]").rstrip(".")
+    return textwrap.shorten(text, MAX_QUOTED_CHARS, placeholder=" [...]", break_on_hyphens=False).rstrip(".")
 
 
-def _decide_without_fault(report: Row, work: Sequence[Row], unlisted: int, paste: Row | None) -> Result:
+def _decide_without_fault(report: Row, work: Sequence[Row], unlisted: int) -> Result:
     """Return the result of a complete analysis in which no finding is an error."""
-    mood, counts = _rate_findings(report), facts.format_severity_counts(report)
-    concern = _name_concern(report, work)
-    text = concern or _name_absence(report)
-    pasted = get_rows(paste or {}, "quoted")
-    is_explained = not (counts or unlisted) and _are_errors_explained(report, pasted)
-    if is_explained and concern == NO_KNOWN_FAULT:
-        text = TOO_FEW_LINES
-    of_service = _name_service_result(report, paste) if paste and concern in ("", NO_KNOWN_FAULT) else ""
-    if of_service:
-        text, concern, is_explained = of_service, of_service, True
-    if mood == "warned" and not is_explained:
-        text += _count_open_items(report, unlisted)
-    if (obstacle := _name_obstacle(report)) and not (of_service or any(row["meaning"] for row in pasted)):
+    if obstacle := _name_obstacle(report):
         return Result(f"No result: {obstacle}", "warned", "incomplete")
+    mood, concern = _rate_findings(report), _name_concern(report, work)
+    text = concern or _name_absence(report)
+    if mood == "warned":
+        text += _count_open_items(report, unlisted)
     result = Result(text, "warned" if concern else mood, "no-fault")
-    if of_service and paste and paste["has_known_error"]:
-        result = Result(text, "faulty", "fault")
     return _mark_incomplete(report, result, is_all_clear=concern in ("", NO_KNOWN_FAULT, NO_SERIOUS_FAULT))
+
+
+def _decide_for_excerpt(report: Row, work: Sequence[Row], paste: Row) -> Result:
+    """Return the same for an excerpt, from the account of its lines."""
+    concern = _name_concern(report, work)
+    if failure := _name_excerpt_failure(paste, concern):
+        text = failure if concern in VAGUE_CONCERNS else f"{concern}. {failure}"
+        result = Result(text, "faulty", "fault", quotes_error=not paste["has_known_error"])
+        return _mark_incomplete(report, result, is_all_clear=False)
+    if warning := _name_excerpt_warning(report, paste, concern):
+        return _mark_incomplete(report, Result(warning, "warned", "no-fault"), is_all_clear=False)
+    has_known_line = any(row["meaning"] for row in paste["quoted"])
+    if (obstacle := _name_obstacle(report)) and not has_known_line:
+        return Result(f"No result: {obstacle}", "warned", "incomplete")
+    text = HARMLESS if paste["outcome"]["kind"] == "harmless" else _name_absence(report)
+    return _mark_incomplete(report, Result(text, _rate_findings(report), "no-fault"), is_all_clear=True)
+
+
+def _name_excerpt_failure(paste: Row, concern: str) -> str:
+    """Return the failure that an excerpt shows although no finding is an error; empty if it shows none."""
+    outcome = paste["outcome"]
+    if paste["has_known_error"] and (concern in ("", NO_KNOWN_FAULT) or outcome["kind"] in FAILURES):
+        return f"These lines show a known error of {paste['service'] or 'a service'}"
+    return _add_quote(FAILURES[outcome["kind"]], outcome) if outcome["kind"] in FAILURES else ""
+
+
+def _name_excerpt_warning(report: Row, paste: Row, concern: str) -> str:
+    """Return what speaks against an all-clear for an excerpt without a failure; empty if nothing does."""
+    if concern not in VAGUE_CONCERNS:
+        return concern
+    if warnings := [row for row in get_rows(report, "findings") if row["severity"] == "warning"]:
+        return str(min(warnings, key=facts.is_log_gap)["title"]).removesuffix(".")
+    if paste["service"] and facts.has_no_logs(report):
+        return f"These lines are about {paste['service']}, and do not show what the cluster did"
+    return _add_quote(UNKNOWN_WARNING, paste["outcome"]) if paste["outcome"]["kind"] == "warning" else ""
+
+
+def _add_quote(text: str, outcome: Row) -> str:
+    return f'{text}: "{_shorten(outcome["quote"])}"' if outcome["quote"] else text
 
 
 def _mark_incomplete(report: Row, result: Result, *, is_all_clear: bool) -> Result:
@@ -153,22 +180,6 @@ def _rate_findings(report: Row) -> str:
     if "critical" in found or "error" in found:
         return "faulty"
     return "warned" if "warning" in found or get_rows(report, "open_lines") else "healthy"
-
-
-def _are_errors_explained(report: Row, pasted: Sequence[Row]) -> bool:
-    """Return whether a paste has other programs, and all its unrecognised errors are theirs or routine."""
-    tied = {facts.format_location(row["evidence"]) for row in pasted if not row["is_apart"]}
-    errors = (get_section(row, "evidence") for row in get_rows(report, "open_lines"))
-    return any(row["is_apart"] for row in pasted) and tied.isdisjoint(map(facts.format_location, errors))
-
-
-def _name_service_result(report: Row, paste: Row) -> str:
-    """Return the result of a paste in which the rules for the cluster found nothing, if a service gives one."""
-    if paste["has_known_error"]:
-        return f"These lines show a known error of {paste['service'] or 'a service'}"
-    if paste["service"] and facts.has_no_logs(report):
-        return f"These lines are about {paste['service']}, and do not show what the cluster did"
-    return ""
 
 
 def _lacks_cib(report: Row) -> bool:

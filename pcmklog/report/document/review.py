@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from pcmklog.report import facts
 from pcmklog.report.blocks.model import Block, Document, make_paragraphs
 from pcmklog.report.blocks.writer import Writer
-from pcmklog.report.log_excerpt.excerpt import write_excerpt
+from pcmklog.report.log_excerpt.excerpt import select_new_notes, write_account, write_requests
 from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.keys.build import suggest_reading
 from pcmklog.report.narrative.keys.types import Note
@@ -52,30 +52,33 @@ def _write_for_customer(writer: Writer) -> Iterator[Block]:
         yield from background.write_needed(writer)
 
 
-def write_review(writer: Writer, *, is_complete: bool) -> Iterator[Block]:
-    """Yield the sections.  Unless the review `is_complete`, it omits what holds for every bundle."""
+def write_review(writer: Writer, *, is_complete: bool, has_requests: bool = True) -> Iterator[Block]:
+    """Yield the sections.  Unless the review `is_complete`, it omits what holds for every bundle.
+
+    Without `has_requests`, the caller adds the sections that ask for more data.
+    """
     yield from _write_observations(writer, is_complete=is_complete)
     if is_complete:
         yield from background.write_known_problems(writer)
         yield from background.write_risks(writer)
         yield from _write_scope_and_steps(writer)
-        yield from _write_closing(writer)
+        yield from _write_closing(writer, has_requests=has_requests)
     elif no_incident.is_only_planned_work(writer):
         yield from _close_planned_work(writer)
     else:
         yield from _write_excerpt_steps(writer) if "paste" in writer.postmortem else _write_scope_and_steps(writer)
-        yield from _write_closing(writer)
+        yield from _write_closing(writer, has_requests=has_requests)
         yield from background.mention_risks(writer)
 
 
 def _select_findings(writer: Writer) -> list[Note]:
-    return [note for note in writer.postmortem["notes"] if note["severity"] != "info"]
+    return select_new_notes(writer, [note for note in writer.postmortem["notes"] if note["severity"] != "info"])
 
 
 def _write_observations(writer: Writer, *, is_complete: bool) -> Iterator[Block]:
     """Yield what the logs show."""
     yield from background.write_notes(writer, headings.FINDINGS, _select_findings(writer))
-    yield from write_excerpt(writer)
+    yield from write_account(writer)
     yield from background.write_line_meanings(writer)
     yield from background.write_work(writer, writer.postmortem.get("planned_work", []), has_steps=is_complete)
     if is_complete or facts.is_excerpt(writer.report):
@@ -112,12 +115,14 @@ def _write_remarks_and_doubts(writer: Writer) -> list[Block]:
     return [*authored.write_remarks(writer, writer.noted), *proof.write_case_doubts(writer)]
 
 
-def _write_closing(writer: Writer) -> Iterator[Block]:
+def _write_closing(writer: Writer, *, has_requests: bool) -> Iterator[Block]:
     yield from _write_remarks_and_doubts(writer)
-    yield from background.write_needed(writer)
+    if has_requests:
+        yield from write_requests(writer)
+        yield from background.write_needed(writer)
     if writer.reader == "engineer":
         minor = [note for note in writer.postmortem["notes"] if note["severity"] == "info"]
-        yield from background.write_notes(writer, headings.ALSO_NOTED, minor)
+        yield from background.write_notes(writer, headings.ALSO_NOTED, select_new_notes(writer, minor))
         yield from nodes.write_node_remarks(writer)
 
 

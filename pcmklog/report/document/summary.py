@@ -8,6 +8,7 @@ from pcmklog.report import facts
 from pcmklog.report.blocks.model import (
     Block,
     Document,
+    Text,
     Tone,
     end_sentence,
     make_paragraphs,
@@ -16,7 +17,7 @@ from pcmklog.report.blocks.model import (
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.document import review
 from pcmklog.report.facts import Report
-from pcmklog.report.log_excerpt.excerpt import drop_explained, write_excerpt
+from pcmklog.report.log_excerpt import excerpt
 from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.keys.scope import list_log_limits
 from pcmklog.report.narrative.keys.types import make_entry
@@ -55,9 +56,9 @@ def build_summary(report: Report, *, details: bool = False) -> Document:
             *authored.write_byline(writer),
             *authored.write_statements(writer),
         ]
-        blocks += review.write_review(writer, is_complete=details)
+        blocks += review.write_review(writer, is_complete=details, has_requests=not excerpt.is_pasted(writer))
         blocks += environment.write_time_remarks(writer, has_zones=True)
-        return Document(title, [*blocks, *guidance.repeat_result(title)], tone)
+        return Document(title, [*blocks, *_close(writer, title)], tone)
     main, small = split_accounts(accounts)
     title = end_sentence(main[0].title)
     if main[1:]:
@@ -71,7 +72,16 @@ def build_summary(report: Report, *, details: bool = False) -> Document:
         *_write_background(writer, accounts, details=details),
         *guidance.write_hints(writer, accounts, details=details),
     ]
-    return Document(title, [*head, *body, *closing, *guidance.repeat_result(result)], tone)
+    return Document(
+        title, [*excerpt.state_unexplained_failure(writer), *head, *body, *closing, *_close(writer, result)], tone
+    )
+
+
+def _close(writer: Writer, result: Text) -> list[Block]:
+    """Return the end of the summary.  That of an excerpt is the command that collects what is missing."""
+    if excerpt.is_pasted(writer):
+        return [*excerpt.write_requests(writer), *background.write_needed(writer)]
+    return guidance.repeat_result(result)
 
 
 def _write_answer(account: Account) -> Iterator[Block]:
@@ -91,7 +101,7 @@ def _write_single(account: Account, small: Sequence[Account], *, details: bool) 
     has_early_doubts = is_open and bool(account.narrative["possible_causes"])
     yield from proof.write_doubts(account) if has_early_doubts else ()
     yield from _write_proof(account, has_timeline=not details)
-    yield from write_excerpt(writer)
+    yield from excerpt.write_account(writer)
     yield from _write_related(account, details=details)
     yield from write_actions(writer, [account], minor={other_incidents.name_by_id(own): own for own in small})
     yield from proof.write_notes_on(account)
@@ -117,7 +127,7 @@ def _write_proof(account: Account, *, has_timeline: bool) -> Iterator[Block]:
 def _write_related(account: Account, *, details: bool) -> list[Block]:
     if not (details or facts.is_excerpt(account.writer.report)):  # somebody chose each line of an excerpt
         return []
-    return proof.write_related(account, drop_explained(account.writer, account.incident["related"]))
+    return proof.write_related(account, excerpt.drop_explained(account.writer, account.incident["related"]))
 
 
 def _write_several(writer: Writer, accounts: Sequence[Account], *, details: bool) -> Iterator[Block]:
@@ -142,7 +152,7 @@ def _write_several(writer: Writer, accounts: Sequence[Account], *, details: bool
         yield from make_section(heading, _write_one_of_several(account, is_first=account is first, details=details))
     yield from overview.write_other_interruptions(writer)
     yield from () if details else proof.write_other_events(writer)
-    yield from write_excerpt(writer)
+    yield from excerpt.write_account(writer)
     yield from write_actions(writer, accounts, overview.label_incidents(accounts))
     yield from authored.write_remarks(writer, writer.noted)
     yield from proof.write_case_doubts(writer)
@@ -169,7 +179,8 @@ def _write_background(writer: Writer, accounts: Sequence[Account], *, details: b
     yield from () if accounts[0].narrative["began_with_failback"] else background.write_responses(writer)
     yield from background.write_line_meanings(writer)
     has_open_cause = not all(account.is_established for account in accounts)
-    if details or lacks.lacks_logs(report) or "paste" in postmortem or has_open_cause:
+    is_needed = details or lacks.lacks_logs(report) or has_open_cause
+    if is_needed and not excerpt.is_pasted(writer):
         yield from background.write_needed(writer)
     gaps = {key for key, finding in writer.findings.items() if facts.is_log_gap(finding)}
     notes = [note for note in postmortem["notes"] if details or note["severity"] != "info" or note["finding"] in gaps]

@@ -212,5 +212,4 @@ def write_work_actions(writer: Writer, place: int) -> list[Block]:
 def write_excerpt_conclusions(writer: Writer) -> list[Block]:
     """Return the sections on an excerpt except its lines, which the page shows whole and with their links."""
     title = paste_wording.format_title(writer.report, writer.postmortem["paste"])
-    quoting = (title, paste_wording.OTHERS_HEADING)
-    return [part for part in select_sections(write_excerpt(writer)) if spell_plainly(part.heading) not in quoting]
+    return [part for part in select_sections(write_excerpt(writer)) if spell_plainly(part.heading) != title]

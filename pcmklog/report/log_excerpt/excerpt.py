@@ -19,9 +19,10 @@ from pcmklog.report.blocks.model import (
 )
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.log_excerpt import paste_wording
-from pcmklog.report.narrative.keys.types import Entry, Paste, PasteLine
+from pcmklog.report.narrative.keys.types import Entry, Note, Paste, PasteLine
 from pcmklog.report.narrative.lengths import spell_duration
 from pcmklog.report.notes.authored import is_replaced
+from pcmklog.report.quotations import describe_command_zone
 
 
 def describe_events(writer: Writer) -> Text:
@@ -32,22 +33,72 @@ def describe_events(writer: Writer) -> Text:
     return writer.mark(f"In these lines, {'; then '.join(paste['shows'])}.")
 
 
+def is_pasted(writer: Writer) -> bool:
+    """Return whether the report has the account of an excerpt."""
+    return "paste" in writer.postmortem
+
+
 def write_excerpt(writer: Writer) -> Iterator[Block]:
+    """Yield the account of the lines, and what to ask for."""
+    yield from write_account(writer)
+    yield from write_requests(writer)
+
+
+def write_account(writer: Writer) -> Iterator[Block]:
     """Yield the explained lines, and what they cannot show."""
     if (paste := writer.postmortem.get("paste")) is None:
         return
     yield from make_section(paste_wording.IMPLIES_HEADING, list_texts(map(writer.read_markup, paste["implies"])))
     yield from make_section(paste_wording.format_title(writer.report, paste), make_list(_explain_lines(writer, paste)))
-    yield from make_section(paste_wording.STATUS_HEADING, list_texts(map(writer.mark, paste["status"])))
-    others = (_quote_line(writer, paste, row) for row in paste["quoted"] if row["is_apart"])
-    yield from make_section(paste_wording.OTHERS_HEADING, list_texts(others))
     yield from make_section("Next step", make_paragraphs(writer.read_markup(paste["step"])))
-    if is_replaced(writer, "doubts") or (is_replaced(writer, "cause") and not writer.postmortem["needed"]):
-        return
-    limits = (_write_item(writer, text) for text in paste["cannot_show"])
-    yield from make_section("What these lines cannot show", list_texts(limits))
-    requests = (_write_item(writer, text) for text in paste_wording.list_requests(writer.report, paste))
-    yield from make_section("What to ask for", list_texts(requests))
+    if not _is_concluded(writer):
+        limits = (_write_item(writer, text) for text in paste["cannot_show"])
+        yield from make_section("What these lines cannot show", list_texts(limits))
+
+
+def write_requests(writer: Writer) -> list[Block]:
+    """Return what to ask for, with the command that collects it unless the report has a more exact one."""
+    paste = writer.postmortem.get("paste")
+    if paste is None or _is_concluded(writer):
+        return []
+    blocks = list_texts(_write_item(writer, text) for text in paste_wording.list_requests(writer.report, paste))
+    has_exact_command = writer.postmortem["needed"] and writer.postmortem["requests"]
+    if (request := paste["collect"]) and not has_exact_command:
+        zone = describe_command_zone(writer.report, request["commands"])
+        blocks += make_paragraphs(join_texts(plain(zone), writer.mark(request["text"])))
+        blocks.append(writer.write_commands(request["commands"]))
+    return make_section("What to ask for", blocks)
+
+
+def state_unexplained_failure(writer: Writer) -> list[Block]:
+    """Return the result if it is a failure, although the incident in the title is only a warning."""
+    paste = writer.postmortem.get("paste")
+    if paste is None or paste["outcome"]["kind"] == "finding" or writer.postmortem["mood"] != "faulty":
+        return []
+    return make_paragraphs(writer.mark(f"{writer.postmortem['result']}."), tone="faulty")
+
+
+def select_new_notes(writer: Writer, notes: Sequence[Note]) -> list[Note]:
+    """Return the findings without those that the headline or the account of an excerpt already states."""
+    paste = writer.postmortem.get("paste")
+    if paste is None:
+        return [*notes]
+    failures = {facts.format_location(row["evidence"]) for row in paste["quoted"] if row["mark"] == "first-failure"}
+
+    def is_stated(note: Note) -> bool:
+        finding = writer.findings.get(note["finding"], {})
+        if not writer.postmortem["incidents"] and note["text"] == f"{writer.postmortem['result']}.":
+            return True
+        places = {facts.format_location(line) for line in facts.get_rows(finding, "evidence")}
+        is_minor = note["severity"] == "info" and bool(places) and places <= failures
+        return is_minor or (bool(failures) and facts.is_only_quoted(finding))
+
+    return [note for note in notes if not is_stated(note)]
+
+
+def _is_concluded(writer: Writer) -> bool:
+    """Return whether the notes of an author have settled what the excerpt left open."""
+    return is_replaced(writer, "doubts") or (is_replaced(writer, "cause") and not writer.postmortem["needed"])
 
 
 def _write_item(writer: Writer, text: str) -> Text:
@@ -58,14 +109,12 @@ def _explain_lines(writer: Writer, paste: Paste) -> Iterator[list[Block]]:
     explained = {""}
     for row in paste["quoted"]:
         if row["pause_s"]:
-            yield make_paragraphs(plain(f"Nothing was logged for {spell_duration(row['pause_s'])}."), tone="quiet")
-        if row["is_apart"]:
-            continue
+            yield make_paragraphs(plain(f"There are no lines for {spell_duration(row['pause_s'])}."), tone="quiet")
         meaning = [] if row["meaning"] in explained else writer.read_markup(row["meaning"])
         explained.add(row["meaning"])
-        mark = plain("This is the most severe message." if row["is_gravest"] else "")
-        quoted = make_paragraphs(_quote_line(writer, paste, row), tone="strong" if row["is_gravest"] else "")
-        yield [*quoted, *make_paragraphs(join_texts(mark, meaning))]
+        quoted = join_texts(_quote_line(writer, paste, row), plain(paste_wording.format_marks(row)))
+        is_prominent = row["is_gravest"] or row["mark"] == "first-failure"
+        yield [*make_paragraphs(quoted, tone="strong" if is_prominent else ""), *make_paragraphs(meaning)]
 
 
 def _quote_line(writer: Writer, paste: Paste, row: PasteLine) -> Text:

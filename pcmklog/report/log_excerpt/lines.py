@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from typing import NamedTuple
 
 from pcmklog.incidents.claims.concluded import KnownProblem
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.line_answers import LineAnswer
+from pcmklog.incidents.open_lines import OpenLine
 from pcmklog.ingest.catalog.meanings import describe_kind
-from pcmklog.model import Evidence
+from pcmklog.model import Evidence, Finding
 from pcmklog.report.log_excerpt.numbers import describe_numbers
 from pcmklog.report.narrative.keys.types import KnownProblemRow, LineEntry, make_entry
 from pcmklog.rules.advice.guard import write_plain_step
@@ -20,6 +22,15 @@ from pcmklog.words import list_first
 MAX_PLACES = 8
 MAX_PROBLEMS = 3  # that are named for one line
 ORDER = ("known", "harmless", "unknown", "recognised", "finding", "incident")
+
+
+class ExcerptAnalysis(NamedTuple):
+    """What the earlier stages found in an excerpt."""
+
+    findings: Sequence[Finding]
+    reports: Sequence[IncidentReport]
+    answers: Sequence[LineAnswer]
+    open_lines: Sequence[OpenLine]
 
 
 def write_line_entries(

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 
-from pcmklog.ingest.shapes.records import match_header
 from pcmklog.report import wording
 from pcmklog.report.facts import Report
 from pcmklog.report.narrative.keys.types import Paste, PasteLine
@@ -13,10 +12,9 @@ from pcmklog.report.quotations import format_message
 UNSET_ARGUMENTS = re.compile(r"(?: \w+=None\b)+")  # Ansible logs dozens, which would push the others out of a quotation
 DETAIL = re.compile(r" \| (?:[\w-]+=|graph action ).*")  # what Pacemaker's detail log has for developers
 CIB_PATH = re.compile(r"(?<=/cib/configuration/)(?:[^/\s]+/){2,}")  # the id of the last element is enough
-REQUEST = "all nodes' system and cluster logs from an hour earlier"
+REQUEST = "the logs, the status and the configuration of all nodes"
 IMPLIES_HEADING = "What the lines imply"
-STATUS_HEADING = "The pasted status"
-OTHERS_HEADING = "Other programs, with no known tie to the cluster"
+MARKS = {"first-failure": "first failure", "consequence": "consequence", "harmless": "harmless"}
 
 
 def format_title(report: Report, paste: Paste) -> str:
@@ -28,6 +26,16 @@ def format_title(report: Report, paste: Paste) -> str:
     if paste["left_out"]:
         title += f"; {wording.format_count(paste['left_out'], 'routine line')} left out"
     return title
+
+
+def format_marks(row: PasteLine) -> str:
+    """Return the labels of a line in brackets; empty if it has none."""
+    labels = [MARKS[row["mark"]]] if row["mark"] else []
+    if row["is_gravest"] and row["mark"] != "first-failure":
+        labels.append("most severe message")
+    if row["is_apart"]:
+        labels.append("no known connection to the cluster")
+    return f"[{', '.join(labels)}]" if labels else ""
 
 
 def format_row(report: Report, paste: Paste, row: PasteLine) -> tuple[str, str, str]:
@@ -46,7 +54,7 @@ def _quote_line(row: PasteLine) -> str:
         text = UNSET_ARGUMENTS.sub(" …", text)
     elif " pacemaker-" in text:
         text = CIB_PATH.sub("…/", DETAIL.sub("", text))
-    if not row["at"] and not match_header(text.encode(errors="replace")):  # nothing else would show its time
+    if not row["at"]:  # whatever header the line has is part of what the user pasted
         return wording.format_log_line(text)
     return format_message(text)
 
@@ -55,8 +63,7 @@ def list_requests(report: Report, paste: Paste) -> list[str]:
     """Return what to ask for; all logs only if the report has no more exact request."""
     if report["postmortem"]["needed"]:
         return paste["ask_for"]
-    more = "the configuration" if paste["status"] else "the status and the configuration"
-    return [*paste["ask_for"], f"{REQUEST}, with {more}"]
+    return [*paste["ask_for"], REQUEST]
 
 
 def _list_nodes(paste: Paste) -> set[str]:

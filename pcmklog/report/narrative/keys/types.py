@@ -114,8 +114,20 @@ class LineEntry(Entry):
     problems: list[str]  # the ids of the known problems that fit
 
 
+LineMark = Literal["first-failure", "consequence", "harmless", ""]
+FIRST_FAILURE: LineMark = "first-failure"
+OutcomeKind = Literal["finding", "crash", "backtrace", "respawn", "error", "shutdown", "warning", "harmless", "none"]
+
+
+class PasteOutcome(TypedDict):
+    """What an excerpt shows.  The `quote` is empty if no line decides that, or if the line must be left out."""
+
+    kind: OutcomeKind
+    quote: str
+
+
 class PasteLine(TypedDict):
-    """A telling line of a paste, which came `count` times from `at` to `until`."""
+    """A line of an excerpt, which came `count` times from `at` to `until`."""
 
     evidence: dict[str, Any]
     node: str | None
@@ -124,19 +136,22 @@ class PasteLine(TypedDict):
     count: int
     pause_s: int  # without any line, before it; 0 below a minute
     meaning: str  # empty if nothing is known
+    mark: LineMark
     is_gravest: bool
     is_apart: bool  # of a program without a known tie to the cluster or a service
 
 
 class Paste(TypedDict):
-    """A short paste, explained; `left_out` counts its routine lines."""
+    """The account of an excerpt.  Each line that is not empty is `quoted`, or counted in `left_out`."""
 
     quoted: list[PasteLine]
     left_out: int
+    outcome: PasteOutcome
     shows: list[str]  # its last events, as clauses
     status: list[str]  # what its status output says
     implies: list[str]  # what follows from its lines and its status together
     ask_for: list[str]  # what would settle that
+    collect: CollectionRequest | None  # the command that collects the logs of all nodes
     cannot_show: list[str]
     step: str  # for the gravest line, where there is no incident of the cluster
     service: str  # whose log file it quotes, such as "redis"; else empty

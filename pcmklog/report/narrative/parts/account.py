@@ -17,6 +17,7 @@ from pcmklog.report.blocks.model import (
     join_texts,
     make_paragraphs,
     plain,
+    spell_plainly,
 )
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.code_blocks import extract_opening
@@ -111,6 +112,9 @@ class Account:
         if not self.is_overruled:
             first, *others = map(self.writer.resolve, self.narrative["cause_sentences"] or [[]])
             kept = self.omit_withdrawn(others)
+            if "paste" in self.writer.postmortem and not self.narrative["is_established"]:
+                # If an excerpt only allows a quotation, that is already the title.
+                first = plain(NOT_FOUND) if spell_plainly(drop_full_stop(first)) == spell_plainly(self.title) else first
             return make_paragraphs(join_texts(self.plain_cause if self.is_withdrawn(first) else first, *kept))
         if not self.is_concluded and self.writer.reader == "engineer":
             return make_paragraphs(plain(self.incident["not_established"]))

@@ -1,0 +1,120 @@
+"""Mark the first failure of an excerpt, its consequences, the harmless lines and the most severe line."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+
+from pcmklog.incidents.failures.agent_lines import is_of_agent
+from pcmklog.incidents.failures.reasons import classify_reason
+from pcmklog.incidents.findings.aftermath import find_aftermath
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.line_answers import ALARMING
+from pcmklog.incidents.open_lines import NEEDED_UNIT
+from pcmklog.parsers.software.facts import UNKNOWN, find_software
+from pcmklog.report.log_excerpt.reading import ExcerptLine, compile_patterns
+from pcmklog.report.narrative.keys.types import LineMark
+from pcmklog.rules.engine.patterns import ERROR_LEVELS
+from pcmklog.rules.known.lines import resolve_proof
+from pcmklog.rules.known.matching import Proof
+from pcmklog.store import Store
+
+
+def mark_lines(
+    store: Store, lines: Sequence[ExcerptLine], reports: Sequence[IncidentReport], unexplained: Collection[ExcerptLine]
+) -> dict[ExcerptLine, LineMark]:
+    """Return the marks of the lines, which are in the order of events.  A line of which too little is known has none.
+
+    `unexplained` are the lines that show a failure for which there is no incident.
+    """
+    marks: dict[ExcerptLine, LineMark] = {line: "harmless" for line in lines if line.verdict == "harmless"}
+    roots = {resolve_proof(store, proof) for report in reports for proof in report.root.evidence}
+    failures = [line for line in lines if line in unexplained or _shows_failure(line, roots)]
+    if not failures:
+        return marks
+    first = next((line for line in failures if not line.is_symptom), failures[0])
+    marks[first] = "first-failure"
+    causes = _list_cause_proofs(store, reports)
+    effects = _list_effect_proofs(store, reports)
+    later = {*lines[lines.index(first) + 1 :]}
+    for line in lines:
+        if line in marks or line.record.proof in causes or line.is_apart:
+            continue
+        is_reaction = line.verdict == "incident" and compile_patterns("reactions").fullmatch(line.kind) is not None
+        if (line in later and (line.record.proof in effects or is_reaction)) or (
+            line in failures and line.is_symptom and not first.is_symptom
+        ):
+            marks[line] = "consequence"
+    return marks
+
+
+def _shows_failure(line: ExcerptLine, roots: Collection[Proof]) -> bool:
+    """Return whether a line reports trouble of an incident.  In other text than a log, only the evidence does."""
+    if line.verdict == "harmless" or line.is_apart or compile_patterns("usual_warnings").search(line.message):
+        return False
+    if line.record.proof in roots:
+        return line.is_trouble or (line.event is not None and not compile_patterns("steps").fullmatch(line.kind))
+    return line.is_logged and line.is_trouble and line.verdict == "incident"
+
+
+def _list_cause_proofs(store: Store, reports: Sequence[IncidentReport]) -> set[Proof]:
+    return {resolve_proof(store, proof) for report in reports for claim in report.cause for proof in claim.evidence}
+
+
+def _list_effect_proofs(store: Store, reports: Sequence[IncidentReport]) -> set[Proof]:
+    """Return the lines of the findings that another finding caused, and those that usually follow a finding."""
+    findings = [finding for report in reports for finding in report.findings]
+    caused = {proof for finding in findings if finding.caused_by for proof in finding.evidence}
+    original = {proof for finding in findings if not finding.caused_by for proof in finding.evidence}
+    return {*caused, *find_aftermath(store, findings)} - original
+
+
+def choose_gravest(store: Store, lines: Sequence[ExcerptLine], reports: Sequence[IncidentReport]) -> ExcerptLine | None:
+    """Return the first of the lines that weigh most; never the error of a program without a tie to the cluster."""
+    causes = _list_cause_proofs(store, reports[:1])
+    roots = {proof for report in reports[:1] for proof in report.root.evidence}
+    failed_units = {line.owner for line in lines if line.kind.startswith("unit.") and line.verdict == "incident"}
+    has_failed_fencing = any(line.kind == "fencing.failed" for line in lines)
+
+    def weigh(line: ExcerptLine) -> tuple[bool, ...]:
+        return (
+            has_failed_fencing and bool(compile_patterns("fence_agent_errors").search(line.record.text)),
+            line.record.proof in causes and line.is_trouble,
+            *_weigh_line(line, is_root=line.record.proof in roots, is_of_failed_unit=line.owner in failed_units),
+        )
+
+    candidates = (line for line in lines if line.verdict != "harmless" and not line.is_apart)
+    gravest = max(candidates, key=weigh, default=None)
+    return gravest if gravest and any(weigh(gravest)) else None
+
+
+def _weigh_line(line: ExcerptLine, *, is_root: bool, is_of_failed_unit: bool) -> tuple[bool, ...]:
+    """Return what speaks for a line as the most severe one, the strongest reason first."""
+    is_service = is_of_failed_unit or is_of_agent(line.record.program) or find_software(line.owner) is not UNKNOWN
+    is_death = bool(compile_patterns("deaths").search(line.message))
+    gives_reason = is_service and _gives_reason(line)
+    return (
+        line.of_agent is not None and line.of_agent.meaning.is_deciding,
+        gives_reason and is_of_failed_unit,
+        is_death and (is_service or is_root),
+        is_root and line.is_trouble,
+        is_root,
+        gives_reason,
+        *_weigh_level(line, is_service=is_service, is_death=is_death),
+    )
+
+
+def _gives_reason(line: ExcerptLine) -> bool:
+    return line.is_trouble and line.record.may_report_trouble and classify_reason(line.message) is not None
+
+
+def _weigh_level(line: ExcerptLine, *, is_service: bool, is_death: bool) -> tuple[bool, ...]:
+    is_other_unit = line.kind.startswith("unit.") and not (is_service or NEEDED_UNIT.search(line.message))
+    is_tied = (bool(line.kind) and not is_other_unit) or is_of_agent(line.record.program) or line.verdict == "incident"
+    is_alarming = line.record.level in ALARMING and not compile_patterns("usual_warnings").search(line.message)
+    return (
+        is_tied and is_death,
+        line.verdict == "known",
+        is_tied and is_alarming and not line.is_symptom and line.record.level in ERROR_LEVELS,
+        is_tied and is_alarming and not line.is_symptom,
+        is_tied and is_alarming,
+    )
