@@ -25,7 +25,7 @@ PASTES = {
             "# crm configure commit\nWARNING: db: default timeout 20s for start is smaller than the advised 60\n"
             "ERROR: db: the moon is in the way"
         ),
-        ["Result: The output reports: ERROR: db: the moon"],
+        ["The output reports: ERROR: db: the moon"],
     ),
     "an exit reason behind a check": (
         (
@@ -89,7 +89,7 @@ PASTES = {
             " >  stderr: RTNETLINK answers: Cannot assign requested address\n"
             " >  stderr: May 04 08:00:01 WARNING: command failed, rc 2"
         ),
-        ["harmless: aws-vpc-move-ip warns"],
+        ["Harmless: aws-vpc-move-ip warns"],
     ),
 }
 

@@ -34,7 +34,8 @@ def test_an_exit_reason_alone_names_no_operation(tell):
 def test_a_test_of_an_agent_is_no_fault_of_a_cluster(tell):
     report = tell(f"$ ocf-tester -n db ./ledger\n{REASON}\n* rc=6: Validation failed")
     assert {finding["severity"] for finding in report["findings"]} == {"warning"}
-    assert report["postmortem"]["result"].startswith("Found in this excerpt: ")
+    assert "did not pass ocf-tester" in report["postmortem"]["result"]
+    assert report["verdict"]["status"] == "no-fault"
     assert "started" not in report["verdict"]["summary"]
 
 

@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.report.data.result import TOO_FEW_LINES
+from pcmklog.report.data.result import FAILURES, TOO_FEW_LINES
 from pcmklog.report.text import summary
 from pcmklog.rule import rules
 from pcmklog.rules.engine.causes import load_graph
@@ -35,7 +35,7 @@ def test_an_error_that_no_rule_knows_is_told_instead_of_no_faults(report):
     assert [(row["daemon"], row["count"], row["nodes"]) for row in found["open_lines"]] == [("corosync", 2, ["node1"])]
     said = fold(summary.render(found))
     assert TOO_FEW_LINES not in said
-    assert "2 errors not recognised" in said
+    assert FAILURES["error"] in said
     assert "the frobnicator is out of sorts" in said
 
 
@@ -115,7 +115,7 @@ def test_errors_beyond_those_that_are_listed_are_counted(report):
         *(f"Nov 22 07:00:05 node1 corosync[40]:   [VOTEQ ] error: the fr{'o' * n}b is sad" for n in range(25))
     )
     assert (len(found["open_lines"]), found["open_lines_left_out"]) == (20, 5)
-    assert "25 errors" in found["verdict"]["summary"]
+    assert len(found["postmortem"]["paste"]["quoted"]) == 27
 
 
 def test_the_errors_that_come_with_a_fault_belong_to_it_but_not_those_of_another_node(report):

@@ -141,7 +141,7 @@ def test_a_postponed_join_that_only_a_much_later_round_completes(paste, at, numb
 def test_the_earliest_unexplained_error_is_identified_without_a_general_step(paste):
     lines = (1, "pacemaker-controld[7]: error: Gizmo is odd"), (5, "pacemaker-based[8]: crit: Widget is odd")
     postmortem = paste(log(*lines))["postmortem"]
-    assert "pacemaker-controld at 12:00:01" in postmortem["result"]
+    assert "pacemaker-controld: Gizmo is odd" in postmortem["result"]
     assert postmortem["actions"] == []
 
 

@@ -3,8 +3,9 @@
 import re
 
 from pcmklog.report import facts
+from pcmklog.report.data.result import FAILURES
 
-ALL_CLEAR = re.compile(r"No (?:known |serious )?faults? found|Th[\w ]+ shows? no known fault")
+ALL_CLEAR = re.compile(r"No (?:known |serious )?faults? found|Th[\w ]+ shows? no known fault|The [\w ]+ are harmless")
 NAMES_FAULT = re.compile(r"Faults found|found so far: \d+ (?:critical|error)|The command \S+ failed|show a known error")
 NAMES_GAP = re.compile(r"[Aa]nalysis (?:is )?incomplete|^No result")
 DOUBTS_FAILURE = "If a service failed anyway"
@@ -30,7 +31,7 @@ def list_verdict_disagreements(report):
 
 
 def _derive_status(result):
-    if NAMES_FAULT.search(result):
+    if NAMES_FAULT.search(result) or any(failure in result for failure in FAILURES.values()):
         return "fault"
     return "incomplete" if NAMES_GAP.search(result) else "no-fault"
 

@@ -186,7 +186,6 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         if not (parts or window):
             with contain_errors(store, "the explanation of single lines"):
                 meanings = answer_lines(store, findings, incidents, unexplained[:MAX_LISTED_TEXTS])
-        lines = [*write_line_entries(store, meanings, incidents)]
         works = _list_work(store, stops, may_quote)
         work = [entry for own in works for entry in own]
         analysis = ExcerptAnalysis(findings, incidents, meanings, unexplained)
@@ -215,7 +214,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
             planned,
             find_leads=find_leads,
             build_waterfall=build_waterfall,
-            lines=lines,
+            lines=[*write_line_entries(store, meanings, incidents)],
             noted=noted,
         )
         add_diagnosed_faults(result["sequences"], findings, postmortem)

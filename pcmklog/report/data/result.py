@@ -27,6 +27,7 @@ FAILURES = {
     "crash": "These lines show a crash with an unknown cause",
     "backtrace": "These lines show the backtrace of a process that crashed or hung for an unknown reason",
     "respawn": "These lines show a respawn loop with an unknown cause",
+    "problem": "These lines show the error of a known problem",
     "error": "These lines show a failure with an unknown cause",
     "shutdown": "These lines show a shutdown that began, but they do not show that it finished",
 }

@@ -18,6 +18,7 @@ from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.document import review
 from pcmklog.report.facts import Report
 from pcmklog.report.log_excerpt import excerpt
+from pcmklog.report.log_excerpt.paste_wording import asks_for_logs
 from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.keys.scope import list_log_limits
 from pcmklog.report.narrative.keys.types import make_entry
@@ -79,9 +80,10 @@ def build_summary(report: Report, *, details: bool = False) -> Document:
 
 def _close(writer: Writer, result: Text) -> list[Block]:
     """Return the end of the summary.  That of an excerpt is the command that collects what is missing."""
-    if excerpt.is_pasted(writer):
-        return [*excerpt.write_requests(writer), *background.write_needed(writer)]
-    return guidance.repeat_result(result)
+    if not excerpt.is_pasted(writer):
+        return guidance.repeat_result(result)
+    requests, needed = excerpt.write_requests(writer), background.write_needed(writer)
+    return [*requests, *needed] if asks_for_logs(writer.report) else [*needed, *requests]
 
 
 def _write_answer(account: Account) -> Iterator[Block]:

@@ -62,8 +62,7 @@ def write_requests(writer: Writer) -> list[Block]:
     if paste is None or _is_concluded(writer):
         return []
     blocks = list_texts(_write_item(writer, text) for text in paste_wording.list_requests(writer.report, paste))
-    has_exact_command = writer.postmortem["needed"] and writer.postmortem["requests"]
-    if (request := paste["collect"]) and not has_exact_command:
+    if (request := paste["collect"]) and not paste_wording.asks_for_logs(writer.report):
         zone = describe_command_zone(writer.report, request["commands"])
         blocks += make_paragraphs(join_texts(plain(zone), writer.mark(request["text"])))
         blocks.append(writer.write_commands(request["commands"]))

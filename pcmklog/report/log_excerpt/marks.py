@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 from pcmklog.incidents.failures.agent_lines import is_of_agent
 from pcmklog.incidents.failures.reasons import classify_reason
@@ -11,6 +11,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.line_answers import ALARMING
 from pcmklog.incidents.open_lines import NEEDED_UNIT
 from pcmklog.parsers.software.facts import UNKNOWN, find_software
+from pcmklog.report.log_excerpt.paste_facts import name_operation
 from pcmklog.report.log_excerpt.reading import ExcerptLine, compile_patterns
 from pcmklog.report.narrative.keys.types import LineMark
 from pcmklog.rules.engine.patterns import ERROR_LEVELS
@@ -32,18 +33,13 @@ def mark_lines(
     if not failures:
         return marks
     first = next((line for line in failures if not line.is_symptom), failures[0])
-    marks[first] = "first-failure"
     causes = _list_cause_proofs(store, reports)
-    effects = _list_effect_proofs(store, reports)
-    later = {*lines[lines.index(first) + 1 :]}
-    for line in lines:
-        if line in marks or line.record.proof in causes or line.is_apart:
-            continue
-        is_reaction = line.verdict == "incident" and compile_patterns("reactions").fullmatch(line.kind) is not None
-        if (line in later and (line.record.proof in effects or is_reaction)) or (
-            line in failures and line.is_symptom and not first.is_symptom
-        ):
+    for line in _find_consequences(lines[lines.index(first) :], _list_effect_proofs(store, reports) - causes):
+        marks.setdefault(line, "consequence")
+    for line in failures:
+        if line.is_symptom and line.record.proof not in causes:
             marks[line] = "consequence"
+    marks[first] = "first-failure"
     return marks
 
 
@@ -52,8 +48,35 @@ def _shows_failure(line: ExcerptLine, roots: Collection[Proof]) -> bool:
     if line.verdict == "harmless" or line.is_apart or compile_patterns("usual_warnings").search(line.message):
         return False
     if line.record.proof in roots:
-        return line.is_trouble or (line.event is not None and not compile_patterns("steps").fullmatch(line.kind))
+        return line.is_trouble or (line.event is not None and not _is_step(line))
+    if roots and line.record.level in ERROR_LEVELS:  # even if no incident explains it, no later failure is the first
+        return True
     return line.is_logged and line.is_trouble and line.verdict == "incident"
+
+
+def _is_step(line: ExcerptLine) -> bool:
+    return compile_patterns("steps").fullmatch(line.kind) is not None
+
+
+def _find_consequences(lines: Sequence[ExcerptLine], effects: Collection[Proof]) -> Iterator[ExcerptLine]:
+    """Yield the `effects`, and the lines that record the failure of a resource or unit that was already in trouble."""
+    troubled: list[ExcerptLine] = []
+    for line in lines:
+        is_reaction = bool(line.subject) and compile_patterns("reactions").fullmatch(line.kind) is not None
+        is_effect = line.record.proof in effects and not _is_step(line)
+        if is_effect or (is_reaction and any(_is_same_failure(earlier, line) for earlier in troubled)):
+            yield line
+        if line.is_trouble and line.verdict == "incident":
+            troubled.append(line)
+
+
+def _is_same_failure(earlier: ExcerptLine, reaction: ExcerptLine) -> bool:
+    if reaction.event is None:
+        return False
+    subject, task, node = name_operation(reaction.event)
+    if earlier.event and earlier.subject:
+        return name_operation(earlier.event) == (subject, task, node)
+    return earlier.record.node == node and f"({subject})" in earlier.record.text  # as an agent names its resource
 
 
 def _list_cause_proofs(store: Store, reports: Sequence[IncidentReport]) -> set[Proof]:

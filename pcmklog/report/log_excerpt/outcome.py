@@ -18,6 +18,7 @@ from pcmklog.report.log_excerpt.ties import is_of_cluster_or_service
 from pcmklog.report.narrative.keys.types import OutcomeKind
 from pcmklog.rules.engine.patterns import UNRECOGNISED
 from pcmklog.rules.known.errors import find_level
+from pcmklog.rules.known.speakers import PROMPT
 from pcmklog.state.status.commands import list_pasted_commands
 from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store
@@ -43,18 +44,31 @@ def judge_excerpt(
     if any(finding.severity in GRAVE for finding in findings):
         return Outcome("finding")
     suspects = [line for line in lines if not line.is_apart and line.verdict not in EXPLAINED]
-    errors = _list_errors(store, lines, suspects, open_lines)
+    errors = _add_reasons(_list_errors(store, lines, suspects, open_lines), suspects)
+    return _find_failure(lines, suspects, errors) or _judge_without_failure(lines, suspects)
+
+
+def _find_failure(
+    lines: Sequence[ExcerptLine], suspects: Sequence[ExcerptLine], errors: Sequence[ExcerptLine]
+) -> Outcome | None:
     signs = [*_list_signs(suspects)]
     failures = {*errors, *(line for _, line in signs)}
     if signs:
         return Outcome(*signs[0], failures)
+    if problem := next(filter(_shows_known_problem, suspects), None):
+        return Outcome("problem", problem, {problem, *failures})
     if errors:
         return Outcome("error", next((line for line in errors if not line.is_symptom), errors[0]), failures)
     if shutdown := _find_unfinished_shutdown(lines):
         return Outcome("shutdown", shutdown)
+    return None
+
+
+def _judge_without_failure(lines: Sequence[ExcerptLine], suspects: Sequence[ExcerptLine]) -> Outcome:
+    """Return `harmless` only if every alarming line is known to be harmless, including those of other programs."""
     if warning := next(filter(_is_unknown_warning, suspects), None):
         return Outcome("warning", warning)
-    alarming = [line for line in lines if line.is_trouble or line.answer]
+    alarming = [line for line in lines if (line.is_trouble or line.answer) and not PROMPT.match(line.record.text)]
     if alarming and all(line.verdict == "harmless" for line in alarming):
         return Outcome("harmless")
     return Outcome("none")
@@ -75,7 +89,7 @@ def _list_errors(
     open_events = {line.event for line in open_lines}
     repeats = Counter(map(_generalize, suspects))
     outputs = _list_judged_outputs(store)
-    explained = [line for line in lines if line.verdict == "incident"]
+    explained = [line for line in lines if line.verdict in ("incident", "finding")]
     errors = []
     for line in suspects:
         if line.place in outputs and not line.is_logged:
@@ -85,6 +99,19 @@ def _list_errors(
         if is_error and not any(_is_same_moment(line, other) for other in explained):
             errors.append(line)
     return errors
+
+
+def _add_reasons(errors: Sequence[ExcerptLine], suspects: Sequence[ExcerptLine]) -> list[ExcerptLine]:
+    """Return the errors.  If all are symptoms, add the other trouble of their programs, whatever its level."""
+    if not all(line.is_symptom for line in errors):
+        return [*errors]
+    programs = {line.record.program for line in errors}
+    return [line for line in suspects if line in errors or (line.is_trouble and line.record.program in programs)]
+
+
+def _shows_known_problem(line: ExcerptLine) -> bool:
+    is_confirmed = line.answer is not None and any(match.confirmation for match in line.answer.matches)
+    return is_confirmed and line.verdict == "known" and line.record.level != "warning" and line.is_trouble
 
 
 def _list_judged_outputs(store: Store) -> set[Line | int]:
@@ -113,11 +140,12 @@ def _is_unknown_error(line: ExcerptLine) -> bool:
 
 
 def _is_same_moment(line: ExcerptLine, other: ExcerptLine) -> bool:
-    """Return whether one program logged both lines at once, so that they report the same event."""
+    """Return whether a line was logged at once with an explained one, so that both report the same event."""
     first, second = line.record, other.record
     if first.ts is None or second.ts is None:
         return False
-    return (first.node, first.program) == (second.node, second.program) and abs(first.ts - second.ts) <= SAME_MOMENT_S
+    is_related = other.verdict == "incident" or first.program == second.program
+    return is_related and first.node == second.node and abs(first.ts - second.ts) <= SAME_MOMENT_S
 
 
 def _is_unknown_warning(line: ExcerptLine) -> bool:
@@ -129,14 +157,22 @@ def _is_unknown_warning(line: ExcerptLine) -> bool:
 def _find_unfinished_shutdown(lines: Sequence[ExcerptLine]) -> ExcerptLine | None:
     """Return the first line of a shutdown of which no later line of the same node shows the end."""
     for index, line in enumerate(lines):
-        nodes = (None, line.record.node)
-        later = [other for other in lines[index + 1 :] if line.record.node is None or other.record.node in nodes]
         if compile_patterns("shutdown_begins").search(line.statement):
-            if not any(compile_patterns("shutdown_ends").search(other.statement) for other in later):
+            ends = compile_patterns("shutdown_ends")
+            if not any(ends.search(other.statement) for other in _select_same_node(line, lines[index + 1 :])):
                 return line
-        elif _stops_needed_unit(line) and not any(other.is_logged for other in later):
+        elif _stops_needed_unit(line) and _is_last_of_node(line, lines[index + 1 :]):
             return line
     return None
+
+
+def _is_last_of_node(line: ExcerptLine, later: Sequence[ExcerptLine]) -> bool:
+    return not any(other.is_logged for other in _select_same_node(line, later))
+
+
+def _select_same_node(line: ExcerptLine, others: Sequence[ExcerptLine]) -> list[ExcerptLine]:
+    """Return the lines that are from the node of a line, or may be."""
+    return [other for other in others if line.record.node is None or other.record.node in (None, line.record.node)]
 
 
 def _stops_needed_unit(line: ExcerptLine) -> bool:

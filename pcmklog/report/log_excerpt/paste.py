@@ -50,6 +50,8 @@ def explain_paste(store: Store, analysis: ExcerptAnalysis, may_quote: LineFilter
     outcome = judge_excerpt(store, lines, analysis.findings, analysis.open_lines)
     marks = mark_lines(store, lines, analysis.reports, outcome.failures)
     gravest = choose_gravest(store, lines, analysis.reports)
+    if outcome.failures and gravest and gravest.is_symptom:
+        gravest = outcome.line
     related = [line for line in lines if not line.is_apart]
     status = [*summarize_status(store)]
     service = next((line.service for line in pasted if line.service), "")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 
 from pcmklog.report import wording
-from pcmklog.report.facts import Report
+from pcmklog.report.facts import Report, get_rows
 from pcmklog.report.narrative.keys.types import Paste, PasteLine
 from pcmklog.report.quotations import format_message
 
@@ -13,6 +13,7 @@ UNSET_ARGUMENTS = re.compile(r"(?: \w+=None\b)+")  # Ansible logs dozens, which 
 DETAIL = re.compile(r" \| (?:[\w-]+=|graph action ).*")  # what Pacemaker's detail log has for developers
 CIB_PATH = re.compile(r"(?<=/cib/configuration/)(?:[^/\s]+/){2,}")  # the id of the last element is enough
 REQUEST = "the logs, the status and the configuration of all nodes"
+LOG_LACKS = ("logs", "cluster logs", "rotated logs", "common time")
 IMPLIES_HEADING = "What the lines imply"
 MARKS = {"first-failure": "first failure", "consequence": "consequence", "harmless": "harmless"}
 
@@ -60,10 +61,14 @@ def _quote_line(row: PasteLine) -> str:
 
 
 def list_requests(report: Report, paste: Paste) -> list[str]:
-    """Return what to ask for; all logs only if the report has no more exact request."""
-    if report["postmortem"]["needed"]:
-        return paste["ask_for"]
-    return [*paste["ask_for"], REQUEST]
+    """Return what to ask for; all logs only if the report has no more exact request for logs."""
+    return paste["ask_for"] if asks_for_logs(report) else [*paste["ask_for"], REQUEST]
+
+
+def asks_for_logs(report: Report) -> bool:
+    """Return whether the section on what is still needed has a command that collects logs."""
+    lacks_logs = any(row["kind"] in LOG_LACKS and row["collect"] for row in get_rows(report, "lacks"))
+    return lacks_logs and bool(report["postmortem"]["needed"])
 
 
 def _list_nodes(paste: Paste) -> set[str]:

@@ -43,7 +43,7 @@ def paste(tmp_path):
     return analyze_text
 
 
-def test_only_routine_is_left_out_and_noise_is_not_the_gravest(paste):
+def test_nothing_is_left_out_and_noise_is_not_the_gravest(paste):
     delayed = "pacemaker-controld[7]: warning: Delaying join-4 finalization while transition in progress"
     report = paste(
         log(
@@ -57,8 +57,8 @@ def test_only_routine_is_left_out_and_noise_is_not_the_gravest(paste):
     )
     explained = report["postmortem"]["paste"]
     rows = [(one["evidence"]["line"], one["count"], one["pause_s"], one["is_gravest"]) for one in explained["quoted"]]
-    assert rows == [(1, 1, 0, False), (3, 1, 0, False), (4, 2, 0, True), (6, 1, 120, False)]
-    assert [bool(one["meaning"]) for one in explained["quoted"]] == [True, False, True, False]
+    assert rows == [(1, 1, 0, False), (2, 1, 0, False), (3, 1, 0, False), (4, 2, 0, True), (6, 1, 120, False)]
+    assert [bool(one["meaning"]) for one in explained["quoted"]] == [True, False, False, True, False]
     assert "join" in explained["cannot_show"][0]
     assert "Tr0ub4dor" not in str(report)
 
@@ -76,7 +76,7 @@ def test_no_unknown_line_is_cut_from_the_screen(paste):
 
 def test_a_known_line_without_a_header_is_quoted_beside_status_output(paste):
     denial = 'type=AVC msg=audit(1401710000.100:7): avc: denied { read } for pid=5 comm="httpd" tclass=file\n'
-    (row,) = paste(STATUS.format("Stopped") + denial)["postmortem"]["paste"]["quoted"]
+    row = paste(STATUS.format("Stopped") + denial)["postmortem"]["paste"]["quoted"][-1]
     assert "SELinux" in row["meaning"]
 
 
@@ -160,7 +160,7 @@ def test_status_output_is_told_and_not_contradicted(paste):
     assert report["present"]["services"] == []
 
 
-def test_the_reason_is_marked_echoes_fold_and_other_programs_stand_apart(paste):
+def test_the_reason_is_marked_and_other_programs_stand_apart(paste):
     scheduler = "pacemaker-schedulerd[6]: warning:"
     lines = (
         "census[3]: upload failed: Permission denied",
@@ -172,7 +172,7 @@ def test_the_reason_is_marked_echoes_fold_and_other_programs_stand_apart(paste):
         f"{scheduler} Calculated transition 2 (with warnings), saving inputs in /var/lib/pacemaker/pe-warn-1.bz2",
     )
     rows = {one["evidence"]["line"]: one for one in paste(log(*enumerate(lines)))["postmortem"]["paste"]["quoted"]}
-    assert [*rows] == [1, 2, 3, 4, 6]
+    assert [*rows] == [1, 2, 3, 4, 5, 6, 7]
     assert [at for at in rows if rows[at]["is_apart"]] == [1]
     assert rows[2]["is_gravest"]
     assert "User=" in rows[2]["meaning"]
@@ -194,7 +194,9 @@ def test_status_output_does_not_continue_the_last_log_line(paste):
     lines = log((0, RESULT.format("monitor", "not running")), (0, "systemd[1]: Reloading..."))
     status = "\nNode List:\n  * Online: [ oak ]\nMigration Summary:\n  * Node: oak:\n"
     status += "    * db: migration-threshold=3 fail-count=1 last-failure='Tue Jun  2 12:00:00 2026'\n"
-    assert "systemd" not in render(paste(lines + status), "text")
+    report = paste(lines + status)
+    assert [row["at"] for row in report["postmortem"]["paste"]["quoted"][2:]] == [None] * 5
+    assert render(report, "text").count("systemd") == 1
 
 
 def test_a_chain_of_restarts_is_traced_to_its_origin(paste):
@@ -235,7 +237,7 @@ def test_nothing_is_implied_that_another_line_refutes(statement, objection):
 def test_the_own_log_of_a_service_is_explained(paste, rest):
     postmortem = paste(REDIS + rest)["postmortem"]
     explained = postmortem["paste"]
-    assert [row["is_gravest"] for row in explained["quoted"]] == [False, True, False]
+    assert [row["evidence"]["line"] for row in explained["quoted"] if row["is_gravest"]] == [2]
     assert "dump file" in explained["quoted"][1]["meaning"]
     assert (explained["service"], explained["has_known_error"]) == ("redis", True)
     assert explained["ask_for"]
@@ -358,7 +360,7 @@ def test_a_paste_of_long_lines_fits_into_a_ticket_with_its_gravest_line(paste):
     lines = [(at, f"kernel: seat {at} {'moves ' * 150}") for at in range(58)]
     text = render(paste(log(*lines, (59, RESULT.format("start", "error")))), "md")
     assert len(text) <= LONGEST
-    assert "most severe message" in text
+    assert "first failure" in text
 
 
 def list_steps(report):

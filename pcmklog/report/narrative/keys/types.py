@@ -116,7 +116,9 @@ class LineEntry(Entry):
 
 LineMark = Literal["first-failure", "consequence", "harmless", ""]
 FIRST_FAILURE: LineMark = "first-failure"
-OutcomeKind = Literal["finding", "crash", "backtrace", "respawn", "error", "shutdown", "warning", "harmless", "none"]
+OutcomeKind = Literal[
+    "finding", "crash", "backtrace", "respawn", "problem", "error", "shutdown", "warning", "harmless", "none"
+]
 
 
 class PasteOutcome(TypedDict):

@@ -111,16 +111,21 @@ class Account:
         """The paragraphs of the part "Cause"."""
         if not self.is_overruled:
             first, *others = map(self.writer.resolve, self.narrative["cause_sentences"] or [[]])
-            kept = self.omit_withdrawn(others)
-            if "paste" in self.writer.postmortem and not self.narrative["is_established"]:
-                # If an excerpt only allows a quotation, that is already the title.
-                first = plain(NOT_FOUND) if spell_plainly(drop_full_stop(first)) == spell_plainly(self.title) else first
+            kept = [sentence for sentence in self.omit_withdrawn(others) if not self._repeats_title(sentence)]
+            if self._repeats_title(first):
+                first = [] if self.narrative["is_established"] else plain(NOT_FOUND)
             return make_paragraphs(join_texts(self.plain_cause if self.is_withdrawn(first) else first, *kept))
         if not self.is_concluded and self.writer.reader == "engineer":
             return make_paragraphs(plain(self.incident["not_established"]))
         ours = (entry for entry in self.incident["cause"] if entry.get("basis") != NOTES)  # beside a language model's
         own_finding = (block for entry in ours for block in self.writer.write_entry(entry))
         return [*self.writer.write_step(self.noted["cause"]), *own_finding]
+
+    def _repeats_title(self, sentence: Text) -> bool:
+        """Return whether a sentence on an excerpt is its title, as happens when we can only quote a line."""
+        if "paste" not in self.writer.postmortem:
+            return False
+        return spell_plainly(sentence).rstrip(".") == spell_plainly(self.title).rstrip(".")
 
     @property
     def plain_cause(self) -> Text:

@@ -142,7 +142,12 @@ def list_needed(writer: Writer, introduction: str = "") -> list[Block]:
     needed = writer.postmortem["needed"]
     blocks = make_paragraphs(plain(introduction if needed else ""))
     blocks += list_texts(end_sentence(writer.mark(facts.capitalize_sentence(what))) for what in needed)
-    for request in writer.postmortem["requests"] if needed else ():
+    requests = writer.postmortem["requests"] if needed else []
+    if (
+        "paste" in writer.postmortem
+    ):  # the request for all logs is the first, and the summary of an excerpt ends with it
+        requests = requests[::-1]
+    for request in requests:
         blocks += [*make_paragraphs(writer.mark(request["text"])), writer.write_commands(request["commands"])]
         blocks += make_paragraphs(plain(describe_command_zone(writer.report, request["commands"])), tone="quiet")
     return blocks
