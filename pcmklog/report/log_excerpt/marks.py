@@ -66,17 +66,16 @@ def _find_consequences(lines: Sequence[ExcerptLine], effects: Collection[Proof])
         is_effect = line.record.proof in effects and not _is_step(line)
         if is_effect or (is_reaction and any(_is_same_failure(earlier, line) for earlier in troubled)):
             yield line
-        if line.is_trouble and line.verdict == "incident":
+        if line.is_trouble and line.verdict != "harmless":
             troubled.append(line)
 
 
 def _is_same_failure(earlier: ExcerptLine, reaction: ExcerptLine) -> bool:
-    if reaction.event is None:
+    """Return whether two lines are about one resource or unit on one node.  An agent does not name its operation."""
+    if earlier.event is None or reaction.event is None:
         return False
     subject, task, node = name_operation(reaction.event)
-    if earlier.event and earlier.subject:
-        return name_operation(earlier.event) == (subject, task, node)
-    return earlier.record.node == node and f"({subject})" in earlier.record.text  # as an agent names its resource
+    return name_operation(earlier.event) in ((subject, task, node), (subject, "", node))
 
 
 def _list_cause_proofs(store: Store, reports: Sequence[IncidentReport]) -> set[Proof]:

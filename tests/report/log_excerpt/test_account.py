@@ -131,3 +131,10 @@ def test_the_headline_hides_secrets_and_the_lines_of_applications(paste):
 def test_the_summary_ends_with_the_command_that_collects_the_logs_of_that_stack(paste, line, command):
     last_paragraph = render(paste(log(line)), "text").rpartition("\n\n")[2]
     assert last_paragraph.splitlines()[1].strip().startswith(command)
+
+
+def test_redaction_covers_the_headline_and_the_lines_without_a_header(run):
+    text = log(STARTED, "pacemaker-based[8]: error: The ledger of 10.9.8.7 has two ends") + "route via 10.9.8.6\n"
+    done = run("analyze", "-", "--redact", "--output", "-", input=text)
+    assert (done.returncode, "route via" in done.stdout, "two ends" in done.stdout) == (1, True, True)
+    assert "10.9.8." not in done.stdout

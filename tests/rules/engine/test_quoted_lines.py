@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pcmklog.model import ONLY_QUOTED, Finding
-from pcmklog.report.data.result import TOO_FEW_LINES
+from pcmklog.report.data.result import FAILURES, TOO_FEW_LINES
 from pcmklog.rules.engine.causes import link_findings
 from pcmklog.state.fencing.agents import GIVING_UP
 from tests.support.reports import analyze_briefly
@@ -50,7 +50,7 @@ def test_a_line_about_something_else_does_not_get_the_code_and_is_no_all_clear(t
         "pacemakerd[22]: error: Could not connect to the frobbed DBus",
     )
     assert map_claims(report) == {}
-    assert "3 errors not recognised" in report["verdict"]["summary"]
+    assert FAILURES["error"] in report["verdict"]["summary"]
 
 
 def test_output_on_stderr_is_a_failure_only_if_something_says_so(tmp_path):

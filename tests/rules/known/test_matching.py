@@ -7,7 +7,7 @@ import pytest
 
 from pcmklog.analyze import analyze, check
 from pcmklog.model import PcmklogError
-from pcmklog.report.data.result import TOO_FEW_LINES
+from pcmklog.report.data.result import HARMLESS
 from pcmklog.report.text.summary import render
 from pcmklog.rules.known.table import Releases
 from pcmklog.rules.known.wording import search_wording
@@ -139,13 +139,13 @@ def test_each_warning_and_error_of_an_excerpt_is_answered(tmp_path):
     report = run_on(tmp_path / "site", SYMPTOM, failed.replace("notice", "error"), f"{HEADER}warning: Quux is odd")
     answers = {entry["verdict"]: entry["text"].partition(": ")[0] for entry in report["postmortem"]["lines"]}
     assert answers == {"harmless": "paste.txt:1", "incident": "paste.txt:2", "unknown": "paste.txt:3"}
-    assert 'vault-7" Harmless: the ledger is fine.' in fold(render(report))
+    assert 'vault-7" [harmless] Harmless: the ledger is fine.' in fold(render(report))
 
 
 @pytest.mark.slow
 def test_a_harmless_error_is_no_fault_unless_it_has_another_cause_too(tmp_path):
     write_problem(tmp_path / "site", "fine", "harmless")
-    assert run_on(tmp_path / "site", SYMPTOM)["postmortem"]["result"] == TOO_FEW_LINES
+    assert run_on(tmp_path / "site", SYMPTOM)["postmortem"]["result"] == HARMLESS
     write_problem(tmp_path / "site", "sealed")
     assert run_on(tmp_path / "site", SYMPTOM)["postmortem"]["result"].startswith("Faults found")
 
