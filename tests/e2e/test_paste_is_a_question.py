@@ -32,7 +32,7 @@ PASTES = {
             "Operation start for db (ocf:heartbeat:mysql) returned: 'error' (1)\n >  stderr: ERROR: not up yet\n"
             " >  stderr: ocf-exit-reason:The tablespace is gone"
         ),
-        ['could not be started. The error was "The tablespace is gone"'],
+        ['could not be started. Cause: The cause was not found. The error was "The tablespace is gone"'],
     ),
     "a failed start with a zone": (
         (

@@ -143,13 +143,11 @@ def list_needed(writer: Writer, introduction: str = "") -> list[Block]:
     blocks = make_paragraphs(plain(introduction if needed else ""))
     blocks += list_texts(end_sentence(writer.mark(facts.capitalize_sentence(what))) for what in needed)
     requests = writer.postmortem["requests"] if needed else []
-    if (
-        "paste" in writer.postmortem
-    ):  # the request for all logs is the first, and the summary of an excerpt ends with it
-        requests = requests[::-1]
-    for request in requests:
-        blocks += [*make_paragraphs(writer.mark(request["text"])), writer.write_commands(request["commands"])]
-        blocks += make_paragraphs(plain(describe_command_zone(writer.report, request["commands"])), tone="quiet")
+    is_excerpt = "paste" in writer.postmortem  # its summary ends with the command for all logs, which is the first
+    for request in reversed(requests) if is_excerpt else requests:
+        commands = [*make_paragraphs(writer.mark(request["text"])), writer.write_commands(request["commands"])]
+        zone = make_paragraphs(plain(describe_command_zone(writer.report, request["commands"])), tone="quiet")
+        blocks += [*zone, *commands] if is_excerpt else [*commands, *zone]
     return blocks
 
 
