@@ -193,5 +193,5 @@ def test_errors_that_nobody_explained_are_listed_in_every_view(run, tmp_path):
         ((tmp_path / "one.md").read_text("utf-8"), "`Another <b>peculiar</b> thing`"),
         (shown.stdout, "cib: crit: Another <b>peculiar</b> thing"),
     ):
-        assert "4 errors not recognised" in view
+        assert "These lines show a failure with an unknown cause" in view
         assert marks in view
