@@ -270,13 +270,10 @@ def _find_beginning(timeline: Sequence[Entry], began: float, cited_times: Sequen
     earlier = _select_between(timeline, began - MAX_LEAD_S, began - SAME_MOMENT_S - 1)
     last_fault = max((entry.ts for entry in earlier if is_fault(entry)), default=began - MAX_LEAD_S)
     since = min([began, *(at for at in cited_times if last_fault <= at + SAME_MOMENT_S)])
-    is_before_command = False
     for entry in reversed(_select_between(timeline, since - COMMAND_S, since)):
         is_preparation = entry.kind in PREPARATIONS or load_kinds()[entry.kind].subject == "administration"
-        is_earlier = entry.ts < since - SAME_MOMENT_S or (is_before_command and entry.kind == "service-started")
-        if is_earlier and not (is_preparation or entry.is_routine):
+        if entry.ts < since - SAME_MOMENT_S and not (is_preparation or entry.is_routine):
             break
-        is_before_command = is_before_command or entry.kind == "command"
         if not entry.is_routine:
             since = min(since, entry.ts)
     return _date_shutdown_command(timeline, since)

@@ -25,14 +25,14 @@ PASTES = {
             "# crm configure commit\nWARNING: db: default timeout 20s for start is smaller than the advised 60\n"
             "ERROR: db: the moon is in the way"
         ),
-        ["Result: The output reports: ERROR: db: the moon"],
+        ["The output reports: ERROR: db: the moon"],
     ),
     "an exit reason behind a check": (
         (
             "Operation start for db (ocf:heartbeat:mysql) returned: 'error' (1)\n >  stderr: ERROR: not up yet\n"
             " >  stderr: ocf-exit-reason:The tablespace is gone"
         ),
-        ['could not be started. The error was "The tablespace is gone"'],
+        ['could not be started. Cause: The cause was not found. The error was "The tablespace is gone"'],
     ),
     "a failed start with a zone": (
         (
@@ -89,7 +89,7 @@ PASTES = {
             " >  stderr: RTNETLINK answers: Cannot assign requested address\n"
             " >  stderr: May 04 08:00:01 WARNING: command failed, rc 2"
         ),
-        ["harmless: aws-vpc-move-ip warns"],
+        ["Harmless: aws-vpc-move-ip warns"],
     ),
 }
 

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from pcmklog.incidents.diagnosis.failure import Failure
+from pcmklog.incidents.diagnosis.questions import SLACK_S
 from pcmklog.incidents.diagnosis.suspects.ordering.lacks import (
     Lack,
     UsedThing,
@@ -15,6 +16,7 @@ from pcmklog.incidents.diagnosis.suspects.ordering.lacks import (
     list_used_things,
     load_lacks,
 )
+from pcmklog.incidents.diagnosis.suspects.ordering.needs import CLEAR_S
 from pcmklog.incidents.diagnosis.suspects.ordering.ties import Tie, tie_units
 from pcmklog.incidents.diagnosis.suspects.owners.units import is_foreign
 from pcmklog.state.host.boots.unit_jobs import name_mount
@@ -71,7 +73,7 @@ def describe_victim(failure: Failure) -> Victim | None:
     """Return the resource or daemon of a failure; None if its error gives a reason that no missing unit explains."""
     if failure.node is None or not failure.name:
         return None
-    errors, at = [*failure.errors], failure.error.at if failure.has_spoken else failure.at
+    errors, at = [*failure.errors], _date_need(failure)
     last_lines = _read_last_lines(failure, failure.node)
     if not (failure.is_operation or errors or last_lines):  # the daemon did not fail to start
         return None
@@ -83,6 +85,15 @@ def describe_victim(failure: Failure) -> Victim | None:
     daemon = f"{failure.unit}.service" if failure.unit else PACEMAKER
     things = list_used_things(failure, errors)
     return Victim(failure, failure.name, daemon, failure.node, at, things, lacks, output[0] if output else None)
+
+
+def _date_need(failure: Failure) -> float:
+    """Return when something was missing.  A start that gives no reason may have missed it from its beginning."""
+    if failure.has_spoken:
+        return failure.error.at
+    if failure.operation == "start" and failure.result and failure.result.timed_out:
+        return min(failure.at, failure.subject.began + SLACK_S + CLEAR_S)
+    return failure.at
 
 
 def _read_last_lines(failure: Failure, node: str) -> list[LogLine]:
