@@ -31,6 +31,7 @@ from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.failures.line_ties import load_vocabulary
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import BLOCKING
+from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.first_failure import find_first_failure
 from pcmklog.incidents.grades import (
     ACTS,
@@ -55,7 +56,6 @@ ReadLine = Callable[[int | Line], Evidence | None]
 ORDER = ("trigger", "cause", "candidate", "before", "clue", "worse")
 CHANGES = (*ACTS, EffectStands, ParameterChanged)
 """The claims whose time is when their state began; others have the time of the line that shows it."""
-DEVICE_UNUSABLE = "FEN608"
 STANDING_S = 60.0  # by which a fault precedes an outage, if it did not set that off
 
 
@@ -100,7 +100,8 @@ class Chains(NamedTuple):
         """Whether the fault only exposed another one, which kept the service down and is no less well known."""
         if causes.is_setting(self.fault) or self.fault.operation in BLOCKING or any(map(is_misstep, self.down)):
             return False
-        if self.fault.code == DEVICE_UNUSABLE and self.start and self.fault.id in self.start.caused_by:
+        is_unusable_device = self.fault.code in load_finding_roles()["unusable_devices"]
+        if is_unusable_device and self.start and self.fault.id in self.start.caused_by:
             return False  # both report the same failure of a fence device
         second, _ = self._split_recovery()
         if any(isinstance(one, NodeUnavailable) and one.finding is self.fault for one in second):

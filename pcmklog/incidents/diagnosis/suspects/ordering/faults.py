@@ -20,6 +20,7 @@ from pcmklog.incidents.diagnosis.suspects.ordering.needs import MAX_CANDIDATES
 from pcmklog.incidents.diagnosis.suspects.ordering.shutdowns import StoppedUnit, find_cut_link, find_stopped_units
 from pcmklog.incidents.diagnosis.suspects.ordering.ties import Strength, Tie
 from pcmklog.incidents.diagnosis.suspects.ordering.victims import Victim, describe_link, describe_victim
+from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.model import Line
 from pcmklog.state.host.boots.unit_jobs import Phase, find_phase, read_unit_jobs
 from pcmklog.state.host.boots.unit_order import PACEMAKER
@@ -27,8 +28,6 @@ from pcmklog.state.host.boots.unit_survey import UnitText
 from pcmklog.state.host.logs.lines import LogLine
 from pcmklog.state.sequences.units import identify_unit
 
-STAYED_ALONE = ("MEM408", "QRM502")
-LINK_DOWN = "MEM404"
 ISOLATED_START = "isolated-start"  # the variant of a finding on a Corosync that started without reaching its peers
 
 
@@ -57,7 +56,8 @@ def list_missing_units(failure: Failure) -> Iterator[Suspect]:
 def _suspect_tied_units(failure: Failure) -> Suspect | None:
     if cut := find_cut_link(failure):
         return _suspect_stopped(*cut)
-    if failure.node and (failure.finding.variant == ISOLATED_START or failure.finding.code in STAYED_ALONE):
+    stayed_alone = failure.finding.code in load_finding_roles()["stayed_alone"]
+    if failure.node and (failure.finding.variant == ISOLATED_START or stayed_alone):
         return _suspect_late(describe_link(failure, failure.node, failure.at))
     if (victim := describe_victim(failure)) is None:
         return None
@@ -157,7 +157,7 @@ def _claim_stopped(victim: Victim, unit: StoppedUnit, shutdown: Phase, *, is_pro
     )
     jobs = read_unit_jobs(failure.store, shutdown)
     pacemaker = (job.step.proof for job in jobs if identify_unit(job.key) == "Pacemaker")
-    loss = failure.finding.evidence[:1] if failure.finding.code == LINK_DOWN else ()
+    loss = failure.finding.evidence[:1] if failure.finding.code in load_finding_roles()["link_losses"] else ()
     proofs = dict.fromkeys((step.proof, *loss, *_list_tie_proofs(victim, unit.tie), *pacemaker))
     delay = victim.at - step.ts
     return replace(claim, evidence=(*proofs,), seconds=delay if loss and delay >= 1 else None)

@@ -10,11 +10,10 @@ from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.questions import SLACK_S
 from pcmklog.incidents.diagnosis.suspects.ordering.ties import Tie, select_best
 from pcmklog.incidents.diagnosis.suspects.ordering.victims import Victim, describe_link
+from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.state.host.boots.unit_jobs import Phase, UnitJob, find_phase, read_unit_jobs
 from pcmklog.state.nodes.run_index import find_last_run
 from pcmklog.state.sequences.daemon_run import MCP
-
-LOST_CONTACT = ("MEM401", "MEM402", "MEM404", "MEM407", "FEN601")  # findings with which a lost link begins
 
 
 class StoppedUnit(NamedTuple):
@@ -38,7 +37,7 @@ def _is_gone(job: UnitJob, at: float) -> bool:
 
 def find_cut_link(failure: Failure) -> tuple[Victim, Phase] | None:
     """Return the Corosync that lost its peers while its host was shutting down and Pacemaker still ran."""
-    if failure.finding.code not in LOST_CONTACT:
+    if failure.finding.code not in load_finding_roles()["lost_contact"]:
         return None
     shutdowns = [*_list_unfinished_shutdowns(failure)]
     if len(shutdowns) != 1:
