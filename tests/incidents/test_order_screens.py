@@ -38,6 +38,11 @@ def test_the_screen_names_the_fault_and_its_steps_fit(name, said, unsaid):
     check_screen(SAMPLES / f"daemons/{name}.tar.xz", said, unsaid)
 
 
+def test_a_unit_that_uses_a_mount_of_the_cluster_does_not_provide_it():
+    sample = SAMPLES / "lab/shutdown/backup_holds_mount/erp-logs.tar.xz"
+    check_screen(sample, ["nightly-backup.service kept /srv/erp busy"], ["That unit provides", "too early"])
+
+
 @pytest.mark.skipif(not os.environ.get("PCMKLOG_CORPUS"), reason="needs the corpus")
 @pytest.mark.parametrize(
     ("case", "said", "unsaid"),

@@ -180,7 +180,8 @@ def test_the_overview_has_whole_causes_and_the_figures_of_the_headlines(whole):
     assert max(map(len, screen.splitlines())) <= 80
     table = render(whole, "postmortem").partition("## Environment")[0]
     for number in range(len(titles)):
-        assert fold(read_narrative(whole, "cause", number)) in fold(table)
+        sentences = fold(read_narrative(whole, "cause", number)).split(". ")  # an explanation may stand between two
+        assert [sentence for sentence in sentences if sentence not in fold(table)] == []
     timed = [row for row in postmortem["overview"] if not row["ids"][1:] and " down " in titles[row["ids"][0]][:30]]
     assert len(timed) > 5
     for row in timed:

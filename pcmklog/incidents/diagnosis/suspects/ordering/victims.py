@@ -19,6 +19,7 @@ from pcmklog.incidents.diagnosis.suspects.ordering.lacks import (
 from pcmklog.incidents.diagnosis.suspects.ordering.needs import CLEAR_S
 from pcmklog.incidents.diagnosis.suspects.ordering.ties import Tie, tie_units
 from pcmklog.incidents.diagnosis.suspects.owners.units import is_foreign
+from pcmklog.state.history.change import is_within
 from pcmklog.state.host.boots.unit_jobs import name_mount
 from pcmklog.state.host.boots.unit_lines import read_failed_start
 from pcmklog.state.host.boots.unit_order import COROSYNC, PACEMAKER, get_unit_order
@@ -83,8 +84,13 @@ def describe_victim(failure: Failure) -> Victim | None:
     if failure.error.reason and not lacks:
         return None
     daemon = f"{failure.unit}.service" if failure.unit else PACEMAKER
-    things = list_used_things(failure, errors)
+    things = [thing for thing in list_used_things(failure, errors) if lacks or not _is_on_cluster_mount(failure, thing)]
     return Victim(failure, failure.name, daemon, failure.node, at, things, lacks, output[0] if output else None)
+
+
+def _is_on_cluster_mount(failure: Failure, thing: UsedThing) -> bool:
+    """Return whether the cluster itself provides a path.  A unit that names such a path only uses it."""
+    return thing.kind == "path" and any(is_within(thing.value, mount.directory) for mount in failure.mounts)
 
 
 def _date_need(failure: Failure) -> float:
