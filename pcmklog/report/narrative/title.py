@@ -270,6 +270,9 @@ def _is_linked(case: IncidentContext, failure: Finding) -> bool:
     """Return whether a failure is known to have led to the harm, and did not just happen around it."""
     if has_several_harms(case.report):
         return False
+    is_of_shutdown = case.report.headline.finding.code in load_graph().hung_shutdowns
+    if is_of_shutdown and failure.operation == "monitor" and not (case.main_outages or case.fenced):
+        return False  # a shutdown waits for stops, so only the time links it to a health check
     if not case.main_outages or case.fenced or not failure.operation:
         return True
     return any(failure in list_failures(case, [claim]) for claim in case.main_outages[:MAX_SEARCHED])

@@ -7,7 +7,8 @@ shut down ... because of`), or systemd's stop timeout expired; and a shutdown th
 log ends. Where it waits for a resource whose stop failed or has not ended, the finding names that resource; status
 output that shows the shutdown beside a failed stop is enough. A shutdown that only took long because resources stop
 slowly is information. A Corosync that waits for Pacemaker is ORD102. Status output can also show an unmanaged member of
-a group, which keeps the members before it from being stopped.
+a group, which keeps the members before it from being stopped. If an excerpt has no other sign of a stall, its lines
+must continue for five minutes after the shutdown began.
 
 ## Why it matters
 The resources of the node are unavailable until the shutdown is complete: no other node may start them. If the node is
@@ -33,7 +34,7 @@ from dataclasses import replace
 from math import inf
 
 from pcmklog.database.near import index_by_time
-from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.ingest.files.excerpts import is_excerpt, is_paste
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import EFFECT_AT, IS_OVER, Finding
 from pcmklog.parsers import daemons
@@ -55,6 +56,7 @@ from pcmklog.words import begin_sentence, clock, duration
 
 AT_ONCE_S = 2.0
 UNFINISHED = 30.0  # seconds that the log must go on after a stop that has no end
+UNFINISHED_IN_EXCERPT = 300.0  # the same where somebody chose the last line, and nothing else shows a stall
 SLOW = 20.0  # seconds from which a stop that ended well is worth a word
 EPISODE_S = 1800.0  # the scheduler repeats itself at least every 15 minutes
 STOPS = Query(
@@ -131,10 +133,16 @@ def shutdown_stalled(store: Store) -> Iterator[Finding]:
             reported.update(sign.id for sign in signs)
             found = _finding(store, stop, until, signs, endless=endless)
             found = _name_drop_in(store, _name_obstacle(store, found, stop, signs)) if whole else found
-            yield _add_end(_date_stall(found, signs), stop, signs)
+            if not _is_only_cut_off(store, found, stop, signs):
+                yield _add_end(_date_stall(found, signs), stop, signs)
         elif whole and stop.ended is not None and stop.how == "stopped" and stop.ended - stop.stopping >= SLOW:
             yield _slow(store, stop)
-    for node, mine in told.items():  # where only the DC's log is there
+    yield from _report_blocked_elsewhere(store, told, reported)
+
+
+def _report_blocked_elsewhere(store: Store, told: dict[str, list[Row]], reported: set[int]) -> Iterator[Finding]:
+    """Report the blocked shutdowns that only the log of the DC shows."""
+    for node, mine in told.items():
         blocked = [sign for sign in mine if sign.kind == "node.shutdown_blocked" and sign.id not in reported]
         for group in split_series(store, ((sign.ts, sign) for sign in blocked), EPISODE_S):
             first, last = group[0], group[-1]
@@ -143,6 +151,13 @@ def shutdown_stalled(store: Store) -> Iterator[Finding]:
                 held = HeldStop(first.rsc, node, first.ts, first.id)
                 is_over = has_pacemaker_started(store, node, last.ts)
                 yield _report_failed_stop(found, held, f" at {clock(first.ts)}", is_over=is_over)
+
+
+def _is_only_cut_off(store: Store, found: Finding, stop: Row, signs: list[Row]) -> bool:
+    """Return whether an excerpt merely ends during a shutdown, which may have completed normally after it."""
+    if found.variant or _serious(signs) or not is_paste(store):
+        return False
+    return not find_coverage(store).covers(stop.stopping, UNFINISHED_IN_EXCERPT, stop.node)
 
 
 def _date_stall(found: Finding, signs: list[Row]) -> Finding:
