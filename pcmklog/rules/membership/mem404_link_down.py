@@ -75,6 +75,7 @@ from event where kind = 'corosync.stopped_by_admin'
 """
 _left = index_by_time(LEFT)
 _lost = index_by_time("select id, node, ts from event where kind in ('totem.left_without_leave', 'totem.token_lost')")
+_unlinked = index_by_time("select id, node, ts, fields->>'host' as host from event where kind = 'knet.no_active_links'")
 # Cards that the kernel says are down, and links for which no packet size fits.
 _cards = index_by_time("""
 select id, node, ts, fields->>'interface' as name,
@@ -405,7 +406,7 @@ def _finding(store: Store, moments: list[list[Event]], known: dict[str, str], lo
         or_peer = f", while {peers[0]} was being fenced"
     elif card:
         or_peer = f", after the interface {card.name} of {card.node} had {card.how}"
-    elif silent and not again and _lost(store).between(observers, first - FALLS, first + LEAVES):  # no link was left
+    elif silent and not again and _has_no_link_left(store, group):
         what = f"{peers[0]} stopped answering {listing(observers)}"
         or_peer = f": it was down or cut off (link {listing(links)} went down; no logs from that node)"
         variant = "peer-silent"
@@ -452,6 +453,17 @@ def _is_peer_silent(store: Store, group: list[Event], peers: list[str], logged: 
     _, down_s = find_disruptions(store).find_mending(group) or (None, inf)
     covered = {node for node in logged if not find_coverage(store).list_gaps(node, first, first)}
     return len(peers) == 1 and peers[0] not in covered and down_s > JOINS
+
+
+def _has_no_link_left(store: Store, group: list[Event]) -> bool:
+    """Return whether the peer was lost when these links fell, or had no active link for more than a moment."""
+    first, observers = group[0].ts or 0.0, _list_observers(group)
+    if _lost(store).between(observers, first - FALLS, first + LEAVES):
+        return True
+    hosts = {event.fields.get("host") for event in group}
+    unlinked = _unlinked(store).between(observers, first, first + FALLS)
+    _, down_s = find_disruptions(store).find_mending(group) or (None, inf)
+    return down_s > LEAVES and any(row.host in hosts for row in unlinked)
 
 
 def _find_fallen_card(fallen: list[Row], first: float) -> Row | None:
