@@ -32,12 +32,12 @@ def mark_lines(
     failures = [line for line in lines if line in unexplained or _shows_failure(line, roots)]
     if not failures:
         return marks
-    first = next((line for line in failures if not line.is_symptom), failures[0])
+    first = next((line for line in failures if not _follows_failure(line)), failures[0])
     causes = _list_cause_proofs(store, reports)
     for line in _find_consequences(lines[lines.index(first) :], _list_effect_proofs(store, reports) - causes):
         marks.setdefault(line, "consequence")
     for line in failures:
-        if line.is_symptom and line.record.proof not in causes:
+        if _follows_failure(line) and line.record.proof not in causes:
             marks[line] = "consequence"
     marks[first] = "first-failure"
     return marks
@@ -47,11 +47,24 @@ def _shows_failure(line: ExcerptLine, roots: Collection[Proof]) -> bool:
     """Return whether a line reports trouble of an incident.  In other text than a log, only the evidence does."""
     if line.verdict == "harmless" or line.is_apart or compile_patterns("usual_warnings").search(line.message):
         return False
+    if _is_successful_fencing(line):
+        return False
     if line.record.proof in roots:
         return line.is_trouble or (line.event is not None and not _is_step(line))
     if roots and line.record.level in ERROR_LEVELS:  # even if no incident explains it, no later failure is the first
         return True
     return line.is_logged and line.is_trouble and line.verdict == "incident"
+
+
+def _follows_failure(line: ExcerptLine) -> bool:
+    """Return whether something else failed first.  The error of a fence agent is the failure, even without a reason."""
+    return line.is_symptom and line.kind != "fencing.agent_failed"
+
+
+def _is_successful_fencing(line: ExcerptLine) -> bool:
+    if line.event is None or not line.kind.startswith("fencing."):
+        return False
+    return line.kind == "fencing.succeeded" or line.event.fields.get("rc") == "0"
 
 
 def _is_step(line: ExcerptLine) -> bool:
@@ -104,9 +117,16 @@ def choose_gravest(store: Store, lines: Sequence[ExcerptLine], reports: Sequence
             *_weigh_line(line, is_root=line.record.proof in roots, is_of_failed_unit=line.owner in failed_units),
         )
 
-    candidates = (line for line in lines if line.verdict != "harmless" and not line.is_apart)
-    gravest = max(candidates, key=weigh, default=None)
+    gravest = max(_list_candidates(lines), key=weigh, default=None)
     return gravest if gravest and any(weigh(gravest)) else None
+
+
+def _list_candidates(lines: Sequence[ExcerptLine]) -> list[ExcerptLine]:
+    """Return the lines that may be the most severe one.  A success never outweighs the error of a fence agent."""
+    candidates = [line for line in lines if line.verdict != "harmless" and not line.is_apart]
+    if any(line.kind == "fencing.agent_failed" for line in candidates):
+        return [line for line in candidates if not _is_successful_fencing(line)]
+    return candidates
 
 
 def _weigh_line(line: ExcerptLine, *, is_root: bool, is_of_failed_unit: bool) -> tuple[bool, ...]:
