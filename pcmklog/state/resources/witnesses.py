@@ -7,13 +7,14 @@ logged changes of the CIB.
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from math import inf
 from operator import attrgetter, itemgetter
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce, group_rows
+from pcmklog.ingest.files.excerpts import is_short_copy
 from pcmklog.state.membership.tenures import date_additions, date_removals
 from pcmklog.state.nodes.absences import Absence, read_absences
 from pcmklog.state.resources.operations import CHANGING_TASKS, ResourceOperation, Sighting, select_operations
@@ -125,7 +126,21 @@ def read_witnesses(store: Store) -> Witnesses:
     operations = sorted([*own, *added], key=attrgetter("ts", "event"))
     added_at = date_additions(store) if spans else {}
     sight = Sight(nodes, coverage, group_rows(read_absences(store), "node"), tuple(watches), tuple(resumed), added_at)
-    return Witnesses(operations, sorted([*sightings, *filter(is_unlogged, _infer_starts(operations))]), sight)
+    sightings += _select_inferred_starts(store, operations, is_unlogged)
+    return Witnesses(operations, sorted(sightings), sight)
+
+
+def _select_inferred_starts(
+    store: Store, operations: Sequence[ResourceOperation], is_unlogged: Callable[[Sighting], bool]
+) -> Iterator[Sighting]:
+    """Yield the inferred starts whose result the logs cannot have, or that a few copied lines leave out."""
+    starts = (row for row in operations if row.task == "start" and row.stage != "request")
+    last_results = {(row.node, row.resource): row.ts for row in starts}
+    for start in _infer_starts(operations):
+        has_result = last_results.get((start.node, start.resource), -inf) >= start.ts - SAME_S
+        may_be_cut = is_short_copy(store) or not find_coverage(store).covers(start.ts, 0.0, start.node)
+        if is_unlogged(start) or (may_be_cut and not has_result):
+            yield start
 
 
 def _list_executor_results(
