@@ -64,7 +64,15 @@ def use_report_zone(report: Mapping[str, Any]) -> AbstractContextManager[None]:
     wanted = parse_display_zone(report.get("display_timezone"))
     clocks = [node.get("clock") or {} for node in report.get("nodes") or ()]
     untold = clocks and all(clock.get("timezone_proof", wanted) is None for clock in clocks)
+    untold = untold or (not clocks and _is_excerpt_without_zone(report))
     return shown_in(NODE_TIME if untold and wanted == IN_UTC else wanted)
+
+
+def _is_excerpt_without_zone(report: Mapping[str, Any]) -> bool:
+    from pcmklog.ingest.files.excerpts import has_zoned_time  # noqa: PLC0415 - only for a report without nodes
+
+    paste = (report.get("postmortem") or {}).get("paste")
+    return paste is not None and not any(has_zoned_time(row["evidence"]["text"]) for row in paste["quoted"])
 
 
 def render_scene(scene: Scene, fmt: str) -> bytes:

@@ -6,10 +6,13 @@ One line that names a fault is enough there, and edited messages count. A whole 
 from __future__ import annotations
 
 from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
+from pcmklog.lazy_regex import compile_lazily
 from pcmklog.store import Row, Store, once
 
 MAX_EXCERPT_LINES = 60  # the log of the shortest start of a node has more
 MAX_SHORT_LINES = 500  # up to which every line of the input is searched
+TIME = compile_lazily(r"\d[:_]\d\d[:_]\d\d|\b1\d{9}\b")  # a time of day, or the seconds since 1970
+ZONED_TIME = compile_lazily(r"\d:\d\d(?:[.,]\d+)? ?(?:Z\b|[+-]\d\d|[A-Z]{3,5}\b)|\b1\d{9}\b")
 
 
 @once
@@ -43,6 +46,16 @@ def may_be_unordered(store: Store) -> bool:
     if is_excerpt(store):
         return True
     return sum(row.lines or 0 for row in _list_texts(store)) <= MAX_PASTE_LINES and _has_loose_files(store)
+
+
+def has_own_time(line: str) -> bool:
+    """Return whether a line has a time, and is not just dated by the lines around it."""
+    return TIME.search(line) is not None
+
+
+def has_zoned_time(line: str) -> bool:
+    """Return whether a line has a time that can be converted to UTC."""
+    return ZONED_TIME.search(line) is not None
 
 
 def describe_long_service_log(store: Store) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Mapping, Sequence
 
 from pcmklog import packaged
@@ -58,7 +59,7 @@ def explain_paste(store: Store, analysis: ExcerptAnalysis, may_quote: LineFilter
     implies, requests = _list_implied(store, related, service)
     is_service_alone = bool(service) and not status and not any(line.event for line in lines)
     return {
-        "quoted": [*_build_rows(store, shown, marks, gravest)],
+        "quoted": [*_build_rows(store, shown, marks, gravest, pasted)],
         "left_out": len(pasted) - len(shown),
         "outcome": _serialize_outcome(store, outcome, may_quote),
         "shows": summarize_events([line.event for line in related if line.event]),
@@ -113,10 +114,15 @@ def _request_logs(store: Store, lines: Sequence[ExcerptLine]) -> CollectionReque
 
 
 def _build_rows(
-    store: Store, lines: Sequence[ExcerptLine], marks: Mapping[ExcerptLine, LineMark], gravest: ExcerptLine | None
+    store: Store,
+    lines: Sequence[ExcerptLine],
+    marks: Mapping[ExcerptLine, LineMark],
+    gravest: ExcerptLine | None,
+    pasted: Sequence[ExcerptLine],
 ) -> Iterator[PasteLine]:
     has_failure = "first-failure" in marks.values()
-    previous = None  # the time of the latest line so far
+    times = sorted(line.record.ts for line in pasted if line.record.ts is not None)
+    previous: float | None = None  # the time of the latest line so far, unless a line without a time followed
     for group in fold_repeats(lines):
         first, last = group[0], group[-1]
         group_marks = [marks.get(line, "") for line in group]
@@ -126,19 +132,21 @@ def _build_rows(
             "at": format_iso(first.record.ts),
             "until": format_iso(last.record.ts),
             "count": len(group),
-            "pause_s": _measure_pause(previous, first),
+            "pause_s": _measure_pause(previous, first, times),
             "meaning": _describe(first, is_aside=has_failure or gravest is not None),
             "mark": "first-failure" if "first-failure" in group_marks else group_marks[0],
             "is_gravest": gravest in group,
             "is_apart": first.is_apart,
         }
-        if last.record.ts is not None:
-            previous = max(last.record.ts, previous or last.record.ts)
+        until = last.record.ts
+        previous = None if until is None else max(until, previous or until)
 
 
-def _measure_pause(since: float | None, line: ExcerptLine) -> int:
+def _measure_pause(since: float | None, line: ExcerptLine, times: Sequence[float]) -> int:
     """Return the time without any line before this one; 0 if it is short, or if the clock was set."""
     if since is None or line.record.ts is None or line.kind == "clock.stepped":
+        return 0
+    if bisect_right(times, since) < bisect_left(times, line.record.ts):  # a line from that time is somewhere else
         return 0
     pause = line.record.ts - since
     return round(pause) if pause >= MIN_PAUSE_S else 0
@@ -164,7 +172,7 @@ def _describe_service_line(line: ExcerptLine) -> str:
     if cause := describe_cause(agent):
         return cause
     if agent.meaning.means == "symptom" and (line.service or line.record.level in ERROR_LEVELS):
-        return "Only a symptom: the reason is elsewhere."
+        return "This line reports a failure, but not its reason."
     if agent.meaning.means == "noise" and line.service:
         return "This line says nothing about a failure."
     return ""

@@ -22,8 +22,8 @@ def format_title(report: Report, paste: Paste) -> str:
     """Return the heading of the quoted lines."""
     nodes = _list_nodes(paste)
     title = f"The lines of {min(nodes)}" if len(nodes) == 1 else "The lines"
-    if wording.format_other_zones(report):
-        title += f", in {wording.get_zone_name()}"
+    if wording.format_other_zones(report) and any(row["at"] for row in paste["quoted"]):
+        title += f" (the time before a quoted line is in {wording.get_zone_name()})"
     if paste["left_out"]:
         title += f"; {wording.format_count(paste['left_out'], 'routine line')} left out"
     return title

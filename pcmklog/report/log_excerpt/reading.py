@@ -12,6 +12,7 @@ from pcmklog import packaged
 from pcmklog.incidents.failures.agent_lines import is_of_agent
 from pcmklog.incidents.line_answers import ALARMING, LineAnswer
 from pcmklog.ingest.files.cluster_talk import reports_trouble
+from pcmklog.ingest.files.excerpts import has_own_time
 from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event, Line
 from pcmklog.parsers.software.facts import UNKNOWN, find_software
@@ -27,7 +28,6 @@ from pcmklog.store import Store
 
 PACEMAKER = compile_lazily(r"pacemaker.*|crmd|pengine|cib|attrd|lrmd|stonith-ng")
 UNIT = compile_lazily(r"[\w@.-]+(?=\.service\b)")
-TIME = compile_lazily(r"\d[:_]\d\d[:_]\d\d|\b1\d{9}\b")  # a time of day, or the seconds since 1970
 
 
 @cache
@@ -117,7 +117,7 @@ def read_excerpt_lines(store: Store, answers: Sequence[LineAnswer]) -> list[Exce
         proof: Proof = event.id if event else places[0]
         record = records.get(proof) or Record(text, proof)
         message = event.text if event else next(filter(None, map(messages.get, places)), None)
-        line = _make_line(places[0], record._replace(ts=record.ts if TIME.search(text) else None), message, event)
+        line = _make_line(places[0], record._replace(ts=record.ts if has_own_time(text) else None), message, event)
         line.answer = answered.get(proof)
         lines.append(line)
     return lines

@@ -12,6 +12,7 @@ from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.since_success.value import FileModified
+from pcmklog.ingest.files.excerpts import has_own_time
 from pcmklog.model import Evidence, Finding, Line
 from pcmklog.report import wording
 from pcmklog.report.narrative.cause import find_error, list_acts, list_causes
@@ -50,6 +51,8 @@ def list_evidence(case: IncidentContext, waterfall: Waterfall | None) -> list[Pr
         if _shows_something(proof.line):
             proofs.setdefault((proof.line.node, proof.line.text.strip()[-SAME_END:]), proof)
     chosen = sorted([*proofs.values()][:MAX_LINES], key=_order_proof)
+    if case.is_excerpt:  # the time of a neighbouring line may be minutes off, so it only decides the order
+        chosen = [proof if has_own_time(proof.line.text) else proof._replace(at=None) for proof in chosen]
     return [[{"kind": "quote", "text": "", "line": line._asdict() | {"at": format_iso(at)}}] for line, at in chosen]
 
 

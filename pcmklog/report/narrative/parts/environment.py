@@ -91,7 +91,15 @@ def describe_period(report: Report) -> str:
 def describe_zones(report: Report) -> str:
     """Return the time zones of the log files, if the report uses another one."""
     zones = wording.format_other_zones(report)
+    if zones and "paste" in facts.get_section(report, "postmortem"):
+        return f"{_state_zone(report)} The nodes use {zones}."
     return f"Times are given in {wording.get_zone_name()}, but the nodes use {zones}." if zones else ""
+
+
+def _state_zone(report: Report) -> str:
+    """Return the zone of the report.  The lines of an excerpt are quoted with the times that they contain."""
+    exception = ", except in quoted lines" if "paste" in facts.get_section(report, "postmortem") else ""
+    return f"Times are given in {wording.get_zone_name()}{exception}."
 
 
 def write_context(writer: Writer) -> list[Block]:
@@ -146,8 +154,8 @@ def write_header(writer: Writer) -> list[Block]:
     period = describe_period(report)
     has_logs = all(facts.get_section(report, "bundle").get("span") or [None])
     when = f"{'Logs from' if has_logs else 'Input from'} {period}." if period else ""
-    if period and not has_logs and (zone := wording.get_zone_name()) != NODE_TIME.name:
-        when += f" Times are given in {zone}."
+    if period and not has_logs and wording.get_zone_name() != NODE_TIME.name:
+        when += f" {_state_zone(report)}"
     return make_paragraphs(join_texts([*subject, Piece(".")] if subject else [], plain(when)), tone="quiet")
 
 
