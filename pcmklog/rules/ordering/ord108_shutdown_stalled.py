@@ -8,7 +8,7 @@ log ends. Where it waits for a resource whose stop failed or has not ended, the 
 output that shows the shutdown beside a failed stop is enough. A shutdown that only took long because resources stop
 slowly is information. A Corosync that waits for Pacemaker is ORD102. Status output can also show an unmanaged member of
 a group, which keeps the members before it from being stopped. If an excerpt has no other sign of a stall, its lines
-must continue for five minutes after the shutdown began.
+must continue for five minutes after Pacemaker began to shut down.
 
 ## Why it matters
 The resources of the node are unavailable until the shutdown is complete: no other node may start them. If the node is
@@ -155,7 +155,8 @@ def _report_blocked_elsewhere(store: Store, told: dict[str, list[Row]], reported
 
 def _is_only_cut_off(store: Store, found: Finding, stop: Row, signs: list[Row]) -> bool:
     """Return whether an excerpt merely ends during a shutdown, which may have completed normally after it."""
-    if found.variant or _serious(signs) or not is_paste(store):
+    waits_for_resources = stop.role == "mcp" or stop.stack == "plugin-v0"  # Corosync alone stops at once
+    if found.variant or _serious(signs) or not (waits_for_resources and is_paste(store)):
         return False
     return not find_coverage(store).covers(stop.stopping, UNFINISHED_IN_EXCERPT, stop.node)
 
