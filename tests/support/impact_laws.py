@@ -50,6 +50,8 @@ def measure_entries(entries, outage):
     earliest, latest = down.bounds or (down.ts, down.ts)
     if earliest is not None and latest - earliest <= MOMENT_S:
         earliest = latest = down.ts
+    if down.kind == "service-down" and down.details.seconds:  # the row says that clients may have lost it earlier
+        earliest = down.ts - down.details.seconds
     least = 0 if up.kind == "service-found" else max(int(up.ts) - int(latest), 0)
     return least, None if earliest is None else int(up.ts) - int(earliest)
 
