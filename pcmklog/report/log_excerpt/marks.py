@@ -19,6 +19,8 @@ from pcmklog.rules.known.lines import resolve_proof
 from pcmklog.rules.known.matching import Proof
 from pcmklog.store import Store
 
+REPEATED_FAILURE = "resource.failure_recorded"
+
 
 def mark_lines(
     store: Store, lines: Sequence[ExcerptLine], reports: Sequence[IncidentReport], unexplained: Collection[ExcerptLine]
@@ -39,8 +41,16 @@ def mark_lines(
     for line in failures:
         if _follows_failure(line) and line.record.proof not in causes:
             marks[line] = "consequence"
-    marks[first] = "first-failure"
+    if _is_known_as_first(first, failures):
+        marks[first] = "first-failure"
     return marks
+
+
+def _is_known_as_first(first: ExcerptLine, failures: Sequence[ExcerptLine]) -> bool:
+    """Return whether no other failure may be earlier.  The scheduler repeats old failures in no order of time."""
+    if first.kind != REPEATED_FAILURE:
+        return True
+    return all(line.message == first.message for line in failures if line.kind == REPEATED_FAILURE)
 
 
 def _shows_failure(line: ExcerptLine, roots: Collection[Proof]) -> bool:
@@ -64,7 +74,7 @@ def _follows_failure(line: ExcerptLine) -> bool:
 def _is_successful_fencing(line: ExcerptLine) -> bool:
     if line.event is None or not line.kind.startswith("fencing."):
         return False
-    return line.kind == "fencing.succeeded" or line.event.fields.get("rc") == "0"
+    return line.kind in ("fencing.succeeded", "fencing.cman_told") or line.event.fields.get("rc") == "0"
 
 
 def _is_step(line: ExcerptLine) -> bool:

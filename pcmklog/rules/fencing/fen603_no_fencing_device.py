@@ -243,6 +243,7 @@ def _nothing_started(store: Store) -> Iterator[Finding]:
         nodes=tuple(said.nodes or ()),
         explanation="All services of the cluster stay down until a fencing device is configured.",
         confidence=0.8 if excerpt else 0.9,
+        variant="no-device",
     )
 
 

@@ -96,3 +96,29 @@ def test_quoted_lines_that_keep_their_local_times_are_not_said_to_be_in_utc(exam
     assert "at 10:00:00" in summary
     assert "Times are given in UTC, except in quoted lines." in summary
     assert "The lines, in UTC" not in summary
+
+
+def list_first_failures(report):
+    return [line for line in report["postmortem"]["paste"]["quoted"] if line.get("mark") == "first-failure"]
+
+
+def test_a_missing_fence_device_is_no_failed_fencing(examine):
+    refusal = (
+        "pacemaker-schedulerd[43]:  error: Resource start-up disabled since no STONITH resources have been defined"
+    )
+    summary = summarize(examine(log((0, refusal))))
+    assert "could not be fenced" not in summary
+    assert "no fence device is configured" in summary
+
+
+def test_the_notice_to_cman_about_a_fencing_is_no_failure(examine):
+    fenced = "crmd[44]:   notice: tengine_stonith_notify: Peer elm was terminated (reboot) by oak for oak: OK (ref=1)"
+    told = "crmd[44]:   notice: tengine_stonith_notify: Notified CMAN that 'elm' is now fenced"
+    assert list_first_failures(examine(log((0, fenced), (0, told)))) == []
+
+
+def test_the_order_in_which_the_scheduler_repeats_failures_is_not_their_order_in_time(examine):
+    recorded = "pacemaker-schedulerd[43]:  warning: Unexpected result (error) was recorded for start of {} on oak at {}"
+    later, earlier = recorded.format("till", "Jun  2 11:50:00 2026"), recorded.format("safe", "Jun  2 09:10:00 2026")
+    assert list_first_failures(examine(log((0, later), (0, earlier)))) == []
+    assert len(list_first_failures(examine(log((0, later), (9, later))))) == 1
