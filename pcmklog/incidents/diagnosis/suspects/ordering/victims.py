@@ -81,7 +81,9 @@ def describe_victim(failure: Failure) -> Victim | None:
     output = [] if list_lacks(errors) else [line for line in last_lines if list_lacks([line.message])][:1]
     errors += (line.message for line in output)
     lacks = list_lacks(errors)
-    if failure.error.reason and not lacks:
+    # The daemons of the cluster say what they lack, so any other error of theirs has another cause.
+    has_other_reason = bool(failure.error.reason or (errors and not failure.is_operation))
+    if has_other_reason and not lacks:
         return None
     daemon = f"{failure.unit}.service" if failure.unit else PACEMAKER
     things = [thing for thing in list_used_things(failure, errors) if lacks or not _is_on_cluster_mount(failure, thing)]
