@@ -129,7 +129,7 @@ def test_no_downtime_is_not_claimed_for_a_node_without_logs(analyze):
     report = analyze(
         *routine, (100, "n2", f"pacemaker-schedulerd[64]:  warning: {failure}"), *start_shop(104, "n2"), nodes=("n2",)
     )
-    assert "it is not known whether any service was down" in str(report["postmortem"])
+    assert "The logs do not show whether any service was down" in str(report["postmortem"])
 
 
 def test_without_a_cib_what_waits_for_a_failed_resource_is_part_of_its_outage(analyze):
