@@ -150,11 +150,7 @@ def _list_long_omissions(store: Store) -> Iterator[Finding]:
     for run in _waiting(store):
         until = run.until if run.pacemaker is None else run.pacemaker
         alone = until - run.up
-        needed = LATE if run.pacemaker is not None else SHORT if run.until == run.ended or run.ended is None else LONG
-        if MENDED <= alone < needed and (_was_switched_off(store, run) or _find_better_boot(store, run)):
-            needed = MENDED
-        if QUIET <= alone < needed and _is_left_alone(store, run):
-            needed = QUIET
+        needed = _choose_limit(store, run, alone)
         if alone < needed:
             continue
         peers = [*_ran(store, run.node, until - needed / 2, until - 1)]
@@ -166,6 +162,16 @@ def _list_long_omissions(store: Store) -> Iterator[Finding]:
             untaken = store.one(UNTAKEN, run.node, run.up, until)
             if untaken is not None and untaken.n >= MANY and untaken.last - untaken.first >= needed:
                 yield _finding(store, run, until, "although another node runs it")
+
+
+def _choose_limit(store: Store, run: Row, alone: float) -> float:
+    """Return how long Corosync must have run without Pacemaker for that to be reported."""
+    needed = LATE if run.pacemaker is not None else SHORT if run.until == run.ended or run.ended is None else LONG
+    if MENDED <= alone < needed and (_was_switched_off(store, run) or _find_better_boot(store, run)):
+        needed = MENDED
+    if QUIET <= alone < needed and _is_left_alone(store, run):
+        needed = QUIET
+    return needed
 
 
 def _report_missed_start(start: MissedStart) -> Finding:
