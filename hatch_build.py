@@ -23,7 +23,7 @@ class GeneratedFiles(BuildHookInterface):
         if version != "editable":
             precompiled = Path(self._folder.name, "precompiled.marshal")
             self._run_module("tools.precompile", str(precompiled))
-            build_data["force_include"][str(precompiled)] = f"pcmklog/{precompiled.name}"
+            build_data["force_include"][str(precompiled)] = f"pcmklog/common/{precompiled.name}"
 
     def finalize(self, _version: str, _build_data: dict[str, Any], _artifact: str) -> None:
         self._folder.cleanup()

@@ -10,7 +10,7 @@ from importlib.metadata import packages_distributions
 
 import pytest
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from tests.support.paths import ROOT
 
 pytestmark = pytest.mark.slow
@@ -105,7 +105,7 @@ def installed(tmp_path_factory):
     """The package as a wheel has it, built from a fresh clone; `imports` are those of the build."""
     folder = tmp_path_factory.mktemp("installed")
     shutil.copytree(ROOT / "pcmklog", folder / "pcmklog", copy_function=shutil.copy, ignore=NO_CACHES)
-    command = [sys.executable, "-B", "-Ximporttime", "-m", "tools.precompile", f"pcmklog/{packaged.PRECOMPILED}"]
+    command = [sys.executable, "-B", "-Ximporttime", "-m", "tools.precompile", f"pcmklog/common/{packaged.PRECOMPILED}"]
     variables = os.environ | {"PYTHONPATH": str(ROOT), "XDG_CACHE_HOME": str(folder / "cache")}
     with (folder / "imports").open("w") as imports:
         subprocess.run(command, cwd=folder, env=variables, stderr=imports, check=True)
@@ -130,10 +130,13 @@ def test_the_first_run_of_a_wheel_parses_and_compiles_nothing(installed, home, r
 
 def test_an_edited_table_or_a_damaged_file_of_a_wheel_is_not_taken_from_it(installed, home):
     def read_table():
-        script = "from pcmklog import packaged; print(packaged.table('pcmklog.rules.engine', 'causes.toml'))"
+        script = "from pcmklog.common import packaged; print(packaged.table('pcmklog.rules.engine', 'causes.toml'))"
         return subprocess.check_output([sys.executable, "-B", "-c", script], cwd=installed, text=True)
 
-    table, precompiled = installed / "pcmklog/rules/engine/causes.toml", installed / "pcmklog" / packaged.PRECOMPILED
+    table, precompiled = (
+        installed / "pcmklog/rules/engine/causes.toml",
+        installed / "pcmklog/common" / packaged.PRECOMPILED,
+    )
     before, intact = read_table(), {file: file.read_bytes() for file in (table, precompiled)}
     try:
         table.write_bytes(b"edited = true\n" + intact[table])

@@ -10,7 +10,7 @@ import pytest
 from tests.support.paths import ROOT
 from tests.support.shards import Shard, parse_shard
 
-FEW_MODULES = ("tests/lint/test_repository.py", "tests/test_lazy_regex.py")  # one for each of two shards
+FEW_MODULES = ("tests/lint/test_repository.py", "tests/common/test_lazy_regex.py")  # one for each of two shards
 
 
 @pytest.mark.slow

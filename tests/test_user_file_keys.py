@@ -5,6 +5,7 @@ import tomllib
 
 import pytest
 
+from pcmklog.common.table_forms import classify_user_file
 from pcmklog.incidents.findings.baseline import Accepted, load_baseline
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.model import PcmklogError
@@ -14,7 +15,6 @@ from pcmklog.rules.engine import strict_toml
 from pcmklog.rules.engine.tables import find_table
 from pcmklog.rules.engine.user_causes import USER_CAUSES
 from pcmklog.rules.known.table import list_problems
-from pcmklog.table_forms import classify_user_file
 from tests.support.paths import ROOT
 
 FILES = {

@@ -7,8 +7,8 @@ from contextlib import suppress
 from typing import IO
 
 from pcmklog.bundle.streams import CHUNK
+from pcmklog.common.write_errors import describe_temporary_error
 from pcmklog.model import PcmklogError
-from pcmklog.write_errors import describe_temporary_error
 
 
 def copy_aside(read: Callable[[int], bytes], create: Callable[[], IO[bytes]], limit: int, label: str) -> IO[bytes]:

@@ -102,7 +102,7 @@ def prepare_analysis(reading: ReadOptions, unsaved: Sequence[Path] = ()) -> Iter
 
     If the block takes long for the `unsaved` inputs and they are not cached, it ends with a hint at `--database`.
     """
-    from pcmklog.packaged import filled_caches
+    from pcmklog.common.packaged import filled_caches
 
     began, filled = time.process_time(), len(filled_caches)
     limit = resource.getrlimit(resource.RLIMIT_AS)[0]

@@ -10,8 +10,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pcmklog.cli.options import ReadOptions
+from pcmklog.common.packaged import USER_TOML
 from pcmklog.model import PcmklogError
-from pcmklog.packaged import USER_TOML
 
 if TYPE_CHECKING:
     from pcmklog.report.output.writer import OutputWriter

@@ -12,8 +12,8 @@ from pathlib import Path
 from typing import Any
 
 from pcmklog.cli.options import SHARED
+from pcmklog.common.table_keys import warn_of_unknown_keys
 from pcmklog.model import PcmklogError
-from pcmklog.table_keys import warn_of_unknown_keys
 
 PREFIX = "PCMKLOG"
 FILE = f"{PREFIX}_CONFIG"

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any, NoReturn, TypeVar
 
 from pcmklog.cli.options import IncidentRangeOptions, TimeRangeOptions
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import PcmklogError
 from pcmklog.query.incident_names import INCIDENT_ID, choose_moment
 

@@ -16,8 +16,8 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import IO
 
+from pcmklog.common.write_errors import NO_TEMPORARY, describe_error, describe_temporary_error
 from pcmklog.model import PcmklogError
-from pcmklog.write_errors import NO_TEMPORARY, describe_error, describe_temporary_error
 
 PRIVATE = 0o600
 """The mode of files that may contain passwords."""

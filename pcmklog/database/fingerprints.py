@@ -10,8 +10,8 @@ from importlib.resources import files
 from importlib.resources.abc import Traversable
 from pathlib import Path
 
+from pcmklog.common.packaged import USER_TOML
 from pcmklog.database.rawtext import PAGE
-from pcmklog.packaged import USER_TOML
 
 MARKS = ("schema", "reading", "deriving")
 """The fingerprints that every saved database has; later ones also have `findings` and `code`."""

@@ -17,9 +17,9 @@ from typing import Any, Protocol
 import duckdb
 import zstandard
 
+from pcmklog.common.write_errors import describe_temporary_error
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.cleanup import nul_bytes
-from pcmklog.write_errors import describe_temporary_error
 
 PAGE = 1 << 13
 """Bytes of a page; those of a row group are written, and read, together, and make up 16 MB."""

@@ -21,6 +21,7 @@ from pathlib import Path
 import duckdb
 
 from pcmklog import __version__
+from pcmklog.common.write_errors import describe_error
 from pcmklog.database import atomic_write, fingerprints, layout, views
 from pcmklog.database.layout import DISPLACED, MAIN, Relation, quote_name, quote_text
 from pcmklog.database.rawtext import PAGES, FrameSource, SavedFrames, decompress_original, split_into_pages
@@ -29,7 +30,6 @@ from pcmklog.database.store import Row, Store
 from pcmklog.database.tuning import NO_READ_AHEAD
 from pcmklog.database.upgrade import BACKUP, TableAdditions, read_definitions
 from pcmklog.model import STATUS_FORMAT, Bundle, Given, Member, Note, PcmklogError
-from pcmklog.write_errors import describe_error
 
 HEADERS = 3 * 4096  # bytes before the first block of a DuckDB file
 SMALL_BLOCK, LARGE_BLOCK = 1 << 14, 1 << 18

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from itertools import accumulate
 from typing import Any
 
-from pcmklog.lazy_regex import list_anchors
+from pcmklog.common.lazy_regex import list_anchors
 
 
 class PathIndex:

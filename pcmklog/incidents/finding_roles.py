@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import cache
 from typing import Any
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 
 
 @cache

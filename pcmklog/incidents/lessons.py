@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import cache
 from typing import Any
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.incidents.failures.reasons import list_service_reasons
 from pcmklog.model import Finding
 from pcmklog.rules.engine.tables import find_table

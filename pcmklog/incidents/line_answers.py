@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import Literal, NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.claims.concluded import KnownProblem, is_divergence
 from pcmklog.incidents.failures.fatal_errors import list_fatal_errors, list_later_errors
 from pcmklog.incidents.findings.aftermath import find_aftermath
@@ -14,7 +15,6 @@ from pcmklog.incidents.open_lines import OpenLine
 from pcmklog.ingest.files.cluster_talk import reports_trouble
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.ingest.files.records import list_records
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event, Finding, Line
 from pcmklog.parsers.resource_names import parse_operation_key, strip_instance
 from pcmklog.rules.engine.patterns import ERROR_LEVELS, UNRECOGNISED

@@ -6,10 +6,10 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.findings.aftermath import find_aftermath
 from pcmklog.incidents.window import Window
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import GRAVE, Finding
 from pcmklog.rules.engine.suppress import explain_harmless, list_usual_errors
 from pcmklog.rules.known.lines import find_harmless_problem

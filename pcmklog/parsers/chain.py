@@ -8,7 +8,7 @@ from functools import cache
 from itertools import chain
 from typing import IO, NamedTuple
 
-from pcmklog import automata
+from pcmklog.common import automata
 from pcmklog.parsers.headers import formats
 from pcmklog.parsers.registry import list_transforms
 from pcmklog.parsers.sampling import (

@@ -8,7 +8,7 @@ Who reports a fault speaks of himself: `since yesterday I see ...`.
 
 from __future__ import annotations
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 
 EXAMPLE = compile_lazily(
     r"(?i)\b(?:for example|for instance|e\.g\.|like the following|zum beispiel|z\. ?b\.|por ejemplo|par exemple"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 
 OOPS_HEADLINE = compile_lazily(
     r"kernel BUG at |\bBUG: (?!soft lockup)|Unable to handle kernel |general protection fault|WARNING: (?:CPU: |at /)"

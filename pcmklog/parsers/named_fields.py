@@ -7,7 +7,7 @@ import json
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 
 TIME_KEY = r"(?i:@?timestamp|time|ts|t|\$?date|datetime|asctime|time_local|time_iso8601|@t)"
 JSON_TIME = compile_lazily(rf'"{TIME_KEY}" ?: ?"?')

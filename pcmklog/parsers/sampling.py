@@ -8,7 +8,7 @@ from functools import cache, lru_cache
 from itertools import islice
 from typing import Any
 
-from pcmklog import automata
+from pcmklog.common import automata
 from pcmklog.parsers import daemons
 from pcmklog.parsers._parts import KERNEL_SAYS
 

@@ -11,7 +11,7 @@ import unicodedata
 from enum import Enum, auto
 from functools import lru_cache
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers import setting_names
 from pcmklog.parsers.software.spelling import count_edits
 

@@ -9,8 +9,8 @@ import re
 from collections.abc import Sequence
 from functools import cache, lru_cache
 
-from pcmklog import packaged
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 
 UNIT = r"(?i: ?(?:[kmgt]i?b?|[mu]?s|sec(?:ond)?s?|min(?:ute)?s?|h(?:our)?s?|d(?:ay)?s?|w(?:eek)?s?|[yb%]))"
 PHYSICAL_UNIT = (

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, TypedDict
 
-from pcmklog.packaged import USER_TOML
+from pcmklog.common.packaged import USER_TOML
 
 if TYPE_CHECKING:
     from pcmklog.bundle import Limits

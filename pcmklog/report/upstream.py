@@ -7,7 +7,7 @@ from functools import cache
 from itertools import product
 from typing import Any, NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.words import version_key
 
 PACEMAKER_DOCS = "https://clusterlabs.org/projects/pacemaker/doc"

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from functools import cache
 from typing import Any, NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.database.near import TimeIndex
 from pcmklog.model import Event
 from pcmklog.store import Row, Store, once

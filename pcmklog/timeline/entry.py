@@ -6,9 +6,9 @@ from collections.abc import Mapping
 from functools import cache
 from typing import Literal, NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.table_keys import read_record
 from pcmklog.model import Line
-from pcmklog.table_keys import read_record
 
 MAX_CHANGES = 4  # of the CIB that an entry lists and cites; further ones are counted
 

@@ -5,7 +5,7 @@ import importlib
 import pytest
 
 from pcmklog.cli.options import ReadOptions
-from pcmklog.packaged import load_cached
+from pcmklog.common.packaged import load_cached
 
 app = importlib.import_module("pcmklog.cli.app")  # `pcmklog.cli.app` is also the name of the application
 

@@ -5,8 +5,8 @@ import re
 import pytest
 
 from pcmklog.cli import normalize_arguments
+from pcmklog.common.packaged import table
 from pcmklog.ingest.catalog.meanings import describe_kind, name_subject
-from pcmklog.packaged import table
 from pcmklog.query.explain import explain_lines, format_explanation
 from pcmklog.report.html import page as html
 from tests.support.catalog import CATALOG

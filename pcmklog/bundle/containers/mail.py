@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 
 from pcmklog.bundle.entries import Entry
 from pcmklog.bundle.streams import Stream
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 
 if TYPE_CHECKING:  # few bundles are mails, and all would wait for it
     from email.message import Message

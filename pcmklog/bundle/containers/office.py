@@ -13,7 +13,7 @@ from pcmklog.bundle.containers.zips import read_zip
 from pcmklog.bundle.entries import Entry, Report
 from pcmklog.bundle.limits import UnpackBudget
 from pcmklog.bundle.streams import CHUNK, LimitError, Stream
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 
 ZIP = b"PK\x03\x04"
 OFFICE = (b"[Content_Types].xml", b"_rels/.rels", b"mimetypeapplication/vnd.oasis.opendocument", b"docProps/")

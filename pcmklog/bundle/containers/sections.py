@@ -23,7 +23,7 @@ from typing import NamedTuple
 
 from pcmklog.bundle import names
 from pcmklog.bundle.streams import CHUNK, Stream
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 
 MARK = b"#==[ "
 HEADER = compile_lazily(rb"#==\[ [^\]\r\n]{1,60} \]=+#?\r?\n# ?(?P<name>[^\n]{0,2000})\n")

@@ -8,8 +8,8 @@ from typing import Any, TypedDict
 
 from jinja2 import Environment, PackageLoader, StrictUndefined
 
-from pcmklog import packaged
 from pcmklog.cli.fleet.archive import Archive, fetch_rows
+from pcmklog.common import packaged
 
 STYLES = ("tokens.css", "report.css", "components.css", "topbar.css", "sections.css")
 OVERVIEW = """

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import re
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.failures.reasons import classify_reason, extract_arguments, list_named_things
 from pcmklog.incidents.failures.subjects import find_stems
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.history.change import Change
 
 SETTING = compile_lazily(r"""\^?\s*(?P<key>[A-Za-z][\w.-]*)(?:\s*[=:]\s*|\s+)["']?(?P<value>[\w.:-]+)["']?;?\$?\s*""")

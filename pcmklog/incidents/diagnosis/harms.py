@@ -8,6 +8,7 @@ from dataclasses import replace
 from math import inf
 from typing import cast
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.diagnosis.catalogue import explains, get_entry
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.questions import REACTION_S
@@ -27,7 +28,6 @@ from pcmklog.incidents.failures.successes import (
     list_operation_successes,
 )
 from pcmklog.incidents.grades import is_symptom
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers import daemons
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.software.facts import find_software, list_other_names

@@ -9,13 +9,13 @@ from enum import IntEnum
 from ipaddress import ip_address, ip_network
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.diagnosis.catalogue import contradicts, explains, get_entry
 from pcmklog.incidents.diagnosis.error_subjects import is_beside_subject
 from pcmklog.incidents.failures.footprints import Need, list_absolute_paths
 from pcmklog.incidents.failures.harm import Harm
 from pcmklog.incidents.failures.line_ties import names_any
 from pcmklog.incidents.failures.reasons import classify_reason, list_named_things
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.cib.values import parse_duration_ms
 from pcmklog.state.config.values import HIDDEN
 from pcmklog.state.history.change import ANY, Change, is_on, is_within

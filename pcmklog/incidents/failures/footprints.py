@@ -9,10 +9,10 @@ from contextlib import suppress
 from functools import cache, partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.failures.reasons import classify_reason, list_named_things
 from pcmklog.incidents.failures.subjects import names_program
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.software.facts import list_program_names, strip_agent
 from pcmklog.state.history.change import is_within
 from pcmklog.state.host.peers.peer_files import read_etc_files

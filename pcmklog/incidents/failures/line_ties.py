@@ -8,10 +8,10 @@ from enum import Enum, auto
 from functools import cache, cached_property, lru_cache
 from math import inf
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.failures.subjects import Subject, find_stems
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers import daemons
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.software.facts import find_software, list_other_names

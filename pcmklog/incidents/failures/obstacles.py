@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.failures.obstacle import Obstacle
 from pcmklog.incidents.failures.subjects import AFTER_S, Subject
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.software.facts import STORAGE, find_software
 from pcmklog.state.host.boots.units import read_unit_changes

@@ -9,8 +9,8 @@ from ipaddress import ip_address
 from operator import itemgetter
 from typing import Any, Literal, NamedTuple
 
-from pcmklog import packaged
-from pcmklog.lazy_regex import WordIndex, compile_lazily
+from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import WordIndex, compile_lazily
 from pcmklog.parsers.software.facts import clear_with_user_software, list_software, list_wordings
 from pcmklog.parsers.user_patterns import compile_pattern
 

@@ -6,10 +6,10 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.failures.missing_storage import list_absences
 from pcmklog.incidents.failures.obstacle import Obstacle
 from pcmklog.incidents.failures.subjects import AFTER_S, Subject, load_results
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.parsers.software.facts import list_wordings
 from pcmklog.parsers.user_patterns import compile_pattern

@@ -18,9 +18,9 @@ from datetime import UTC, date, datetime, time, timedelta
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from pcmklog.common.table_keys import warn_of_unknown_keys
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding, PcmklogError
-from pcmklog.table_keys import warn_of_unknown_keys
 
 KEYS = {"code": str, "node": str, "reason": str, "until": date}
 

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import index_by_time
 from pcmklog.incidents.leads.candidates import MAX_LINES, MAX_NODES, shape_of
 from pcmklog.incidents.leads.focus import Focus
 from pcmklog.incidents.leads.lead import BootDiffers, Lead, NewLine
 from pcmklog.incidents.leads.objects import ADDRESS
 from pcmklog.incidents.since_success.needs import Relations, rate_relations
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.boots.boot_spans import SLACK_S, BootSpan, list_boot_spans
 from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
 from pcmklog.state.host.logs.lines import LogLine, read_lines

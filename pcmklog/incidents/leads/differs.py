@@ -9,7 +9,7 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.database.rows import group_rows
 from pcmklog.incidents.leads.focus import Focus
 from pcmklog.incidents.leads.lead import ContentDiffers, Lead, Limit, LinesDiffer, ValuesDiffer, rank_leads

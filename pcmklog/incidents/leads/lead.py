@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping
 from functools import cache
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 
 if TYPE_CHECKING:
     from pcmklog.incidents.claims.observed import EndState

@@ -9,9 +9,9 @@ from functools import cache, lru_cache
 from ipaddress import ip_network
 from typing import Literal, NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.failures.reasons import list_named_things
 from pcmklog.incidents.leads.lead import load_lead_table
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.history.change import is_within
 
 ObjectKind = Literal[

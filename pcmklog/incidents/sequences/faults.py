@@ -9,11 +9,11 @@ from itertools import takewhile
 from math import inf
 from typing import NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.table_keys import read_records
 from pcmklog.model import GRAVE, Finding
 from pcmklog.state.sequences.model import ENDED, STOPPING, load_stack_model
 from pcmklog.state.sequences.record import SLACK_S, SequenceRecord
-from pcmklog.table_keys import read_records
 from pcmklog.words import fill_placeholders
 
 MAX_STARTUP_S = 900.0  # a startup that never completes has no end; a later fault is no part of it

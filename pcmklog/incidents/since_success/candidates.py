@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from typing import Literal, NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.once import once
 from pcmklog.incidents.failures.footprints import load_footprints
 from pcmklog.incidents.leads.busy_times import find_occasion
@@ -18,7 +19,6 @@ from pcmklog.incidents.since_success import value
 from pcmklog.incidents.since_success.subsystems import is_listed_as, list_subsystems
 from pcmklog.incidents.since_success.value import RankedChange
 from pcmklog.incidents.since_success.weights import MINOR, UNKNOWN_EFFECT, USUAL, weigh_command
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.config.changes import Change as CibChange
 from pcmklog.state.config.changes import read_changes
 from pcmklog.state.history.change import ANY, Change

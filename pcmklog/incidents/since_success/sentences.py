@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from functools import cache
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.incidents.diagnosis.catalogue import is_named_after
 from pcmklog.incidents.failures.footprints import load_footprints
 from pcmklog.incidents.failures.successes import PLACEMENT

@@ -7,10 +7,10 @@ from collections.abc import Iterable, Sequence
 from functools import cache, lru_cache
 from typing import Literal, NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.table_keys import read_records
 from pcmklog.incidents.leads.objects import MAX_TEXT, NamedObject
 from pcmklog.incidents.since_success.value import Link
-from pcmklog.table_keys import read_records
 
 
 class Subsystem(NamedTuple):

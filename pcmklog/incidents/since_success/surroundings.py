@@ -6,9 +6,9 @@ import posixpath
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.leads.objects import NamedObject, is_general, list_directories, list_objects
 from pcmklog.incidents.since_success.value import Failed, Link
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.history.change import Change, is_within
 from pcmklog.state.host.boots.dependencies import list_stop_dependencies
 from pcmklog.state.host.boots.units import read_unit_changes

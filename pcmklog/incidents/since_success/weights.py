@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.since_success.subsystems import is_listed_as
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.history.change import Change
 from pcmklog.state.host.commands.kinds import is_command_of_kind
 

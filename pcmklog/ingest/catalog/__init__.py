@@ -35,9 +35,9 @@ from operator import attrgetter
 from pathlib import Path
 from typing import Any, NoReturn
 
+from pcmklog.common.packaged import USER_ENCODING, USER_TOML, check_table, derive_cached
+from pcmklog.common.table_keys import read_user_file, warn_once
 from pcmklog.model import PcmklogError
-from pcmklog.packaged import USER_ENCODING, USER_TOML, check_table, derive_cached
-from pcmklog.table_keys import read_user_file, warn_once
 
 KIND = re.compile(r"[a-z_]+\.[a-z_0-9]+")
 HOLE = re.compile(r"<([a-z_][a-z_0-9]*)(?::(int|word))?>")
@@ -321,7 +321,7 @@ def _parse_file(file: Traversable, ids: Iterator[int], *, user: bool) -> Iterato
 
 def _select_user_messages(data: dict[str, Any], file: Traversable) -> dict[str, Any]:
     """Return the usable part of a user's message file; `pcmklog.rules.engine.tables` reads the other kinds of files."""
-    from pcmklog.table_forms import MESSAGE_FILE, classify_user_file  # noqa: PLC0415 - only for users' files
+    from pcmklog.common.table_forms import MESSAGE_FILE, classify_user_file  # noqa: PLC0415 - only for users' files
 
     kind = classify_user_file(data)
     if kind is None and (unknown := [key for key in data if key != "emitter"]):

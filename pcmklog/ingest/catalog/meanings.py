@@ -6,7 +6,7 @@ import re
 from functools import cache
 from typing import Any
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 
 HOLE = re.compile(r"<[^<>]*>")
 MIN_OWN_WORDS = 2  # a template with fewer fits lines on any subject

@@ -5,8 +5,8 @@ One line that names a fault is enough there, and edited messages count. A whole 
 
 from __future__ import annotations
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.store import Row, Store, once
 
 MAX_EXCERPT_LINES = 60  # the log of the shortest start of a node has more

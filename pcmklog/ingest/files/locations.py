@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 
 SOFTWARE_NOTE, FOREIGN_NOTE = "source code, test data or documentation", "not used"
 UNUSED_NOTES = (SOFTWARE_NOTE, FOREIGN_NOTE)

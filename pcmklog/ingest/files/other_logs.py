@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.cluster_lines import has_daemon_header
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers import Format, daemons, formats
 from pcmklog.parsers.timestamps.zone_names import list_utc_offsets
 

@@ -9,7 +9,7 @@ are everywhere.
 
 from __future__ import annotations
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 
 FAILS = compile_lazily(
     rb"(?i)\bfail|error|\b(?:can ?not|can't|could not|couldn't|unable|did(?: not|n't)|refus|denied|no such|missing)"

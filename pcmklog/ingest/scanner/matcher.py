@@ -16,8 +16,8 @@ from typing import Any, Protocol
 
 import numpy as np
 
-from pcmklog.automata import BytesAhoCorasick
-from pcmklog.packaged import read_cached, write_cached
+from pcmklog.common.automata import BytesAhoCorasick
+from pcmklog.common.packaged import read_cached, write_cached
 
 Hits = tuple[np.ndarray, np.ndarray]
 NO_HITS: Hits = np.empty(0, int), np.empty(0, int)

@@ -20,6 +20,7 @@ from typing import IO, TYPE_CHECKING, NamedTuple
 import numpy as np
 import zstandard
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.files.blocks import BLOCK_BYTES, count_lines, find_line_bounds, read_blocks
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
@@ -36,7 +37,6 @@ from pcmklog.ingest.scanner.lines import LineReader
 from pcmklog.ingest.scanner.matcher import NO_HITS, Hits, cut_hits
 from pcmklog.ingest.scanner.rows import BlockRows, count_year_turns
 from pcmklog.ingest.shapes.rows import BlockCounters
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Block, Columns, FrameSecrets, ShapeRow
 from pcmklog.parsers import Layout, apply_layout, clean_block, config
 from pcmklog.parsers.chain import read_layout

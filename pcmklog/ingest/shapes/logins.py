@@ -12,9 +12,9 @@ from collections.abc import Sequence
 
 import numpy as np
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.blocks import cut_texts
 from pcmklog.ingest.scanner.headers import BSD, ISO, classify_timestamps, find_timestamp_ends
-from pcmklog.lazy_regex import compile_lazily
 
 SESSION = compile_lazily(
     r"Start(?:ed|ing) (?:session-\w+\.scope|Session \w+ of [Uu]ser)"

@@ -6,7 +6,7 @@ import re
 from functools import lru_cache
 from typing import NamedTuple
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers import Format, daemons, formats, lead
 from pcmklog.parsers.named_fields import split_fields
 from pcmklog.parsers.timestamps.finder import Timestamp

@@ -11,7 +11,7 @@ from hashlib import blake2b
 
 import numpy as np
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 
 MARK = "#"
 PIECE_BYTES = 1 << 20  # whose sets of bits stay in the processor's cache

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 
 INFINITY = 1_000_000
 STARTED, PROMOTED, UNPROMOTED, STOPPED = "started", "promoted", "unpromoted", "stopped"

@@ -13,7 +13,7 @@ import re
 from collections.abc import Iterator
 from itertools import pairwise
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 
 MARKS = (b"- Reboot --", b"- Boot ")  # one `-` where the first letter of each line was not copied
 MARKER = compile_lazily(rb"(?m)^--? (?P<words>Reboot|Boot (?P<boot>[0-9a-f]{32})) --(?=\r?$)")

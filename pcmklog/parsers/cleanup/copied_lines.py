@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.cleanup import typography
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.parsers.records import MARKS

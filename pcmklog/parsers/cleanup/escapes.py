@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import re
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 
 MARKS = (b"#011", b"#012", b"#015", b"message repeated ")
 CONTROL = {b"#012\n": b"\n", b"#011": b"\t", b"#012": b" | ", b"#015": b"\r"}

@@ -14,7 +14,7 @@ from __future__ import annotations
 
 import re
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 
 MARKS = (
     *(b"[code]", b"[code=", b"[/code]", b"[CODE]", b"[CODE=", b"[/CODE]"),

@@ -3,7 +3,7 @@
 A template that had only `Start` or `Stop` to be found by would make the scanner look at many lines of every log.
 """
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 
 ACTIONS = (b"Start", b"Stop", b"Move", b"Restart", b"Promote", b"Demote")  # pengine/native.c
 MARKS = tuple(b"notice: %s " % action for action in ACTIONS)

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 
 PLUGINS = packaged.table("pcmklog.parsers.software", "log_names.toml")["tools"]["stonith_plugins"]
 MARKS = tuple(f"{name}(".encode() for name in PLUGINS)

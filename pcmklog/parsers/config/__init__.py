@@ -16,7 +16,7 @@ import pkgutil
 from functools import cache
 from typing import NamedTuple
 
-from pcmklog import automata
+from pcmklog.common import automata
 from pcmklog.model import ConfigParser, ConfigResult
 from pcmklog.parsers.config._text import COPY, COROSYNC_OBJECTS
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import cache
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 
 PACEMAKER_CHILDREN = ("cib", "fencer", "executor", "attrd", "scheduler", "controller")
 BYSTANDERS = ("script", "audit")  # roles that are known for what they say of the cluster, and are no part of it

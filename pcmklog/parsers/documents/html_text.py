@@ -12,7 +12,7 @@ import re
 from collections.abc import Iterator
 from html import unescape
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.sampling import HINT, PAGE, has_cluster_hint
 from pcmklog.parsers.sorting import STAMPED
 from pcmklog.parsers.transform import Context

@@ -13,9 +13,9 @@ from dataclasses import dataclass, field
 from functools import cache
 from typing import Literal, get_args
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.table_keys import read_record
 from pcmklog.parsers.cib.values import BOOLEANS, parse_duration_ms, parse_role, parse_score
-from pcmklog.table_keys import read_record
 
 Scope = Literal[
     "cluster", "node", "resource", "group", "clone", "remote", "operation", "location", "colocation", "order", "set",

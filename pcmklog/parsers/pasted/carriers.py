@@ -12,7 +12,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Sequence
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.chain import clean_block
 from pcmklog.parsers.registry import get_transform
 from pcmklog.parsers.sampling import PAGE

@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterator
 from itertools import pairwise
 from typing import NamedTuple
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import ConfigError
 from pcmklog.parsers.cleanup.terminal import ESCAPE, strip_terminal_codes
 from pcmklog.parsers.transform import Context

@@ -14,7 +14,7 @@ import re
 from collections.abc import Iterator
 from itertools import pairwise
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import ConfigError, ConfigResult, Setting
 from pcmklog.parsers.config import cluster_conf, corosync_conf
 from pcmklog.parsers.pasted.carriers import restore_characters, strip_carrier

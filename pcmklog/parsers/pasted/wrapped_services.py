@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.pasted.wrapped import MIN_WIDTH, NEARLY, TERMINALS
 
 MAX_MAIL_WIDTH = 80

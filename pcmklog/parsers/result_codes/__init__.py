@@ -13,8 +13,8 @@ from collections.abc import Iterator
 from functools import cache
 from typing import Any, NamedTuple
 
-from pcmklog import packaged
-from pcmklog.lazy_regex import compile_lazily, may_match
+from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily, may_match
 from pcmklog.words import fill_placeholders
 
 MAX_LINE_CHARS = 4000  # the rest of a line is not read

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.shells.names import SECTIONS, is_made_up_id
 from pcmklog.parsers.shells.paste import remove_styling, split_lines
 

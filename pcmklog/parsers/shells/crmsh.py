@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from xml.parsers import expat
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.shells import crmsh_constraints as constraints
 from pcmklog.parsers.shells.crmsh_rules import Words, read_nvpair_set
 from pcmklog.parsers.shells.crmsh_statements import SKIPPED, Statement, split_statements

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.shells.crmsh_rules import Words, read_rule
 from pcmklog.parsers.shells.document import Element
 from pcmklog.parsers.shells.paste import UnreadableError, Word, read_pairs

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import deque
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.shells.document import Element
 from pcmklog.parsers.shells.paste import UnreadableError, Word, unquote
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.shells.crmsh_constraints import SET_MARK
 from pcmklog.parsers.shells.crmsh_rules import COMPARISONS, TESTS
 from pcmklog.parsers.shells.paste import Line, join_open_quotes

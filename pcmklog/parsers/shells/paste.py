@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 
 MAX_JOINED_LINES = 40  # of a value or a bracket that was wrapped
 STYLING = compile_lazily(r"\x1b(?:\[[0-9;?]*+[A-Za-z]|\(B|\][^\x07\x1b\n]*+\x07)|[\x0f\ufeff\u200b]|(?<!\r)\r++(?=\n)")

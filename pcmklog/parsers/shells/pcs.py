@@ -9,7 +9,7 @@ from collections import deque
 from dataclasses import dataclass, field
 from typing import Protocol
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.shells.document import Document, Element
 from pcmklog.parsers.shells.names import BOOTSTRAP_OPTIONS
 from pcmklog.parsers.shells.paste import Line, UnreadableError

@@ -8,7 +8,7 @@ Up to 0.11.5:                                              Later:
 
 from __future__ import annotations
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.shells.document import Document, Element
 from pcmklog.parsers.shells.paste import Line, UnreadableError, read_pairs, split_words
 from pcmklog.parsers.shells.pcs_lines import split_id

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import pairwise
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.shells.paste import MAX_JOINED_LINES, Line, join_open_quotes
 
 WRAP_INDENT = 4  # what is nested in a line is indented by 1 or 2, further operations by 12

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.shells.document import Document, Element, set_operation_value
 from pcmklog.parsers.shells.paste import Line, UnreadableError, read_pairs, split_words
 from pcmklog.parsers.shells.pcs_rules import (

@@ -7,7 +7,7 @@ Rule: boolean-op=or score=-INFINITY (id: r)
 
 from __future__ import annotations
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.shells.document import MAX_DEPTH, Element
 from pcmklog.parsers.shells.paste import Line, UnreadableError, read_pairs, split_words, unquote
 from pcmklog.parsers.shells.pcs_lines import split_id

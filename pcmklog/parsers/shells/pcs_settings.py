@@ -5,7 +5,7 @@ Source: pcs/config.py, status.py, stonith.py, node.py; in later releases the mod
 
 from __future__ import annotations
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.shells.document import Document, Element
 from pcmklog.parsers.shells.paste import Line, UnreadableError
 from pcmklog.parsers.shells.pcs_rules import RULE_LABELS, RuleReader, add_nvpairs, open_nvpair_set, refuse_prose

@@ -12,8 +12,8 @@ from importlib.resources import files
 from types import MappingProxyType
 from typing import Literal
 
-from pcmklog import packaged
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.cib.values import BOOLEANS, PROMOTED, UNPROMOTED, parse_role
 from pcmklog.parsers.software.facts import find_software
 from pcmklog.parsers.software.spelling import count_edits

@@ -8,7 +8,7 @@ from functools import cache, lru_cache
 from importlib.resources import files
 from typing import Any, Protocol, TypeVar
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.parsers.user_patterns import compile_pattern
 
 PACKAGE = "pcmklog.parsers.software.services"

@@ -8,7 +8,7 @@ from functools import cache
 from string import digits
 from typing import Literal, NamedTuple
 
-from pcmklog.lazy_regex import WordIndex, compile_lazily
+from pcmklog.common.lazy_regex import WordIndex, compile_lazily
 from pcmklog.parsers.cleanup.copied_lines import is_added_prefix, repair_characters
 from pcmklog.parsers.software.facts import Software, Table, list_software, read_reasons
 from pcmklog.parsers.user_patterns import compile_pattern

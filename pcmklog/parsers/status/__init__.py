@@ -18,7 +18,7 @@ from functools import cache, partial
 from operator import itemgetter
 from typing import Any, NamedTuple, Protocol
 
-from pcmklog import automata, packaged
+from pcmklog.common import automata, packaged
 from pcmklog.parsers.explained import has_only_examples
 from pcmklog.parsers.pasted import status_lines
 from pcmklog.parsers.pasted.carriers import strip_carrier

@@ -14,8 +14,8 @@ from collections.abc import Iterator, Mapping
 from functools import cache, cached_property
 from typing import Any, NamedTuple
 
-from pcmklog import automata, packaged
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common import automata, packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.explained import has_only_examples
 from pcmklog.parsers.status._snapshot import Fact
 

@@ -10,7 +10,7 @@ from datetime import UTC, datetime
 from functools import lru_cache
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.parsers.named_fields import find_time_values
 from pcmklog.parsers.timestamps.zone_names import list_utc_offsets

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import lru_cache
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.parsers.timestamps.stamps import ZONES
 
 

@@ -12,8 +12,8 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
+from pcmklog.common.packaged import locate_user_cache
 from pcmklog.database import atomic_write
-from pcmklog.packaged import locate_user_cache
 
 MAX_BYTES = 2 << 30
 MAX_UNUSED_S = 2 * 86400

@@ -23,8 +23,8 @@ from pcmklog.bundle.limits import Limits
 from pcmklog.bundle.machine import is_machine_root
 from pcmklog.bundle.parts import is_part_name, list_sibling_parts
 from pcmklog.bundle.pipes import is_pipe, name_pipe
+from pcmklog.common.packaged import USER_TOML
 from pcmklog.database.saved import is_saved_database
-from pcmklog.packaged import USER_TOML
 from pcmklog.query.key_options import KeyOptions, list_message_folders
 
 COARSE_TICK_NS, COARSE_PERIOD_NS = 10_000_000, 2_000_000_000

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from itertools import accumulate, takewhile
 from math import inf
 
-from pcmklog.automata import AhoCorasick
+from pcmklog.common.automata import AhoCorasick
 from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.model import PcmklogError
 from pcmklog.query.show.citations import MARKDOWN_ESCAPE, choose_file, resolve_citation

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 
 WORDS = packaged.table("pcmklog.query.notes", "phrases.toml")
 PROGRAMS, PROSE = frozenset(WORDS["programs"].split()), frozenset(WORDS["prose"].split())

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from functools import cache
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 
 
 @cache

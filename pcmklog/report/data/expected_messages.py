@@ -8,7 +8,7 @@ from itertools import islice
 from math import inf
 from typing import NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.database.near import has_time_between
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.window import Window

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.incidents.claims.base import Claim
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.diagnosis.catalogue import get_entry

@@ -8,7 +8,8 @@ from pathlib import Path
 import jinja2
 from jinja2.bccache import Bucket
 
-from pcmklog import __version__, packaged
+from pcmklog import __version__
+from pcmklog.common import packaged
 
 
 def name_template(bucket: Bucket) -> str:

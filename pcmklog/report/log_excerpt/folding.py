@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.report.log_excerpt.reading import PACEMAKER, ExcerptLine
 
 SERIAL = compile_lazily(

@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from typing import NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.incidents.line_answers import NUMBER
 from pcmklog.incidents.open_lines import NEEDED_UNIT, OpenLine
 from pcmklog.ingest.files.cluster_talk import reports_trouble

@@ -6,7 +6,7 @@ import re
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Mapping, Sequence
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.incidents.failures.agent_lines import is_of_agent
 from pcmklog.ingest.catalog.meanings import describe_line
 from pcmklog.ingest.files.excerpts import is_paste

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import groupby
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.model import Event
 from pcmklog.parsers.resource_names import parse_operation_key
 from pcmklog.rules.known.lines import read_short_input

@@ -7,12 +7,12 @@ from collections.abc import Iterator, Sequence
 from functools import cache
 from typing import NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.table_keys import read_records
 from pcmklog.ingest.catalog.meanings import MAX_CHARS
 from pcmklog.model import Line
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.commands.effects import list_effects
-from pcmklog.table_keys import read_records
 from pcmklog.words import list_first
 
 TABLE = "paste_implications.toml"

@@ -8,12 +8,12 @@ from dataclasses import dataclass
 from functools import cache, cached_property
 from math import inf
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.failures.agent_lines import is_of_agent
 from pcmklog.incidents.line_answers import ALARMING, LineAnswer
 from pcmklog.ingest.files.cluster_talk import reports_trouble
 from pcmklog.ingest.files.excerpts import has_own_time
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event, Line
 from pcmklog.parsers.software.facts import UNKNOWN, find_software
 from pcmklog.parsers.software.meanings import read_service_line

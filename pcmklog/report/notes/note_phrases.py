@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.report.code_blocks import LIST_MARKER
 
 WORDS = packaged.table(__package__, "note_phrases.toml")

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import partial
 from typing import Any
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.model import Goal
 from pcmklog.rules.advice.circumstances import is_possible
 from pcmklog.rules.advice.conditions import ANNOUNCEMENTS

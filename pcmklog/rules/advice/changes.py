@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from math import inf
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.rules.advice.edits import MAY_UNFENCE, UNFENCING_UNKNOWN, Edit, Forecast
 from pcmklog.state.nodes.run_index import has_pacemaker_started
 from pcmklog.state.placement.history import find_input

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 from typing import TYPE_CHECKING, Any
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.parsers.cib.edits import apply_edits
 from pcmklog.parsers.software.facts import find_software
 from pcmklog.rules.advice.edits import CLEAR_MOVES, SET_COROSYNC, UNKNOWN_EDIT, Edit, EditCautions, describe_without_cib

@@ -7,8 +7,8 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import TYPE_CHECKING
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.records import list_records
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Finding, PcmklogError
 from pcmklog.rules.advice.changes import forecast_edits
 from pcmklog.rules.advice.companions import has_clustered_lvm, list_companion_units

@@ -27,12 +27,12 @@ from fnmatch import fnmatchcase
 from functools import cache
 from typing import Any, NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.table_keys import read_record
 from pcmklog.model import PcmklogError
 from pcmklog.rules.advice.passages import PASSAGE, choose_passages
 from pcmklog.rules.advice.runbook import load_guides
 from pcmklog.rules.advice.table import EFFECTS, LOGS
-from pcmklog.table_keys import read_record
 
 Signs = Callable[[], Iterable[str]]
 """Gives what the logs and listings show, in the terms of damages.toml; asked only for a step that can lose data."""

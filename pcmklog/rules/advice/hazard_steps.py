@@ -6,7 +6,8 @@ from collections.abc import Mapping, Sequence
 from functools import cache
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.table_keys import read_record
 from pcmklog.model import AdviceStep, Goal
 from pcmklog.parsers.software.facts import is_user_software
 from pcmklog.rules.advice.environment import Environment
@@ -15,7 +16,6 @@ from pcmklog.rules.advice.guard import DATA_GUARD, continue_sentence, refer_to_g
 from pcmklog.rules.advice.next_step import list_safe_steps
 from pcmklog.rules.advice.render import fill_text, render_steps
 from pcmklog.state.hazards import Hazard
-from pcmklog.table_keys import read_record
 from pcmklog.words import clock, fill_placeholders, listing
 
 if TYPE_CHECKING:

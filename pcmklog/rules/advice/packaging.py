@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.records import list_records
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.store import Store
 
 if TYPE_CHECKING:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.model import Goal
 from pcmklog.rules.advice.final_state import FinalState
 from pcmklog.rules.advice.interruptions import map_hosts

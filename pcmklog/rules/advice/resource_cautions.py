@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.model import Goal
 from pcmklog.parsers.cib.values import INFINITY, PROMOTED
 from pcmklog.rules.advice.final_state import FinalState

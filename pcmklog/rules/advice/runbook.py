@@ -30,8 +30,8 @@ from functools import cache
 from importlib.resources import files
 from typing import Any
 
-from pcmklog import packaged
-from pcmklog.table_keys import read_record
+from pcmklog.common import packaged
+from pcmklog.common.table_keys import read_record
 
 PACKAGE = "pcmklog.rules.advice.runbooks"
 NODE_RUNS, NODE_RESTARTED, PACEMAKER_RESTARTED = "node-runs", "node-restarted", "pacemaker-restarted"

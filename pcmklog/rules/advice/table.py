@@ -44,7 +44,7 @@ from functools import cache
 from importlib.resources import files
 from typing import Any, NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.rules.advice.environment import Conditions, Environment
 
 FAILED_STOP = "<failed stop>"

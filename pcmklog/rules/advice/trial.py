@@ -9,7 +9,7 @@ from collections import Counter
 from functools import cached_property
 from itertools import islice
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.parsers.cib.edits import apply_edits
 from pcmklog.rules.advice.edits import MAY_UNFENCE, SET_COROSYNC, Caution, Edit, Forecast
 from pcmklog.rules.checks.regressions import Defects, list_defects

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.rules.checks.setup import CMAN_NODE, Setup, Trap, UndecidedError, locate_row
 from pcmklog.store import Row
 from pcmklog.words import listing

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.cib.model import Resource
 from pcmklog.rules.checks.drop_ins import avoid_cycle, is_ordered
 from pcmklog.rules.checks.missed_orders import list_missed_orders

@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 from functools import partial
 from typing import Any, Literal, NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.model import Finding, Line
 from pcmklog.parsers.software.facts import STORAGE

@@ -24,8 +24,8 @@ import re
 from collections.abc import Iterator
 from dataclasses import replace
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import index_by_time
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event, Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.engine.tables import get_advice

@@ -16,7 +16,7 @@ from functools import cache
 from itertools import product
 from typing import NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.model import GRAVE, SAYS_WHY, SEVERITIES, Finding, Link
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.identities import BASES, BY_TIME, SHORT_LIVED, find_shared_kinds, list_identities

@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from functools import cache
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 
 
 @cache

@@ -8,8 +8,8 @@ from collections.abc import Iterator, Mapping
 from functools import cache
 from typing import Literal, NamedTuple
 
-from pcmklog import packaged
-from pcmklog.lazy_regex import may_match
+from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import may_match
 from pcmklog.model import Event
 from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.rules.engine.strict_toml import Section, read_section

@@ -8,9 +8,9 @@ from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager
 from typing import Any, TypeVar
 
+from pcmklog.common.table_keys import refuse_unknown_keys
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.user_patterns import limit_pattern
-from pcmklog.table_keys import refuse_unknown_keys
 
 Value = TypeVar("Value")
 TYPE_NAMES = {

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 from functools import cache
 from typing import Literal, NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.model import Event
 from pcmklog.rules.engine.patterns import ERROR_LEVELS, Context, EventPattern, load_named_contexts
 from pcmklog.rules.engine.strict_toml import Section, read_section

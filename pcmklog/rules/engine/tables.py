@@ -10,9 +10,10 @@ from importlib.resources import files
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.packaged import USER_ENCODING, USER_TOML
+from pcmklog.common.table_keys import read_user_file
 from pcmklog.model import ONLY_QUOTED, SEVERITIES, Event, Finding, PcmklogError
-from pcmklog.packaged import USER_ENCODING, USER_TOML
 from pcmklog.parsers import daemons
 from pcmklog.parsers.user_patterns import forget_patterns
 from pcmklog.rules import NO_FAMILIES
@@ -23,7 +24,6 @@ from pcmklog.rules.engine.user_causes import parse_causes, use_user_causes
 from pcmklog.rules.engine.user_services import check_service, use_user_services
 from pcmklog.rules.known.table import parse_problem, use_user_problems
 from pcmklog.state.nodes.stacks import WITHOUT_PACEMAKER
-from pcmklog.table_keys import read_user_file
 
 SCOPES = ("any", "paste", "excerpt", "undated")
 RESTART = ("startup", "shutdown")
@@ -285,7 +285,7 @@ class _UserFiles(NamedTuple):
 
 def _read_user_files(folders: Sequence[Path], declared: Iterable[str]) -> _UserFiles:
     """Return the files without their unknown keys.  The catalogue reads message files, and reports those of no kind."""
-    from pcmklog import table_forms as forms  # noqa: PLC0415 - only for users' files
+    from pcmklog.common import table_forms as forms  # noqa: PLC0415 - only for users' files
 
     parsed, usable = [*_parse_user_files(folders)], _UserFiles([], [], [], [])
     codes = {*declared, *(str(data.get("code")) for _, data in parsed if "rule" in data)}

@@ -8,13 +8,13 @@ from copy import deepcopy
 from pathlib import Path
 from typing import Any
 
+from pcmklog.common.table_keys import warn_once
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.software.facts import THINGS, list_software, use_user_software
 from pcmklog.parsers.software.meanings import SORTS, list_groups
 from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.rules.engine.strict_toml import Section, read_section
 from pcmklog.rules.engine.user_steps import check_step
-from pcmklog.table_keys import warn_once
 from pcmklog.words import PLACEHOLDER
 
 LISTS = (

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.cluster_talk import EXCEPTION, reports_trouble
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.software.meanings import read_service_line
 from pcmklog.rules.engine.patterns import ERROR_LEVELS
 from pcmklog.rules.known.matching import Record

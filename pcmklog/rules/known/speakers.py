@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 
 ANY_AGENT = "any-agent"
 """In the `program` of a symptom: each resource or fence agent.  As a speaker: one whose name is not known."""

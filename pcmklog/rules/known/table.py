@@ -8,7 +8,7 @@ from functools import cache
 from pathlib import Path
 from typing import Any, Literal, NamedTuple, cast
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.config.packages import NAMES as PRODUCTS
 from pcmklog.rules.engine.strict_toml import Section, read_section

@@ -33,9 +33,9 @@ from collections.abc import Iterator
 from dataclasses import replace
 from math import inf
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import index_by_time
 from pcmklog.ingest.files.excerpts import is_excerpt, is_paste
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import EFFECT_AT, IS_OVER, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule

@@ -29,9 +29,9 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
 from itertools import pairwise
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rows import sort_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.store import Store

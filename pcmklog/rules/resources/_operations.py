@@ -8,9 +8,9 @@ from dataclasses import replace
 from itertools import groupby
 from typing import NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import ONLY_QUOTED, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES

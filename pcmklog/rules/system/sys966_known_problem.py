@@ -18,9 +18,9 @@ from __future__ import annotations
 import re
 from collections.abc import Container, Iterator
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.cluster_talk import reports_trouble
 from pcmklog.ingest.files.excerpts import is_excerpt, is_paste
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import KNOWN_LINE, ONLY_QUOTED, Finding
 from pcmklog.parsers.software.facts import find_software
 from pcmklog.parsers.software.meanings import LineMeaning, list_meanings, read_service_line

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.attributes.witnesses import CLUSTER, Assignment
 from pcmklog.state.host.commands.logged import Command, read_commands, read_refused_commands
 from pcmklog.store import Store, once

@@ -16,7 +16,7 @@ import re
 from collections.abc import Iterator
 from functools import lru_cache
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.secret_names import (
     Rating,
     describes_value,

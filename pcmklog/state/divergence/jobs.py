@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from functools import cache
 from typing import Any, NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.model import Event
 from pcmklog.state.divergence.exits import ROUNDING_S
 from pcmklog.state.host.boots.boot_spans import BootSpan, find_last_boot, list_boot_spans

@@ -8,7 +8,8 @@ from functools import cache
 from signal import SIGSEGV
 from typing import Any, NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.table_keys import read_record
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding
 from pcmklog.parsers import daemons
@@ -19,7 +20,6 @@ from pcmklog.state.divergence.troubles import Trouble, list_dbus_troubles, list_
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.sequences.attempts import find_next_stop
 from pcmklog.store import Store
-from pcmklog.table_keys import read_record
 from pcmklog.words import fill_placeholders
 
 INSTANT_S = 0.5

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers import daemons
 from pcmklog.state.divergence.exits import ROUNDING_S, UNITS, DaemonExit, find_daemon_by_unit, read_exit

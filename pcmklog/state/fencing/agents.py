@@ -6,9 +6,9 @@ from bisect import bisect_left
 from collections import Counter
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.ingest.files.records import is_filler
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.store import Query, Row, Store, once
 
 TROUBLE = compile_lazily(

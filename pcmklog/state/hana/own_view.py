@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from typing import Literal, NamedTuple
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.state.host.collected.outputs import CommandOutput, NumberedLines, number_lines
 from pcmklog.state.status.status_facts import AT_ONCE, group_by_snapshot

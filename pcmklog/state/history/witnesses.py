@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator
 from itertools import product
 from math import inf
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.parsers.software.facts import list_other_names
 from pcmklog.state.history.change import ANY, Change, is_on, is_within
 from pcmklog.state.history.changes import ChangeHistory, get_time, read_change_history

@@ -7,11 +7,11 @@ from functools import cache
 from math import inf
 from typing import Any, NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.table_keys import read_record
 from pcmklog.model import Line
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.resources.tables import Outage
-from pcmklog.table_keys import read_record
 
 SLACK_S = 2.0  # timestamps of whole seconds, and what clocks differ by
 SETTLING_S = 30.0  # after a step, in which the cluster reacts to it

@@ -6,12 +6,12 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cache
 from typing import NamedTuple, cast
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.table_keys import read_record
 from pcmklog.parsers.cib.values import parse_int
 from pcmklog.parsers.options import Scope, load_options
 from pcmklog.state.config.changes import WORD
 from pcmklog.state.reactions.model import Decision, OptionValue, Reaction
-from pcmklog.table_keys import read_record
 
 LookUp = Callable[[Reaction, Scope, str], list[OptionValue]]
 """Returns the values that an option had for what a reaction is about."""

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rows import group_rows
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event
 from pcmklog.parsers.cib.values import parse_duration_ms, parse_int
 from pcmklog.parsers.resource_names import strip_instance

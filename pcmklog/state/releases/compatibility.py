@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from functools import cache
 from typing import Any, Literal, NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.words import Version, ranges, version_key
 
 Product = Literal["pacemaker", "corosync"]

@@ -7,10 +7,10 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache
 from typing import Literal, NamedTuple
 
+from pcmklog.common.table_keys import read_records
 from pcmklog.model import Event, Finding
 from pcmklog.state.releases.compatibility import load_table
 from pcmklog.store import Store, once
-from pcmklog.table_keys import read_records
 
 Compared = Literal["feature_set", "schema", "request"]
 OUTPUT_S = 5.0  # between the output of an agent and the result of its operation

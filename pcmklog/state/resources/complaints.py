@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import re
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rows import get_first_field, make_row
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.host.logs.lines import read_lines

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.software.facts import STORAGE, list_agents
 from pcmklog.store import Store, once
 

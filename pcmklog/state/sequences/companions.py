@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 from functools import cache
 from itertools import count
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.model import Event
 from pcmklog.parsers import daemons
 from pcmklog.state.sequences.daemon_run import DaemonRun, parse_int

@@ -9,9 +9,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from math import inf
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import coalesce
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Event
 from pcmklog.state.config.config_files import ConfigFile
 from pcmklog.state.sequences.daemon_run import MESSAGING, OF_CHILDREN, DaemonRunRow, read_runs

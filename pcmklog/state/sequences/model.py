@@ -8,7 +8,7 @@ from functools import cache
 from importlib.resources import files
 from typing import Any
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.words import version_key
 
 __all__ = ["StackModel", "StepModel", "get_child_order", "is_version_in", "load_stack_model", "version_key"]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.ingest.files.excerpts import is_short_copy
 from pcmklog.model import Line
 from pcmklog.parsers.user_patterns import compile_pattern

@@ -8,7 +8,7 @@ from math import inf
 from operator import attrgetter
 from typing import Any, NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.model import Event
 from pcmklog.state.host.boots.boot_spans import list_boot_spans
 from pcmklog.store import Store, once

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.state.host.boots.unit_jobs import UnitJob
 from pcmklog.state.sequences.units import identify_unit
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.storage.stacks import Stack
 from pcmklog.store import Store

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.placement.needs import collect_reachable, map_predecessors
 from pcmklog.state.storage.changes import MOUNT_REQUESTED, find_uptime, list_storage_changes, select_events

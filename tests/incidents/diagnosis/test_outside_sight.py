@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.parsers.cib.model import Operation
 from pcmklog.state.resources.outside.unnoticed_deaths import _list_ends, find_monitor_gap
 

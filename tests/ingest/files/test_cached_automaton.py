@@ -2,7 +2,7 @@
 
 import pytest
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.ingest.scanner import matcher
 
 LITERALS = [b"Quizzing the resource", b"Starting the resource", b"Stop"]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.parsers.result_codes import DecodedNumber, decode_numbers, find_code
 
 CONTEXTS = packaged.table("pcmklog.parsers.result_codes", "contexts.toml")["context"]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.state.releases import compatibility
 from pcmklog.state.releases.compatibility import Fit, Product
 from pcmklog.state.releases.installed import NodeRelease, compare_releases

@@ -25,14 +25,14 @@ from functools import cache
 from importlib.resources import files
 from typing import Any, Literal, NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.table_keys import read_record
 from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.model import Finding
 from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.rules.advice.render import REFERENCE, parse_reference
 from pcmklog.rules.engine.cause_entry import CauseEntry
 from pcmklog.rules.engine.user_causes import USER_CAUSES
-from pcmklog.table_keys import read_record
 from pcmklog.words import fill_placeholders
 
 LIKE = ("reasons", "error", "unless_reasons", "breaks", "below")

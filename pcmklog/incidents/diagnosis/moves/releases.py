@@ -13,7 +13,8 @@ from functools import cache
 from math import inf
 from typing import Any, NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.table_keys import read_records
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Role, Support, cite
 from pcmklog.incidents.claims.concluded import Concluded, ReleasesDiffer, UsualReason, conclude
@@ -35,7 +36,6 @@ from pcmklog.state.releases.gates import Refusal, find_refusal
 from pcmklog.state.releases.installed import Mismatch, compare_releases, find_release_change, list_releases
 from pcmklog.state.resources.tables import list_runs
 from pcmklog.store import Store
-from pcmklog.table_keys import read_records
 from pcmklog.words import listing, version_key
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
@@ -12,7 +13,6 @@ from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Ruling, Suspec
 from pcmklog.incidents.failures.line_ties import load_vocabulary, names_any
 from pcmklog.incidents.failures.ranking import is_foreign
 from pcmklog.incidents.failures.tied_lines import KILLED
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.words import clock
 

@@ -12,6 +12,7 @@ from dataclasses import replace
 from functools import cached_property
 from math import inf
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import Support, cite
 from pcmklog.incidents.claims.concluded import Concluded
@@ -32,7 +33,6 @@ from pcmklog.incidents.leads import lead as kinds
 from pcmklog.incidents.leads.collect import Leads
 from pcmklog.incidents.leads.lead import Lead
 from pcmklog.incidents.leads.wording import describe_subject
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import GRAVE, Line
 from pcmklog.parsers.user_patterns import compile_pattern
 from pcmklog.rules.checks.run import run_checks

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded, OperationWasSlow, conclude
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
@@ -15,7 +16,6 @@ from pcmklog.incidents.diagnosis.timeouts import EARLY_S, find_configured_timeou
 from pcmklog.incidents.failures.line_ties import AGENT, unwrap
 from pcmklog.incidents.failures.ranking import list_own_lines
 from pcmklog.incidents.failures.tied_lines import reports_trouble
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.host.logs.programs import is_kind
 from pcmklog.state.resources.failures import Failure as FailedOperation

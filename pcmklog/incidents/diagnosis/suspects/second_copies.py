@@ -7,7 +7,8 @@ from functools import partial
 from math import inf
 from typing import TYPE_CHECKING, Any
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import TookOverUnfenced, conclude
@@ -19,7 +20,6 @@ from pcmklog.incidents.diagnosis.questions import Case, WhoSet
 from pcmklog.incidents.diagnosis.rulings import POSSIBLE, PROVEN, Suspect
 from pcmklog.incidents.diagnosis.stated import list_stated
 from pcmklog.incidents.failures.line_ties import names_any
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.state.history.changes import read_change_history
 from pcmklog.state.host.boots.unit_jobs import name_mount, select_jobs

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from math import inf
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded, conclude
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
@@ -12,7 +13,6 @@ from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.diagnosis.questions import Case
 from pcmklog.incidents.diagnosis.rulings import NOTED, POSSIBLE, Suspect
 from pcmklog.incidents.lessons import find_lesson
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Finding
 from pcmklog.state.fencing.requests import read_fencings
 from pcmklog.state.nodes.absences import list_loss_times

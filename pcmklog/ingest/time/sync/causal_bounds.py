@@ -14,10 +14,10 @@ from functools import cache
 from itertools import product
 from typing import Any, NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.table_keys import read_records
 from pcmklog.ingest.time.sync.sync_points import SyncPoint, SyncPoints
 from pcmklog.store import Row, Store
-from pcmklog.table_keys import read_records
 
 LINES = """
 select e.id, e.node, coalesce(a.node, e.fields->>'node') as other, e.logged, e.digits, e.kind, e.fields

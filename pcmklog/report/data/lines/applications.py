@@ -11,8 +11,8 @@ from collections.abc import Callable, Container, Iterator, Sequence
 from functools import lru_cache
 
 from pcmklog.bundle.files import SCHEDULER_INPUT
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.shapes.records import split_cut_header, split_known_header
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Evidence, Section
 from pcmklog.parsers import daemons, tidy
 from pcmklog.state.host.logs.service_logs import find_service_logs, find_undated_logs

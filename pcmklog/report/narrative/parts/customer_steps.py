@@ -14,7 +14,7 @@ from dataclasses import replace
 from functools import cache, partial
 from typing import Any, Final, NamedTuple, cast
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.narrative.keys.plan_parts import list_plan_steps
 from pcmklog.report.narrative.keys.types import Incident, Postmortem

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from functools import cache
 from typing import Any
 
-from pcmklog import automata, packaged
+from pcmklog.common import automata, packaged
 from pcmklog.report.privacy.identity.ordinary import is_known_term
 
 PLACEHOLDERS = {"<name>": r"([A-Za-z][\w.-]{2,252}+)", "<words>": r"^(?: [^\s;|&]{1,200}+){0,20}?"}

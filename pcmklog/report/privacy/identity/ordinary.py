@@ -8,7 +8,7 @@ from functools import cache
 from importlib.resources import files
 from importlib.resources.abc import Traversable
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.ingest.catalog import HOLE, Catalog
 from pcmklog.parsers import daemons
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Mapping
 
-from pcmklog import automata
+from pcmklog.common import automata
 
 WORD = frozenset(b"0123456789abcdefghijklmnopqrstuvwxyz") | frozenset(range(0x80, 0x100))
 FIRST_NON_ASCII, WIDE_BYTES = 0x80, 3

@@ -15,9 +15,9 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 
+from pcmklog.common.write_errors import describe_error
 from pcmklog.database import atomic_write
 from pcmklog.model import PcmklogError
-from pcmklog.write_errors import describe_error
 
 FORMAT = 1
 NAMED = {

@@ -14,8 +14,8 @@ from collections.abc import Iterator, Mapping
 from functools import cache, lru_cache
 from typing import NamedTuple
 
-from pcmklog import automata
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common import automata
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.secret_names import Rating, locate_secret, may_name_secret, rate_name
 from pcmklog.state.config.secret_values import find_secrets
 from pcmklog.state.host.commands.written_texts import FileEdit, WrittenText, find_hidden_in_edit, locate_lines

@@ -7,9 +7,9 @@ from collections.abc import Collection, Iterator
 from functools import cache, lru_cache
 from itertools import pairwise
 
-from pcmklog import packaged
 from pcmklog.bundle.files import SHELL_HISTORY
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.secret_names import announces_name, mentions_secret
 from pcmklog.report.privacy.secrets.named_arguments import is_mixed_value, is_password_name
 from pcmklog.state.host.commands.splitting import split_script

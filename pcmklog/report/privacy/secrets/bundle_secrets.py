@@ -10,8 +10,8 @@ from importlib import resources
 from importlib.resources.abc import Traversable
 from urllib.parse import quote
 
-from pcmklog import packaged
 from pcmklog.bundle.files import SECRET_PATH
+from pcmklog.common import packaged
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.database.store import IS_BULK

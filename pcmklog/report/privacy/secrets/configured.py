@@ -7,7 +7,7 @@ import re
 from collections import defaultdict
 from collections.abc import Container, Iterable, Iterator
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.config import pacemaker_env
 from pcmklog.parsers.secret_names import Rating, is_secret_setting, rate_name
 from pcmklog.report.privacy.secrets.environment import find_loose_secrets, split_line

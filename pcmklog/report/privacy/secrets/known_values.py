@@ -6,7 +6,7 @@ import re
 from collections.abc import Collection, Iterator
 from typing import Self
 
-from pcmklog import automata
+from pcmklog.common import automata
 
 STRONG = 8  # characters from which a value counts in the middle of a word too
 MANY = 20_000  # values from which on the long ones are looked up by a word, because an automaton takes 1 kB for each

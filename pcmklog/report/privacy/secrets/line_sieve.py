@@ -11,7 +11,7 @@ from functools import cache
 
 import numpy as np
 
-from pcmklog import automata
+from pcmklog.common import automata
 from pcmklog.parsers.secret_names import IN_NAMES, IN_WORDS
 from pcmklog.report.privacy.secrets import encodings, misspellings, patterns, unnamed
 from pcmklog.report.privacy.secrets.places import PLACES

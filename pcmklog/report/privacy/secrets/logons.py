@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.host.peers.plain_values import Span
 
 SIGN = compile_lazily(r"@(?<=[^\s\[/]@)[\w(/$]")

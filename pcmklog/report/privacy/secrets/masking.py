@@ -22,7 +22,7 @@ from itertools import accumulate, compress, groupby
 from operator import not_
 from typing import TYPE_CHECKING
 
-from pcmklog import automata
+from pcmklog.common import automata
 from pcmklog.parsers.secret_names import IN_NAMES, IN_WORDS, NAMES, WORDS, describes_value
 from pcmklog.report.privacy.secrets import ansible_tasks, encodings, misspellings, parameters, patterns, unnamed
 from pcmklog.report.privacy.secrets.known_values import ValueMatcher, fold_case

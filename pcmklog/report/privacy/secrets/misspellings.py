@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.secret_names import is_misspelt_secret
 from pcmklog.report.privacy.secrets import parameters
 

@@ -6,8 +6,8 @@ import re
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.wrapped_lines import QUOTE_MARKS
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.secret_names import IN_NAMES, NAMES
 from pcmklog.report.privacy.secrets.masking import extract_secrets
 from pcmklog.report.privacy.secrets.patterns import KEY_BEGINS, KEY_ENDS, is_random, is_unlike_password

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.report.privacy.secrets.patterns import SecretPattern, is_prose_word, make_secret_pattern
 
 TAKES_NAMES = packaged.table("pcmklog.report.privacy.secrets", "arguments.toml")["takes_names"].split()

@@ -11,7 +11,7 @@ from collections import defaultdict
 from collections.abc import Callable, Container, Iterator
 from functools import cache
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 
 WORDED_KEYS = (
     "text", "because", "brief", "fact", "so", "sentence", "mechanism", "explanation", "event", "step", "test",

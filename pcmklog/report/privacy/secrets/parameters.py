@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from itertools import accumulate
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.secret_names import Rating, locate_secret, may_name_secret, rate_name
 from pcmklog.state.config.secret_values import find_secrets
 from pcmklog.state.config.values import is_named_by_id

@@ -7,6 +7,7 @@ from functools import cached_property
 
 import numpy as np
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.ingest.files.markers import (
     ABOVE_SECRETS,
@@ -18,7 +19,6 @@ from pcmklog.ingest.files.markers import (
     SeenLines,
 )
 from pcmklog.ingest.scanner.matcher import Hits, Matcher, build_matcher
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import FrameSecrets
 from pcmklog.parsers.secret_names import IN_NAMES
 from pcmklog.report.privacy.secrets import multiline

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 from functools import cache, partial
 from typing import TYPE_CHECKING
 
-from pcmklog import automata
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common import automata
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.report.privacy.secrets import ansible_tasks, logons, parameters, stack_traces
 from pcmklog.report.privacy.secrets.known_values import fold_case
 from pcmklog.state.host.commands import written_texts

@@ -6,7 +6,7 @@ import posixpath
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.history.change import Change
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.actions.jobs import JobRun, read_job_runs

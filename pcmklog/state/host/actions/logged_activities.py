@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from pcmklog import packaged
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.history.change import Change
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.boots.boot_spans import BOOT_S, list_boot_spans

@@ -11,8 +11,8 @@ from collections.abc import Iterator
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.time.node_clock import get_clock
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.state.host.actions.activity import Activity

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rows import sort_rows
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers.inventory.units import UnitState, parse_unit_states
 from pcmklog.store import Store, once

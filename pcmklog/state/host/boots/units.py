@@ -16,8 +16,8 @@ from functools import lru_cache
 from math import inf
 from typing import Literal, NamedTuple
 
-from pcmklog import packaged
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.store import Query, Row, Store, once
 

@@ -17,8 +17,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
 from typing import Any, NamedTuple
 
-from pcmklog import packaged
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.host.changes.change import HostChange
 from pcmklog.state.host.changes.scripts import add_command, split_list
 from pcmklog.state.host.logs.search import Hit

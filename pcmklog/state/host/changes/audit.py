@@ -20,9 +20,9 @@ from functools import cache, partial
 from math import inf
 from typing import Any
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.markers import AUDIT_WORDS, Marker
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.changes.change import HostChange
 from pcmklog.state.host.changes.records import find_records
 from pcmklog.state.host.changes.scripts import add_command

@@ -18,8 +18,8 @@ from itertools import accumulate
 from math import inf
 
 from pcmklog.bundle.files import SHELL_HISTORY
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.time.node_clock import get_clock
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.state.host.changes.change import HostChange
 from pcmklog.state.host.changes.scripts import add_command

@@ -21,11 +21,11 @@ from dataclasses import dataclass, replace
 from itertools import chain
 from math import inf
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rows import coalesce, group_rows
 from pcmklog.ingest.files.markers import LOGIN_WORDS, Marker
 from pcmklog.ingest.shapes.rows import DAEMON_FORMATS
 from pcmklog.ingest.time.raw_lines import find_chunks
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.changes.change import HostChange
 from pcmklog.state.host.changes.records import Place, get_place, list_marked_places, read_records, search_logs
 from pcmklog.state.host.commands.logged import read_commands

@@ -14,7 +14,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.host.changes.change import HostChange
 from pcmklog.state.host.changes.scripts import LIKE_COMMAND, add_command
 from pcmklog.state.host.logs.search import Hit

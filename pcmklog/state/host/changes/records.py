@@ -10,13 +10,13 @@ from math import inf
 
 import numpy as np
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.ingest.files.blocks import find_line_bounds
 from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.shapes.records import MAX_HEADER
 from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.ingest.time.raw_lines import find_chunks, unpack_chunk, unpack_records
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers import formats
 from pcmklog.parsers.cleanup import nul_bytes

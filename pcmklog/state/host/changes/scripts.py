@@ -9,7 +9,7 @@ from functools import lru_cache
 from itertools import dropwhile
 from typing import NamedTuple
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.changes.change import HostChange

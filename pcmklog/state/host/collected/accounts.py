@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from typing import Literal
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.host.collected.outputs import CommandOutput, read_node_outputs
 from pcmklog.store import Store
 

@@ -9,8 +9,8 @@ from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 from pcmklog.bundle.kinds import SOSREPORT, SUPPORTCONFIG
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rows import group_rows
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.collected.outputs import MAX_LINE_LENGTH, CommandOutput, read_outputs
 from pcmklog.store import Row, Store, once
 from pcmklog.words import NOBODY, list_first

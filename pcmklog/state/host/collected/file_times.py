@@ -9,8 +9,8 @@ import posixpath
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.time.node_clock import get_clock
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.state.host.collected.outputs import CommandOutput, NumberedLines, read_node_outputs
 from pcmklog.store import Store

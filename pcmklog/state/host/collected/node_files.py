@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.store import Row, Store, once
 
 STORED = compile_lazily(r"(?:^|[/!])((?:etc|usr|opt|srv|var/spool/cron)/[^!]+)$")

@@ -14,8 +14,8 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rawtext import decompress_frame
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.state.host.logs.search import get_chunks
 from pcmklog.state.host.logs.service_logs import MAX_UNNAMED, find_service_logs

@@ -5,7 +5,7 @@ from __future__ import annotations
 import posixpath
 import re
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.host.commands.options import Call
 
 FOLDER = compile_lazily(

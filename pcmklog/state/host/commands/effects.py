@@ -13,7 +13,8 @@ from functools import cache
 from itertools import dropwhile
 from typing import NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.table_keys import read_record, read_records
 from pcmklog.state.history.change import ANY, Change
 from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.host.commands.copies import list_copies
@@ -21,7 +22,6 @@ from pcmklog.state.host.commands.operands import SELECTORS, TESTS
 from pcmklog.state.host.commands.options import Call, parse_call
 from pcmklog.state.host.commands.splitting import decode_logged, split_logged, split_script
 from pcmklog.state.host.commands.substitutions import read_sed_texts
-from pcmklog.table_keys import read_record, read_records
 
 ON_SHARED_FILES = (
     "removed", "moved", "written", "created", "filled", "mode", "opened", "owner", "immutable", "mutable",

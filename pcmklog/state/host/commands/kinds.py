@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from functools import cache
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.words import fill_placeholders
 
 

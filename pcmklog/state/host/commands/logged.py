@@ -16,11 +16,11 @@ from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.once import once_per_bundle
 from pcmklog.ingest.files.command_lines import get_command_lines
 from pcmklog.ingest.files.markers import COMMAND_WORDS, Marker
 from pcmklog.ingest.time.raw_lines import find_chunks
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.state.host.logs.search import Hit, get_chunks, search_system_logs, search_text
 from pcmklog.store import Row, Store

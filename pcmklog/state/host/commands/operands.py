@@ -9,7 +9,7 @@ from datetime import UTC, datetime
 from itertools import pairwise, takewhile
 from math import inf, nan
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.software.facts import list_software
 from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.state.host.commands.copies import list_copies

@@ -5,7 +5,7 @@ In `systemctl show mariadb -p TimeoutStopUSec`, the option is that of `systemctl
 
 from __future__ import annotations
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 
 PROGRAMS = (
     r"systemctl|journalctl|loginctl|timedatectl|systemd-analyze|sysctl|ps|pgrep|pkill|pidof|pidstat|pstree|ss|netstat"

@@ -8,8 +8,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
 from typing import NamedTuple
 
-from pcmklog import packaged
-from pcmklog.table_keys import read_records
+from pcmklog.common import packaged
+from pcmklog.common.table_keys import read_records
 
 
 class Call(NamedTuple):

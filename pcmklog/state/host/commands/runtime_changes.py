@@ -12,7 +12,8 @@ from functools import cache
 from math import inf
 from typing import NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.table_keys import read_records
 from pcmklog.state.history.change import Change
 from pcmklog.state.host.actions.activities import Activity, read_administration, read_effects
 from pcmklog.state.host.boots.boot_spans import BOOT_S, list_boot_spans
@@ -22,7 +23,6 @@ from pcmklog.state.host.commands.options import Call
 from pcmklog.state.host.peers.own_values import identify_node
 from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.store import Store, once
-from pcmklog.table_keys import read_records
 from pcmklog.words import fill_placeholders
 
 FIREWALL_UNIT = re.compile(r"(?i)nftables|ip6?tables|netfilter|firewall|\bufw\b")

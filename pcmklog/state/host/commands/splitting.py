@@ -7,7 +7,7 @@ import shlex
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 
 LOGGED_WORD = compile_lazily(r"""(?:'((?:\\.|[^'\\])*)'|"([^"]*)")(?!\S)|(\S+)""")
 LOGGED_ESCAPE = compile_lazily(r"\\(['\\])|#(0[0-3][0-7]|040)")

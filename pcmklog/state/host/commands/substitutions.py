@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.secret_names import mentions_secret
 from pcmklog.state.history.change import ANY
 from pcmklog.state.host.commands.options import Call, parse_call

@@ -17,7 +17,7 @@ import re
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.host.peers.known_formats import blank_known_parts
 from pcmklog.state.host.peers.line_values import Secrecy, classify_files, has_account_section, list_hidden_spans
 from pcmklog.state.host.peers.plain_values import IsPublic, Span

@@ -13,8 +13,8 @@ from collections.abc import Iterator, Sequence
 from functools import cache
 from typing import Any
 
-from pcmklog import packaged
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.host.filters import rules
 from pcmklog.state.host.filters.iptables import read_iptables
 from pcmklog.state.host.filters.rules import ACCEPT, DROP, Edit, Match, Rule, Statement, Table

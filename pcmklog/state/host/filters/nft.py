@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Mapping, Sequence
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.host.filters import rules
 from pcmklog.state.host.filters.rules import ACCEPT, DROP, JUMP, Action, Edit, Field, Match, Rule, Statement, Table
 

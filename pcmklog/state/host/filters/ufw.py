@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.host.filters import rules
 from pcmklog.state.host.filters.rules import ACCEPT, DROP, Action, Edit, Field, Match, Rule, Statement, Table
 

@@ -6,8 +6,8 @@ import re
 from functools import lru_cache
 from typing import Literal
 
-from pcmklog import packaged
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.software.facts import clear_with_user_software, list_software
 from pcmklog.parsers.user_patterns import compile_pattern
 

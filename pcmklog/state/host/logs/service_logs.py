@@ -14,11 +14,11 @@ from math import inf
 from operator import attrgetter
 
 from pcmklog.bundle.files import SHELL_HISTORY
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.once import once_per_bundle
 from pcmklog.ingest.files.other_logs import LOG_PATH
 from pcmklog.ingest.shapes.records import Record, split_after_timestamp
 from pcmklog.ingest.time.node_clock import NodeClock, get_clock
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import STATUS_FORMAT, Line
 from pcmklog.parsers.cleanup import nul_bytes
 from pcmklog.parsers.timestamps.finder import Timestamp, remove_colours

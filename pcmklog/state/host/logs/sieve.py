@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import re
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.shapes.records import SERVICE_LEVELS
-from pcmklog.lazy_regex import compile_lazily
 
 MAX_SHAPES = 2000  # of any lines, and as many again of errors
 ERRORS = [name for name, level in SERVICE_LEVELS.items() if level in ("emerg", "alert", "crit", "error") and name[1:]]

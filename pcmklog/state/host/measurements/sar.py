@@ -8,8 +8,8 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from pcmklog import words
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.time.node_clock import get_clock
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.parsers.timestamps.finder import DAY_S
 from pcmklog.state.host.collected.outputs import CommandOutput, read_outputs

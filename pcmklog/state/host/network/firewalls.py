@@ -10,7 +10,7 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from math import inf
 from typing import NamedTuple
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Line
 from pcmklog.state.host.actions.activities import Activity, read_administration
 from pcmklog.state.host.boots.units import read_unit_changes

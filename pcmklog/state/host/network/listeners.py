@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from typing import Literal, NamedTuple
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.host.actions.activities import Activity, read_effects
 from pcmklog.state.host.network.bound_addresses import is_loopback
 from pcmklog.state.host.peers.peer_files import FileLine, compare_peer_files, read_etc_files

@@ -7,8 +7,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from functools import cache, lru_cache
 from typing import NamedTuple
 
-from pcmklog import packaged
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.config.secret_values import has_secret, looks_generated
 from pcmklog.state.host.peers.plain_values import Span
 

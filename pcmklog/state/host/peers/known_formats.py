@@ -7,8 +7,8 @@ from collections.abc import Iterable, Mapping
 from functools import cache, lru_cache
 from typing import Any
 
-from pcmklog import packaged
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 
 COMMENT = compile_lazily(r"#(?!0(?:40|11))|$")
 ESCAPED_BLANK = compile_lazily(r"#0(?:40|11)|^\^")

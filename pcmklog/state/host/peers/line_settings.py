@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from itertools import groupby
 from typing import NamedTuple
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.secret_names import is_flag, is_switch, may_name_secret
 from pcmklog.state.host.peers.plain_values import MAX_VALUE_CHARS, Span
 

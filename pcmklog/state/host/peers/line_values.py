@@ -12,7 +12,7 @@ from itertools import chain, repeat
 from typing import Literal, NamedTuple
 
 from pcmklog.bundle.files import SECRET_PATH
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.secret_names import (
     Rating,
     announces_name,

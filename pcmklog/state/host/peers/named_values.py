@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from functools import partial
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.once import once_per_bundle
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.host.commands.written_texts import PROGRAM, find_hidden_values
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.store import Store, once

@@ -12,8 +12,8 @@ from functools import cache, partial
 from itertools import pairwise
 from typing import Literal, NamedTuple
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.identity.host_keys import get_host_keys
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.state.config.config_files import is_address
 from pcmklog.state.host.collected.inventory import read_interfaces
 from pcmklog.state.host.network.bound_addresses import list_bound_addresses

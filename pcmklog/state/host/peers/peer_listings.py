@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from functools import cache
 from typing import Any, NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
 from pcmklog.state.host.collected.outputs import CommandOutput, find_outputs, number_lines
 from pcmklog.state.host.peers.peer_files import FileLine
 from pcmklog.store import Store, once

@@ -6,8 +6,8 @@ import re
 from collections.abc import Callable
 from functools import cache
 
-from pcmklog import packaged
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common import packaged
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.setting_names import MEASUREMENT, is_keyword
 
 Span = tuple[int, int]

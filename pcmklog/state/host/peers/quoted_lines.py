@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator
 from functools import lru_cache, partial
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.host.peers.line_values import classify_files, has_account_section, is_comment, list_hidden_spans
 from pcmklog.state.host.peers.named_values import is_public_value
 from pcmklog.state.host.peers.peer_files import UNDER_ETC, list_etc_files, read_file_lines

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from pcmklog.lazy_regex import compile_lazily
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Finding
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.nodes.ends.pauses import find_pauses

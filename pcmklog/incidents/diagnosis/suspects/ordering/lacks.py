@@ -7,7 +7,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from functools import cache
 from typing import NamedTuple
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.table_keys import read_record
 from pcmklog.incidents.diagnosis.failure import Failure
 from pcmklog.incidents.failures.errors import is_unanswered
 from pcmklog.incidents.failures.reasons import classify_reason, list_named_things
@@ -21,7 +22,6 @@ from pcmklog.state.host.network.bound_addresses import list_bound_addresses
 from pcmklog.state.host.peers.peer_files import read_etc_files
 from pcmklog.state.resources.outside.units import map_units
 from pcmklog.store import Store
-from pcmklog.table_keys import read_record
 
 HOST_PARAMETER = re.compile(r"(?i)host|server|addr|^ip$|portal|url")
 HOST_NAME = re.compile(r"[A-Za-z][\w-]*(?:\.[\w-]+)*")

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import conclude
 from pcmklog.incidents.diagnosis.catalogue import make_remedy
@@ -18,7 +19,6 @@ from pcmklog.incidents.failures.errors import Error
 from pcmklog.incidents.failures.reasons import DENIED, Thing, classify_reason
 from pcmklog.incidents.failures.subjects import load_results
 from pcmklog.incidents.failures.successes import find_good_peer
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers.software.facts import list_other_names
 from pcmklog.state.host.collected.accounts import FILES, read_account_ids
 from pcmklog.state.placement.needs import is_ordered_after, list_provided

@@ -5,9 +5,9 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
+from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.incidents.failures.errors import Error
 from pcmklog.incidents.failures.subjects import Subject, find_stems, load_results
-from pcmklog.lazy_regex import compile_lazily
 from pcmklog.parsers import daemons
 from pcmklog.state.host.boots.units import UnitChange
 from pcmklog.state.host.collected.inventory import Inventory

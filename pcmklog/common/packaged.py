@@ -26,8 +26,9 @@ from threading import get_ident
 from typing import Any
 from zlib import crc32
 
-from pcmklog.table_keys import check_form
+from pcmklog.common.table_keys import check_form
 
+ROOT_PACKAGE = "pcmklog"
 CHECKSUM_BYTES = 4
 PRECOMPILED = "precompiled.marshal"
 PORTABLE_MARSHAL = 4
@@ -152,13 +153,13 @@ def _parse_toml(file: Traversable) -> dict[str, Any]:
     import tomllib  # noqa: PLC0415 - not needed while the cache is valid
 
     data = tomllib.loads(file.read_text("utf-8"))
-    check_table(str(file).removeprefix(f"{_find_folder(__package__)}/"), data)
+    check_table(str(file).removeprefix(f"{_find_folder(ROOT_PACKAGE)}/"), data)
     return data
 
 
 def check_table(path: str, data: Mapping[str, Any]) -> None:
     """Raise PcmklogError if the table with this path in the package has a key that its form does not know."""
-    from pcmklog.table_forms import FORMS, find_kind  # noqa: PLC0415 - not needed while the cache is valid
+    from pcmklog.common.table_forms import FORMS, find_kind  # noqa: PLC0415 - not needed while the cache is valid
 
     if kind := find_kind(path):
         check_form(FORMS[kind], data, path)

@@ -4,7 +4,7 @@ import random
 
 import pytest
 
-from pcmklog.automata import MAX_LITERALS, HyperscanBytes, HyperscanText, Preference
+from pcmklog.common.automata import MAX_LITERALS, HyperscanBytes, HyperscanText, Preference
 
 ahocorasick_rs = pytest.importorskip("ahocorasick_rs")
 pytest.importorskip("hyperscan")

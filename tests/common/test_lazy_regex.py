@@ -8,7 +8,7 @@ from random import Random
 
 import pytest
 
-from pcmklog.lazy_regex import LazyPattern, compile_lazily, may_match
+from pcmklog.common.lazy_regex import LazyPattern, compile_lazily, may_match
 from tests.support.paths import ROOT
 
 

@@ -10,7 +10,9 @@ from typing import NamedTuple
 
 import pytest
 
-from pcmklog import packaged
+from pcmklog.common import packaged
+from pcmklog.common.table_forms import FORMS, find_kind
+from pcmklog.common.table_keys import CheckedByLoader, Keys, Names, check_form, read_record
 from pcmklog.incidents.diagnosis import catalogue
 from pcmklog.incidents.diagnosis.moves import releases
 from pcmklog.incidents.diagnosis.suspects.ordering import lacks
@@ -28,11 +30,9 @@ from pcmklog.state.host.commands import effects, runtime_changes
 from pcmklog.state.host.commands import options as command_options
 from pcmklog.state.procedures import model as procedures
 from pcmklog.state.reactions import matching
-from pcmklog.table_forms import FORMS, find_kind
-from pcmklog.table_keys import CheckedByLoader, Keys, Names, check_form, read_record
 from pcmklog.timeline.entry import load_kinds
 
-PACKAGE = Path(packaged.__file__).parent
+PACKAGE = Path(packaged.__file__).parents[1]
 PATHS_BY_KIND = defaultdict(list)
 for toml in sorted(PACKAGE.rglob("*.toml")):
     relative = toml.relative_to(PACKAGE).as_posix()
@@ -101,7 +101,7 @@ def load_changed(monkeypatch):
 
 
 def test_each_table_has_a_form_and_each_form_has_a_table():
-    assert PATHS_BY_KIND.get(None) is None, "add these tables to pcmklog/table_forms.py"
+    assert PATHS_BY_KIND.get(None) is None, "add these tables to pcmklog/common/table_forms.py"
     assert PATHS_BY_KIND.keys() == FORMS.keys()
 
 

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from fnmatch import fnmatchcase
 from typing import NamedTuple
 
-from pcmklog.table_keys import CheckedByLoader, Form, Keys, Names
+from pcmklog.common.table_keys import CheckedByLoader, Form, Keys, Names
 
 WORDS = Names()
 """A map of words to texts, numbers or lists."""
