@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     from pcmklog.query.show.types import Shown
     from pcmklog.query.sql import BundleSession
     from pcmklog.query.timeline import Timeline
+    from pcmklog.query.timeline.counts import LineCounts
     from pcmklog.query.timeline.rawlines import RawLine
     from pcmklog.query.transitions.select import Plan
     from pcmklog.query.whois import Profile
@@ -293,17 +294,26 @@ def lines(
     from pcmklog.query.timeline import rawlines
 
     done = _open_or_examine(paths, options, wanted.list_words(), shows_findings=False)
-    found = rawlines.select_lines(done.store, done.findings, wanted, done.incidents)
     clean = _redactor_for(done, options)
+    found = rawlines.select_lines(done.store, done.findings, wanted, done.incidents, clean)
     if clean:
         found = rawlines.redact_lines(found, clean.texts)
     if short_paths:  # after redaction, which would not recognise a part of a name
-        from pcmklog.query.show.files import list_files
         from pcmklog.query.timeline.line_paths import shorten_paths
 
-        files = list_files(done.store, {}, clean.texts if clean else list)
-        found = shorten_paths(found, [file.shown for file in files])
+        found = shorten_paths(done.store, found, clean)
     return found
+
+
+def count_lines(paths: Sequence[Path], wanted: Wanted, length: float, **options: Unpack[Options]) -> LineCounts:
+    """Count the lines that `lines` would return, by node and in intervals of `length` seconds."""
+    from pcmklog.query.timeline import counts, rawlines
+
+    done = _open_or_examine(paths, options, wanted.list_words(), shows_findings=False)
+    clean = _redactor_for(done, options)
+    scope, wanted = rawlines.resolve_scope(done.store, done.findings, wanted, done.incidents)
+    batches = rawlines.find_lines(done.store, scope, wanted, clean, with_text=False)
+    return counts.count_batches(done.store, batches, length, clean.text if clean else str)
 
 
 def show(
@@ -353,7 +363,7 @@ def answers(paths: Sequence[Path], **options: Unpack[Options]) -> BundleSession:
     clean = _redactor_for(done, options)
     is_reworded = options.get("display_tz") or options.get("cluster_shell")
     worded = partial(_examine_into_tables, paths, options) if is_reworded else None
-    return BundleSession(done.store, clean.texts if clean else None, worded)
+    return BundleSession(done.store, clean.texts if clean else None, worded, pseudonyms=options.get("redact"))
 
 
 def _examine_into_tables(paths: Sequence[Path], options: Options) -> Store:
@@ -373,7 +383,7 @@ def case(paths: Sequence[Path], **options: Unpack[Options]) -> ExportSource:
     done = done.write_tables()
     clean = _redactor_for(done, options)
     return ExportSource(
-        BundleSession(done.store, clean.texts if clean else None),
+        BundleSession(done.store, clean.texts if clean else None, pseudonyms=options.get("redact")),
         partial(pipeline.assemble_report, done, clean, stories=False),
     )
 

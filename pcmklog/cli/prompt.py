@@ -29,21 +29,26 @@ def run_sql_prompt(known: SqlSession, fmt: str) -> None:
     _complete(known)
     write_stdout(HELLO)
     for question in _questions():
-        word, _, rest = question.rstrip(";").partition(" ")
-        if word.lower() in HELP:
-            write_stdout(_help(known, rest.strip()))
+        if (answer := answer_help(known, question)) is not None:
+            write_stdout(answer)
             continue
         try:
             # A reader who has seen enough ends the answer, not the talk.
             all(
                 write_stdout(text)
-                for answer in known.ask(question)
-                for text in format_result(answer, fmt, get_terminal_width(100))
+                for result in known.ask(question)
+                for text in format_result(result, fmt, get_terminal_width(100))
             )
         except PcmklogError as error:
             write_stdout(f"{error}\n")
         except KeyboardInterrupt:
             write_stdout("Interrupted.\n")
+
+
+def answer_help(known: SqlSession, question: str) -> str | None:
+    """Return the list of views for `help`, or the columns of a view for `help VIEW`; None for any other question."""
+    word, *rest = question.strip().rstrip(";").split() or [""]
+    return _help(known, " ".join(rest)) if word.lower() in HELP else None
 
 
 def _questions() -> Iterator[str]:

@@ -21,7 +21,10 @@ AT = compile_lazily(r"f\d+|\d{1,2}:\d\d(?::\d\d(?:\.\d+)?)?", re.IGNORECASE)
 """A finding or a time of day, which needs no word before it."""
 NOUNS = frozenset(("about", "diff", "host", "log", "node", "of", "resource", "show"))
 """Words that other tools want before a name; here it speaks for itself."""
-FILE = compile_lazily(r"/|\.(?:t?[gxb]z2?|tar|zip|7z|log|txt|db|duckdb|zst)$")
+EXTENSION = r"\.(?:t?[gxb]z2?|tar|zip|7z|log|txt|db|duckdb|zst)$"
+FILE = compile_lazily(f"/|{EXTENSION}")
+PATH_ON_NODE = compile_lazily(f"(?!.*{EXTENSION})/.+")
+"""A mount point or device such as `/srv/erp`, which is a name to search for unless this machine has it."""
 OTHERS = {
     "whois BUNDLE NAME": "about describe node resource rsc who",
     "evidence BUNDLE": "changes digest leads",
@@ -76,7 +79,7 @@ def parse_arguments(
 
     For a command that `takes_names`, a bare `i1` stays among these: only the bundle shows whether it is a node.
     """
-    bundles, rest = split_arguments(words)
+    bundles, rest = split_arguments(words, PATH_ON_NODE if takes_names else None)
     names: list[str] = []
     times: dict[str, list[str]] = {}
     into = names

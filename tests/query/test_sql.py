@@ -275,3 +275,9 @@ def test_a_database_of_the_last_release_has_those_columns_too(tmp_path):
     path = tmp_path / "case.db"
     path.write_bytes(gzip.decompress((ROOT / "sample_logs/stored/databases/format1/findings.gz").read_bytes()))
     assert rows(answers([path]), "select resources, operation, daemon, pid, variant from findings")
+
+
+@pytest.mark.slow
+def test_help_can_be_piped_in(run, kept):
+    assert "Every line of all logs" in run("sql", kept[0], input="help\n").stdout
+    assert "The whole line" in run("sql", kept[0], "help log").stdout

@@ -3,7 +3,8 @@
 import pytest
 
 from pcmklog import pipeline
-from pcmklog.query.sql import BundleSession, log_rows
+from pcmklog.query.search import log_search
+from pcmklog.query.sql import BundleSession
 from pcmklog.report.privacy.redactor import Redactor
 from tests.support.paths import ROOT
 
@@ -112,7 +113,7 @@ def test_a_range_without_lines_has_no_rows(store):
 
 @pytest.mark.slow
 def test_lines_are_the_same_without_their_text(monkeypatch):
-    monkeypatch.setattr(log_rows, "BATCH_LINES", 100)
+    monkeypatch.setattr(log_search, "FIRST_BATCH_LINES", 100)
     store = open_store(ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz")
     question = "select time, node, file, line from log"
     assert ask(BundleSession(store, None), question) == ask_with_all_text(store, question)

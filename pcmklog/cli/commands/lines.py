@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import sys
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from enum import StrEnum
 from functools import partial
 from itertools import chain
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated
 
 import typer
 
@@ -16,6 +17,13 @@ from pcmklog.cli.app import FINE, app, build_line_selection, prepare_analysis, r
 from pcmklog.cli.options import TIME_HELP, FilterOptions, NamedArgument, ReadOptions, expand_option_groups
 from pcmklog.cli.terminal import use_pager, write_stdout
 from pcmklog.model import PcmklogError
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from pcmklog.query.options import Options
+    from pcmklog.query.timeline.counts import LineCounts
+    from pcmklog.timeline import Wanted
 
 
 class OutputFormat(StrEnum):
@@ -70,19 +78,22 @@ def lines(  # noqa: PLR0913 - one parameter an option
             raise PcmklogError("--count counts all lines, so it cannot be used with --limit.")
         if brief and (count or source or fmt is not OutputFormat.TEXT):
             raise PcmklogError("--brief writes compact text, so it cannot be used with --count, --source or --format.")
+        bundles, chosen, names = words.parse_arguments(bundles, chosen, takes_names=True)
+        wanted = replace(build_line_selection(chosen, names, origins=source), grep=grep)
+        if count:
+            with prepare_analysis(reading, bundles) as options:
+                counted = _count_lines(bundles, wanted, count, options, unique=unique)
+            with use_pager():
+                all(map(write_stdout, _render_counts(counted, fmt)))
+            save_name_map(reading, options["redact"])
+            return FINE
         if brief:
             shown, limit, short_paths = render_briefly, limit or BRIEF_LIMIT, True
         elif fmt is not OutputFormat.TEXT:
             from pcmklog.query.timeline.line_tables import render_line_table
 
-            shown = partial(render_line_table, fmt=fmt, span=count)
-        elif count:
-            from pcmklog.query.timeline.counts import render_histogram
-
-            shown = partial(render_histogram, span=count)
-        bundles, chosen, names = words.parse_arguments(bundles, chosen, takes_names=True)
+            shown = partial(render_line_table, fmt=fmt)
         with prepare_analysis(reading, bundles) as options:
-            wanted = replace(build_line_selection(chosen, names, origins=source), grep=grep)
             every = found(bundles, wanted, short_paths=short_paths, **options)
             if names:
                 first = next(every, None)
@@ -96,3 +107,25 @@ def lines(  # noqa: PLR0913 - one parameter an option
                 write_advice(advice)
         save_name_map(reading, options["redact"])
         return FINE
+
+
+def _count_lines(bundles: Sequence[Path], wanted: Wanted, span: str, options: Options, *, unique: bool) -> LineCounts:
+    from pcmklog import analyze
+    from pcmklog.query.timeline.counts import count_lines, parse_interval
+    from pcmklog.query.timeline.rawlines import drop_copies
+
+    length = parse_interval(span)
+    if unique:
+        counted = count_lines(drop_copies(analyze.lines(bundles, wanted, **options)), length)
+    else:
+        counted = analyze.count_lines(bundles, wanted, length, **options)
+    if wanted.about and not counted.counts:
+        words.raise_no_match(wanted.about)
+    return counted
+
+
+def _render_counts(counted: LineCounts, fmt: OutputFormat) -> Iterator[str]:
+    from pcmklog.query.timeline.counts import render_histogram
+    from pcmklog.query.timeline.line_tables import render_count_table
+
+    return render_histogram(counted) if fmt is OutputFormat.TEXT else render_count_table(counted, fmt)

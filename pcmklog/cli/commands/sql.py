@@ -102,7 +102,8 @@ def _parted(words: list[str]) -> tuple[list[Path], str | None]:
         words = [*words[1:], words[0]]
     bundles = [Path(words[0]), *(Path(word) for word in takewhile(_is_bundle, words[1:]))]
     question = " ".join(words[len(bundles) :]).strip()
-    return bundles, f"from {question}" if question.isidentifier() else question or None
+    is_view = question.isidentifier() and question.lower() != "help"
+    return bundles, f"from {question}" if is_view else question or None
 
 
 def _exists(word: str) -> bool:
@@ -115,8 +116,12 @@ def _is_bundle(word: str) -> bool:
 
 
 def _write(known: SqlSession, question: str, fmt: str, output: Path | None, writer: OutputWriter) -> None:
+    from pcmklog.cli.prompt import answer_help
     from pcmklog.query.sql import format_result
 
+    if (listing := answer_help(known, question)) is not None:
+        write_stdout(listing)
+        return
     if output is None:
         width = get_terminal_width(0) or None
         with use_pager():

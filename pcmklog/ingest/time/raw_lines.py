@@ -41,8 +41,6 @@ COMMON_FORMATS = frozenset(("corosync2", "pacemaker11", "pacemaker2", "syslog", 
 
 
 FindRanges = Callable[[bytes], Iterable[tuple[int, int]]]
-AdmitSpan = Callable[[int, int, int], bool]
-"""Says whether a part of a source, given by its id and its first and last line, is worth reading."""
 
 
 class RawLine(NamedTuple):
@@ -137,9 +135,7 @@ def read_raw_lines(store: Store, since: float, until: float, nodes: Sequence[str
         yield from iterate_rows(some, store.zone)
 
 
-def read_line_batches(
-    store: Store, since: float, until: float, nodes: Sequence[str] = (), admit: AdmitSpan | None = None
-) -> Iterator[LineColumns]:
+def read_line_batches(store: Store, since: float, until: float, nodes: Sequence[str] = ()) -> Iterator[LineColumns]:
     """Yield the same lines as `read_raw_lines` in columns, some thousand at a time."""
     chunks = find_chunks(store, since, until, nodes)
     begins = [
@@ -151,8 +147,6 @@ def read_line_batches(
     for begin, end in pairwise(begins):
         inside = [chunk for chunk in chunks if chunk.since < end and chunk.until >= begin]
         store.frames.expect([(chunk.place, chunk.size) for chunk in inside if chunk.place not in at_hand])
-        if admit:
-            inside = [c for c in inside if admit(c.source, c.first_line, c.first_line + c.lines - 1)]
         at_hand = {c.place: at_hand.get(c.place) or unpack_chunk(store, c) for c in inside}
         if some := _merge_range(store, [*at_hand.values()], begin, end, nodes):
             yield some

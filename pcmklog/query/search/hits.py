@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import chain, islice
 from math import inf
@@ -9,7 +10,8 @@ from typing import NamedTuple
 
 from pcmklog.query.line_copies import TIME_AND_HOST, CopyCounter
 from pcmklog.query.search.candidates import Candidate, CandidateFinder
-from pcmklog.query.search.sieve import Sieve, fold_text
+from pcmklog.query.search.needs import list_needs
+from pcmklog.query.search.sieve import Sieve
 from pcmklog.query.show.files import list_files
 from pcmklog.query.show.reader import FileReader
 from pcmklog.report.privacy.identity.standins import StandIns
@@ -18,6 +20,7 @@ from pcmklog.report.privacy.secrets.known_values import fold_case
 from pcmklog.report.wording import LOG_LINE, flatten_text, shorten
 from pcmklog.store import Store
 
+BLANKS = re.compile(r"\s+")
 BATCH_LINES = 250  # about a page
 MAX_GAP = 8  # lines between two candidates that are masked with them, since each reading looks at the lines above
 MARGIN = 100  # characters that a long line keeps of its beginning, and on each side of the match
@@ -42,7 +45,8 @@ class BundleSearch:
 
     def find(self, wanted: str, nodes: Sequence[str], times: tuple[float, float] | None) -> Iterator[Hit]:
         """Yield the log lines that have a text; without `times`, then also the lines of the other files."""
-        sieve = Sieve(wanted, self._names)
+        pattern = r"\s+".join(map(re.escape, fold_text(wanted).split()))
+        sieve = Sieve(self._store, list_needs([pattern], self._names))
         finder = CandidateFinder(self._store, sieve, nodes, self._checkpoint)
         candidates = finder.find_timed(*times or (-inf, inf))
         if wanted and not times:
@@ -55,7 +59,7 @@ class BundleSearch:
             for one in batch:
                 text = texts.get((one.source, one.number))
                 # Sifted again without its secrets: else a right guess would use up stand-ins, which can be seen.
-                if text is None or not sieve.admit(text):
+                if text is None or not sieve.admits(text):
                     continue
                 text = self._clean.text(text) if self._names else text
                 if wanted in fold_text(text):
@@ -75,6 +79,11 @@ class BundleSearch:
             if not self._reader.explain_refusal(file := self._files[source]):
                 for number, text in enumerate(self._reader.read_lines(file, first, last), first):
                     yield (source, number), text
+
+
+def fold_text(text: str) -> str:
+    """Return a text as it is compared: in lower case, and with one blank for each run of white space."""
+    return BLANKS.sub(" ", fold_case(text))
 
 
 def format_hit(hit: Hit, wanted: str) -> str:

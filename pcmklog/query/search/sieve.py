@@ -1,68 +1,119 @@
-"""Rule out raw text that cannot have a wanted text once it is masked, which is far quicker than to mask it.
-
-Masking inserts the mark of a hidden value and stand-ins, and decodes audit's fields.  What a wanted text has besides
-these must stand in the raw text.
-"""
+"""Find with hyperscan the lines of a chunk that meet the needs of a search."""
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Sequence
+from contextlib import suppress
+from threading import local
+from typing import Any
 
-from pcmklog.report.privacy.identity.standins import NAMED, StandIns
+import hyperscan
+import numpy as np
+
+from pcmklog.ingest.scanner.headers import HeadParser
+from pcmklog.parsers import formats
+from pcmklog.parsers.journal.quoting import quote_entry
+from pcmklog.query.search.chunk_texts import LineBlock
+from pcmklog.query.search.needs import Need
 from pcmklog.report.privacy.secrets.encodings import decode_audit_fields
-from pcmklog.report.privacy.secrets.known_values import fold_case
-from pcmklog.report.privacy.secrets.masking import HIDDEN
+from pcmklog.store import Row, Store
 
-BLANKS = re.compile(r"\s+")
-WORD = re.compile(r"([a-z]+|[^\x00-\x7f]+)\d*")
-NETWORK = re.compile(r"(?<![\d.])\d+\.\d+\.\d+(?=\.)")
-NUMBER = re.compile(r"(?<!\w)(?!2001)\d{4,7}(?!\w)")
-"""A pid or a port: a shorter number may be part of an address, as 2001 is, and a longer one a replaced node id."""
-HEXADECIMAL = re.compile(r"[a-f]+")
-INSERTED = " ".join((HIDDEN, *(NAMED[kind] for kind in ("host", "mail", "serial"))))
-"""With the stand-ins that are assigned only when their line is shown, so that no map has all of them."""
+MAX_NEEDS = 4  # further needs would take longer to compile than they save
+REST_OF_LINE = r"[^\n]*\n"  # makes hyperscan report each line once
+FOLDED_LETTERS = r"\xc4[\xb0\xb1]|\xc5\xbf|\xe2\x84\xaa"
+"""The letters beyond ASCII that have an ASCII letter as their other case: two forms of i, the long s and Kelvin."""
+AUDIT_FIELD = r'(?:cmd=|proctitle(?:=|" ?: ?")| data=)[0-9a-f]{6}| argc='
+"""A line with such a field is shown decoded if the field contains a secret."""
+NO_LINES = np.empty(0, np.int64)
 
 
-def fold_text(text: str) -> str:
-    """Return a text as it is compared: in lower case, and with one blank for each run of white space."""
-    return BLANKS.sub(" ", fold_case(text))
+class LineMatcher:
+    """Searches for several expressions at once.  Threads may share it."""
+
+    def __init__(self, expressions: Sequence[str], flags: int = 0) -> None:
+        self._database = hyperscan.Database(mode=hyperscan.HS_MODE_BLOCK)
+        encoded = [expression.encode("latin-1") for expression in expressions]
+        self._database.compile(expressions=encoded, ids=[0] * len(encoded), flags=flags)
+        self._thread = local()
+
+    def find_lines(self, block: LineBlock) -> np.ndarray:
+        """Return the indices of the lines in which a match ends, in order."""
+        if not hasattr(self._thread, "scratch"):
+            self._thread.scratch = hyperscan.Scratch(self._database)
+        ends: list[int] = []
+
+        def add_match(_id: int, _start: int, end: int, _flags: int, _context: Any) -> None:
+            ends.append(end - 1)
+
+        self._database.scan(block.text, match_event_handler=add_match, scratch=self._thread.scratch)
+        return np.unique(np.searchsorted(block.get_bounds()[1], ends)) if ends else NO_LINES
 
 
 class Sieve:
-    """Admits each text that may have `wanted` after its secrets are hidden and its `names` replaced."""
+    """Admits every line that meets all `needs`, and possibly some more.  Threads may share it."""
 
-    def __init__(self, wanted: str, names: StandIns | None) -> None:
-        wanted = fold_text(wanted)
-        needs = _list_spellings(wanted, names) if names else _list_phrases(wanted)
-        self._needs = [re.compile("|".join(map(_write_pattern, spellings))) for spellings in needs]
+    def __init__(self, store: Store, needs: Iterable[Need] = ()) -> None:
+        self._matchers: list[tuple[Need, LineMatcher]] = []
+        for need in sorted(needs, key=lambda need: -need.weight)[:MAX_NEEDS]:
+            with suppress(hyperscan.error):  # if an expression is too large, the exact condition decides alone
+                self._matchers.append((need, _compile_need(need)))
+        logs = (row.id for row in store.sources if row.format == "syslog-rfc5424")
+        self._journals = {source for source in logs if store.is_binary_journal(source)}
+        self._audit = LineMatcher([AUDIT_FIELD], hyperscan.HS_FLAG_CASELESS)
+        self._thread = local()
 
-    def admit(self, text: str) -> bool:
-        """Return whether a line, or a block of lines, is worth masking."""
-        if not self._needs:
-            return True
-        decoded = decode_audit_fields(text)
-        low = fold_case(text if decoded == text else f"{text}\n{decoded}")
-        return all(need.search(low) for need in self._needs)
+    def excludes(self, source: int) -> bool:
+        """Return whether a source need not be read."""
+        return any(source in need.excluded_sources for need, _ in self._matchers)
+
+    def admits(self, line: str) -> bool:
+        """Return whether a single line meets the needs, none of which may concern its header."""
+        block = LineBlock(line.encode(errors="replace") + b"\n")
+        return all(len(self._find_in_text(matcher, block)) for _, matcher in self._matchers)
+
+    def find_lines(self, chunk: Row, block: LineBlock) -> np.ndarray | None:
+        """Return the indices of the admitted lines of a chunk in order, or None if the sieve does not apply to it."""
+        matchers = [(need, matcher) for need, matcher in self._matchers if chunk.source not in need.exempt_sources]
+        if matchers and chunk.source in self._journals:
+            block = LineBlock("\n".join(map(quote_entry, block.text.decode(errors="replace").split("\n"))).encode())
+        admitted = None
+        for need, matcher in matchers:
+            found = self._find_by_header(matcher, block) if need.is_in_header else self._find_in_text(matcher, block)
+            if (numbers := need.exempt_lines.get(chunk.source)) is not None:
+                begin, end = np.searchsorted(numbers, (chunk.first_line, chunk.first_line + chunk.lines))
+                found = np.union1d(found, numbers[begin:end] - chunk.first_line)
+            admitted = found if admitted is None else np.intersect1d(admitted, found, assume_unique=True)
+            if not len(admitted):
+                break
+        return admitted
+
+    def _find_in_text(self, matcher: LineMatcher, block: LineBlock) -> np.ndarray:
+        found, encoded = matcher.find_lines(block), self._audit.find_lines(block)
+        if not len(encoded):
+            return found
+        decoded = "".join(decode_audit_fields(line.decode(errors="replace")) for line in block.cut_lines(encoded))
+        return np.union1d(found, encoded[matcher.find_lines(LineBlock(decoded.encode()))])
+
+    def _find_by_header(self, matcher: LineMatcher, block: LineBlock) -> np.ndarray:
+        """Return the lines with a match, and the lines without a header below a match or at the top of the chunk."""
+        if not hasattr(self._thread, "heads"):
+            self._thread.heads = HeadParser(formats())
+        has_header, text = self._thread.heads.has_header, block.text
+        found = matcher.find_lines(block)
+        if not len(found) and has_header(text, 0, text.find(b"\n")):
+            return found
+        starts, ends = block.get_bounds()
+        continued = []
+        for above, stop in zip([-1, *found.tolist()], [*found.tolist(), len(ends)], strict=True):
+            for index in range(above + 1, stop):
+                if has_header(text, starts[index], ends[index]):
+                    break
+                continued.append(index)
+        return np.union1d(found, continued) if continued else found
 
 
-def _write_pattern(phrase: str) -> str:
-    """Return a pattern that begins with fixed letters, which is found many times as fast."""
-    return r"\s+".join(map(re.escape, fold_text(phrase).lstrip().split(" ")))
-
-
-def _list_phrases(wanted: str) -> Iterator[set[str]]:
-    """Yield the parts that cannot come from the mark of a hidden value, which stands in brackets."""
-    return ({phrase} for phrase in re.split(r"[\[\]]", wanted) if phrase not in HIDDEN)
-
-
-def _list_spellings(wanted: str, names: StandIns) -> Iterator[set[str]]:
-    """Yield for each word, number and network what the raw text can have in its place."""
-    pairs = [(fold_case(old), fold_case(new)) for kind in NAMED for old, new in names.known[kind].items()]
-    standins = {new for _, new in pairs}
-    words = (one for one in WORD.finditer(wanted) if one[1] not in INSERTED and not HEXADECIMAL.fullmatch(one[1]))
-    for word in (*(one[0] if one[0] in standins else one[1] for one in words), *NUMBER.findall(wanted)):
-        yield {word, *(old for old, new in pairs if word in new)}
-    for network in NETWORK.findall(wanted):
-        if true := {old for old, new in names.known["network"].items() if new == network}:
-            yield {network, *true}
+def _compile_need(need: Need) -> LineMatcher:
+    flags = hyperscan.HS_FLAG_CASELESS | hyperscan.HS_FLAG_MULTILINE
+    if need.is_in_header:  # the expressions of log formats have look-arounds, which hyperscan can only approximate
+        flags |= hyperscan.HS_FLAG_PREFILTER
+    return LineMatcher([f"(?:{expression}){REST_OF_LINE}" for expression in (*need.expressions, FOLDED_LETTERS)], flags)

@@ -5,13 +5,21 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 
 from pcmklog.model import PcmklogError
-from pcmklog.query.show.citations import Citation, raise_ambiguity, resolve_citation, shorten_path
+from pcmklog.query.show.citations import (
+    Citation,
+    list_readings,
+    match_citation,
+    raise_ambiguity,
+    resolve_citation,
+    shorten_path,
+)
 from pcmklog.query.show.comparison import compare_copies, group_copies, list_missing_nodes
 from pcmklog.query.show.copies import find_copies
 from pcmklog.query.show.excerpt import read_excerpt
-from pcmklog.query.show.files import StoredFile, list_files
+from pcmklog.query.show.files import StoredFile, find_paths_ending_with, list_files
 from pcmklog.query.show.reader import FileReader, is_log
 from pcmklog.query.show.types import FileList, Shown
+from pcmklog.report.paths import split_path
 from pcmklog.words import listing, natural
 
 
@@ -25,7 +33,8 @@ def check_request(place: str | None, context: int, *, diff: bool) -> None:
 
 def show_place(reader: FileReader, links: Mapping[str, str], place: str | None, context: int, *, diff: bool) -> Shown:
     """Return the list of files, the lines that `place` cites, or how its file differs between the nodes."""
-    files = list_files(reader.store, links, reader.clean)
+    namesakes = _list_namesakes(reader, links, place) if place and not diff else []
+    files = namesakes or list_files(reader.store, links, reader.clean)
     if place is None:
         listed = (file.shown for file in files)
         return FileList(tuple(sorted(listed, key=lambda file: (natural(file.node or ""), file.path))))
@@ -37,6 +46,19 @@ def show_place(reader: FileReader, links: Mapping[str, str], place: str | None, 
     _require_equal_copies(reader, files, citation, matches)
     text = read_excerpt(reader, matches[0], citation.spans, context)
     return text._replace(notes=(*text.notes, *_describe_copies(reader, matches)))
+
+
+def _list_namesakes(reader: FileReader, links: Mapping[str, str], place: str) -> list[StoredFile]:
+    """Return the files that have the name in a citation, since to list all files of a large bundle takes a second.
+
+    Return none if all files are needed: to match a pseudonym, to find the node of a link, or to suggest other names.
+    """
+    names = tuple(name for reading in list_readings(place) for name in split_path(reading.name)[-1:])
+    is_storable = place.isprintable()  # a command line can have bytes that are not UTF-8
+    if reader.replaces_names or not is_storable or any(link.endswith(names) for link in links):
+        return []
+    files = list_files(reader.store, {}, reader.clean, find_paths_ending_with(reader.store, names))
+    return files if match_citation(files, place) else []
 
 
 def _require_equal_copies(

@@ -41,13 +41,24 @@ def parse_citation(text: str) -> Citation:
     return Citation(found["name"], tuple((int(numbers[0]), int(numbers[-1])) for numbers in ends))
 
 
-def resolve_citation(files: Sequence[StoredFile], text: str) -> tuple[Citation, list[StoredFile]]:
-    """Return the citation and all files that it may mean; raise PcmklogError if there is none."""
-    citation = parse_citation(text)
-    unescaped = parse_citation(MARKDOWN_ESCAPE.sub("", text))
-    for reading in dict.fromkeys((citation, unescaped, Citation(text))):  # a name may end like a line number
+def list_readings(text: str) -> list[Citation]:
+    """Return what a citation may mean, the most likely reading first.  A name may also end like a line number."""
+    return [*dict.fromkeys((parse_citation(text), parse_citation(MARKDOWN_ESCAPE.sub("", text)), Citation(text)))]
+
+
+def match_citation(files: Sequence[StoredFile], text: str) -> tuple[Citation, list[StoredFile]] | None:
+    """Return the first reading of a citation that matches any files, with those files."""
+    for reading in list_readings(text):
         if matches := _match_files(files, split_path(reading.name)):
             return reading, matches
+    return None
+
+
+def resolve_citation(files: Sequence[StoredFile], text: str) -> tuple[Citation, list[StoredFile]]:
+    """Return the citation and all files that it may mean; raise PcmklogError if there is none."""
+    if found := match_citation(files, text):
+        return found
+    citation = parse_citation(text)
     name, colon, rest = text.rpartition(":")
     if colon and not citation.spans and _match_files(files, split_path(name)):
         raise PcmklogError(f"`{rest}` is no line: write {name}:12 or {name}:12-20.")

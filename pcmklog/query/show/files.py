@@ -60,6 +60,11 @@ def list_files(
     ]
 
 
+def find_paths_ending_with(store: Store, ends: Collection[str]) -> list[str]:
+    """Return the paths of the files whose true paths end with one of these texts."""
+    return [row.path for end in ends for row in store.rows("select path from source where ends_with(path, ?)", end)]
+
+
 def _name_kind(path: str, source: Row) -> str:
     if not source.classified and (SECRET_PATH.search(path) or SECRET_PATH.search(source.path)):
         return SECRET_KIND

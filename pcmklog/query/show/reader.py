@@ -50,7 +50,7 @@ class FileReader:
 
     def __init__(self, store: Store, clean: Redactor | None, *, replaces_names: bool = False) -> None:
         self.store = store
-        self.shows_secrets = clean is None
+        self.shows_secrets, self.replaces_names = clean is None, replaces_names
         self.clean: Clean = clean.texts if clean else list
         # Whether a value is a host of the bundle has to be asked before it is replaced.
         self._masker = Redactor(store) if replaces_names else clean

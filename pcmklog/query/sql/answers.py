@@ -10,8 +10,9 @@ import json
 import re
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache, partial
-from itertools import count, islice, repeat
+from itertools import count, islice
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import duckdb
 import numpy as np
@@ -21,12 +22,16 @@ from pcmklog.database.tuning import allow_sparse_arrays, open_database
 from pcmklog.query.sql.bounds import ALL, infer_time_bounds
 from pcmklog.query.sql.questions import BATCH, SqlSession, escape_sql_path
 from pcmklog.query.sql.syntax import parse_select
+from pcmklog.query.sql.text_patterns import infer_text_patterns
 from pcmklog.query.sql.text_use import may_see_text
 from pcmklog.report.privacy.secrets.configured import is_secret_path
 from pcmklog.report.privacy.secrets.json_values import clean_json
 from pcmklog.report.privacy.secrets.masking import HIDDEN
 from pcmklog.store import Store
 from pcmklog.words import Zone
+
+if TYPE_CHECKING:
+    from pcmklog.report.privacy.identity.standins import StandIns
 
 Clean = Callable[[Sequence[str]], list[str]]
 TEXTS = {
@@ -64,18 +69,27 @@ class BundleSession(SqlSession):
 
     `clean` takes out of texts what is not to be shown: secrets, and names where they are wanted otherwise.  `worded`
     gives the store that has the texts of findings, where `store` has them in another zone of display.
+    If `clean` replaces names, `pseudonyms` must be its map, so that a search of the log finds them.
     """
 
-    def __init__(self, store: Store, clean: Clean | None, worded: Callable[[], Store] | None = None) -> None:
+    def __init__(
+        self,
+        store: Store,
+        clean: Clean | None,
+        worded: Callable[[], Store] | None = None,
+        *,
+        pseudonyms: StandIns | None = None,
+    ) -> None:
         super().__init__(_open_database(store.zone), zone=store.zone)
         self._worded = worded
-        self._store, self._clean = store, clean
+        self._store, self._clean, self._pseudonyms = store, clean, pseudonyms
         self._tables = store.connection.cursor()
         self._sources: dict[str, str] = {}  # which of our files has the rows of a view
         self._listed = False
         self._lines = np.inf, -np.inf
         self._log_columns = "*"
         self._lacks_text = False  # whether the rows of the log have NULL in its place
+        self._patterns: Sequence[str] = ()  # lines that cannot match all of these may be missing from the log
         self._is_altered = False  # whether the user may have made views or macros
         self._numbers = count(1)
         self.lines_read = 0
@@ -101,9 +115,15 @@ class BundleSession(SqlSession):
         self._is_altered |= tree is None
         with_text = tree is None or self._is_altered or may_see_text(tree)
         if views.LOG in known:
-            self._fill_log(*(infer_time_bounds(self._open, tree) if tree else ALL), with_text=with_text)
-        elif with_text and self._lacks_text and (self._is_altered or NAMES_LOG.search(query)):
-            self._fill_log(*self._lines, with_text=True)
+            patterns = infer_text_patterns(tree) if tree and not self._is_altered else []
+            self._fill_log(*(infer_time_bounds(self._open, tree) if tree else ALL), patterns, with_text=with_text)
+        elif self._is_altered or NAMES_LOG.search(query):
+            self._complete_log(with_text=with_text)
+
+    def _complete_log(self, *, with_text: bool) -> None:
+        """Add what was left out of the log for an earlier query, because this one may read the log indirectly."""
+        if self._patterns or (with_text and self._lacks_text):
+            self._fill_log(*self._lines, (), with_text=with_text)
 
     # ------------------------------------------------------------------ rows
 
@@ -145,15 +165,16 @@ class BundleSession(SqlSession):
             self._tables.execute("detach filled")
         self._show(name, name)
 
-    def _fill_log(self, first: float, last: float, *, with_text: bool) -> None:
-        """Puts the lines of a time range into the log, if they are not there."""
-        if self._lines[0] <= first and last <= self._lines[1] and not (with_text and self._lacks_text):
+    def _fill_log(self, first: float, last: float, patterns: Sequence[str], *, with_text: bool) -> None:
+        """Puts the lines of a time range that may match all `patterns` into the log, if they are not there."""
+        has_lines = self._lines[0] <= first and last <= self._lines[1] and {*self._patterns} <= {*patterns}
+        if has_lines and not (with_text and self._lacks_text):
             return
         source = f"{views.LOG}{next(self._numbers)}"
         self._tables.execute(f"attach '{escape_sql_path(self._path(source))}' as filled")
         try:
             self._tables.execute(CREATE_LINES)
-            self._log_columns = self._insert_lines(first - SLACK, last + SLACK, with_text=with_text)
+            self._log_columns = self._insert_lines(first - SLACK, last + SLACK, patterns, with_text=with_text)
         finally:
             # To compress few lines, or only numbers, takes longer than to write them.
             self._tables.execute(
@@ -162,17 +183,17 @@ class BundleSession(SqlSession):
             self._tables.execute("detach filled")
             self._tables.execute("reset force_compression")
         self._show(views.LOG, source)
-        self._lines, self._lacks_text = (first, last), not with_text
+        self._lines, self._patterns, self._lacks_text = (first, last), patterns, not with_text
 
-    def _insert_lines(self, first: float, last: float, *, with_text: bool) -> str:
+    def _insert_lines(self, first: float, last: float, patterns: Sequence[str], *, with_text: bool) -> str:
         """Insert the lines between two times, their text masked or left out; return the columns of the view on them."""
         from pcmklog.query.sql.log_rows import LogRows  # noqa: PLC0415 - few questions are about lines
 
-        clean, rows = self._clean or list, LogRows(self._store, first, last)
+        clean, rows = self._clean or list, LogRows(self._store, first, last, patterns, self._pseudonyms)
         name = cache(lambda text: text and clean([text])[0])
         nodes: list[str | None] = []
         files: list[str | None] = []
-        for some, texts in rows.read_with_text() if with_text else zip(rows.read_places(), repeat(None)):
+        for some, texts in rows.read(with_text=with_text):
             self.lines_read += len(some.ts)
             new = [*rows.origins][len(nodes) :]  # before the texts, since stand-ins are numbered as they are used
             nodes += (name(node) for node, _ in new)

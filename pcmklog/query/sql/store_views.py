@@ -6,10 +6,12 @@ import re
 from math import inf
 
 from pcmklog.database import views
+from pcmklog.query.search.found_lines import get_log_index, sort_lines
+from pcmklog.query.search.log_search import Scope, search_logs
+from pcmklog.query.search.sieve import Sieve
 from pcmklog.query.sql.answers import SLACK, insert_shapes
 from pcmklog.query.sql.bounds import ALL, infer_time_bounds
 from pcmklog.query.sql.syntax import Node, list_nodes, parse_select
-from pcmklog.state.host.logs.all_lines import read_all_lines
 from pcmklog.store import Store
 
 INSERT_LINES = f"insert into {views.SCHEMA}.log select to_timestamp(ts), node, file, line, text from batch"  # noqa: S608 - our own name
@@ -48,8 +50,10 @@ class StoreViews:
         connection = self._store.connection
         self._log_range = inf, -inf
         connection.execute(f"truncate {views.SCHEMA}.{views.LOG}")
-        for lines in read_all_lines(self._store, first - SLACK, last + SLACK):
-            columns = {"ts": lines.ts, "node": lines.node, "file": lines.file, "line": lines.line, "text": lines.text}
+        store, index = self._store, get_log_index(self._store)
+        for lines in sort_lines(store, search_logs(store, Scope(first - SLACK, last + SLACK), Sieve(store))):
+            nodes, files = index.name_nodes(lines.node), index.paths[lines.file]
+            columns = {"ts": lines.ts, "node": nodes, "file": files, "line": lines.line, "text": lines.text}
             connection.register("batch", columns)
             connection.execute(INSERT_LINES)
             connection.unregister("batch")

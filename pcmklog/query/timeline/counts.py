@@ -3,17 +3,30 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from itertools import pairwise
+from typing import NamedTuple
+
+import numpy as np
 
 from pcmklog.ingest.time.raw_lines import RawLine
 from pcmklog.model import PcmklogError
+from pcmklog.query.search.found_lines import Batch, get_log_index
 from pcmklog.query.timeline.time_parser import parse_duration
 from pcmklog.report.wording import flatten_text
+from pcmklog.store import Store
 from pcmklog.words import NODE_TIME, Zone, local, natural
 
 ROOM = 19  # of a time
 LONGEST = 30  # of a bar
+
+
+class LineCounts(NamedTuple):
+    """The number of lines by the start of their interval and their node, the seconds of an interval, and the zone."""
+
+    counts: Counter[tuple[float, str]]
+    length: float
+    zone: Zone
 
 
 def parse_interval(span: str) -> float:
@@ -24,24 +37,36 @@ def parse_interval(span: str) -> float:
     return length
 
 
-def count_lines(lines: Iterable[RawLine], length: float) -> tuple[Counter[tuple[float, str]], Zone]:
-    """Return the number of lines by the beginning of their interval and their node, and their zone."""
+def count_lines(lines: Iterable[RawLine], length: float) -> LineCounts:
+    """Count lines in intervals of `length` seconds."""
     found: Counter[tuple[float, str]] = Counter()
     zone = NODE_TIME  # without lines no zone is named
     for line in lines:
         zone = line.zone
         found[line.ts // length * length, line.node or "-"] += 1
-    return found, zone
+    return LineCounts(found, length, zone)
 
 
-def render_histogram(lines: Iterable[RawLine], span: str) -> Iterator[str]:
-    """Yield a row of line counts for each interval (`10s`, `1min`, `1h`); raise PcmklogError for a bad `span`."""
-    length = parse_interval(span)
-    found, zone = count_lines(lines, length)
+def count_batches(store: Store, batches: Iterable[Batch], length: float, rename: Callable[[str], str]) -> LineCounts:
+    """Count the lines of a search without making an object of each; `rename` gives the name that a node is shown by."""
+    found: Counter[tuple[float, str]] = Counter()
+    for lines, _ in batches:
+        numbers = np.unique(lines.node)
+        for number, node in zip(numbers, get_log_index(store).name_nodes(numbers), strict=True):
+            name = rename(node) if node else "-"
+            starts, counts = np.unique(lines.ts[lines.node == number] // length * length, return_counts=True)
+            found.update({(start, name): count for start, count in zip(starts.tolist(), counts.tolist(), strict=True)})
+    return LineCounts(found, length, store.zone if found else NODE_TIME)
+
+
+def render_histogram(counted: LineCounts) -> Iterator[str]:
+    """Yield a row of line counts for each interval."""
+    found, length, zone = counted
     nodes = sorted({node for _, node in found}, key=natural)
     rooms = {node: max(len(flatten_text(node)), 7) for node in nodes}
     times = sorted({at for at, _ in found})
     sums = {at: sum(found[at, node] for node in nodes) for at in times}
+    most = max(sums.values(), default=0)
     head = "time" if zone == NODE_TIME else f"time ({zone.name})"
     yield "  ".join([f"{head:{ROOM}}", *(f"{flatten_text(node):>{rooms[node]}}" for node in nodes)]) + "\n"
     for before, at in pairwise([None, *times]):
@@ -49,5 +74,5 @@ def render_histogram(lines: Iterable[RawLine], span: str) -> Iterator[str]:
         if before is not None and at - before > 1.5 * length:
             yield "…\n"
         numbers = (f"{found[at, node] or '':>{rooms[node]}}" for node in nodes)
-        bar = "#" * max(1, round(LONGEST * sums[at] / max(sums.values())))
+        bar = "#" * max(1, round(LONGEST * sums[at] / most))
         yield "  ".join([f"{local(at, zone):%Y-%m-%d %H:%M:%S}", *numbers, bar]) + "\n"

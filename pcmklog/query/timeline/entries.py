@@ -178,12 +178,11 @@ def build_filter_conditions(wanted: Wanted, words: Expression) -> list[Expressio
     """
     found = [fields.match_names(list(wanted.about), words)] if wanted.about else []
     if wanted.daemons:
-        names = list(wanted.daemons)
-        found.append(fields.match_any_value("daemon", names) | fields.match_any_value("role", names))
+        found.append(fields.match_daemons(wanted.daemons))
     if wanted.where:
         from pcmklog.query.timeline import filters
 
-        found.append(filters.parse_filter(wanted.where))
+        found.append(filters.parse_filter(wanted.where).condition)
     found += map(fields.match_displayed_text, wanted.grep)
     return found + [~fields.match_displayed_text(pattern) for pattern in wanted.exclude]
 

@@ -38,6 +38,22 @@ def parse_level(level: str) -> int:
     return LEVELS.index(name)
 
 
+def write_severity(level: str) -> str:
+    """Return SQL that converts the SQL expression of a level as `parse_level` does; an unknown level is notice."""
+    cases = " ".join(f"when '{name}' then {number}" for number, name in enumerate(LEVELS))
+    return f"case {level} {cases} else {LEVELS.index('notice')} end"
+
+
+def make_wildcard_pattern(value: str) -> str:
+    """Build the regular expression for a value in which `*` stands for anything."""
+    return ".*".join(re.escape(part) for part in value.split("*"))
+
+
+def match_daemons(names: Sequence[str]) -> Expression:
+    """Build the SQL condition that a row's daemon or its role is one of the names."""
+    return match_any_value("daemon", [*names]) | match_any_value("role", [*names])
+
+
 def match_any_value(field: str, values: list[str]) -> Expression:
     """Build the SQL condition that a field equals one of the values, ignoring case; `*` is a wildcard."""
     found = _equal(field, values[0])
@@ -81,8 +97,7 @@ def _equal(field: str, value: str) -> Expression:
     if field == "level" or field in NUMBERS:
         column, wanted = _weighed(field, value)
         return _true(column == wanted)
-    pattern = ".*".join(re.escape(part) for part in value.split("*"))
-    return _true(Call("regexp_full_match", Column(field), Constant(pattern), Constant("is")))
+    return _true(Call("regexp_full_match", Column(field), Constant(make_wildcard_pattern(value)), Constant("is")))
 
 
 def _matching(text: Expression, pattern: str) -> Expression:

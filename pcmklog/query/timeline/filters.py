@@ -13,8 +13,9 @@ from __future__ import annotations
 
 import re
 import sys
-from collections.abc import Callable
-from functools import cache
+from dataclasses import dataclass
+from functools import cache, reduce
+from typing import NamedTuple
 
 import pyparsing as pp
 from duckdb import Expression
@@ -26,7 +27,24 @@ DEEP = 5000  # calls: pyparsing takes some dozens for each parenthesis
 ANY = f"a comparison such as daemon = corosync, of {', '.join((*TEXTS, *NUMBERS, 'level'))}"
 
 
-def parse_filter(text: str) -> Expression:
+class Comparison(NamedTuple):
+    """A comparison as the user wrote it."""
+
+    field: str
+    operator: str
+    values: tuple[str, ...]
+
+
+@dataclass(frozen=True, eq=False)
+class Filter:
+    """A condition, the fields that it reads, and the comparisons that every row that satisfies it also satisfies."""
+
+    condition: Expression
+    fields: frozenset[str]
+    required: tuple[Comparison, ...] = ()
+
+
+def parse_filter(text: str) -> Filter:
     """Parse a filter expression into a condition on the rows of `sql/timeline.sql`.
 
     Raises PcmklogError with the position of a syntax error.
@@ -42,7 +60,7 @@ def parse_filter(text: str) -> Expression:
         raise PcmklogError("The filter is nested too deep.") from error
     finally:
         sys.setrecursionlimit(before)
-    assert isinstance(found, Expression)
+    assert isinstance(found, Filter)
     return found
 
 
@@ -64,23 +82,26 @@ def _grammar() -> pp.ParserElement:
     found: pp.ParserElement = pp.infix_notation(  # type: ignore[no-untyped-call, unused-ignore]
         comparison,
         [
-            (pp.CaselessKeyword("not"), 1, pp.OpAssoc.RIGHT, lambda t: ~t[0][1]),
-            (pp.CaselessKeyword("and"), 2, pp.OpAssoc.LEFT, lambda t: _joined(t[0][::2], lambda a, b: a & b)),
-            (pp.CaselessKeyword("or"), 2, pp.OpAssoc.LEFT, lambda t: _joined(t[0][::2], lambda a, b: a | b)),
+            (pp.CaselessKeyword("not"), 1, pp.OpAssoc.RIGHT, lambda t: Filter(~t[0][1].condition, t[0][1].fields)),
+            (pp.CaselessKeyword("and"), 2, pp.OpAssoc.LEFT, lambda t: reduce(_join_by_and, t[0][::2])),
+            (pp.CaselessKeyword("or"), 2, pp.OpAssoc.LEFT, lambda t: reduce(_join_by_or, t[0][::2])),
         ],
     )
     return found
 
 
-def _comparison(text: str, place: int, found: pp.ParseResults) -> Expression:
+def _comparison(text: str, place: int, found: pp.ParseResults) -> Filter:
+    comparison = Comparison(found[0], found[1].lower(), tuple(found[2:]))
     try:
-        return build_comparison(found[0], found[1].lower(), list(found[2:]))
+        condition = build_comparison(comparison.field, comparison.operator, [*comparison.values])
     except PcmklogError as error:
         raise pp.ParseFatalException(text, place, str(error).rstrip(".")) from error
+    return Filter(condition, frozenset([comparison.field]), (comparison,))
 
 
-def _joined(parts: list[Expression], join: Callable[[Expression, Expression], Expression]) -> Expression:
-    found = parts[0]
-    for part in parts[1:]:
-        found = join(found, part)
-    return found
+def _join_by_and(left: Filter, right: Filter) -> Filter:
+    return Filter(left.condition & right.condition, left.fields | right.fields, left.required + right.required)
+
+
+def _join_by_or(left: Filter, right: Filter) -> Filter:
+    return Filter(left.condition | right.condition, left.fields | right.fields)

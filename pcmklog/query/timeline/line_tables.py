@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import chain, islice
 
 from pcmklog.ingest.time.raw_lines import RawLine
-from pcmklog.query.timeline.counts import count_lines, parse_interval
+from pcmklog.query.timeline.counts import LineCounts
 from pcmklog.report.wording import escape_csv_cell, escape_json_controls
 from pcmklog.words import format_iso
 
@@ -18,18 +18,19 @@ PIECE_ROWS = 500
 Rows = Iterator[Sequence[object]]
 
 
-def render_line_table(lines: Iterable[RawLine], fmt: str, span: str | None = None) -> Iterator[str]:
-    """Yield the lines as `json` or `csv`; with a `span`, how many each node has in each such interval."""
-    rows: Rows
-    if span:
-        counts, _ = count_lines(lines, parse_interval(span))
-        key, heads = "counts", ["at", "node", "count"]
-        rows = ((format_iso(at), node, count) for (at, node), count in sorted(counts.items()))
-    else:
-        key, heads = "lines", ["at", "node", "file", "line", "text", "origin"]
-        rows = (
-            (format_iso(line.ts), line.node, line.file, line.line, line.text, line.origin or None) for line in lines
-        )
+def render_line_table(lines: Iterable[RawLine], fmt: str) -> Iterator[str]:
+    """Yield the lines as `json` or `csv`."""
+    rows = ((format_iso(line.ts), line.node, line.file, line.line, line.text, line.origin or None) for line in lines)
+    return _write_table(fmt, "lines", ["at", "node", "file", "line", "text", "origin"], rows)
+
+
+def render_count_table(counted: LineCounts, fmt: str) -> Iterator[str]:
+    """Yield how many lines each node has in each interval, as `json` or `csv`."""
+    rows = ((format_iso(at), node, count) for (at, node), count in sorted(counted.counts.items()))
+    return _write_table(fmt, "counts", ["at", "node", "count"], rows)
+
+
+def _write_table(fmt: str, key: str, heads: Sequence[str], rows: Rows) -> Iterator[str]:
     return _write_json(key, heads, rows) if fmt == "json" else _write_csv(chain([heads], rows))
 
 

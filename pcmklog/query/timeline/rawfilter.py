@@ -1,93 +1,137 @@
-"""Which lines a user asks for by daemon, level or filter: of every line of the logs, recognised or not.
+"""Decide exactly which of the lines that a search has found the user asks for, whether they are recognised or not.
 
-What stands before its message tells the daemon and the level of a line.  A line without that has them from its event,
-and else from the line before it in the same file.
+A pattern is matched with the line as it is shown, so that no filter can find a secret.  The header of a line gives
+its daemon and level.  The line's event supplies the daemon if the header has none, and takes precedence for the level.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
-from itertools import islice
+import re
+from collections.abc import Collection, Sequence
+from functools import cached_property, reduce
+from operator import and_
+from typing import TYPE_CHECKING
 
+import numpy as np
 from duckdb import ColumnExpression as Column
 from duckdb import ConstantExpression as Constant
 from duckdb import Expression
 
-from pcmklog.ingest.scanner.headers import NO_TIMESTAMP, Head, HeadParser
-from pcmklog.ingest.time.raw_lines import RawLine
-from pcmklog.parsers import formats
+from pcmklog.query.search.found_lines import FoundLines, get_log_index
 from pcmklog.query.timeline import fields
-from pcmklog.query.timeline.entries import build_filter_conditions
-from pcmklog.state.host.logs.service_logs import find_service_logs
+from pcmklog.query.timeline.line_heads import HeadReader
+from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.store import Store
 from pcmklog.timeline import Wanted
 
-SOME = 5000
+if TYPE_CHECKING:
+    from pcmklog.query.timeline.filters import Filter
+
+HEAD_FIELDS = frozenset(("daemon", "role", "subsystem", "pid", "level"))
 TABLE = """
 create or replace temp table asked_line (
-  n integer, node varchar, daemon varchar, subsystem varchar, pid bigint, level varchar, text varchar, file varchar,
-  line bigint
+  n integer, source integer, number bigint, node varchar, daemon varchar, subsystem varchar, pid bigint, level varchar,
+  text varchar, file varchar, line bigint
 )
 """
 # The columns of `timeline.sql` that a filter can name.
-FIELDS = """
+FIELDS = f"""
 select distinct on (a.n) a.n, a.node, a.text, a.file, a.line, coalesce(a.pid, r.pid) as pid,
   coalesce(nullif(a.daemon, ''), r.daemon, '') as daemon, coalesce(d.role, '') as role,
   coalesce(nullif(a.subsystem, ''), r.subsystem, '') as subsystem, coalesce(r.kind, '') as kind,
-  case coalesce(nullif(r.level, ''), a.level)
-    when 'trace' then 0 when 'debug' then 1 when 'info' then 2 when 'warning' then 4 when 'error' then 5
-    when 'crit' then 6 when 'alert' then 7 when 'emerg' then 8 else 3 end as severity
+  {fields.write_severity("coalesce(nullif(r.level, ''), a.level)")} as severity
 from asked_line a
-left join source s on s.path = a.file and s.role = 'log'
-left join raw_event r on r.source = s.id and r.line = a.line - s.first_line + 1
+left join raw_event r on r.source = a.source and r.line = a.number
 left join daemon d on d.name = coalesce(nullif(a.daemon, ''), r.daemon)
-"""
+"""  # noqa: S608 - our own text
 
 
-def build_line_filter(wanted: Wanted) -> Expression | None:
-    """Combine the user's filters into one SQL condition on log lines; return None if there are none."""
-    found = build_filter_conditions(wanted, Column("text"))
-    if wanted.min_severity:
-        found.append(Column("severity") >= Constant(fields.parse_level(wanted.min_severity)))
-    every = None
-    for one in found:
-        every = one if every is None else every & one
-    return every
+class LineFilter:
+    """The names and filters of one search; `clean` is the filter of all output.
 
+    Creating it raises PcmklogError if a filter is invalid.
+    """
 
-def filter_lines(store: Store, lines: Iterable[RawLine], asked: Expression) -> Iterator[RawLine]:
-    """Yield the log lines that satisfy a condition, in their original order."""
-    rest, heads = iter(lines), HeadParser(formats())
-    before: dict[str, tuple[Head, int | None]] = {}
-    while some := list(islice(rest, SOME)):
+    def __init__(self, store: Store, wanted: Wanted, clean: Redactor | None) -> None:
+        self._store, self._clean, self._index = store, clean, get_log_index(store)
+        self._names = [name.lower() for name in wanted.about]
+        self._heads = HeadReader(store)
+        # Masking costs more than parsing, so the conditions that do not need the text are applied first.
+        self._on_header: list[tuple[Expression, Collection[str]]] = []
+        self._on_text: list[tuple[Expression, Collection[str]]] = []
+        if wanted.daemons:
+            self._on_header.append((fields.match_daemons(wanted.daemons), ["daemon"]))
+        self.where: Filter | None = None
+        if wanted.where:
+            from pcmklog.query.timeline.filters import parse_filter  # noqa: PLC0415 - pyparsing is slow to import
+
+            self.where = parse_filter(wanted.where)
+            stage = self._on_text if "text" in self.where.fields else self._on_header
+            stage.append((self.where.condition, self.where.fields))
+        for operator, patterns in (("~", wanted.grep), ("!~", wanted.exclude)):
+            self._on_text += ((fields.build_comparison("text", operator, [one]), ["text"]) for one in patterns)
+        if wanted.min_severity:
+            self._on_header.append((Column("severity") >= Constant(fields.parse_level(wanted.min_severity)), ["level"]))
+
+    def apply(self, lines: FoundLines) -> FoundLines:
+        """Return the wanted lines, still unmasked and in the same order."""
+        if self._names and len(lines.ts):
+            lines = self._select_by_names(lines)
+        if self._on_header and len(lines.ts):
+            lines = self._select(lines, self._on_header, ())
+        if self._on_text and len(lines.ts):
+            texts = lines.text.tolist()
+            lines = self._select(lines, self._on_text, self._clean.texts(texts) if self._clean else texts)
+        return lines
+
+    def _select_by_names(self, lines: FoundLines) -> FoundLines:
+        """Return the lines of nodes with one of the names, and those that mention one outside of their secrets."""
+        nodes = self._index.name_nodes(lines.node).tolist()
+        is_wanted = np.array([(node or "").lower() in self._names for node in nodes])
+        rows = np.flatnonzero(~is_wanted)
+        rows = rows[self._find_mentions(lines.text[rows].tolist())]
+        if self._masker:
+            rows = rows[self._find_mentions(self._masker.texts(lines.text[rows].tolist()))]
+        is_wanted[rows] = True
+        return lines.select(is_wanted)
+
+    def _find_mentions(self, texts: Sequence[str]) -> np.ndarray:
+        """Return for each text whether it has a name as `fields.make_name_pattern` finds it.
+
+        What precedes a name is checked last, because an expression that begins with letters is ten times as fast.
+        """
+        names = map(re.escape, self._names)
+        pattern = "|".join(rf"{name}(?<![\w.-]{name})(?=$|[^\w-]|_[a-z]+(?:_[a-z]+)*_\d)" for name in names)
+        return np.fromiter(map(bool, map(re.compile(pattern).search, map(str.lower, texts))), bool, len(texts))
+
+    @cached_property
+    def _masker(self) -> Redactor | None:
+        """Hides only the secrets, because the user gives true names even with `--redact`."""
+        return Redactor(self._store) if self._clean and self._clean.replaces_names else self._clean
+
+    def _select(
+        self, lines: FoundLines, conditions: Sequence[tuple[Expression, Collection[str]]], texts: Sequence[str]
+    ) -> FoundLines:
+        """Return the lines that satisfy all conditions, each of which comes with the fields that it needs."""
+        store, needed = self._store, {field for _, names in conditions for field in names}
         store.execute(TABLE)
-        store.insert("asked_line", _columns(store, some, heads, before))
-        found = store.connection.sql(FIELDS).filter(asked).project("n").order("n").fetchall()
-        yield from (some[n] for (n,) in found)
+        store.insert("asked_line", self._make_columns(lines, needed, texts))
+        rows = store.connection.sql("from asked_line" if needed == {"text"} else FIELDS)
+        found = rows.filter(reduce(and_, (condition for condition, _ in conditions))).project("n").fetchnumpy()
+        return lines.select(np.sort(np.asarray(found["n"])))
 
-
-def _columns(
-    store: Store, lines: Sequence[RawLine], heads: HeadParser, before: dict[str, tuple[Head, int | None]]
-) -> dict[str, Sequence[object]]:
-    """The lines with what stands before their messages; `before` has the last such of each file."""
-    said = []
-    services = {log.source.path: log for log in find_service_logs(store)}
-    for line in lines:
-        text = line.text.encode("utf-8", "replace")
-        if log := services.get(line.file):
-            if stamped := log.split(line.text):
-                before[line.file] = Head(daemon=log.program, level=stamped[1].level), stamped[1].pid
-        elif (parts := heads.split_line(text, 0, len(text))).header:
-            before[line.file] = heads.get_head(text, parts, (0, 0), NO_TIMESTAMP)
-        said.append(before.get(line.file) or (Head(), None))
-    return {
-        "n": range(len(lines)),
-        "node": [line.node for line in lines],
-        "daemon": [head.daemon for head, _ in said],
-        "subsystem": [head.subsystem for head, _ in said],
-        "pid": [pid for _, pid in said],
-        "level": [head.level for head, _ in said],
-        "text": [line.text for line in lines],
-        "file": [line.file for line in lines],
-        "line": [line.line for line in lines],
-    }
+    def _make_columns(self, lines: FoundLines, needed: set[str], texts: Sequence[str]) -> dict[str, Sequence[object]]:
+        index = self._index
+        sources, first_lines = np.array([(row.id, row.first_line) for row in index.files])[lines.file].T
+        columns: dict[str, Sequence[object]] = {"n": range(len(lines.ts))}
+        if "text" in needed:
+            columns["text"] = texts
+        if needed != {"text"}:
+            columns |= {"source": sources.tolist(), "number": (lines.line - first_lines + 1).tolist()}
+        places = {"node": index.name_nodes(lines.node), "file": index.paths[lines.file], "line": lines.line}
+        columns |= {field: values.tolist() for field, values in places.items() if field in needed}
+        if needed & HEAD_FIELDS:
+            heads, pids = zip(*self._heads.read_heads(lines), strict=True)
+            columns |= {field: [getattr(head, field) for head in heads] for field in ("daemon", "subsystem", "level")}
+            columns["pid"] = pids
+        return columns

@@ -1,23 +1,23 @@
-"""All lines of all nodes in the order of time, for a terminal or a pager; `state/host/logs/all_lines.py` finds them."""
+"""All lines of all nodes in the order of time, for a terminal or a pager; `query/search/` finds them."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import replace
 from functools import cache, lru_cache
-from itertools import islice
+from itertools import islice, repeat
 from math import inf
 from typing import TYPE_CHECKING
 
-from pcmklog.ingest.catalog import Catalog
-from pcmklog.ingest.origins import add_origins
 from pcmklog.ingest.time.raw_lines import CHUNKS_PER_SLICE, RawLine, find_first_and_last, read_raw_lines
 from pcmklog.model import Finding
 from pcmklog.query.line_copies import CopyCounter
+from pcmklog.query.search.found_lines import Batch, get_log_index, sort_lines
+from pcmklog.query.search.log_search import Scope, search_logs
+from pcmklog.query.search.sieve import Sieve
 from pcmklog.query.timeline.entries import resolve_nodes, resolve_time_range, take_incident_as_time
-from pcmklog.query.timeline.rawfilter import build_line_filter, filter_lines
-from pcmklog.query.timeline.whole_seconds import read_placed_lines
+from pcmklog.query.timeline.line_needs import list_line_needs
+from pcmklog.query.timeline.rawfilter import LineFilter
+from pcmklog.query.timeline.whole_seconds import place_batches, widen_scope
 from pcmklog.report.wording import escape_controls, flatten_text
 from pcmklog.store import Store
 from pcmklog.timeline import Wanted
@@ -25,6 +25,7 @@ from pcmklog.words import Zone, local
 
 if TYPE_CHECKING:
     from pcmklog.incidents.grouping import Incident
+    from pcmklog.report.privacy.redactor import Redactor
 
 __all__ = ["CHUNKS_PER_SLICE", "RawLine", "find_first_and_last", "read_raw_lines", "render", "select_lines"]
 
@@ -36,39 +37,67 @@ union select node from source where role = 'log' and node is not null
 
 
 def select_lines(
-    store: Store, findings: Sequence[Finding], wanted: Wanted, incidents: Sequence[Incident] = ()
+    store: Store,
+    findings: Sequence[Finding],
+    wanted: Wanted,
+    incidents: Sequence[Incident] = (),
+    clean: Redactor | None = None,
 ) -> Iterator[RawLine]:
-    """Return the log lines that match the user's time range, nodes and filters."""
+    """Return the log lines that match the user's time range, nodes and filters.
+
+    The filters see the lines as `clean` shows them, but the lines are returned unmasked.
+    """
+    scope, wanted = resolve_scope(store, findings, wanted, incidents)
+    found = _iterate_lines(store, find_lines(store, scope, wanted, clean))
+    if not wanted.origins:
+        return found
+    from pcmklog.ingest.catalog import Catalog  # noqa: PLC0415 - only `--source` needs the messages
+    from pcmklog.ingest.origins import add_origins  # noqa: PLC0415
+
+    return add_origins(store, Catalog.load(), found)
+
+
+def read_placed_lines(store: Store, since: float, until: float, nodes: Sequence[str]) -> Iterator[RawLine]:
+    """Return all lines of a time range, of some nodes or else of all."""
+    return _iterate_lines(store, find_lines(store, Scope(since, until, nodes), Wanted(), None))
+
+
+def resolve_scope(
+    store: Store, findings: Sequence[Finding], wanted: Wanted, incidents: Sequence[Incident]
+) -> tuple[Scope, Wanted]:
+    """Return the user's time range and nodes, and the selection without an incident among its names."""
     nodes = resolve_nodes(store.connection.sql(NODES), wanted.nodes) if wanted.nodes else ()
     wanted = take_incident_as_time(store, incidents, wanted)
-    since, until = resolve_line_times(store, findings, wanted, incidents)
-    found = read_placed_lines(store, since, until, nodes)
-    if wanted.about:
-        found, wanted = _about(found, wanted.about), replace(wanted, about=())
-    if (asked := build_line_filter(wanted)) is not None:
-        found = filter_lines(store, found, asked)
-    return add_origins(store, Catalog.load(), found) if wanted.origins else found
+    return Scope(*resolve_line_times(store, findings, wanted, incidents), nodes), wanted
+
+
+def find_lines(
+    store: Store, scope: Scope, wanted: Wanted, clean: Redactor | None, *, with_text: bool = True
+) -> Iterator[Batch]:
+    """Return the lines of a scope that satisfy the names and filters of `wanted`, with their times as shown."""
+    exact = LineFilter(store, wanted, clean)
+    sieve = Sieve(store, list_line_needs(store, wanted, exact.where, clean.pseudonyms if clean else None))
+    needs_text = with_text or wanted.filters_messages or bool(wanted.about)
+    admitted = search_logs(store, widen_scope(scope), sieve, with_text=needs_text)
+    return place_batches(store, scope, (Batch(exact.apply(lines), horizon) for lines, horizon in admitted))
+
+
+def _iterate_lines(store: Store, batches: Iterable[Batch]) -> Iterator[RawLine]:
+    index = get_log_index(store)
+    for lines in sort_lines(store, batches):
+        columns = lines.ts, index.name_nodes(lines.node), index.paths[lines.file], lines.line, lines.text
+        rows = zip(*(column.tolist() for column in columns), repeat(""), repeat(store.zone), lines.is_coarse.tolist())
+        yield from map(RawLine._make, rows)
 
 
 def resolve_line_times(
     store: Store, findings: Sequence[Finding], wanted: Wanted, incidents: Sequence[Incident] = ()
 ) -> tuple[float, float]:
     """Return the user's time range with its open ends: lines may stand before the first event and behind the last."""
+    if not (wanted.since or wanted.until or wanted.around or wanted.within):
+        return -inf, inf
     since, until = resolve_time_range(store, findings, wanted, incidents)
     return since if wanted.since or wanted.around else -inf, until if wanted.until or wanted.around else inf
-
-
-def _about(lines: Iterable[RawLine], names: Sequence[str]) -> Iterator[RawLine]:
-    """The lines of nodes with such a name, and those that have one as `fields.make_name_pattern` finds it.
-
-    What stands before a name is looked at last: an expression that begins with letters is found ten times as fast.
-    """
-    low = [name.lower() for name in names]
-    some = (rf"{name}(?<![\w.-]{name})(?=$|[^\w-]|_[a-z]+(?:_[a-z]+)*_\d)" for name in map(re.escape, low))
-    search = re.compile("|".join(some)).search
-    for line in lines:
-        if (line.node or "").lower() in low or search(line.text.lower()):
-            yield line
 
 
 def drop_copies(lines: Iterable[RawLine]) -> Iterator[RawLine]:

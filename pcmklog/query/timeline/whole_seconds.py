@@ -1,76 +1,207 @@
-"""Read log lines for `pcmklog lines`, with each whole-second timestamp at its place within the second."""
+"""Give each found line with a whole-second timestamp its place within that second.
+
+A line is placed by the other logs of its node, whether or not the search has found their lines.  Time is divided into
+fixed windows, and each window is placed on its own.  The time and order of a line thus do not depend on the search.
+Among the lines of a node with equal times, those with precise timestamps come first, and the services' logs last.
+"""
 
 from __future__ import annotations
 
+import re
+from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
-from itertools import repeat
-from math import floor
+from typing import NamedTuple
 
 import numpy as np
 
 from pcmklog.ingest.shapes.records import split_known_header
-from pcmklog.ingest.time.line_order import LoggedLines, Placement, find_coarse_lines, find_earliest_times, place_lines
-from pcmklog.ingest.time.raw_lines import LineColumns, RawLine, merge_columns
+from pcmklog.ingest.time.line_order import LoggedLines, find_earliest_times, place_lines
+from pcmklog.ingest.time.raw_lines import find_chunks
+from pcmklog.query.search.chunk_texts import LineBlock, map_chunks
+from pcmklog.query.search.found_lines import TURN_BITS, Batch, FoundLines, get_log_index, join_lines, separate_batches
+from pcmklog.query.search.line_times import FRACTIONS, TimeReader, classify_stamps
+from pcmklog.query.search.log_search import Scope
+from pcmklog.query.search.patterns import make_literal
+from pcmklog.query.search.sieve import LineMatcher
 from pcmklog.report.data.lines.blocks import strip_variables
-from pcmklog.report.data.lines.messages import count_header_words, find_originals
-from pcmklog.state.host.logs.all_lines import read_all_lines
-from pcmklog.state.sequences.late_lines import map_earliest_times
-from pcmklog.store import Store
+from pcmklog.report.data.lines.messages import count_header_words, cut_message, pair_messages
+from pcmklog.state.sequences.late_lines import list_late_lines, map_earliest_times
+from pcmklog.store import Row, Store
 
+WINDOW_S = 5
+BEFORE_S, AFTER_S = 1, 2  # around a window, in which the copies of its messages are sought
+MAX_HELD_CHUNKS = 128
 MAX_SHAPES = 20_000  # of lines whose headers are remembered
 SHAPE_CHARACTERS = 130  # from the start of a line; every header ends before that
+PRINTABLE = re.compile(r"[ -~]+")
+TAIL_CHARACTERS, MAX_TAILS = 32, 4000  # the ends of messages by which their precise copies are found
+LAST_TURN = (1 << TURN_BITS) - 1
 
 
-def read_placed_lines(store: Store, since: float, until: float, nodes: Sequence[str]) -> Iterator[RawLine]:
-    """Yield the lines of a time range in order; those of the second before and after it help to place them."""
-    headers: dict[bytes, int] = {}
-    for batch in _cut_between_seconds(read_all_lines(store, since - 1, until + 1, nodes)):
-        order, ts, is_coarse = _place_batch(store, batch, headers)
-        rows = order[(ts[order] >= since) & (ts[order] <= until)]
-        columns = (column[rows].tolist() for column in batch._replace(ts=ts))
-        yield from map(RawLine._make, zip(*columns, repeat(""), repeat(store.zone), is_coarse[rows].tolist()))
+class _Windows(NamedTuple):
+    """Some windows by their numbers, in order, and the chunks of one group of logs that overlap them."""
+
+    numbers: np.ndarray
+    chunks: list[Row]
+
+    def has_times(self, times: np.ndarray) -> np.ndarray:
+        """Return for each time whether it is in a window or its margins."""
+        return np.asarray(np.isin(_number_windows(times), self.numbers).any(axis=0))
 
 
-def _place_batch(store: Store, batch: LineColumns, headers: dict[bytes, int]) -> Placement:
-    lines, texts = LoggedLines(_number_values(batch.file.tolist()), batch.line, batch.ts), batch.text.tolist()
-    is_coarse = find_coarse_lines(lines, texts)
-    if not (is_coarse.any() and _has_several_logs_of_a_node(batch)):
-        return Placement(np.arange(len(texts)), batch.ts, is_coarse)
-    words = [_count_header_words(text, headers) for text in texts]
-    originals = find_originals(texts, words, batch.node.tolist(), lines, is_coarse)
-    known = [map_earliest_times(store).get(path, {}) for path in dict.fromkeys(batch.file.tolist())]
-    return place_lines(lines, is_coarse, originals, find_earliest_times(lines, known))
+class _Neighbours(NamedTuple):
+    """A chunk with its text, and for each line whether it begins with a precise timestamp."""
+
+    chunk: Row
+    block: LineBlock
+    is_precise: np.ndarray
 
 
-def _cut_between_seconds(batches: Iterable[LineColumns]) -> Iterator[LineColumns]:
-    """Yield the same lines in batches that divide no second."""
-    waiting: list[LineColumns] = []
-    for batch in batches:
-        cut = np.searchsorted(batch.ts, floor(batch.ts[-1]))
-        if cut:
-            yield merge_columns([*waiting, LineColumns(*(column[:cut] for column in batch))])
-            waiting = []
-        waiting.append(LineColumns(*(column[cut:] for column in batch)))
-    if waiting:
-        yield merge_columns(waiting)
+def widen_scope(scope: Scope) -> Scope:
+    """Return the scope to search, since a line of the second before a time range may be placed within the range."""
+    return scope._replace(since=scope.since - 1)
 
 
-def _number_values(values: Sequence[str]) -> np.ndarray:
+def place_batches(store: Store, scope: Scope, batches: Iterable[Batch]) -> Iterator[Batch]:
+    """Yield the lines whose places are within the scope.  They come from a search of `widen_scope(scope)`."""
+    placer = _Placer(store, scope)
+    for lines, horizon in separate_batches(batches):
+        placed = placer.place(lines)
+        is_inside = scope.has_times(placed.ts)
+        yield Batch(placed if is_inside.all() else placed.select(is_inside), horizon)
+
+
+class _Placer:
+    """Serves one search."""
+
+    def __init__(self, store: Store, scope: Scope) -> None:
+        self._store, self._index = store, get_log_index(store)
+        self._reader = TimeReader(store, scope.nodes, within_spans=True)
+        self._header_words: dict[bytes, int] = {}
+        reach = WINDOW_S + AFTER_S + 1
+        self._chunks: dict[int, list[Row]] = defaultdict(list)
+        for chunk in find_chunks(store, scope.since - reach, scope.until + reach, scope.nodes):
+            self._chunks[self._index.groups[self._index.file_numbers[chunk.source]]].append(chunk)
+        self._spans = {
+            group: np.array([(chunk.since, chunk.until, chunk.source) for chunk in chunks]).T
+            for group, chunks in self._chunks.items()
+        }
+
+    def place(self, found: FoundLines) -> FoundLines:
+        """Return the lines with their final times and turns."""
+        is_service = self._index.is_service[found.file]
+        turns = np.where(is_service, LAST_TURN, found.is_coarse)
+        lines = found._replace(ts=found.ts.copy(), is_coarse=found.is_coarse.copy(), turn=turns)
+        is_open, groups = found.is_coarse & ~is_service, self._index.groups[found.file]
+        for group in np.unique(groups[is_open]).tolist():
+            rows = np.flatnonzero(is_open & (groups == group))
+            for windows in self._list_windows(group, np.unique(found.ts[rows] // WINDOW_S)):
+                placed = self._place_windows(windows)
+                _, ours, theirs = np.intersect1d(
+                    found.compute_ids()[rows], placed.compute_ids(), assume_unique=True, return_indices=True
+                )
+                for column in ("ts", "is_coarse", "turn"):
+                    getattr(lines, column)[rows[ours]] = getattr(placed, column)[theirs]
+        return lines
+
+    def _list_windows(self, group: int, numbers: np.ndarray) -> Iterator[_Windows]:
+        """Yield those windows in which lines can move, some at a time so that their chunks fit into memory."""
+        since, until, sources = self._spans[group]
+        begins, ends = numbers * WINDOW_S - BEFORE_S, (numbers + 1) * WINDOW_S + AFTER_S
+        firsts, stops = np.searchsorted(ends, since), np.searchsorted(begins, until, "right")
+        is_covered: dict[int, np.ndarray] = defaultdict(lambda: np.zeros(len(numbers), bool))
+        for chunk in np.flatnonzero(firsts < stops):
+            is_covered[sources[chunk]][firsts[chunk] : stops[chunk]] = True
+        has_several_logs = np.sum([*is_covered.values()], axis=0) > 1
+        late_windows = _number_windows(np.array([late.second for late in list_late_lines(self._store)]))
+        chosen: list[int] = []
+        held: set[int] = set()
+        for window in np.flatnonzero(has_several_logs | np.isin(numbers, late_windows)).tolist():
+            chosen.append(window)
+            held.update(np.flatnonzero((firsts <= window) & (window < stops)).tolist())
+            if len(held) >= MAX_HELD_CHUNKS:
+                yield _Windows(numbers[chosen], [self._chunks[group][chunk] for chunk in sorted(held)])
+                chosen, held = [], set()
+        if chosen:
+            yield _Windows(numbers[chosen], [self._chunks[group][chunk] for chunk in sorted(held)])
+
+    def _place_windows(self, windows: _Windows) -> FoundLines:
+        """Return the lines of the windows that have whole seconds, with their places."""
+        context, messages = self._read_context(windows)
+        # A line in a margin takes part in two windows.  Each window gets its own numbers for files and messages.
+        earlier, later = _number_windows(context.ts)
+        rows = np.concatenate((np.arange(len(earlier)), np.flatnonzero(later != earlier)))
+        numbers = np.concatenate((earlier, later[later != earlier]))
+        window = np.searchsorted(windows.numbers, numbers)
+        keys = window * len(messages) + _number_values([*zip(context.node.tolist(), messages, strict=True)])[rows]
+        is_asked = np.isin(numbers, windows.numbers)
+        is_relevant = is_asked & np.isin(keys, keys[is_asked & context.is_coarse[rows]])
+        lines, window, keys = context.select(rows[is_relevant]), window[is_relevant], keys[is_relevant]
+        if not len(keys):
+            return lines
+        known = [map_earliest_times(self._store).get(path, {}) for path in self._index.paths]
+        earliest = find_earliest_times(LoggedLines(lines.file, lines.line, lines.ts), known)
+        logged = LoggedLines(window * len(known) + lines.file, lines.line, lines.ts)
+        placement = place_lines(
+            logged, lines.is_coarse, pair_messages(keys.tolist(), logged, lines.is_coarse), earliest
+        )
+        order = placement.order[np.argsort(window[placement.order], kind="stable")]
+        turns = np.empty(len(order), np.int64)
+        turns[order] = np.arange(len(order)) - np.searchsorted(window[order], window[order]) + 1
+        is_own = lines.is_coarse & (lines.ts // WINDOW_S == windows.numbers[window])
+        return lines._replace(ts=placement.ts, is_coarse=placement.is_coarse, turn=turns).select(is_own)
+
+    def _read_context(self, windows: _Windows) -> tuple[FoundLines, list[str]]:
+        """Return the lines that may have whole seconds and their possible copies, with the message of each."""
+        reader, blocks = self._reader, [*map_chunks(self._store, windows.chunks, _classify_lines)]
+        selections = (reader.select(chunk, block, np.flatnonzero(~is_precise)) for chunk, block, is_precise in blocks)
+        imprecise = reader.read(selections, windows.has_times)
+        messages = [*map(self._cut_message, imprecise.text.tolist())]
+        precise = [neighbours for neighbours in blocks if neighbours.is_precise.any()]
+        matcher = _compile_tails(messages) if precise else None
+        copies = reader.read(
+            (reader.select(one.chunk, one.block, self._find_copies(one, matcher)) for one in precise), windows.has_times
+        )
+        return join_lines([imprecise, copies]), [*messages, *map(self._cut_message, copies.text.tolist())]
+
+    def _find_copies(self, neighbours: _Neighbours, matcher: LineMatcher | None) -> np.ndarray:
+        """Return the indices of the precise lines of a chunk that may repeat one of the matcher's messages."""
+        if matcher is None or self._store.is_binary_journal(neighbours.chunk.source):
+            return np.flatnonzero(neighbours.is_precise)
+        indices = matcher.find_lines(neighbours.block)
+        return np.asarray(indices[neighbours.is_precise[indices]])
+
+    def _cut_message(self, text: str) -> str:
+        """Return a line without its header; of lines that begin alike, only the first is parsed."""
+        known, shape = self._header_words, strip_variables(text[:SHAPE_CHARACTERS].encode(errors="replace"))
+        if shape not in known:
+            if len(known) >= MAX_SHAPES:
+                known.clear()
+            record = split_known_header(text.encode(errors="replace"))
+            known[shape] = count_header_words(text, record.message) if record else 0
+        return cut_message(text, known[shape])
+
+
+def _number_windows(times: np.ndarray) -> np.ndarray:
+    """Return two rows with the first and the last window that has each time in itself or in its margins."""
+    return np.array([(times - AFTER_S) // WINDOW_S, (times + BEFORE_S) // WINDOW_S])
+
+
+def _classify_lines(chunk: Row, block: LineBlock) -> _Neighbours:
+    return _Neighbours(chunk, block, classify_stamps(block.text, *block.get_bounds()) == FRACTIONS)
+
+
+def _compile_tails(messages: Iterable[str]) -> LineMatcher | None:
+    """Return a matcher for the ends of messages, or None if it would not save time.
+
+    A line that begins with a precise timestamp is not empty, so an empty message has no such copy.
+    """
+    tails = {max(PRINTABLE.findall(text), key=len, default="")[-TAIL_CHARACTERS:] for text in {*messages} if text}
+    if not tails or "" in tails or len(tails) > MAX_TAILS:
+        return None
+    return LineMatcher(["".join(make_literal(character).expression for character in tail) for tail in tails])
+
+
+def _number_values(values: Sequence[object]) -> np.ndarray:
     numbers = {value: number for number, value in enumerate(dict.fromkeys(values))}
     return np.fromiter(map(numbers.__getitem__, values), np.int64, len(values))
-
-
-def _has_several_logs_of_a_node(batch: LineColumns) -> bool:
-    logs = {*zip(batch.node.tolist(), batch.file.tolist(), strict=True)}
-    return len(logs) > len({node for node, _ in logs})
-
-
-def _count_header_words(text: str, known: dict[bytes, int]) -> int:
-    """Count the words before a line's message; of lines that begin alike, only the first is parsed."""
-    shape = strip_variables(text[:SHAPE_CHARACTERS].encode(errors="replace"))
-    if shape not in known:
-        if len(known) >= MAX_SHAPES:
-            known.clear()
-        record = split_known_header(text.encode(errors="replace"))
-        known[shape] = count_header_words(text, record.message) if record else 0
-    return known[shape]

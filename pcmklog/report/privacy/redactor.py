@@ -34,6 +34,7 @@ class Redactor:
         else:
             self._masker = Masker(collect_secrets(store, with_parameters=with_parameters), store)
         self.replaces_names = redaction is not None
+        self.pseudonyms = redaction.standins if redaction else None
 
     def text(self, text: str) -> str:
         """The text without secrets."""

@@ -8,7 +8,7 @@ import pytest
 
 from pcmklog.analyze import analyze, load
 from pcmklog.query.timeline import rawlines
-from pcmklog.query.timeline.counts import render_histogram
+from pcmklog.query.timeline.counts import count_lines, render_histogram
 from pcmklog.store import Store
 from tests.support.logs import bundle, loaded
 from tests.support.paths import ROOT
@@ -172,7 +172,7 @@ def test_lines_are_counted_by_node_and_time():
     lines = [
         rawlines.RawLine(at, node, "x.log", 1, "") for at, node in ((0, "n2"), (9.9, "n10"), (9.9, "n2"), (40, "n2"))
     ]
-    told = [line.split() for line in render_histogram(lines, "10s")]
+    told = [line.split() for line in render_histogram(count_lines(lines, 10))]
     assert told == [
         ["time", "(UTC)", "n2", "n10"],
         ["1970-01-01", "00:00:00", "2", "1", "#" * 30],

@@ -40,11 +40,18 @@ def find_originals(
 
     A message that was logged twice stays two.  Of its copies, one with fractions of a second is the original.
     """
-    coarse, originals = is_coarse.tolist(), [-1] * len(texts)
-    keys = [
-        hash((node, (text.split(None, words) or [""])[-1].partition(DETAIL)[0].rstrip()))
-        for text, words, node in zip(texts, headers, nodes, strict=True)
-    ]
+    keys = [hash((node, cut_message(text, words))) for text, words, node in zip(texts, headers, nodes, strict=True)]
+    return pair_messages(keys, lines, is_coarse)
+
+
+def cut_message(text: str, header_words: int) -> str:
+    """Return the part of a line that is equal in all logs that have its message."""
+    return (text.split(None, header_words) or [""])[-1].partition(DETAIL)[0].rstrip()
+
+
+def pair_messages(keys: Sequence[int], lines: LoggedLines, is_coarse: np.ndarray) -> np.ndarray:
+    """Return the same as `find_originals`, for lines whose `keys` are equal if their node and message are."""
+    coarse, originals = is_coarse.tolist(), [-1] * len(keys)
     for copies in _pair_copies(_list_neighbours(np.array(keys), lines), keys, lines.file.tolist(), lines.ts.tolist()):
         best = next((row for row in copies if not coarse[row]), copies[0])
         for row in copies:

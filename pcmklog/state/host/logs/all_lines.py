@@ -1,4 +1,4 @@
-"""Merge the lines of the services' logs into those of the cluster's logs, for `pcmklog lines` and the view `log`."""
+"""Merge the lines of the services' logs into those of the cluster's logs."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from operator import itemgetter
 
 import numpy as np
 
-from pcmklog.ingest.time.raw_lines import AdmitSpan, LineColumns, merge_columns, read_line_batches
+from pcmklog.ingest.time.raw_lines import LineColumns, merge_columns, read_line_batches
 from pcmklog.state.host.logs.service_logs import PAGE_LINES, ServiceLog, find_service_logs
 from pcmklog.store import Store
 
@@ -20,14 +20,12 @@ Line = tuple[float, str | None, str, int, str]
 """A row of `LineColumns`."""
 
 
-def read_all_lines(
-    store: Store, since: float, until: float, nodes: Sequence[str] = (), admit: AdmitSpan | None = None
-) -> Iterator[LineColumns]:
+def read_all_lines(store: Store, since: float, until: float, nodes: Sequence[str] = ()) -> Iterator[LineColumns]:
     """Yield the lines of all logs of these nodes, or of all nodes, in order of time and some thousand at a time."""
     logs = [log for log in find_service_logs(store) if not nodes or log.source.node in nodes]
-    services = heapq.merge(*(_read_service_log(store, log, since, until, admit) for log in logs), key=itemgetter(0))
+    services = heapq.merge(*(_read_service_log(store, log, since, until) for log in logs), key=itemgetter(0))
     waiting = deque(islice(services, 1))
-    for cluster in read_line_batches(store, since, until, nodes, admit):
+    for cluster in read_line_batches(store, since, until, nodes):
         rest = cluster
         for some in _take_before(cluster.ts[-1], waiting, services):
             cut = np.searchsorted(rest.ts, some.ts.max(), "right")
@@ -51,13 +49,9 @@ def _take_before(end: float, waiting: deque[Line], later: Iterator[Line]) -> Ite
         )
 
 
-def _read_service_log(
-    store: Store, log: ServiceLog, since: float, until: float, admit: AdmitSpan | None
-) -> Iterator[Line]:
+def _read_service_log(store: Store, log: ServiceLog, since: float, until: float) -> Iterator[Line]:
     source = log.source
     for page in log.find_pages(store, since, until):
-        if admit and not admit(source.id, page * PAGE_LINES + 1, (page + 1) * PAGE_LINES):
-            continue
         for index, ts, text in log.read_timed_text(store, page):
             if since <= ts <= until:
                 yield ts, source.node, source.path, source.first_line + page * PAGE_LINES + index, text

@@ -92,6 +92,10 @@ class ServiceLog:
         timed = bisect_left(self.pages, above, max(first - MAX_UNTIMED_PAGES, 0), first, key=first_time)
         return self.pages[max(min(first - 2, timed), 0) : stop + 1]
 
+    def estimate_start(self, store: Store, page: int) -> float:
+        """Return a time that the lines of a page do not precede if the log is in order; a record may begin above it."""
+        return self._read_first_time(store, page - 1 if page else 0)
+
     def read_text(self, store: Store, page: int) -> list[str]:
         """Return the lines of a page as they stand in the file."""
         return store.raw_lines(self.source.id, page * PAGE_LINES + 1, (page + 1) * PAGE_LINES)

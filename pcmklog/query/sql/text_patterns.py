@@ -1,0 +1,95 @@
+"""Find what a query requires of the text of the log's lines, so that only lines that may satisfy it are read."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from pcmklog.database import views
+from pcmklog.query.sql.syntax import Node, list_nodes
+
+LIKE = frozenset({"~~", "~~*"})
+CONTAINS = frozenset({"contains", "starts_with", "prefix", "^@", "ends_with", "suffix"})
+REGEX = frozenset({"regexp_matches", "regexp_full_match"})
+CHANGES_CASE = frozenset({"lower", "upper", "lcase", "ucase"})
+WILDCARDS = {"%": ".*", "_": "."}
+Names = set[tuple[str, ...]]
+"""The ways in which a query can name the column `log.text`."""
+
+
+def infer_text_patterns(tree: Node) -> list[str]:
+    """Return RE2 patterns that the text of each row of `log` matches, in any case, if the row affects the answer.
+
+    The query must have no views or macros of the user, which its syntax tree does not show.
+    """
+    nodes = [*list_nodes(tree)]
+    reads_once = sum(str(node.get("table_name")).lower() == views.LOG for node in nodes) == 1
+    if not reads_once or any(node.get("type") == "TABLE_FUNCTION" or node.get("sample") for node in nodes):
+        return []
+    for node in nodes:
+        if node.get("type") == "SELECT_NODE" and node["where_clause"] and (alias := _find_log(node["from_table"])):
+            return [*filter(None, _list_patterns(node["where_clause"], {("text",), (alias, "text")}))]
+    return []
+
+
+def _find_log(source: Node) -> str | None:
+    """Return the name of the log if a query reads it directly or in a join that pairs each row on its own."""
+    if source.get("column_name_alias"):
+        return None
+    if source["type"] == "BASE_TABLE" and source["table_name"].lower() == views.LOG:
+        return str(source["alias"] or views.LOG).lower()
+    if source["type"] == "JOIN" and source["join_type"] == "INNER" and source["ref_type"] in ("REGULAR", "CROSS"):
+        return _find_log(source["left"]) or _find_log(source["right"])
+    return None
+
+
+def _list_patterns(condition: Node, names: Names) -> Iterator[str]:
+    if condition["type"] == "CONJUNCTION_AND":
+        for child in condition["children"]:
+            yield from _list_patterns(child, names)
+    elif condition["type"] == "CONJUNCTION_OR":
+        branches = [max(_list_patterns(child, names), key=len, default="") for child in condition["children"]]
+        yield "|".join(f"(?:{branch})" for branch in branches) if all(branches) else ""
+    elif condition["type"] == "COMPARE_EQUAL" and _is_text(condition["left"], names):
+        yield re.escape(_read_string(condition["right"]) or "")
+    elif condition["class"] == "FUNCTION":
+        yield _convert_call(condition, names)
+
+
+def _convert_call(call: Node, names: Names) -> str:
+    """Return the pattern that a function requires.  The empty pattern requires nothing."""
+    function, arguments = call["function_name"].lower(), _list_arguments(call)
+    if not arguments or not _is_text(arguments[0], names):
+        return ""
+    match [*map(_read_string, arguments[1:])]:
+        case [str(value)] if function in LIKE and "\\" not in value:
+            return "".join(WILDCARDS.get(character) or re.escape(character) for character in value)
+        case [str(value)] if function in CONTAINS:
+            return re.escape(value)
+        case [str(value)] | [str(value), "i" | "c"] if function in REGEX:
+            return value
+    return ""
+
+
+def _is_text(expression: Node, names: Names) -> bool:
+    if expression["class"] == "FUNCTION" and expression["function_name"].lower() in CHANGES_CASE:
+        arguments = _list_arguments(expression)
+        return len(arguments) == 1 and _is_text(arguments[0], names)
+    return expression["class"] == "COLUMN_REF" and tuple(map(str.lower, expression["column_names"])) in names
+
+
+def _list_arguments(call: Node) -> list[Node]:
+    """Return the arguments of a plain call, in the trees of DuckDB 1 and 2.  `x.contains(y)` is not a plain call."""
+    arguments = call.get("arguments", ())
+    if call.get("schema") or any(argument.get("name") for argument in arguments):
+        return []
+    return [*call.get("children", ()), *(argument["expression"] for argument in arguments)]
+
+
+def _read_string(expression: Node) -> str | None:
+    if expression["class"] != "CONSTANT":
+        return None
+    if literal := expression.get("literal"):  # DuckDB 2
+        return str(literal.get("text", "")) if literal["kind"] == "STRING" else None
+    value = expression["value"]
+    return str(value["value"]) if value["type"]["id"] == "VARCHAR" and not value["is_null"] else None
