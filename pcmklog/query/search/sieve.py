@@ -28,25 +28,27 @@ NO_LINES = np.empty(0, np.int64)
 
 
 class LineMatcher:
-    """Searches for several expressions at once.  Threads may share it."""
+    """Searches for groups of expressions, or of `literal` texts, in one pass.  Threads may share it."""
 
-    def __init__(self, expressions: Sequence[str], flags: int = 0) -> None:
+    def __init__(self, groups: Sequence[Sequence[str]], flags: int = 0, *, literal: bool = False) -> None:
         self._database = hyperscan.Database(mode=hyperscan.HS_MODE_BLOCK)
-        encoded = [expression.encode("latin-1") for expression in expressions]
-        self._database.compile(expressions=encoded, ids=[0] * len(encoded), flags=flags)
+        expressions = [expression.encode("latin-1") for group in groups for expression in group]
+        ids = [number for number, group in enumerate(groups) for _ in group]
+        self._database.compile(expressions=expressions, ids=ids, flags=flags, literal=literal)
+        self._groups = len(groups)
         self._thread = local()
 
-    def find_lines(self, block: LineBlock) -> np.ndarray:
-        """Return the indices of the lines in which a match ends, in order."""
+    def find_lines(self, block: LineBlock) -> list[np.ndarray]:
+        """Return for each group the indices of the lines in which a match ends, in order."""
         if not hasattr(self._thread, "scratch"):
             self._thread.scratch = hyperscan.Scratch(self._database)
-        ends: list[int] = []
+        found: list[list[int]] = [[] for _ in range(self._groups)]
 
-        def add_match(_id: int, _start: int, end: int, _flags: int, _context: Any) -> None:
-            ends.append(end - 1)
+        def add_match(group: int, _start: int, end: int, _flags: int, _context: Any) -> None:
+            found[group].append(end - 1)
 
         self._database.scan(block.text, match_event_handler=add_match, scratch=self._thread.scratch)
-        return np.unique(np.searchsorted(block.get_bounds()[1], ends)) if ends else NO_LINES
+        return [_drop_repeats(np.searchsorted(block.get_bounds()[1], ends)) if ends else NO_LINES for ends in found]
 
 
 class Sieve:
@@ -59,7 +61,6 @@ class Sieve:
                 self._matchers.append((need, _compile_need(need)))
         logs = (row.id for row in store.sources if row.format == "syslog-rfc5424")
         self._journals = {source for source in logs if store.is_binary_journal(source)}
-        self._audit = LineMatcher([AUDIT_FIELD], hyperscan.HS_FLAG_CASELESS)
         self._thread = local()
 
     def excludes(self, source: int) -> bool:
@@ -88,18 +89,18 @@ class Sieve:
         return admitted
 
     def _find_in_text(self, matcher: LineMatcher, block: LineBlock) -> np.ndarray:
-        found, encoded = matcher.find_lines(block), self._audit.find_lines(block)
+        found, encoded = matcher.find_lines(block)
         if not len(encoded):
             return found
         decoded = "".join(decode_audit_fields(line.decode(errors="replace")) for line in block.cut_lines(encoded))
-        return np.union1d(found, encoded[matcher.find_lines(LineBlock(decoded.encode()))])
+        return np.union1d(found, encoded[matcher.find_lines(LineBlock(decoded.encode()))[0]])
 
     def _find_by_header(self, matcher: LineMatcher, block: LineBlock) -> np.ndarray:
         """Return the lines with a match, and the lines without a header below a match or at the top of the chunk."""
         if not hasattr(self._thread, "heads"):
             self._thread.heads = HeadParser(formats())
         has_header, text = self._thread.heads.has_header, block.text
-        found = matcher.find_lines(block)
+        (found,) = matcher.find_lines(block)
         if not len(found) and has_header(text, 0, text.find(b"\n")):
             return found
         starts, ends = block.get_bounds()
@@ -114,6 +115,11 @@ class Sieve:
 
 def _compile_need(need: Need) -> LineMatcher:
     flags = hyperscan.HS_FLAG_CASELESS | hyperscan.HS_FLAG_MULTILINE
+    expressions = [*(f"(?:{expression}){REST_OF_LINE}" for expression in need.expressions), FOLDED_LETTERS]
     if need.is_in_header:  # the expressions of log formats have look-arounds, which hyperscan can only approximate
-        flags |= hyperscan.HS_FLAG_PREFILTER
-    return LineMatcher([f"(?:{expression}){REST_OF_LINE}" for expression in (*need.expressions, FOLDED_LETTERS)], flags)
+        return LineMatcher([expressions], flags | hyperscan.HS_FLAG_PREFILTER)
+    return LineMatcher([expressions, [AUDIT_FIELD]], flags)
+
+
+def _drop_repeats(indices: np.ndarray) -> np.ndarray:
+    return np.unique(indices) if len(indices) > 1 else indices

@@ -21,7 +21,6 @@ from pcmklog.query.search.chunk_texts import LineBlock, map_chunks
 from pcmklog.query.search.found_lines import TURN_BITS, Batch, FoundLines, get_log_index, join_lines, separate_batches
 from pcmklog.query.search.line_times import FRACTIONS, TimeReader, classify_stamps
 from pcmklog.query.search.log_search import Scope
-from pcmklog.query.search.patterns import make_literal
 from pcmklog.query.search.sieve import LineMatcher
 from pcmklog.report.data.lines.blocks import strip_variables
 from pcmklog.report.data.lines.messages import count_header_words, cut_message, pair_messages
@@ -168,7 +167,7 @@ class _Placer:
         """Return the indices of the precise lines of a chunk that may repeat one of the matcher's messages."""
         if matcher is None or self._store.is_binary_journal(neighbours.chunk.source):
             return np.flatnonzero(neighbours.is_precise)
-        indices = matcher.find_lines(neighbours.block)
+        (indices,) = matcher.find_lines(neighbours.block)
         return np.asarray(indices[neighbours.is_precise[indices]])
 
     def _cut_message(self, text: str) -> str:
@@ -199,7 +198,7 @@ def _compile_tails(messages: Iterable[str]) -> LineMatcher | None:
     tails = {max(PRINTABLE.findall(text), key=len, default="")[-TAIL_CHARACTERS:] for text in {*messages} if text}
     if not tails or "" in tails or len(tails) > MAX_TAILS:
         return None
-    return LineMatcher(["".join(make_literal(character).expression for character in tail) for tail in tails])
+    return LineMatcher([[*tails]], literal=True)
 
 
 def _number_values(values: Sequence[object]) -> np.ndarray:
