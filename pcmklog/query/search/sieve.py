@@ -28,13 +28,13 @@ NO_LINES = np.empty(0, np.int64)
 
 
 class LineMatcher:
-    """Searches for groups of expressions, or of `literal` texts, in one pass.  Threads may share it."""
+    """Searches for groups of expressions in one pass.  Threads may share it."""
 
-    def __init__(self, groups: Sequence[Sequence[str]], flags: int = 0, *, literal: bool = False) -> None:
+    def __init__(self, groups: Sequence[Sequence[str]], flags: int = 0) -> None:
         self._database = hyperscan.Database(mode=hyperscan.HS_MODE_BLOCK)
         expressions = [expression.encode("latin-1") for group in groups for expression in group]
         ids = [number for number, group in enumerate(groups) for _ in group]
-        self._database.compile(expressions=expressions, ids=ids, flags=flags, literal=literal)
+        self._database.compile(expressions=expressions, ids=ids, flags=flags)
         self._groups = len(groups)
         self._thread = local()
 

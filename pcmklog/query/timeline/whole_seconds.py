@@ -7,7 +7,6 @@ Among the lines of a node with equal times, those with precise timestamps come f
 
 from __future__ import annotations
 
-import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
@@ -21,7 +20,7 @@ from pcmklog.query.search.chunk_texts import LineBlock, map_chunks
 from pcmklog.query.search.found_lines import TURN_BITS, Batch, FoundLines, get_log_index, join_lines, separate_batches
 from pcmklog.query.search.line_times import FRACTIONS, TimeReader, classify_stamps
 from pcmklog.query.search.log_search import Scope
-from pcmklog.query.search.sieve import LineMatcher
+from pcmklog.query.timeline.message_tails import MessageTails
 from pcmklog.report.data.lines.blocks import strip_variables
 from pcmklog.report.data.lines.messages import count_header_words, cut_message, pair_messages
 from pcmklog.state.sequences.late_lines import list_late_lines, map_earliest_times
@@ -32,8 +31,6 @@ BEFORE_S, AFTER_S = 1, 2  # around a window, in which the copies of its messages
 MAX_HELD_CHUNKS = 128
 MAX_SHAPES = 20_000  # of lines whose headers are remembered
 SHAPE_CHARACTERS = 130  # from the start of a line; every header ends before that
-PRINTABLE = re.compile(r"[ -~]+")
-TAIL_CHARACTERS, MAX_TAILS = 32, 4000  # the ends of messages by which their precise copies are found
 LAST_TURN = (1 << TURN_BITS) - 1
 
 
@@ -156,19 +153,16 @@ class _Placer:
         selections = (reader.select(chunk, block, np.flatnonzero(~is_precise)) for chunk, block, is_precise in blocks)
         imprecise = reader.read(selections, windows.has_times)
         messages = [*map(self._cut_message, imprecise.text.tolist())]
-        precise = [neighbours for neighbours in blocks if neighbours.is_precise.any()]
-        matcher = _compile_tails(messages) if precise else None
-        copies = reader.read(
-            (reader.select(one.chunk, one.block, self._find_copies(one, matcher)) for one in precise), windows.has_times
-        )
+        tails, precise = MessageTails(messages), (neighbours for neighbours in blocks if neighbours.is_precise.any())
+        selections = (reader.select(one.chunk, one.block, self._find_copies(one, tails)) for one in precise)
+        copies = reader.read(selections, windows.has_times)
         return join_lines([imprecise, copies]), [*messages, *map(self._cut_message, copies.text.tolist())]
 
-    def _find_copies(self, neighbours: _Neighbours, matcher: LineMatcher | None) -> np.ndarray:
-        """Return the indices of the precise lines of a chunk that may repeat one of the matcher's messages."""
-        if matcher is None or self._store.is_binary_journal(neighbours.chunk.source):
+    def _find_copies(self, neighbours: _Neighbours, tails: MessageTails) -> np.ndarray:
+        """Return the indices of the precise lines of a chunk that may repeat a message with one of these tails."""
+        if self._store.is_binary_journal(neighbours.chunk.source):  # its lines are shown in another form
             return np.flatnonzero(neighbours.is_precise)
-        (indices,) = matcher.find_lines(neighbours.block)
-        return np.asarray(indices[neighbours.is_precise[indices]])
+        return np.flatnonzero(neighbours.is_precise & tails.match_lines(neighbours.block))
 
     def _cut_message(self, text: str) -> str:
         """Return a line without its header; of lines that begin alike, only the first is parsed."""
@@ -188,17 +182,6 @@ def _number_windows(times: np.ndarray) -> np.ndarray:
 
 def _classify_lines(chunk: Row, block: LineBlock) -> _Neighbours:
     return _Neighbours(chunk, block, classify_stamps(block.text, *block.get_bounds()) == FRACTIONS)
-
-
-def _compile_tails(messages: Iterable[str]) -> LineMatcher | None:
-    """Return a matcher for the ends of messages, or None if it would not save time.
-
-    A line that begins with a precise timestamp is not empty, so an empty message has no such copy.
-    """
-    tails = {max(PRINTABLE.findall(text), key=len, default="")[-TAIL_CHARACTERS:] for text in {*messages} if text}
-    if not tails or "" in tails or len(tails) > MAX_TAILS:
-        return None
-    return LineMatcher([[*tails]], literal=True)
 
 
 def _number_values(values: Sequence[object]) -> np.ndarray:

@@ -15,7 +15,8 @@ from pcmklog.query.search import chunk_texts, line_times, log_search
 from pcmklog.query.search.needs import list_needs
 from pcmklog.query.search.sieve import Sieve
 from pcmklog.query.sql import BundleSession
-from pcmklog.query.timeline import rawlines, whole_seconds
+from pcmklog.query.timeline import rawlines
+from pcmklog.query.timeline.message_tails import MessageTails
 from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.privacy.secrets.masking import HIDDEN
 from pcmklog.state.host.logs.all_lines import read_all_lines
@@ -93,7 +94,7 @@ def search(done, clean, **wanted):
 def search_without_sieve(done, clean, **wanted):
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(rawlines, "list_line_needs", lambda *_: [])
-        patch.setattr(whole_seconds, "_compile_tails", lambda _: None)
+        patch.setattr(MessageTails, "match_lines", lambda *_: True)
         patch.setattr(line_times, "MAX_CUT_SHARE", 0)
         return search(done, clean, **wanted)
 
