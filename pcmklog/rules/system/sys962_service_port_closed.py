@@ -30,6 +30,7 @@ from pcmklog.database.rows import group_rows
 from pcmklog.model import Finding
 from pcmklog.parsers.software.facts import list_program_names
 from pcmklog.rule import rule
+from pcmklog.state.host.filters.listings import has_listed_rules
 from pcmklog.state.host.network.firewalls import (
     DroppedPort,
     find_closed_port,
@@ -38,7 +39,6 @@ from pcmklog.state.host.network.firewalls import (
     is_in_force,
 )
 from pcmklog.state.host.network.listeners import OtherListener, find_last_write, find_other_listener
-from pcmklog.state.host.network.running_firewall import has_listed_rules
 from pcmklog.state.host.peers.own_values import find_own_values
 from pcmklog.state.host.peers.peer_files import compare_peer_files
 from pcmklog.state.host.peers.peer_lines import word_peer_line

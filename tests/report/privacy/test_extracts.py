@@ -8,7 +8,8 @@ from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.privacy.redaction import Redaction
 from pcmklog.state.host.boots.unit_order import PACEMAKER, get_unit_order
 from pcmklog.state.host.collected.accounts import read_account_ids
-from pcmklog.state.host.network.running_firewall import read_tables, trace_port
+from pcmklog.state.host.filters.listings import read_tables
+from pcmklog.state.host.filters.passage import trace_port
 from tests.support import diagnosis
 from tests.support.logs import bundle
 

@@ -14,8 +14,8 @@ from pcmklog.incidents.diagnosis.reach import Strength
 from pcmklog.incidents.failures.footprints import Need
 from pcmklog.incidents.failures.harm import Endpoint, Harm
 from pcmklog.model import Line
-from pcmklog.parsers.inventory.packet_filters import parse_iptables, parse_nft
-from pcmklog.state.host.network.running_firewall import select_closed, trace_port
+from pcmklog.state.host.filters.listings import parse_iptables, parse_nft
+from pcmklog.state.host.filters.passage import select_closed, trace_port
 from tests.incidents.diagnosis.trials import make_history, run
 from tests.support.paths import ROOT
 

@@ -15,7 +15,7 @@ from pathlib import PurePosixPath
 from pcmklog.state.host.boots.unit_order import read_unit_properties
 from pcmklog.state.host.collected import accounts
 from pcmklog.state.host.collected.outputs import find_outputs, read_outputs
-from pcmklog.state.host.network.running_firewall import IPTABLES, NFT, ZONES
+from pcmklog.state.host.filters.listings import IPTABLES, NFT, ZONES
 from pcmklog.store import Row, Store
 
 FOLDER = "pcmklog-extracts"

@@ -1,8 +1,8 @@
-"""What the typed commands of a firewall do to a packet.
+"""What the firewall of a node does to a packet, by the commands in its logs or by the rules that a bundle lists.
 
 rules.py      Packets, rules and their edits as values.
 commands.py   Reads a command, with iptables.py, nft.py, firewalld.py or ufw.py.
 blocking.py   Replays the edits, and finds the commands that shut a packet out.
-
-The rules that a bundle lists are read by `network/running_firewall.py`.
+listings.py   Reads the listed rules, with the same modules.
+passage.py    Follows a client's connection through the listed rules.
 """

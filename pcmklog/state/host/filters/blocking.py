@@ -19,6 +19,7 @@ from pcmklog.state.host.filters.rules import (
     GOTO,
     HOOKS,
     JUMP,
+    MAX_DEPTH,
     RETURN,
     WITH_PORTS,
     Edit,
@@ -28,7 +29,6 @@ from pcmklog.state.host.filters.rules import (
 )
 
 MAX_RULES = 200  # that may apply to one packet; with more, each further edit is in doubt
-MAX_DEPTH = 16  # of jumps, as in the kernel
 KEEP_RULES_ONCE = ("firewalld", "ufw")
 
 

@@ -88,10 +88,11 @@ def _list_rules(kind: str, value: str) -> list[Rule]:
     if kind == "rich-rule":
         return _parse_rich_rule(value)
     is_known = kind in ("port", "service", "protocol")
-    return [Rule(ACCEPT, one, remarks=(value,), rank=OPENED) for one in _list_openings(kind, value) if is_known]
+    return [Rule(ACCEPT, one, remarks=(value,), rank=OPENED) for one in list_openings(kind, value) if is_known]
 
 
-def _list_openings(kind: str, value: str) -> list[frozenset[Match]]:
+def list_openings(kind: str, value: str) -> list[frozenset[Match]]:
+    """Return the conditions of each rule that opens a `port`, `service` or `protocol`."""
     if kind == "protocol":
         return [frozenset({rules.match_protocols([value])})]
     texts = _load_services().get(value, "").split() if kind == "service" else [value]
@@ -99,7 +100,7 @@ def _list_openings(kind: str, value: str) -> list[frozenset[Match]]:
     for port, _, protocol in (text.rpartition("/") for text in texts):
         ports = [rules.match_ports("dport", [port])] if port else []
         openings.append(frozenset({rules.match_protocols([protocol]), *ports}))
-    return openings or [frozenset({rules.match_unknown(value)})]
+    return openings or [frozenset({Match("dport", (value,))})]  # a service that is not known
 
 
 def _parse_rich_rule(text: str) -> list[Rule]:
@@ -116,7 +117,7 @@ def _parse_rich_rule(text: str) -> list[Rule]:
     value = f"{found['port']}/{found['of_port']}" if kind == "port" else found[kind] if kind else ""
     rank = OPENED if verdict == ACCEPT else DENIED
     rank = priority + OPENED * (priority > 0) if priority else rank
-    openings = _list_openings(kind, value) if kind else [frozenset()]
+    openings = list_openings(kind, value) if kind else [frozenset()]
     return [Rule(verdict, one.union(matches), remarks=(text,), rank=rank) for one in openings]
 
 

@@ -30,12 +30,13 @@ LONG_NAMES = {
     "--source": "-s", "--src": "-s", "--destination": "-d", "--dst": "-d", "--in-interface": "-i",
     "--out-interface": "-o", "--match": "-m", "--jump": "-j", "--goto": "-g", "--verbose": "-v",
     "--destination-port": "--dport", "--destination-ports": "--dport", "--dports": "--dport",
-    "--source-port": "--sport", "--source-ports": "--sport", "--sports": "--sport",
+    "--source-port": "--sport", "--source-ports": "--sport", "--sports": "--sport", "--ctstate": "--state",
 }  # fmt: skip
 COMMANDS = ("-A", "-I", "-D", "-R", "-P", "-F", "-N", "-E")
 WITHOUT_EFFECT = ("-t", "-w", "-v", "-4", "-6", "-j", "-g")
 REMARKS = ("--comment", "--reject-with")
-PLAIN_MODULES = ("tcp", "udp", "sctp", "icmp", "multiport", "iprange", "comment")  # only their options are conditions
+PLAIN_MODULES = ("tcp", "udp", "sctp", "icmp", "multiport", "iprange", "comment", "state", "conntrack")
+"""The modules of which only the options are conditions."""
 FIELDS: Mapping[str, Field] = {
     "-s": "saddr", "--src-range": "saddr", "-d": "daddr", "--dst-range": "daddr",
     "--sport": "sport", "--dport": "dport", "-i": "iif", "-o": "oif",
@@ -94,6 +95,11 @@ def read_iptables(program: str, arguments: Sequence[str]) -> Iterator[Statement]
     yield Statement(" ".join((chain, *words)).strip() or program, tuple(edits), is_garbled)
 
 
+def parse_rule(arguments: Sequence[str]) -> Rule | None:
+    """Return the rule that these options describe; None if it decides nothing."""
+    return _make_rule(_split_options(arguments))
+
+
 def _split_options(arguments: Sequence[str]) -> list[_Option]:
     """Return the options with the words behind each; before 1.4.3 the `!` stood behind its option."""
     options, is_negated = [_Option("-w", [], is_negated=False)], False
@@ -135,6 +141,7 @@ def _list_matches(option: _Option) -> list[Match]:
             return [rules.match_ports(field, text.split(","), is_negated=is_negated)]
         case "iif" | "oif":
             return [Match(field, (text,), is_negated=is_negated)]
-    if read := {"-p": rules.match_protocols, "--icmp-type": rules.match_icmp_types}.get(name):
-        return [read([text], is_negated=is_negated)]
+    readers = {"-p": rules.match_protocols, "--icmp-type": rules.match_icmp_types, "--state": rules.match_states}
+    if read := readers.get(name):
+        return [read(text.split(","), is_negated=is_negated)]
     return [rules.match_unknown(f"{'! ' * is_negated}{name} {text}")]

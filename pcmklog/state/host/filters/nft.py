@@ -10,7 +10,18 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.host.filters import rules
-from pcmklog.state.host.filters.rules import ACCEPT, DROP, JUMP, Action, Edit, Field, Match, Rule, Statement, Table
+from pcmklog.state.host.filters.rules import (
+    ACCEPT,
+    DROP,
+    UNKNOWN_RULE,
+    Action,
+    Edit,
+    Field,
+    Match,
+    Rule,
+    Statement,
+    Table,
+)
 
 FAMILIES = {"ip": 4, "ip6": 6, "inet": 0}
 PART = compile_lazily(r'(?:"[^"]*"|\{(?:[^{}]|\{[^{}]*\})*\}|[^;{\n])+')
@@ -27,7 +38,11 @@ NOISE = compile_lazily(
     rf"(?<!\S)(?:comment .*|counter(?: packets \d+ bytes \d+)?|log(?: (?:prefix|level|group|flags) {QUOTED})*)(?!\S)"
 )
 VERDICT = compile_lazily(r"(?:^| )(?:(accept|drop|return)|reject(?: with .*)?|(jump|goto) (\S+))$")
-OPEN_VERDICT = compile_lazily(r"\b(?:vmap|queue|[ds]nat|masquerade|redirect|tproxy|fwd|set|notrack|synproxy)\b")
+OPEN_VERDICT = compile_lazily(
+    r"\b(?:vmap|queue|[ds]nat|masquerade|redirect|tproxy|fwd|(?<!mark )(?<!helper )set|notrack|synproxy|xt|jump|goto)\b"
+)
+STATE = compile_lazily(r"(?<!\S)ct (?:state|status) (?P<negated>!= )?(?P<values>\{[^{}]*\}|[a-z,]+)(?! [&|^/])(?!\S)")
+STATE_MAP = compile_lazily(r"ct state vmap \{(?P<entries>[^{}]*)\}")
 CONDITION = compile_lazily(
     r"(?<!\S)(?<!original )(?<!reply )(?:(?P<header>ip6?|tcp|udp|sctp|th|icmp) |meta )?"
     r"(?P<key>[sd]addr|[sd]port|protocol|nexthdr|l4proto|nfproto|(?<=icmp )type|[io]if(?:name)?) "
@@ -36,7 +51,6 @@ CONDITION = compile_lazily(
 HEADER = compile_lazily(r"(?<!\S)(tcp|udp|sctp|icmp|icmpv6) (?:type|code|flags|length|[sd]port) ")
 FIELDS: Mapping[str, Field] = {"saddr": "saddr", "daddr": "daddr", "sport": "sport", "dport": "dport"}
 OPERATORS = ("set", "lt", "gt", "le", "ge", "and", "or", "xor", "map")
-UNKNOWN_RULE = Rule(JUMP)
 
 
 def read_nft(arguments: Sequence[str]) -> Iterator[Statement]:
@@ -68,7 +82,7 @@ def _list_edits(command: re.Match[str]) -> Iterator[Edit]:
         yield from [Edit("doubt", table, chain)] if kind == "element" or verb == "flush" else ()
     elif not is_added:
         yield Edit("doubt", table, chain)
-    elif rule := _parse_rule(PLACE.sub("", rest, 1)):
+    elif rule := parse_rule(PLACE.sub("", rest, 1)):
         action: Action = "insert" if PLACE.match(rest) else "prepend" if verb == "insert" else "append"
         further = () if family in FAMILIES else (rules.match_unknown(family),)
         yield Edit(action, table, chain, rule._replace(matches=rule.matches.union(further)))
@@ -84,23 +98,35 @@ def _list_chain_edits(table: Table, chain: str, body: str, *, is_understood: boo
         yield Edit("doubt", table, chain)
 
 
-def _parse_rule(text: str) -> Rule | None:
+def parse_rule(text: str) -> Rule | None:
     """Return a rule; None if it decides nothing."""
     text = " ".join(NOISE.sub("", text).split())
     if not (found := VERDICT.search(text)):
-        return (
-            UNKNOWN_RULE._replace(matches=frozenset({rules.match_unknown(text)})) if OPEN_VERDICT.search(text) else None
-        )
+        return _parse_open_rule(text) if OPEN_VERDICT.search(text) else None
     text, verdict = text[: found.start()], found[1] or found[2] or DROP
     if " . " in text:  # a concatenation
         return Rule(verdict, frozenset({rules.match_unknown(text)}), found[3] or "")
     matches = {match for condition in CONDITION.finditer(text) for match in _list_matches(condition)}
+    matches |= {*map(_match_states, STATE.finditer(text))}
     matches |= {rules.match_protocols([name]) for name in HEADER.findall(text)}
-    matches |= {rules.match_unknown(rest)} if (rest := CONDITION.sub("", text).strip()) else set()
+    matches |= {rules.match_unknown(rest)} if (rest := CONDITION.sub("", STATE.sub("", text)).strip()) else set()
     if verdict != ACCEPT and (answer := re.search(r" with (icmp|icmpv6|tcp) ", found[0])):  # it implies its family
         implied = {"icmp": Match("family", ("4",)), "icmpv6": Match("family", ("6",))}
         matches.add(implied.get(answer[1], rules.match_protocols(["tcp"])))
     return Rule(verdict, frozenset(matches), found[3] or "")
+
+
+def _parse_open_rule(text: str) -> Rule:
+    """Return a rule whose verdict is not understood.  A map of states applies only to the states that it lists."""
+    if found := STATE_MAP.fullmatch(text):
+        match = rules.match_states(entry.partition(":")[0].strip() for entry in found["entries"].split(","))
+    else:
+        match = rules.match_unknown(text)
+    return UNKNOWN_RULE._replace(matches=frozenset({match}))
+
+
+def _match_states(condition: re.Match[str]) -> Match:
+    return rules.match_states(re.findall(r"\w+", condition["values"]), is_negated=bool(condition["negated"]))
 
 
 def _list_matches(condition: re.Match[str]) -> Iterator[Match]:

@@ -19,15 +19,20 @@ ECHO_REQUEST, ECHO_REPLY = "echo-request", "echo-reply"
 ECHO_TYPES = {"8": ECHO_REQUEST, "ping": ECHO_REQUEST, "0": ECHO_REPLY, "pong": ECHO_REPLY}
 WITH_PORTS = ("tcp", "udp", "sctp")
 MAX_PORT = 65535
+MAX_DEPTH = 16  # of jumps, as in the kernel
+STATES = ("new", "established", "related", "invalid", "untracked", "snat", "dnat")
 ANY_PORT, CLIENT_PORT = (0, MAX_PORT), (32768, 60999)  # the default of net.ipv4.ip_local_port_range
 ANY_ADDRESS = {4: (0, 2**32 - 1), 6: (0, 2**128 - 1)}
 LOOPBACK = "lo"
 PORT_RANGE = compile_lazily(r"(\d{1,5})|(\d{0,5})[-:](\d{0,5})")
+PORT_NAME = compile_lazily(r"[A-Za-z][\w-]*")
 DROPS = compile_lazily(r"(?i)\b(?:drop|reject|deny)\b")
 
 Span = tuple[int, int]
 """The lowest and the highest number of a range."""
-Field = Literal["family", "protocol", "sport", "dport", "saddr", "daddr", "iif", "oif", "icmp", "new", "unknown"]
+Field = Literal[
+    "family", "protocol", "sport", "dport", "saddr", "daddr", "iif", "oif", "icmp", "new", "state", "unknown"
+]
 
 
 class Packet(NamedTuple):
@@ -46,6 +51,8 @@ class Packet(NamedTuple):
     interface: str = ""
     icmp: str = ""  # its type
     is_new: bool = True  # else the kernel may count it to an established connection
+    state: str = ""  # what connection tracking calls it, if that is certain
+    dport_names: tuple[str, ...] = ()  # in /etc/services or among the services of firewalld
 
 
 class Match(NamedTuple):
@@ -71,12 +78,19 @@ class Match(NamedTuple):
             case "iif" | "oif":
                 is_known = (self.field == "iif") == (packet.direction == IN)
                 return self._test_interface(packet.interface) if is_known else None
+            case "state":
+                return packet.state in self.names if packet.state else None
             case "new" | "unknown":
                 return True if self.field == "new" and packet.is_new else None
-        low, high = getattr(packet, self.field)
+            case "dport" if not set(self.names).isdisjoint(packet.dport_names):
+                return True
+        return self._test_range(*getattr(packet, self.field))
+
+    def _test_range(self, low: int, high: int) -> bool | None:
         if any(first <= low and high <= last for first, last in self.spans):
             return True
-        return None if any(first <= high and low <= last for first, last in self.spans) else False
+        overlaps = any(first <= high and low <= last for first, last in self.spans)
+        return None if overlaps or self.names else False  # a name may stand for any port
 
     def _test_interface(self, name: str) -> bool | None:
         if not name:
@@ -104,6 +118,10 @@ class Rule(NamedTuple):
         """Return whether it applies to a packet; None if that is open."""
         answers = {match.test(packet) for match in self.matches}
         return False if False in answers else None if None in answers else True
+
+
+UNKNOWN_RULE = Rule(JUMP)
+"""A rule whose verdict is not understood."""
 
 
 class Table(NamedTuple):
@@ -187,18 +205,28 @@ def match_icmp_types(words: Iterable[str], *, is_negated: bool = False) -> Match
     return Match("icmp", names, is_negated=is_negated) if is_known else match_unknown(" ".join(texts))
 
 
+def match_states(words: Iterable[str], *, is_negated: bool = False) -> Match:
+    """Return the condition for states of connection tracking."""
+    names = tuple(word.lower() for word in words)
+    is_known = {*names} <= {*STATES}
+    return Match("state", names, is_negated=is_negated) if is_known else match_unknown(" ".join(names))
+
+
 def match_ports(field: Field, words: Iterable[str], *, is_negated: bool = False) -> Match:
     """Return the condition for ports and ranges; the name of a port is not looked up.
 
     >>> match_ports("dport", ["22", "1024:"]).spans
     ((22, 22), (1024, 65535))
     """
-    texts, spans = [*words], []
+    texts, names, spans = [*words], [], []
     for text in texts:
-        if not (found := PORT_RANGE.fullmatch(text)):
+        if found := PORT_RANGE.fullmatch(text):
+            spans.append((int(found[1] or found[2] or 0), int(found[1] or found[3] or MAX_PORT)))
+        elif PORT_NAME.fullmatch(text):
+            names.append(text)
+        else:
             return match_unknown(" ".join((field, *texts)))
-        spans.append((int(found[1] or found[2] or 0), int(found[1] or found[3] or MAX_PORT)))
-    return Match(field, spans=tuple(spans), is_negated=is_negated)
+    return Match(field, tuple(names), tuple(spans), is_negated)
 
 
 def match_addresses(field: Field, words: Iterable[str], *, is_negated: bool = False) -> list[Match]:

@@ -15,7 +15,8 @@ from pcmklog.model import Line
 from pcmklog.state.host.actions.activities import Activity, read_administration
 from pcmklog.state.host.boots.units import read_unit_changes
 from pcmklog.state.host.commands.runtime_changes import load_settings, match_setting
-from pcmklog.state.host.network.running_firewall import read_tables, select_closed, trace_port
+from pcmklog.state.host.filters.listings import read_tables
+from pcmklog.state.host.filters.passage import select_closed, trace_port
 from pcmklog.state.host.peers.peer_files import FileLine, read_etc_files
 from pcmklog.store import Store
 

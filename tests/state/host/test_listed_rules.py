@@ -3,8 +3,8 @@
 import pytest
 
 from pcmklog.model import Line
-from pcmklog.parsers.inventory.packet_filters import parse_iptables, parse_nft, parse_zones
-from pcmklog.state.host.network.running_firewall import select_closed, trace_port
+from pcmklog.state.host.filters.listings import parse_iptables, parse_nft, parse_zones
+from pcmklog.state.host.filters.passage import select_closed, trace_port
 
 NFT = """table inet filter { # handle 1
 	set ports {
@@ -64,18 +64,28 @@ def trace(form, rule, end=None):
         ("nft", "ip saddr 192.0.2.0/24 tcp dport mysql accept", "open"),
         ("nft", 'iifname "eth1" goto trusted', "unclear"),
         ("nft", "tcp dport @ports accept", "unclear"),
-        ("nft", "tcp dport != 23 accept", "unclear"),
+        ("nft", "tcp dport != 23 accept", "open"),
+        ("nft", "tcp dport != 3306 accept", "closed"),
+        ("nft", "ct state vmap { established : accept, invalid : drop }\nct status dnat accept", "closed"),
+        ("nft", "ct state vmap { new : accept }", "unclear"),
+        ("nft", "ct state != established accept", "open"),
+        ("nft", 'udp dport 137 ct helper set "netbios-ns"', "closed"),
+        ("nft", 'meta l4proto tcp xt match "multiport" accept', "unclear"),
         ("nft", "tcp dport vmap { 3306 : accept }", "unclear"),
         ("nft", "jump input\njump input\njump input", "unclear"),
         ("listed", "ACCEPT tcp -- * * 0.0.0.0/0 0.0.0.0/0 state NEW tcp dpt:22 /* 3306 */", "closed"),
         ("listed", "ACCEPT 6 -- * * 0.0.0.0/0 0.0.0.0/0 multiport dports 22,3300:3310", "open"),
         ("listed", "ACCEPT all -- * * 192.0.2.0/24 0.0.0.0/0", "unclear"),
+        ("listed", "ACCEPT tcp -- * * 0.0.0.0/0 0.0.0.0/0 tcp dpt:!22", "unclear"),
+        ("listed", "ACCEPT !udp -- * * 0.0.0.0/0 0.0.0.0/0", "open"),
         ("listed", "NFQUEUE all -- * * 0.0.0.0/0 0.0.0.0/0", "unclear"),
         ("saved", "-p udp -m udp --dport 3306 -j ACCEPT", "closed"),
         ("saved", "-p tcp -m conntrack --ctstate NEW -m tcp --dport 3306 -j ACCEPT", "open"),
-        ("saved", "! -i lo -j ACCEPT", "unclear"),
+        ("saved", "! -i lo -j ACCEPT", "open"),
+        ("saved", "! -i eth1 -j ACCEPT", "unclear"),
         ("zones", "services: high-availability ssh\n  ports: 3306/udp 80/tcp", "closed"),
         ("zones", "services: mysql", "open"),
+        ("zones", "services: http", "closed"),
         ("zones", "services: our-database", "unclear"),
         ("zones", 'rich rules: \n\trule family="ipv4" source address="192.0.2.0/24" accept', "unclear"),
     ],
