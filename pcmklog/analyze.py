@@ -20,6 +20,7 @@ from pcmklog.query.options import Options, warn_of_unknown_options
 from pcmklog.report.data.types import Report
 
 if TYPE_CHECKING:
+    from pcmklog.privacy.standins import StandIns
     from pcmklog.query.chronicle.select import Chronicle
     from pcmklog.query.evidence.kept import EvidenceAnswer
     from pcmklog.query.evidence.types import EvidenceLists
@@ -32,7 +33,6 @@ if TYPE_CHECKING:
     from pcmklog.query.timeline.rawlines import RawLine
     from pcmklog.query.transitions.select import Plan
     from pcmklog.query.whois import Profile
-    from pcmklog.report.privacy.identity.standins import StandIns
     from pcmklog.report.privacy.redactor import Redactor
     from pcmklog.store import Store
     from pcmklog.timeline import Wanted
@@ -46,7 +46,6 @@ __all__ = [
     "build_report",
     "case",
     "check",
-    "clusters_of",
     "compare",
     "derive",
     "draft_notes",
@@ -65,12 +64,9 @@ __all__ = [
     "scheduler_input",
     "sequences",
     "show",
-    "shown",
     "timeline",
     "timeline_entries",
-    "told",
     "transitions",
-    "unseen",
     "whois",
     "why",
 ]  # fmt: skip
@@ -536,7 +532,3 @@ def make_redactor(
 
 def _redactor_for(done: Examined | SavedAnalysis, options: Options) -> Redactor | None:
     return make_redactor(done, secrets=options.get("secrets", False), redact=options.get("redact"))
-
-
-# Names of the first release.
-shown, told = make_redactor, build_report

@@ -356,13 +356,3 @@ UNKNOWN_FORMAT = "The format of this file was not recognised."
 SEVERITIES = ("info", "warning", "error", "critical")
 GRAVE = frozenset({"error", "critical"})
 """The severities that fail a command and lead a report."""
-
-
-class Members(Protocol):
-    """The files of a bundle, as `bundle.open_bundle` returns them: iterate once; `notes` grows while reading."""
-
-    kind: str
-    name: str
-    notes: list[Note]
-
-    def __iter__(self) -> Iterator[Member]: ...

@@ -451,7 +451,3 @@ def _count_steps(steps: Progress | None, total: int) -> Step:
         return no_progress
     done = count(1)
     return lambda: steps(min(next(done), total), total)
-
-
-# Names of the first release.
-clusters_of, report, unseen = examine_clusters, assemble_report, no_progress

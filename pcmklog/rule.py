@@ -23,6 +23,7 @@ from dataclasses import dataclass, replace
 from functools import cache, cached_property
 from pathlib import Path
 
+from pcmklog.detectors.status import detect_entry
 from pcmklog.model import SEVERITIES, Finding, Line, PcmklogError
 from pcmklog.rules import NO_FAMILIES
 from pcmklog.rules.advice.arguments import Arguments, EvidenceEvents
@@ -35,7 +36,6 @@ from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.describe import describe_detectors
 from pcmklog.rules.engine.general_advice import load_general_advice
 from pcmklog.rules.engine.limit import limit_findings
-from pcmklog.rules.engine.status import detect_entry
 from pcmklog.rules.engine.tables import Declaration, RuleTable, find_table, list_declarations, load_user_tables
 from pcmklog.rules.engine.titles import complete_title
 from pcmklog.state.nodes.stacks import find_stack, has_pacemaker

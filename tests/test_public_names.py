@@ -9,7 +9,7 @@ from pcmklog.detectors import status
 from pcmklog.privacy import standins
 
 OFFERED = {
-    analyze: "analyze timeline compare picture lines examine told load reopen derive load_messages load_rules find "
+    analyze: "analyze timeline compare picture lines examine build_report load reopen derive load_messages load_rules find "
     "Examined Options Report",
     compare: "compare render sequences side",
     model: "Event Evidence Finding Given Line Member Note PcmklogError Setting SEVERITIES ConfigError ConfigResult",
@@ -32,7 +32,7 @@ ARGUMENTS = {
     store.Store.rows: "self query values",
     store.Store.events: "self kinds",
 }
-EARLIER = '''"""Corosync said that it is up.
+USER_RULE = '''"""Corosync said that it is up.
 
 ## What it finds
 A start of Corosync.
@@ -70,9 +70,9 @@ def test_a_function_takes_its_arguments(function):
     assert [*inspect.signature(function).parameters][: len(names)] == names
 
 
-def test_a_rule_written_for_the_release_before_runs(tmp_path):
+def test_a_rule_of_a_user_runs_with_the_public_names(tmp_path):
     (tmp_path / "rules").mkdir()
-    (tmp_path / "rules" / "own001.py").write_text(EARLIER)
+    (tmp_path / "rules" / "own001.py").write_text(USER_RULE)
     log = tmp_path / "corosync.log"
     log.write_text(
         "Jun 01 10:00:00 corosync [MAIN  ] Corosync Cluster Engine ('1.4.7'): started and ready to provide service.\n"

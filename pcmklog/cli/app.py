@@ -22,7 +22,7 @@ from pcmklog.model import Given, PcmklogError, interrupted
 
 if TYPE_CHECKING:
     from pcmklog.analyze import Options
-    from pcmklog.report.privacy.identity.standins import StandIns
+    from pcmklog.privacy.standins import StandIns
     from pcmklog.timeline import Wanted
 
 FINE, FAULTS, FAILED, INTERRUPTED = 0, 1, 2, 130
@@ -114,7 +114,7 @@ def prepare_analysis(reading: ReadOptions, unsaved: Sequence[Path] = ()) -> Iter
     say = None if reading.quiet else print_remark
     known = None
     if reading.redact:
-        from pcmklog.report.privacy.identity.standins import open_map
+        from pcmklog.privacy.standins import open_map
 
         # Lines and answers get their stand-ins while they are printed, after the analysis.
         known = _until_command_ends.enter_context(open_map(reading.names, say))

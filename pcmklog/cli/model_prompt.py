@@ -7,6 +7,7 @@ from typing import NamedTuple, cast
 from pcmklog import pipeline
 from pcmklog.analyze import SUMMARY_WIDTH
 from pcmklog.model import Section
+from pcmklog.privacy.standins import StandIns
 from pcmklog.query.evidence.select import choose_subject, write_evidence
 from pcmklog.query.evidence.text import fit_evidence, render_evidence
 from pcmklog.query.evidence.types import EvidenceLists
@@ -14,7 +15,6 @@ from pcmklog.query.examined import Examined
 from pcmklog.query.notes import disclosure
 from pcmklog.query.notes.draft import write_prompt
 from pcmklog.report.data.types import Report
-from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.privacy.redaction import Redaction
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.text.summary import render

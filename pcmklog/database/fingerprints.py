@@ -20,6 +20,7 @@ MARKS = ("schema", "reading", "deriving")
 JUDGING = frozenset(
     [
         "database/internal_errors.py",
+        "detectors",
         "incidents",
         "report/narrative",
         "rule.py",
@@ -40,7 +41,6 @@ AFTERWARDS = JUDGING | frozenset(
         "database/saved.py",
         "database/upgrade.py",
         "database/views",
-        "detectors",
         "ingest/origins.py",
         "notebook.py",
         "pipeline.py",

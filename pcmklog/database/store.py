@@ -165,8 +165,6 @@ class Store:
         (count,) = self._run("select count(*) from raw_event").fetchall()[0]
         tuning.tune_for_queries(self.connection, self._memory, count)
 
-    roomy = tune_for_queries  # its name in the first release
-
     def limit_memory(self) -> None:
         """Lower the limit on memory to that for loading, until `tune_for_queries`."""
         self._memory.apply(self.connection, tuning.LOADING_MEMORY)

@@ -1,1 +1,1 @@
-"""The path under which users' rules import `status`; the code is in `rules/engine/`."""
+"""The functions with which a rule, built in or a user's, finds faults in status output.  `rules/engine/` runs them."""

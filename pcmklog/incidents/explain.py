@@ -150,7 +150,6 @@ def _explain_cluster(
         impact = tuple(
             replace(
                 one,
-                has_moves=bool(moves),
                 absences=absences,
                 started_by_hand=started,
                 owners=owners,

@@ -108,12 +108,6 @@ def _rank_generality(claim: AnyClaim) -> int:
     return GENERAL.index(type(claim)) + 1 if isinstance(claim, GENERAL) else -1
 
 
-def list_separate_changes(report: IncidentReport) -> list[AnyClaim]:
-    """Return the changes among the causes, if no one cause explains all."""
-    causes = report.select_graded("cause") if has_several_harms(report) else ()
-    return [one for one in causes if isinstance(one, CHANGES) and one.role == "cause"]
-
-
 def is_caused_by_change(report: IncidentReport) -> bool:
     """Return whether a change is the cause, and says more than its effect; that a process was killed does not."""
     causes = report.select_graded("cause")

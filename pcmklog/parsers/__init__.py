@@ -14,5 +14,3 @@ from pcmklog.parsers.chain import Layout, apply_layout, clean_block, detect_layo
 from pcmklog.parsers.headers import Format, formats
 
 __all__ = ["Format", "Layout", "apply_layout", "clean_block", "detect_layout", "formats", "unwrap_blocks"]
-
-tidy = clean_block  # its name for format modules

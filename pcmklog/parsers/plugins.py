@@ -25,7 +25,6 @@ OWN_MODULES = frozenset(
     {
         "_parts", "chain", "explained", "headers", "lead", "named_fields", "plugins", "prechecks", "records",
         "registry", "resource_names", "sampling", "sorting", "transform",
-        "_journal", "days", "stamps", "times",  # aliases
     }
 )  # fmt: skip
 CLEANER_ORDER = 100  # after those of the package

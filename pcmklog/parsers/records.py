@@ -317,8 +317,3 @@ def _line(when: bytes, header: Header, message: bytes) -> bytes:
         b"[%s]" % header.pid if header.pid else b"",
         message,
     )
-
-
-# The earlier names, for format modules.
-Found = FoundRecord
-nil = format_undated_record

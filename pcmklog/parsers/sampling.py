@@ -135,9 +135,3 @@ def chunks(blocks: Iterator[bytes]) -> Iterator[bytes]:
     if first:
         yield first
     yield from blocks
-
-
-# The earlier names, for format modules.
-is_hinted = has_cluster_hint
-beginning = sample_beginning
-lines_worth_a_look = sample_cluster_lines

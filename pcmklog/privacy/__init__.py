@@ -1,1 +1,1 @@
-"""The path under which scripts import `standins`; the code is in `report/privacy/`."""
+"""The map of pseudonyms, which is part of the Python interface.  `report/privacy/` applies the map to all output."""

@@ -30,7 +30,6 @@ from pcmklog.words import Zone, shown_in
 
 if TYPE_CHECKING:
     from pcmklog.query.notes.parse import Section
-    from pcmklog.timeline import Wanted
 
 
 class Examined(NamedTuple):
@@ -128,12 +127,6 @@ class Examined(NamedTuple):
             incidents=[incident for incident in self.incidents if incident.id in kept],
             accepted=[(finding, entries[finding.id]) for finding in self.findings if finding.id in entries],
         )
-
-    def apply_time_range(self, wanted: Wanted) -> Examined:
-        """Keep the findings of a time range, and earlier ones that caused them."""
-        from pcmklog.query.timeline import resolve_time_range  # noqa: PLC0415 - only reports on a time range need it
-
-        return self.keep_span(*resolve_time_range(self.store, self.findings, wanted, self.incidents))
 
     def keep_span(self, since: float, until: float) -> Examined:
         """Keep the findings between two times, and earlier ones that caused them."""

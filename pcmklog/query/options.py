@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 from pcmklog.query.key_options import KeyOptions
 
 if TYPE_CHECKING:
+    from pcmklog.privacy.standins import StandIns
     from pcmklog.query.cache.session import CacheSession
-    from pcmklog.report.privacy.identity.standins import StandIns
     from pcmklog.store import Store
     from pcmklog.timeline import Wanted
 
@@ -50,7 +50,7 @@ def find_unknown_options(options: Mapping[str, object]) -> list[str]:
 
 
 def warn_of_unknown_options(options: Mapping[str, object]) -> None:
-    """Warn of each misspelt option; it is not an error because earlier releases ignored it."""
+    """Warn of each misspelt option."""
     for name in find_unknown_options(options):
         hint = "".join(f" Did you mean `{near}`?" for near in get_close_matches(name, Options.__optional_keys__, 1))
         warnings.warn(f"pcmklog has no option `{name}`, and ignores it.{hint}", stacklevel=2)

@@ -26,10 +26,3 @@ def format_author(change: Row) -> str:
     node = f"on {change['node']}" if change.get("node") else ""
     tool = f"with {change['tool']}" if change.get("tool") else ""
     return wording.flatten_text(" ".join(filter(None, (str(change.get("user") or ""), node, tool)))) or "not logged"
-
-
-def describe_author(change: Row) -> str:
-    """Return `changed by root on pcmk-1 with cibadmin`, leaving out what is not logged."""
-    if not any(change.get(key) for key in ("user", "node", "tool")):
-        return "changed"
-    return f"changed {'by ' if change.get('user') else ''}{format_author(change)}"

@@ -8,7 +8,6 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from pcmklog.bundle.unread import NoteFields, select_unread_logs, summarize_incompleteness
-from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.model import INTERNAL_ERROR, ONLY_QUOTED, SEVERITIES
 from pcmklog.report import wording
 from pcmklog.report.data.types import Report as Report  # noqa: PLC0414 - the views import it from here
@@ -106,9 +105,8 @@ def list_internal_errors(report: Row) -> list[Row]:
 
 
 def is_excerpt(report: Row) -> bool:
-    """Return whether the input is a few lines that somebody chose.  Reports up to 0.7.0 have only their number."""
-    bundle = get_section(report, "bundle")
-    return bool(bundle.get("is_excerpt", (bundle.get("lines") or 0) <= MAX_EXCERPT_LINES))
+    """Return whether the input is a few lines that somebody chose."""
+    return bool(get_section(report, "bundle").get("is_excerpt"))
 
 
 def has_no_logs(report: Row) -> bool:

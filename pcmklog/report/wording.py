@@ -121,12 +121,6 @@ def format_epoch_ms(ms: int) -> str:
     return (EPOCH + timedelta(milliseconds=ms)).isoformat(timespec="milliseconds").replace("+00:00", "Z")
 
 
-def add_seconds(iso: str, by: float) -> str:
-    """Add seconds to an ISO 8601 time."""
-    at = parse_utc_time(iso)
-    return (at + timedelta(seconds=by)).isoformat() if at else iso
-
-
 def format_exact_duration(length: float | None) -> str:
     """Format seconds for a table: `0.412 s`, `12.3 s`, `3 min 05 s`, `2 h 10 min` or `3 d 4 h`.
 

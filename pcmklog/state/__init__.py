@@ -13,6 +13,11 @@ releases/   the releases of the nodes, and which can run together
 config/     the configuration files, and who changed what
 status/     what status commands printed
 host/       the machine around the cluster, read only near incidents
+attributes/ the node attributes, scores, tickets and cluster properties over time
+history/    what was changed, by whom, for how long, and whether it was repaired
+procedures/ the planned work that was carried out, and where it departed from its procedure
+reactions/  how the cluster reacted, and which setting decided that
+divergence/ where a failed start or stop first differs from a good one
 questions/  the questions of upstream's troubleshooting guide
 
 `disruptions.py` puts these together: when the cluster was harmed, and when it had recovered.

@@ -9,7 +9,7 @@ import pytest
 from pcmklog import __version__
 from pcmklog.cli.serve.tools import NAMES
 from pcmklog.cli.serve.worker import PAGE
-from pcmklog.report.privacy.identity.standins import lock_map
+from pcmklog.privacy.standins import lock_map
 from tests.support.diagnosis import CIB
 from tests.support.logs import bundle, text
 from tests.support.server import talk

@@ -6,7 +6,7 @@ from pcmklog import pipeline
 from pcmklog.cli.serve.tools import Tools
 from pcmklog.cli.serve.worker import PAGE, cut_page
 from pcmklog.model import PcmklogError
-from pcmklog.report.privacy.identity.standins import StandIns
+from pcmklog.privacy.standins import StandIns
 from pcmklog.report.privacy.secrets.masking import HIDDEN
 from tests.support.logs import bundle, text
 

@@ -4,7 +4,6 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report import json_view
-from pcmklog.report.data.assemble import strip_archive_suffixes
 from pcmklog.report.markdown import ticket
 from tests.corpus.scoring import off_screen
 from tests.support.consistency import list_contradictions
@@ -21,6 +20,10 @@ NEW_RULE = """from pcmklog.rule import rule
 def find(store):
     return iter(())
 """
+
+
+def strip_archive_suffixes(name):
+    return name.partition(".tar")[0]
 
 
 def read_golden(name, suffix):

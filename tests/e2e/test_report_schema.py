@@ -8,9 +8,9 @@ import pytest
 from jsonschema import Draft202012Validator
 
 from pcmklog.analyze import build_report
+from pcmklog.privacy.standins import StandIns
 from pcmklog.query.notes.parse import parse_notes
 from pcmklog.report import json_view
-from pcmklog.report.privacy.identity.standins import StandIns
 from tests.support.paths import ROOT, SAMPLES
 from tests.support.reports import examine_once, sample_report
 from tools.golden import GOLDEN

@@ -85,7 +85,7 @@ EXAMPLES = {
 
 @pytest.mark.parametrize("path", EXAMPLES)
 def test_exactly_one_parser_wants_a_file(path):
-    assert len([parser for parser in config.PARSERS if parser.wants(path, EXAMPLES[path])]) == 1
+    assert len([parser for parser in config.load_parsers() if parser.wants(path, EXAMPLES[path])]) == 1
 
 
 @pytest.mark.parametrize(

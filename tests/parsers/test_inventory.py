@@ -212,7 +212,7 @@ def test_the_clock_is_read_as_far_as_it_is_sure(path, data, found):
     ids=["empty", "NUL", "no UTF-8", "long line", "braces", "garbage"],
 )
 def test_a_hostile_inventory_gives_no_error(path, data):
-    assert not any(parser.settings(data).errors for parser in config.PARSERS if parser.wants(path, data))
+    assert not any(parser.settings(data).errors for parser in config.load_parsers() if parser.wants(path, data))
 
 
 def test_crm_report_keeps_the_environment_of_sbd_beside_the_logs():

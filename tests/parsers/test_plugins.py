@@ -1,4 +1,4 @@
-"""Format modules that users dropped into pcmklog/parsers keep working, and an ordinary log loads few parsers."""
+"""Format modules can be dropped into pcmklog/parsers, and an ordinary log loads few parsers."""
 
 import json
 import shutil
@@ -15,7 +15,7 @@ MODULES = {
     "shop_header": r"""
 import re
 from pcmklog.parsers._parts import HOST, PROGRAM
-from pcmklog.parsers.stamps import FACES
+from pcmklog.parsers.timestamps.stamps import FACES
 NAME, STAMP, ORDER = "shop", "iso", 99
 HEADER = re.compile(rb"shop~(?P<ts>[\dT:-]+)~" + HOST + PROGRAM)
 assert STAMP in FACES
@@ -23,12 +23,12 @@ assert STAMP in FACES
     "shop_reversed": r"""
 from pcmklog.parsers.records import Finder
 from pcmklog.parsers.sampling import chunks
-from pcmklog.parsers.times import read
+from pcmklog.parsers.timestamps.times import parse_time
 NAME, ORDER, BINARY, DATED = "reversed", 1, False, True
 def wants(head):
     return b"~pohs" in head
 def rewrite(blocks, when=None):
-    assert when and read(b"10:15:01") and Finder().find(b"no record") is None
+    assert when and parse_time(b"10:15:01") and Finder().find(b"no record") is None
     for block in chunks(blocks):
         yield b"".join(line[::-1] + b"\n" for line in block.split(b"\n")[:-1])
 def told(head, when):

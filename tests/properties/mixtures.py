@@ -32,9 +32,9 @@ from pcmklog import analyze, report
 from pcmklog.database import internal_errors
 from pcmklog.model import Given, PcmklogError
 from pcmklog.parsers.headers import formats
+from pcmklog.privacy.standins import StandIns
 from pcmklog.query import timeline
 from pcmklog.query.timeline import rawlines
-from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.timeline import Wanted
 from tests.support.duckdb_pool import reuse_instances
 from tests.support.formats import logs

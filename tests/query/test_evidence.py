@@ -10,9 +10,9 @@ from pcmklog import analyze
 from pcmklog.incidents.leads.collect import Leads
 from pcmklog.incidents.leads.focus import focus_on_span
 from pcmklog.model import PcmklogError
+from pcmklog.privacy.standins import StandIns
 from pcmklog.query.evidence.text import LISTS, SMALLEST, render_evidence
 from pcmklog.report import render
-from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.timeline import Wanted
 from tests.support.aging import make_old
 from tests.support.diagnosis import CIB

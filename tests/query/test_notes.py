@@ -8,6 +8,7 @@ import pytest
 
 from pcmklog import analyze, pipeline
 from pcmklog.model import PcmklogError
+from pcmklog.privacy.standins import StandIns
 from pcmklog.query.notes.citations import Quotation
 from pcmklog.query.notes.conclude import conclude_notes
 from pcmklog.query.notes.draft import write_draft, write_prompt
@@ -15,7 +16,6 @@ from pcmklog.query.notes.parse import MAX_BYTES, parse_notes, read_notes
 from pcmklog.report import render
 from pcmklog.report.notes.anchors import resolve_heading, write_heading
 from pcmklog.report.privacy.identity.restore import restore_names
-from pcmklog.report.privacy.identity.standins import StandIns
 from tests.support.documents import fold
 from tests.support.logs import bundle, text
 from tests.support.paths import SAMPLES

@@ -12,11 +12,11 @@ from pcmklog import analyze
 from pcmklog.ingest.files import read
 from pcmklog.model import PcmklogError
 from pcmklog.pipeline import examine
+from pcmklog.privacy.standins import StandIns
 from pcmklog.query.show.alignment import list_changes
 from pcmklog.query.show.answer import show_place
 from pcmklog.query.show.output import render_json, render_text
 from pcmklog.query.show.reader import FileReader
-from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.privacy.secrets.masking import HIDDEN
 from tests.support.diagnosis import line, start
 from tests.support.paths import SAMPLES

@@ -27,7 +27,7 @@ def done(root):
 
 @pytest.mark.slow
 def test_a_finding_has_one_number_in_all_views(done):
-    report = analyze.told(done)
+    report = analyze.build_report(done)
     titles = {finding["id"]: finding["title"] for finding in report["findings"]}
     codes = {finding["id"]: finding["code"] for finding in report["findings"]}
     assert len(codes) > 5

@@ -5,11 +5,11 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.ingest.time.line_order import LoggedLines
+from pcmklog.privacy.standins import StandIns
 from pcmklog.report import render
 from pcmklog.report.data.lines import selection
 from pcmklog.report.data.lines.messages import find_originals
 from pcmklog.report.html.time_scale import TimeScale
-from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.state.config.edit_wording import write_diff
 from pcmklog.state.config.updates.edit import Edit
 from tests.support.page import FENCED, LATE_DATABASE

@@ -8,11 +8,11 @@ import pytest
 
 from pcmklog.analyze import analyze, build_report
 from pcmklog.pipeline import examine
+from pcmklog.privacy.standins import StandIns
 from pcmklog.report import render
 from pcmklog.report.data.lines import selection
 from pcmklog.report.html import embedded_lines
 from pcmklog.report.html import page as html
-from pcmklog.report.privacy.identity.standins import StandIns
 from tests.support.diagnosis import BOUND, line, start
 from tests.support.reports import unpack_lines, with_embedded_lines
 

@@ -6,9 +6,9 @@ import re
 import pytest
 
 from pcmklog.analyze import analyze
+from pcmklog.privacy.standins import StandIns
 from pcmklog.report import render
 from pcmklog.report.html.sequence_charts import MAX_PLAIN
-from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.sequences.listing import MAX_ON_PAGE, select_sequences
 from tests.support.chart_invariants import list_rows
 from tests.support.page import LATE_DATABASE, analyze_sample, render_sample

@@ -13,11 +13,11 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import Found, NothingStandsOut
 from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.pipeline import examine
+from pcmklog.privacy.standins import StandIns
 from pcmklog.report import render
 from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.keys.overview import MAX_ROWS, build_overview
 from pcmklog.report.narrative.plain import PlainNarrative
-from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.state.disruptions import Recovery
 from pcmklog.state.fact import UNKNOWN, Fact
 from tests.support.diagnosis import BOUND, CIB, line, report_of, start

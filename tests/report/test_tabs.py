@@ -6,6 +6,7 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.pipeline import explain
+from pcmklog.query.choice import choose_window
 from pcmklog.query.page.tabs import collect_tabs
 from pcmklog.report import render
 from pcmklog.report.data.settings_matrix import list_settings
@@ -126,7 +127,8 @@ def test_outages_and_fencing_are_the_last_events_to_give_way(tmp_path, monkeypat
 
 def test_a_report_on_a_time_range_has_the_events_of_that_range(tmp_path):
     wanted = Wanted(since="2026-11-02 10:04:00", until="2026-11-02 10:08:00")
-    tabs = read_tabs(examine_shop(tmp_path, *FAILED, *FAILOVER).apply_time_range(wanted))
+    done = examine_shop(tmp_path, *FAILED, *FAILOVER)
+    tabs = read_tabs(done.keep_window(choose_window(done, wanted, None, None)))
     assert [outage["target"] for outage in tabs["services"][0]["outages"]] == ["n2"]
     assert "monitor-failed" not in {row["kind"] for row in tabs["events"]}
 

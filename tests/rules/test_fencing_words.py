@@ -1,6 +1,5 @@
 """Findings about fencing name who asked for it and what the device answered."""
 
-from pcmklog.report.config_changes import describe_author
 from tests.support.few_lines import titles
 from tests.support.paths import ROOT
 from tests.support.reports import sample_report
@@ -22,11 +21,6 @@ def test_the_error_of_a_plugin_is_the_reason_that_its_device_failed(tmp_path):
         "stonith-ng: [4]: notice: log_operation: Operation 'monitor' [7] for device 'st' returned: -2",
     )
     assert "/root/key: No such file or directory" in found["FEN608"]
-
-
-def test_a_change_without_a_user_has_no_by():
-    assert describe_author({"node": "web-1"}) == "changed on web-1"
-    assert describe_author({"user": "root", "tool": "cibadmin"}) == "changed by root with cibadmin"
 
 
 def test_nodes_that_needed_fencing_at_different_times_do_not_share_one_time():

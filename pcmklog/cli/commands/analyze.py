@@ -205,7 +205,7 @@ def _choose_note_options(notes: Path | None, bundles: list[Path], reading: ReadO
         raise PcmklogError("Standard input can have either the bundle or the notes, not both.")
     if not (notes and reading.names) or reading.redact:
         return {"notes": notes}
-    from pcmklog.report.privacy.identity import standins
+    from pcmklog.privacy import standins
 
     if not reading.names.exists():
         raise PcmklogError(f"The map {reading.names} does not exist.")

@@ -52,8 +52,8 @@ def redact(
     with report_errors(debug=reading.debug):
         from pcmklog.analyze import load
         from pcmklog.database.saved import is_saved_database
+        from pcmklog.privacy import standins
         from pcmklog.report.privacy.copy import archive
-        from pcmklog.report.privacy.identity import standins
         from pcmklog.report.privacy.redaction import Redaction
         from pcmklog.store import Store
 

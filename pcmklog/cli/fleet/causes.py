@@ -22,11 +22,6 @@ from pcmklog.report.notes.note_types import CaseNotes
 UNMANAGED = (("MEM414", "in-maintenance"), ("MEM414", "unmanaged"))  # states that are their own cause, without a claim
 
 
-def build_tables(done: Examined) -> Tables:
-    """Return the masked rows of a bundle; it has `case_notes` if the analysis has notes."""
-    return build_tables_and_report(done)[0]
-
-
 def build_tables_and_report(done: Examined) -> tuple[Tables, Report]:
     """Return the masked rows of a bundle, and the report that they are taken from."""
     done = explain(done)

@@ -66,7 +66,7 @@ class _Session:
         self._tools: Tools | None = None
 
     def answer(self, name: str, page: int, arguments: Mapping[str, object]) -> Answer:
-        from pcmklog.report.privacy.identity import standins
+        from pcmklog.privacy import standins
         from pcmklog.words import shown_in
 
         with standins.lock_map(self._names), shown_in(self._done.store.zone):

@@ -180,7 +180,6 @@ class NoOutage(Claim):
     unplaced: tuple[str, ...] = ()  # the services that the CIB shows without a place
     effect: str = ""
     down_meanwhile: tuple[str, ...] = ()
-    has_moves: bool = False
     absences: tuple[Absence, ...] = ()  # with which it began
     started_by_hand: tuple[str, ...] = ()  # the nodes of those that a command ended
     owners: tuple[str, ...] = ()  # the incidents that have all those outages

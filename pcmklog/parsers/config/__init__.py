@@ -91,7 +91,7 @@ def is_backup_name(name: str) -> bool:
 
 
 def load_parsers() -> tuple[ConfigParser, ...]:
-    """Import and return all parsers of configuration files; they are also offered as `PARSERS`."""
+    """Import and return all parsers of configuration files."""
     return tuple(parser for name in _list_modules() for parser in _load_parsers(name))
 
 
@@ -141,9 +141,3 @@ def _begins_a_line(text: bytes, mark: bytes) -> int:
                 return start
         at = text.find(mark, at + 1)
     return -1
-
-
-def __getattr__(name: str) -> tuple[ConfigParser, ...]:
-    if name == "PARSERS":
-        return load_parsers()
-    raise AttributeError(f"module {__name__!r} has no attribute {name!r}")

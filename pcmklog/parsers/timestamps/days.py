@@ -7,9 +7,6 @@ from datetime import UTC, date, datetime, timedelta
 
 from pcmklog.parsers.timestamps.times import DAY_FIRST, MONTH_FIRST, YEAR_FIRST, Time
 
-MONTHS = 12
-Numbers = tuple[int, int, int]
-
 
 def get_day(when: float | None) -> tuple[int, int, int]:
     """Return the UTC day of a time in seconds since 1970; today without one."""

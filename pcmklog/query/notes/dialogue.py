@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from pcmklog.model import PcmklogError
+from pcmklog.privacy.standins import StandIns
 from pcmklog.query.examined import Examined
 from pcmklog.query.notes.conclude import conclude_notes
 from pcmklog.query.notes.labels import MODEL_AUTHOR, split_label
@@ -15,7 +16,6 @@ from pcmklog.query.notes.parse import Section, parse_notes
 from pcmklog.report.facts import Report
 from pcmklog.report.notes.note_phrases import is_open
 from pcmklog.report.privacy.identity.restore import restore_names
-from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.wording import escape_controls
 from pcmklog.words import shown_in
 

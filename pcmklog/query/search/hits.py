@@ -7,12 +7,12 @@ from itertools import chain, islice
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.privacy.standins import StandIns
 from pcmklog.query.line_copies import TIME_AND_HOST, CopyCounter
 from pcmklog.query.search.candidates import Candidate, CandidateFinder
 from pcmklog.query.search.sieve import Sieve, fold_text
 from pcmklog.query.show.files import list_files
 from pcmklog.query.show.reader import FileReader
-from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.privacy.secrets.known_values import fold_case
 from pcmklog.report.wording import LOG_LINE, flatten_text, shorten

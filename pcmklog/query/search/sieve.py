@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from pcmklog.report.privacy.identity.standins import NAMED, StandIns
+from pcmklog.privacy.standins import NAMED, StandIns
 from pcmklog.report.privacy.secrets.encodings import decode_audit_fields
 from pcmklog.report.privacy.secrets.known_values import fold_case
 from pcmklog.report.privacy.secrets.masking import HIDDEN

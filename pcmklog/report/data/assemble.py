@@ -6,7 +6,6 @@ from collections.abc import Callable, Mapping, Sequence
 from contextlib import nullcontext
 from functools import partial
 from math import inf
-from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, cast
 
 from pcmklog import __version__
@@ -564,11 +563,3 @@ def _speakers(roles: set[str]) -> str:
     names = ["Pacemaker" if len(of_pacemaker) > 1 else SPEAKERS.get(role, f"the {role}") for role in of_pacemaker[:1]]
     names += [SPEAKERS[role] for role in ("messaging", "") if role in roles]
     return " or ".join(names)
-
-
-def strip_archive_suffixes(name: str) -> str:
-    """Return a bundle's name without archive suffixes, for naming report files."""
-    plain = PurePosixPath(name).name
-    for ending in (".gz", ".bz2", ".xz", ".zst", ".tgz", ".tbz", ".txz", ".tar", ".zip"):
-        plain = plain.removesuffix(ending)
-    return plain or "report"

@@ -7,11 +7,11 @@ from ipaddress import IPv4Address, IPv6Address
 from itertools import accumulate
 from typing import Literal
 
+from pcmklog.privacy.standins import StandIns
 from pcmklog.report.privacy.identity.free_text import DOTTED, name_owner
 from pcmklog.report.privacy.identity.names import collect_names, find_bundle_labels
 from pcmklog.report.privacy.identity.ordinary import is_known_term, is_ordinary_word, is_system_user
 from pcmklog.report.privacy.identity.replace import WordReplacer
-from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.privacy.secrets.bundle_secrets import collect_secrets
 from pcmklog.report.privacy.secrets.encodings import decode_audit_fields, rewrite_audit_fields
 from pcmklog.report.privacy.secrets.masking import Masker

@@ -29,10 +29,10 @@ import re
 from collections.abc import Iterator
 from dataclasses import replace
 
+from pcmklog.detectors.status import AFTER_FACTS, status_candidate, status_finding
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
-from pcmklog.rules.engine.status import AFTER_FACTS, status_candidate, status_finding
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.logs.service_logs import select_service_logs
 from pcmklog.state.renames import list_node_renames

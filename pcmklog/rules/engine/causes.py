@@ -130,7 +130,6 @@ class Graph(NamedTuple):
     failed_recoveries: tuple[str, ...]
     retried: tuple[str, ...]
     automatic_stops: tuple[str, ...]
-    of_setup: tuple[str, ...]
     of_startups: tuple[str, ...]
     of_stack: tuple[str, ...]
     barring_start: tuple[str, ...]

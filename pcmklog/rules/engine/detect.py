@@ -14,6 +14,7 @@ from contextlib import AbstractContextManager
 from dataclasses import replace
 
 from pcmklog.database.internal_errors import contain_errors
+from pcmklog.detectors.status import status_facts
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
 from pcmklog.model import Event, Finding, Line, Note
 from pcmklog.rule import Rule
@@ -27,7 +28,6 @@ from pcmklog.rules.engine.limit import MAX_LISTED, MAX_OF_RULE, limit_findings
 from pcmklog.rules.engine.lines import MAX_PASTE_LINES, InputSize, applies_to, classify_input, detect_lines
 from pcmklog.rules.engine.merge import AcceptedFindings, attach_repeated_errors
 from pcmklog.rules.engine.planned_work import demote_planned_work
-from pcmklog.rules.engine.status import status_facts
 from pcmklog.rules.engine.tables import LineEntry
 from pcmklog.rules.engine.titles import date_other_days
 from pcmklog.rules.known.lines import explain_harmless_lines

@@ -8,10 +8,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Literal
 
+from pcmklog.detectors.status import CONFIDENCE, facts_about, status_candidate
 from pcmklog.model import Finding
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.general_advice import load_general_advice
-from pcmklog.rules.engine.status import CONFIDENCE, facts_about, status_candidate
 from pcmklog.store import Store
 from pcmklog.words import full_stop
 

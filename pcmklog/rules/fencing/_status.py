@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from pcmklog.detectors.status import DAY_S, facts_about, status_candidate
 from pcmklog.model import Finding
 from pcmklog.rules.engine.candidates import Candidate
-from pcmklog.rules.engine.status import DAY_S, facts_about, status_candidate
 from pcmklog.state.status.status_facts import Stated
 from pcmklog.store import Store
 

@@ -25,12 +25,12 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
+from pcmklog.detectors.status import facts_about, status_candidate, status_finding
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
-from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.fencing._power import PowerFailure, find_power_failure
 from pcmklog.rules.fencing._status import is_being_fenced, make_history_candidate, name_executioner, name_target

@@ -22,11 +22,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
+from pcmklog.detectors.status import facts_about, status_candidate, status_finding
 from pcmklog.model import Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
-from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.engine.unread_actions import detect_unread_actions
 from pcmklog.rules.fencing._status import is_being_fenced, make_history_candidate, name_executioner, name_target

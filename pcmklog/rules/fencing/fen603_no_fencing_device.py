@@ -28,11 +28,11 @@ from itertools import compress
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.detectors.status import AFTER_FACTS, status_candidate, status_finding
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
-from pcmklog.rules.engine.status import AFTER_FACTS, status_candidate, status_finding
 from pcmklog.rules.resources._operations import group_episodes
 from pcmklog.rules.resources.rsc810_resource_not_running import find_stopped_resources
 from pcmklog.state.config.properties import REACTION_S, prove_fencing_disabled, was_fencing_ever_disabled

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
+from pcmklog.detectors.status import LAST, NORMAL, facts_about, status_candidate, status_finding
 from pcmklog.rules.engine.candidates import Candidate
-from pcmklog.rules.engine.status import LAST, NORMAL, facts_about, status_candidate, status_finding
 from pcmklog.state.divergence.exits import find_daemon_by_unit
 from pcmklog.state.status.status_facts import Stated
 from pcmklog.store import Store

@@ -39,10 +39,10 @@ from math import inf
 
 from pcmklog.database.near import TimeIndex, has_time_between, index_by_time
 from pcmklog.database.rows import make_row
+from pcmklog.detectors.status import facts_about, status_candidate, status_finding
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
-from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
 from pcmklog.rules.engine.titles import add_recovery
 from pcmklog.rules.membership._heartbeat_links import find_dead_links, find_isolated_nodes
 from pcmklog.state.disruptions import find_disruptions

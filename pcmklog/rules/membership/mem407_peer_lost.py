@@ -29,12 +29,12 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from pcmklog.database.near import index_by_time
+from pcmklog.detectors.status import facts_about, status_candidate, status_finding
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
-from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
 from pcmklog.state.membership.heartbeat import was_never_seen, was_taken_over
 from pcmklog.state.membership.member_losses import (
     FOREVER,

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
+from pcmklog.detectors.status import FIRST, status_candidate, status_finding
 from pcmklog.rules.engine.candidates import Candidate
-from pcmklog.rules.engine.status import FIRST, status_candidate, status_finding
 from pcmklog.state.status.status_facts import group_by_snapshot, has_dated_logs
 from pcmklog.store import Store
 

@@ -35,12 +35,12 @@ from math import inf
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import index_by_time
+from pcmklog.detectors.status import FIRST, facts_about, status_candidate, status_finding
 from pcmklog.ingest.files.excerpts import is_excerpt, is_paste
 from pcmklog.model import EFFECT_AT, IS_OVER, Finding
 from pcmklog.parsers import daemons
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
-from pcmklog.rules.engine.status import FIRST, facts_about, status_candidate, status_finding
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.forks._endings import split_series
 from pcmklog.rules.forks._failed_units import detect_failed_units

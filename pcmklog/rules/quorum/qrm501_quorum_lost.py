@@ -24,11 +24,11 @@ from math import inf
 
 from pcmklog.database.near import index_by_time
 from pcmklog.database.rows import coalesce, make_row
+from pcmklog.detectors.status import facts_about, status_candidate, status_finding
 from pcmklog.model import Event, Finding
 from pcmklog.parsers.daemons import get_family
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
-from pcmklog.rules.engine.status import facts_about, status_candidate, status_finding
 from pcmklog.state.config.properties import find_change
 from pcmklog.state.membership.member_losses import PlannedStops, list_unexpected_losses
 from pcmklog.state.membership.members import map_node_ids

@@ -31,10 +31,10 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
 from pcmklog.database.near import TimeIndex
+from pcmklog.detectors.status import FIRST, facts_about, status_candidate, status_finding
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
-from pcmklog.rules.engine.status import FIRST, facts_about, status_candidate, status_finding
 from pcmklog.state.episodes import group_episodes
 from pcmklog.state.membership.device_votes import MissingVote, list_missing_votes
 from pcmklog.state.membership.member_losses import PlannedStops

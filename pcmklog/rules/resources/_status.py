@@ -5,9 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 
-from pcmklog.model import Finding
-from pcmklog.rules.engine.candidates import Candidate
-from pcmklog.rules.engine.status import (
+from pcmklog.detectors.status import (
     CONFIDENCE,
     FIRST,
     capitalize,
@@ -16,6 +14,8 @@ from pcmklog.rules.engine.status import (
     status_candidate,
     status_finding,
 )
+from pcmklog.model import Finding
+from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.resources._operations import (
     EPISODE,

@@ -28,11 +28,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pcmklog.detectors.status import AFTER_FACTS, facts_about, status_candidate, status_finding
 from pcmklog.model import Event, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.limit import MAX_REPEATS
-from pcmklog.rules.engine.status import AFTER_FACTS, facts_about, status_candidate, status_finding
 from pcmklog.rules.resources._drbd import name_volume
 from pcmklog.state.status.status_facts import Stated
 from pcmklog.store import Store

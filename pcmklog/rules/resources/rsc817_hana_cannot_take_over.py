@@ -28,9 +28,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from pcmklog.detectors.status import capitalize
 from pcmklog.model import Finding
 from pcmklog.rule import rule
-from pcmklog.rules.engine.status import capitalize
 from pcmklog.state.hana.barriers import Barrier, find_contradiction, judge_secondaries
 from pcmklog.state.hana.own_view import OwnView, list_own_views
 from pcmklog.state.hana.sites import Obstacle

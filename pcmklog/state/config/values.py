@@ -46,8 +46,7 @@ class ValueChange(NamedTuple):
     A value that only contains secrets, such as a list of options, has `HIDDEN` instead of each.
     `owner` is the resource or node, and empty for the cluster.  `new` is None if the value was removed.  `old` is None
     if it is not known, or if there was none: then `is_added` is set.  Of an operation, `name` is the attribute
-    (`timeout`) and `operation` the action (`monitor`).  `is_meta` says that the value is for Pacemaker, not for the
-    agent: a meta attribute, an attribute of an operation, or a default for either.
+    (`timeout`) and `operation` the action (`monitor`).
     """
 
     owner: str
@@ -55,7 +54,6 @@ class ValueChange(NamedTuple):
     old: str | None
     new: str | None
     element_id: str
-    is_meta: bool = False
     kind: Kind = "parameter"
     operation: str = ""
     is_added: bool = False
@@ -89,7 +87,6 @@ def read_values(edit: Edit, nodes: Mapping[str, str]) -> Iterator[ValueChange]:
     old, is_gone = edit.old or {}, edit.how in ("removed", "unset")
     tags = {tag for tag, _ in edit.steps}
     kind: Kind = next((kind for tag, kind in KINDS.items() if tag in tags), "parameter")
-    is_meta = kind in ("meta", "operation", "resource default", "operation default")
     label = name_element(edit)
     for attribute in (old if edit.how == "removed" else edit.values) or ("value",) * (edit.tag == "nvpair"):
         before, now = old.get(attribute), None if is_gone else edit.values.get(attribute)
@@ -102,7 +99,7 @@ def read_values(edit: Edit, nodes: Mapping[str, str]) -> Iterator[ValueChange]:
             before, now = (None if value is None else HIDDEN for value in (before, now))
         else:
             before, now = _hide_secrets(name, before, now)
-        yield ValueChange(find_owner(edit, nodes), name, before, now, edit.id, is_meta, kind, operation, is_added)
+        yield ValueChange(find_owner(edit, nodes), name, before, now, edit.id, kind, operation, is_added)
 
 
 def hide_value(name: str, value: str) -> str:

@@ -130,10 +130,6 @@ class ServiceHistory:
         """Return the nodes that ran a resource before a time, or since an unknown one."""
         return [run.node for run in self.runs.get(name, ()) if run.since is None or run.since < before]
 
-    def find_first_stop(self, name: str) -> float:
-        """Return when the first stop ended, which shows that a resource was active before; inf without one."""
-        return next((row.ts for row in self.results.get(name, ()) if row.task == "stop"), inf)
-
     def find_place(self, name: str, at: float) -> Place:
         """Return where a resource ran at a time by the logs alone."""
         runs = [run for run in self.runs.get(name, ()) if run.covers(at)]

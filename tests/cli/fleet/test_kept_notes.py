@@ -11,7 +11,7 @@ from copy import deepcopy
 import pytest
 
 from pcmklog.cli.fleet.archive import Archive, fetch_rows
-from pcmklog.cli.fleet.causes import build_tables
+from pcmklog.cli.fleet.causes import build_tables_and_report
 from pcmklog.cli.fleet.cited_lines import find_similar_lines
 from pcmklog.cli.fleet.like import find_similar_incidents, format_similar_incidents
 from pcmklog.cli.fleet.note_files import attach_adjacent_notes, attach_named_notes
@@ -46,7 +46,11 @@ def certificate():
     """The analysis of a missing certificate, and its rows without and with notes."""
     done = examine([ROOT / "sample_logs/bundles/corosync3-missing-certificate.tar.xz"])
     with closing(done.store):
-        yield done, build_tables(done), build_tables(done._replace(notes=parse_notes(NOTES)))
+        yield (
+            done,
+            build_tables_and_report(done)[0],
+            build_tables_and_report(done._replace(notes=parse_notes(NOTES)))[0],
+        )
 
 
 @pytest.fixture(scope="module")

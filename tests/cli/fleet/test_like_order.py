@@ -6,7 +6,7 @@ from copy import deepcopy
 import pytest
 
 from pcmklog.cli.fleet.archive import Archive
-from pcmklog.cli.fleet.causes import build_tables
+from pcmklog.cli.fleet.causes import build_tables_and_report
 from pcmklog.cli.fleet.like import find_similar_incidents, format_similar_incidents
 from pcmklog.cli.fleet.rows import add_bundle_id
 from pcmklog.pipeline import examine
@@ -26,9 +26,11 @@ def twice(tmp_path_factory):
 @pytest.mark.slow
 @pytest.mark.parametrize("noted", ["i1", "i2"])
 def test_of_equally_like_incidents_the_one_with_notes_is_shown(twice, noted, tmp_path):
-    plain = build_tables(twice)
+    plain = build_tables_and_report(twice)[0]
     archive = Archive.made(tmp_path)
-    with_notes = build_tables(twice._replace(notes=parse_notes(f"## {noted}\nCause: The disk was full.\n")))
+    with_notes = build_tables_and_report(twice._replace(notes=parse_notes(f"## {noted}\nCause: The disk was full.\n")))[
+        0
+    ]
     for name, tables in (("a", deepcopy(plain)), ("b", with_notes)):
         tables["bundles"][0]["name"] = name
         archive.add(add_bundle_id(name, tables), "2026-12")

@@ -9,7 +9,7 @@ from threading import Barrier
 
 import pytest
 
-from pcmklog.analyze import analyze, answers, examine, lines, timeline, told, transitions, whois
+from pcmklog.analyze import analyze, answers, build_report, examine, lines, timeline, transitions, whois
 from pcmklog.model import Given
 from pcmklog.query import profiles
 from pcmklog.query import timeline as timelines
@@ -97,7 +97,7 @@ PLANNED = """\
 2026-03-04T10:00:05+00:00 elm pacemaker-schedulerd[8]:  notice: Calculated transition 4, saving inputs in pe-input-9.bz2
 """
 VIEWS = {
-    "report": (examine, (), lambda done: render(told(done), "text")),
+    "report": (examine, (), lambda done: render(build_report(done), "text")),
     "timeline": (timeline, (Wanted(),), lambda found: timelines.render(found, "text")),
     "lines": (lines, (Wanted(),), lambda found: "".join(rawlines.render(found))),
     "whois": (whois, ("f1",), lambda found: profiles.render_text(found, 100)),

@@ -3,7 +3,7 @@
 import pytest
 
 from pcmklog.pipeline import examine
-from pcmklog.report.privacy.identity.standins import StandIns
+from pcmklog.privacy.standins import StandIns
 from pcmklog.report.privacy.redaction import Redaction
 from tests.support.diagnosis import line, start
 from tests.support.logs import bundle

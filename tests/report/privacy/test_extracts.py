@@ -3,8 +3,8 @@
 import pytest
 
 from pcmklog.pipeline import examine
+from pcmklog.privacy.standins import StandIns
 from pcmklog.report.privacy.copy.archive import write_redacted_copy
-from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.privacy.redaction import Redaction
 from pcmklog.state.host.boots.unit_order import PACEMAKER, get_unit_order
 from pcmklog.state.host.collected.accounts import read_account_ids

@@ -5,9 +5,9 @@ import re
 import pytest
 
 from pcmklog.pipeline import examine
+from pcmklog.privacy.standins import StandIns
 from pcmklog.report.privacy.identity.parameters import extract_names, find_parameters
 from pcmklog.report.privacy.identity.restore import restore_names
-from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.privacy.redaction import Redaction
 
 NAMED = (

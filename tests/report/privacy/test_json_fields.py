@@ -7,7 +7,7 @@ import json
 import pytest
 
 from pcmklog.analyze import answers
-from pcmklog.report.privacy.identity.standins import StandIns
+from pcmklog.privacy.standins import StandIns
 from pcmklog.report.privacy.secrets.masking import HIDDEN
 
 pytestmark = pytest.mark.slow

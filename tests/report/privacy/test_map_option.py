@@ -8,7 +8,7 @@ import sys
 
 import pytest
 
-from pcmklog.report.privacy.identity import standins
+from pcmklog.privacy import standins
 
 LOG = """\
 Nov 22 07:00:00 erpdb1 pacemakerd[70]:   notice: Starting Pacemaker 2.0.4

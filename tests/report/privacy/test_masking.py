@@ -8,7 +8,7 @@ import tarfile
 import pytest
 
 from pcmklog.pipeline import examine
-from pcmklog.report.privacy.identity.standins import StandIns
+from pcmklog.privacy.standins import StandIns
 from pcmklog.report.privacy.redaction import Redaction
 from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.report.privacy.secrets.masking import HIDDEN, masked

@@ -9,8 +9,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from pcmklog.privacy.standins import StandIns
 from pcmklog.report.privacy.identity.replace import WordReplacer
-from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.privacy.secrets.masking import HIDDEN, extract_secrets, masked
 
 pytestmark = pytest.mark.slow

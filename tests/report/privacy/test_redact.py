@@ -13,11 +13,11 @@ from string import digits
 
 import pytest
 
-from pcmklog.analyze import answers, shown, whois
+from pcmklog.analyze import answers, make_redactor, whois
 from pcmklog.bundle import open_bundle
 from pcmklog.pipeline import examine
+from pcmklog.privacy import standins
 from pcmklog.report.privacy.copy import archive
-from pcmklog.report.privacy.identity import standins
 from pcmklog.report.privacy.redaction import Redaction
 from tests.support.paths import ROOT, corpus_folder
 from tests.support.reports import with_embedded_lines
@@ -205,6 +205,6 @@ def test_other_views_can_be_redacted(bundle, run, command):
 
 def test_names_of_a_report_are_no_names_of_the_customer(bundle):
     done = examine([bundle])
-    clean = shown(done, secrets=False, redact=standins.StandIns({"node": {"title": "node7"}}))
+    clean = make_redactor(done, secrets=False, redact=standins.StandIns({"node": {"title": "node7"}}))
     assert clean({"title": "title erpdb2", "at": 1}) == {"title": "node7 node2", "at": 1}
     assert clean({"path": "x", "values": {"title": "1", "CLUSTER": "2"}})["values"] == {"node7": "1", "CLUSTER": "2"}

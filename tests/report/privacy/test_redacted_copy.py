@@ -15,8 +15,8 @@ import pytest
 
 from pcmklog.model import PcmklogError
 from pcmklog.pipeline import examine
+from pcmklog.privacy import standins
 from pcmklog.report.privacy.copy import archive
-from pcmklog.report.privacy.identity import standins
 from pcmklog.report.privacy.redaction import Redaction
 from tests.support.paths import ROOT
 

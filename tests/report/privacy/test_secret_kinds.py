@@ -13,7 +13,7 @@ import pytest
 
 from pcmklog.analyze import analyze, make_redactor
 from pcmklog.pipeline import examine
-from pcmklog.report.privacy.identity.standins import StandIns
+from pcmklog.privacy.standins import StandIns
 from pcmklog.report.privacy.secrets.masking import HIDDEN, masked
 from tests.support.diagnosis import BOUND, CIB, line, start
 from tests.support.reports import with_embedded_lines, write_views

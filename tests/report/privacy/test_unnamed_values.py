@@ -6,8 +6,8 @@ import pytest
 
 from pcmklog.analyze import build_report
 from pcmklog.pipeline import examine
+from pcmklog.privacy.standins import StandIns
 from pcmklog.report.privacy.copy.archive import write_redacted_copy
-from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.privacy.redaction import Redaction
 from pcmklog.report.privacy.secrets.masking import HIDDEN, Masker, hide_spans, masked
 from pcmklog.state.host.peers.line_values import list_hidden_spans

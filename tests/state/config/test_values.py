@@ -47,7 +47,7 @@ def test_old_values_come_from_a_saved_cib_and_repeated_ones_are_no_change(tmp_pa
     assert change.values == (
         ValueChange("db", "port", "1", "2", "a"),
         ValueChange("db", "passwd", HIDDEN, HIDDEN, "c"),
-        ValueChange("db", "timeout", "20s", "5s", "m", is_meta=True, kind="operation", operation="monitor"),
+        ValueChange("db", "timeout", "20s", "5s", "m", kind="operation", operation="monitor"),
     )
     assert (change.owners, change.ids) == (("db", "node2"), ("a", "c", "m"))
     assert change.edits[0] == "resource db: port: 1 -> 2"
@@ -78,7 +78,7 @@ def test_values_of_added_elements_have_their_own_owners_and_are_remembered(tmp_p
     first, second, third = read_changes(loaded(tmp_path, log_updates({7: added, 8: under_another_id, 9: unknown})))
     assert first.values == (
         ValueChange("db", "port", None, "1", "a", is_added=True),
-        ValueChange("g", "target-role", None, "Stopped", "r", is_meta=True, kind="meta", is_added=True),
+        ValueChange("g", "target-role", None, "Stopped", "r", kind="meta", is_added=True),
     )
     assert second.values == (ValueChange("db", "port", "1", "3", "z"),)
     assert third.values == (ValueChange("db", "user", None, "pg", "p-user"), ValueChange("db", "port", "3", None, "z"))

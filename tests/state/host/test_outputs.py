@@ -7,8 +7,8 @@ import pytest
 
 from pcmklog.analyze import analyze, lines
 from pcmklog.pipeline import examine
+from pcmklog.privacy import standins
 from pcmklog.report.privacy.copy import archive
-from pcmklog.report.privacy.identity import standins
 from pcmklog.report.privacy.redaction import Redaction
 from pcmklog.timeline import Wanted
 from tests.support.diagnosis import line, report_of, said, start

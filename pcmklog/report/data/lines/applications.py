@@ -14,7 +14,7 @@ from pcmklog.bundle.files import SCHEDULER_INPUT
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.shapes.records import split_cut_header, split_known_header
 from pcmklog.model import Evidence, Section
-from pcmklog.parsers import daemons, tidy
+from pcmklog.parsers import clean_block, daemons
 from pcmklog.state.host.logs.service_logs import find_service_logs, find_undated_logs
 from pcmklog.state.host.logs.system_logs import AGENT_OUTPUT
 from pcmklog.store import Store, once
@@ -185,7 +185,7 @@ def _find_system_logs(store: Store) -> frozenset[str]:
 @lru_cache(4096)
 def _read_program(text: str) -> str | None:
     line = text.encode(errors="replace")
-    record = split_known_header(line) or split_known_header(tidy(line + b"\n")[:-1]) or split_cut_header(line)
+    record = split_known_header(line) or split_known_header(clean_block(line + b"\n")[:-1]) or split_cut_header(line)
     return record.program if record else None
 
 

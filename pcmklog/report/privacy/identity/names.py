@@ -10,10 +10,10 @@ from typing import NamedTuple
 from pcmklog.bundle import kinds
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.ingest.identity.nodes import COMMON
+from pcmklog.privacy.standins import find_standin_words
 from pcmklog.report.privacy.identity.free_text import find_free_names
 from pcmklog.report.privacy.identity.ordinary import is_known_term, is_ordinary_word, is_system_user
 from pcmklog.report.privacy.identity.parameters import extract_names, find_parameters
-from pcmklog.report.privacy.identity.standins import find_standin_words
 from pcmklog.report.privacy.secrets.bundle_secrets import collect_secrets, load_vocabulary
 from pcmklog.store import Store
 

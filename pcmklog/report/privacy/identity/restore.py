@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from pcmklog.privacy.standins import StandIns
 from pcmklog.report.privacy.identity.replace import WordReplacer
-from pcmklog.report.privacy.identity.standins import StandIns
 
 PREFIXES = ("network", "network6")  # kinds whose stand-ins are only the first part of an address
 

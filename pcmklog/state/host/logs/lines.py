@@ -8,7 +8,7 @@ from operator import attrgetter
 
 from pcmklog.ingest.shapes.records import Record, split_cut_header, split_known_header
 from pcmklog.model import Line
-from pcmklog.parsers import tidy
+from pcmklog.parsers import clean_block
 from pcmklog.state.host.logs.copied_services import map_copied_service_lines
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.logs.service_logs import ServiceLog, find_service_logs
@@ -99,7 +99,7 @@ def _read_record(store: Store, proof: Line) -> Record | None:
     if log := _map_service_logs(store).get(proof.source):
         return stamped[1] if (stamped := log.split(text)) else None
     raw = text.encode(errors="replace")
-    return split_known_header(raw) or split_known_header(tidy(raw + b"\n")[:-1]) or split_cut_header(raw)
+    return split_known_header(raw) or split_known_header(clean_block(raw + b"\n")[:-1]) or split_cut_header(raw)
 
 
 @once

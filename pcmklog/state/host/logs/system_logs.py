@@ -13,7 +13,7 @@ from pcmklog.ingest.files.markers import find_offsets
 from pcmklog.ingest.identity.nodes import EMPTY_HOSTS
 from pcmklog.ingest.shapes.records import Record, find_host, split_after_timestamp, split_cut_header, split_known_header
 from pcmklog.ingest.time.raw_lines import ChunkLines, find_chunks, unpack_records
-from pcmklog.parsers import tidy
+from pcmklog.parsers import clean_block
 from pcmklog.parsers.timestamps.finder import find_timestamp
 from pcmklog.state.host.logs.records import LogLine
 from pcmklog.state.host.logs.sieve import Sieve
@@ -115,7 +115,7 @@ class SplitChunk:
             return record
         if record := split_known_header(text, self._lines.chunk.format):
             return self._records.setdefault(rest, record) if rest else record
-        if record := split_known_header(tidy(text + b"\n")[:-1]) or split_cut_header(text):
+        if record := split_known_header(clean_block(text + b"\n")[:-1]) or split_cut_header(text):
             return record
         stamp = find_timestamp(line := text.decode(errors="replace"), self._lines.chunk.until)
         return split_after_timestamp(line, stamp, "") if stamp else None
