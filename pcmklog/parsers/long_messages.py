@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.parsers.trouble_words import ERROR_WORDS
 
 OOPS_HEADLINE = compile_lazily(
     r"kernel BUG at |\bBUG: (?!soft lockup)|Unable to handle kernel |general protection fault|WARNING: (?:CPU: |at /)"
@@ -26,12 +27,10 @@ TRACEBACK = compile_lazily(r"Traceback \(most recent call last\)")
 EXCEPTION = compile_lazily(r"(?:\w+\.)*[A-Z]\w*(?::\s|$)")
 USAGE = compile_lazily(r"(?i)\s*(?:usage\b|try .*--help|please use .*-h|options:)")
 USAGE_BEGINS = compile_lazily(r"(?i)(?:#011|\s)*usage:")  # syslog writes a tab as #011
-ERROR_WORDS = (
-    r"error|fatal|failed|cannot|can't|could ?no?.?t|unable to|not found|no such|denied|refused|timed out|invalid"
+TROUBLE = compile_lazily(
+    rf"(?i){ERROR_WORDS}|error|fatal|fail|unable|unknown|unrecogni[sz]ed|illegal|missing|requires|busy"
 )
-"""Words that report trouble wherever they stand."""
-TROUBLE = compile_lazily(rf"(?i){ERROR_WORDS}|fail|unable|unknown|unrecogni[sz]ed|illegal|missing|requires|busy")
-"""In the output of an operation, more words do."""
+"""The words that report trouble in the output of an operation."""
 COMPLAINT = compile_lazily(rf"(?i)ocf-exit-reason:|(?:[\w./-]+: .*?)?(?:{TROUBLE.pattern.removeprefix('(?i)')})(?!-)")
 """How a line begins that a program complains with; the prose of a usage text has such words anywhere."""
 

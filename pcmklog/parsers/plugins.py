@@ -24,7 +24,7 @@ from pcmklog.parsers.transform import Context, Stage, Transform, make_cleaner
 OWN_MODULES = frozenset(
     {
         "_parts", "chain", "explained", "headers", "lead", "named_fields", "plugins", "prechecks", "records",
-        "registry", "resource_names", "sampling", "sorting", "transform",
+        "registry", "resource_names", "sampling", "sorting", "transform", "trouble_words",
     }
 )  # fmt: skip
 CLEANER_ORDER = 100  # after those of the package

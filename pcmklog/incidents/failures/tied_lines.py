@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterable, Iterator
-from functools import lru_cache
+from functools import cache, lru_cache
 from math import inf
 
 from pcmklog.incidents.failures.agent_lines import is_of_agent
@@ -28,6 +28,7 @@ from pcmklog.parsers import daemons
 from pcmklog.parsers.cleanup.nul_bytes import is_cut_repeat
 from pcmklog.parsers.long_messages import COMPLAINT, USAGE_BEGINS
 from pcmklog.parsers.software.facts import clear_with_user_software
+from pcmklog.parsers.trouble_words import ERROR_WORDS
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.resources.agent_output import find_first_error, is_noise
 from pcmklog.state.status.pasted import drop_status_lines
@@ -87,8 +88,13 @@ def is_warning(line: LogLine) -> bool:
 def has_trouble_word(message: str) -> bool:
     """Return whether a message has a word for trouble, or a class of errors."""
     plain = load_vocabulary("harmless").sub("", message)
-    trouble = load_vocabulary("trouble", re.NOFLAG)  # several times as quick as ignoring the case
-    return trouble.search(plain.lower()) is not None or classify_reason(plain) is not None
+    return _compile_trouble().search(plain.lower()) is not None or classify_reason(plain) is not None
+
+
+@cache
+def _compile_trouble() -> re.Pattern[str]:
+    """Return the pattern for a text in lower case, which is several times as quick as ignoring the case."""
+    return re.compile(f"{ERROR_WORDS}|{load_vocabulary('trouble').pattern}")
 
 
 def is_quoted(line: LogLine, told: Collection[str]) -> bool:

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.explained import has_only_examples
-from pcmklog.parsers.long_messages import ERROR_WORDS
+from pcmklog.parsers.trouble_words import ERROR_WORDS
 
 COMMANDS = (
     r"pcs [a-z]+|crm (?:-\S+ )*(?:conf|status|res|node|cluster|ra\b)\w*|crm_[a-z]+|cibadmin|stonith_admin"

@@ -10,12 +10,13 @@ are everywhere.
 from __future__ import annotations
 
 from pcmklog.common.lazy_regex import compile_lazily
+from pcmklog.parsers.trouble_words import ERROR_WORDS
 
 FAILS = compile_lazily(
-    rb"(?i)\bfail|error|\b(?:can ?not|can't|could not|couldn't|unable|did(?: not|n't)|refus|denied|no such|missing)"
-    rb"|\btimed?.?out\b|\bnot (?:found|allowed|permitted|supported|respond|running|available|consistent|satisfy)"
+    rf"(?i){ERROR_WORDS}".encode() + rb"|\bfail|error|\b(?:can not|unable|did(?: not|n't)|refus|missing)"
+    rb"|\btimed?.?out\b|\bnot (?:allowed|permitted|supported|respond|running|available|consistent|satisfy)"
     rb"|\bnot (?:online|detected|accessible|executable|mounted on)\b|\baddress collision\b|\bno link on\b"
-    rb"|\b(?:unexpected|invalid|abort|lost|broken|corrupt|mismatch|unreachable|giving up|out of mem|expired|unknown)"
+    rb"|\b(?:unexpected|abort|lost|broken|corrupt|mismatch|unreachable|giving up|out of mem|expired|unknown)"
     rb"|\btoo (?:small|big|large|old|long|short)\b|\bno (?:space|quorum|response|route|connection|memory|mem)\b"
     rb"|\b(?:not specified|not provided|not initialized|not valid|at least one of|must be|does(?: not|n't) exist)\b"
     rb"|\blocked\b|\b(?:got|by) signal\b|\bsize clipped\b|\btruncat|\bwithout access\b"

@@ -37,7 +37,7 @@ from pcmklog.rules.known.matching import Proof, Record
 from pcmklog.rules.known.speakers import name_speaker
 from pcmklog.rules.known.table import Problem
 from pcmklog.rules.known.wording import locate_wording
-from pcmklog.state.resources.complaints import ERROR_WORDS, is_reported_stopped
+from pcmklog.state.resources.complaints import FAILURE_WORDS, is_reported_stopped
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, PLACEHOLDER, clock
 
@@ -155,7 +155,7 @@ def _report_meaning(record: Record, tag: re.Match[str], meaning: LineMeaning) ->
 
 def _quote_ignored(store: Store) -> Iterator[Finding]:
     """Yield the first error of a command in a stop that its agent reported as done: something may be left behind."""
-    errors = (one for one in store.events("process.said") if re.search(ERROR_WORDS, one.text, re.IGNORECASE))
+    errors = (one for one in store.events("process.said") if re.search(FAILURE_WORDS, one.text, re.IGNORECASE))
     if event := next((one for one in errors if is_reported_stopped(store, one)), None):
         quote = shorten_quote(event.fields.get("text") or event.text)
         title = f"An agent on {event.node} finished its stop at {clock(event.ts)}, although a command failed: {quote}."

@@ -9,12 +9,13 @@ from typing import NamedTuple
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.ingest.files.records import is_filler
+from pcmklog.parsers.trouble_words import ERROR_WORDS
 from pcmklog.store import Query, Row, Store, once
 
 TROUBLE = compile_lazily(
-    r"(?i)fail|unable|cannot|can't|could not|couldn't|denied|refused|tim(?:ed|e)[ -]?out|not found|unreachable|missing|"
-    r"no (?:route|plug|such|power|response)|invalid|error|unauthori[sz]ed|forbidden|expired|credential|"
-    r"not (?:permitted|allowed|responding|authori[sz]ed)|connection (?:lost|closed|reset)"
+    rf"(?i){ERROR_WORDS}|error|fail|unable|tim(?:ed|e)[ -]?out|unreachable|missing|no (?:route|plug|power|response)|"
+    r"unauthori[sz]ed|forbidden|expired|credential|not (?:permitted|allowed|responding|authori[sz]ed)|"
+    r"connection (?:lost|closed|reset)"
 )
 HARMLESS = compile_lazily(
     r"(?i)ignoring unknown option|unknown option|deprecat|please use '-h'|insecurerequestwarning|\b(?:debug|info)\b *:|"

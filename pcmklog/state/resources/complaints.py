@@ -15,6 +15,7 @@ from pcmklog.database.rows import get_first_field, make_row
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import Event
 from pcmklog.parsers.resource_names import strip_instance
+from pcmklog.parsers.trouble_words import ERROR_WORDS
 from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.state.resources.agent_output import HARMLESS_WORDS, NOISE, SPECIFIC_WORDS
 from pcmklog.state.resources.operations import ResourceOperation, select_operations
@@ -34,9 +35,9 @@ order by c.node, c.fields->>'rsc', round(c.ts / 60), c.ts, c.id
 """,
 )
 # What commands print when they fail.
-ERROR_WORDS = (
-    r"\bfail|\berror\b|cannot|can.t\b|could ?n.t|could not|unable|denied|refused|timed out|no such|not found|\bbusy\b"
-    r"|\bwrong\b|\bbad\b|invalid|\bno route\b|unreachable|not permitted|already (?:in use|exists)|traceback"
+FAILURE_WORDS = (
+    rf"{ERROR_WORDS}|\bfail|unable|\bbusy\b|\bwrong\b|\bbad\b|\bno route\b|unreachable|not permitted"
+    r"|already (?:in use|exists)|traceback"
 )
 # Output that itself says that an operation failed; the group is that operation.
 OPERATION = "(start|stop|promote|demote|monitor)"
@@ -69,7 +70,7 @@ with output as (
     is_repeated or said like 'ocf-exit-reason:%'
     or task in (regexp_extract(lower(said), FAILED_TO, 1), regexp_extract(lower(said), HAS_FAILED, 1)))
   from output where (
-    said like 'ocf-exit-reason:%' or regexp_matches(said, ERROR_WORDS, 'i')
+    said like 'ocf-exit-reason:%' or regexp_matches(said, FAILURE_WORDS, 'i')
     and not regexp_matches(said, HARMLESS_WORDS, 'i')
     and (task <> 'monitor' or (select coalesce(sum(lines), 0) <= 60 from source where role in ('log', 'text'))))
   group by all
@@ -93,7 +94,7 @@ where (r.last is null or (r.last < c.id and a.id > r.last))
   -- the cluster goes on only when the operation succeeded
   and not exists (select 1 from asked b where b.id > c.id and b.name = c.rsc)
 group by all order by e.ts, c.id
-""".replace("ERROR_WORDS", f"'{ERROR_WORDS}'")
+""".replace("FAILURE_WORDS", f"'{FAILURE_WORDS}'")
     .replace("HARMLESS_WORDS", f"'{HARMLESS_WORDS}'")
     .replace("SPECIFIC_WORDS", f"'{SPECIFIC_WORDS}'")
     .replace("NOISE", f"'{NOISE}'")

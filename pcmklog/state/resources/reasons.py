@@ -10,6 +10,7 @@ from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.near import TimeIndex
 from pcmklog.parsers import daemons
 from pcmklog.parsers.cleanup.nul_bytes import is_cut_repeat
+from pcmklog.parsers.trouble_words import ERROR_WORDS
 from pcmklog.state.fencing import agents
 from pcmklog.state.resources.agent_output import SPECIFIC_WORDS, find_first_error, is_noise
 from pcmklog.store import Row, Store
@@ -25,7 +26,7 @@ SUMMARY = compile_lazily(
     r"^command failed, rc: \d+|did not (?:stop|start|activate) correctly"
     r"|^Failed (?:second attempt )?to st\w+ [\w-]+/[\w-]+$"
 )  # that it failed, not why
-ERROR_WORDS = compile_lazily(r"(?i)error|fail|denied|cannot|unable")
+TROUBLE = compile_lazily(rf"(?i){ERROR_WORDS}|error|fail|unable")
 ERROR = compile_lazily(r"(?i)error: ")
 BREAK = compile_lazily(r"#01[0-5]|\\n|[\t\r\n]| \| ")
 FAILED = "FAIL: "  # how `sapcontrol` names the process of an instance that did not start
@@ -174,7 +175,7 @@ def _choose_reason(rows: Sequence[Row]) -> str:
     given = [row.words.removeprefix(EXIT_REASON) for row in printed if row.words.startswith(EXIT_REASON)]
     complaints = [row.words for row in rows if row.kind == "agent.complained" and not NO_REASON.search(row.words)]
     telling = [text for text in complaints if not CODE_NAME.fullmatch(text) and not SUMMARY.search(text)]
-    errors = [row.words for row in printed if ERROR_WORDS.search(row.words)]
+    errors = [row.words for row in printed if TROUBLE.search(row.words)]
     complaints = complaints and (telling or errors or complaints)
     first = find_first_error(row.words for row in printed if (printed[-1].ts or 0) - (row.ts or 0) <= SAME_RUN_S)
     texts = given or complaints or ([first] if first else [row.words for row in printed])

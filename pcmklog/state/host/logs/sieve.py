@@ -6,12 +6,11 @@ import re
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.shapes.records import SERVICE_LEVELS
+from pcmklog.parsers.trouble_words import ERROR_WORDS
 
 MAX_SHAPES = 2000  # of any lines, and as many again of errors
 ERRORS = [name for name, level in SERVICE_LEVELS.items() if level in ("emerg", "alert", "crit", "error") and name[1:]]
-ERROR_WORD = compile_lazily(
-    "|".join(map(re.escape, (*ERRORS, "fail", "cannot", "could not", "unable", '"s":"e"', '"s":"f"')))
-)
+ERROR_WORD = compile_lazily("|".join((ERROR_WORDS, *map(re.escape, ERRORS), "fail", "unable", '"s":"[ef]"')))
 NO_DIGITS = str.maketrans("", "", "0123456789")
 
 

@@ -6,6 +6,7 @@ from functools import partial
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.once import once_per_bundle
+from pcmklog.parsers.trouble_words import ERROR_WORDS
 from pcmklog.state.host.commands.written_texts import PROGRAM, find_hidden_values
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.store import Store, once
@@ -19,8 +20,7 @@ group by node, floor(ts / 60) order by since desc, node limit ?
 MAX_FAILURES = 12  # minutes with failures, the latest
 BEFORE_S, BEFORE_TIMEOUT_S, AFTER_S = 60.0, 300.0, 2.0
 ERROR = compile_lazily(
-    r"error|fatal|emerg|fail|invalid|unknown|unrecogni|unsupported|illegal|\bbad\b|cannot|can't|unable|\bno such"
-    r"|\bnot\b|denied|refused"
+    rf"{ERROR_WORDS}|error|fatal|emerg|fail|unable|unknown|unrecogni|unsupported|illegal|\bbad\b|\bnot\b"
 )
 ABOUT_SECRET = compile_lazily(r"(?i)passw|secret|credential|COMMAND=|Invoked with |\bcmd\b")
 WORD = compile_lazily(r"[\w.@/+-]+")
