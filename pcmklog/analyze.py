@@ -11,9 +11,9 @@ import re
 from collections.abc import Iterator, Sequence
 from contextlib import closing, contextmanager
 from functools import partial
-from pathlib import Path
 from typing import TYPE_CHECKING, Any, Unpack
 
+from pcmklog.common.input_paths import Paths, list_paths
 from pcmklog.model import READ_ERROR, PcmklogError
 from pcmklog.query.incident_names import means_incident, mentions_incident, names_incident
 from pcmklog.query.options import Options, warn_of_unknown_options
@@ -83,7 +83,7 @@ def __getattr__(name: str) -> Any:
     return getattr(pipeline, name)
 
 
-def analyze(paths: Sequence[Path], **options: Unpack[Options]) -> Report:
+def analyze(paths: Paths, **options: Unpack[Options]) -> Report:
     """Analyse a bundle and return the report, as the JSON report has it."""
     done = _run_pipeline(paths, **options)
     secrets, redact, page = options.get("secrets", False), options.get("redact"), options.get("page", True)
@@ -98,7 +98,7 @@ def analyze(paths: Sequence[Path], **options: Unpack[Options]) -> Report:
         )
 
 
-def draft_notes(paths: Sequence[Path], **options: Unpack[Options]) -> str:
+def draft_notes(paths: Paths, **options: Unpack[Options]) -> str:
     """Return notes to fill in, with a heading for each incident."""
     from pcmklog.query.notes.draft import write_draft
 
@@ -106,9 +106,7 @@ def draft_notes(paths: Sequence[Path], **options: Unpack[Options]) -> str:
     return write_draft(analyze(paths, **options))
 
 
-def timeline_entries(
-    paths: Sequence[Path], wanted: Wanted | None = None, **options: Unpack[Options]
-) -> list[dict[str, Any]]:
+def timeline_entries(paths: Paths, wanted: Wanted | None = None, **options: Unpack[Options]) -> list[dict[str, Any]]:
     """Return the entries of the timeline, as `pcmklog timeline --format json` lists them."""
     from pcmklog.query.chronicle.formats import serialize_chronicle
 
@@ -116,9 +114,7 @@ def timeline_entries(
     return entries
 
 
-def read_chronicle(
-    paths: Sequence[Path], wanted: Wanted | None, options: Options, *, folds_repeats: bool = False
-) -> Chronicle:
+def read_chronicle(paths: Paths, wanted: Wanted | None, options: Options, *, folds_repeats: bool = False) -> Chronicle:
     """Return the wanted rows of the timeline without secrets."""
     from pcmklog.ingest.identity.cluster_stores import list_clusters
     from pcmklog.query.chronicle.select import Analysis, select_chronicle
@@ -137,7 +133,7 @@ def read_chronicle(
     return clean(found) if clean else found
 
 
-def timeline(paths: Sequence[Path], wanted: Wanted, **options: Unpack[Options]) -> Timeline:
+def timeline(paths: Paths, wanted: Wanted, **options: Unpack[Options]) -> Timeline:
     """Return the recognised log messages of all nodes side by side, on one clock."""
     from pcmklog.query import timeline as timelines
 
@@ -148,7 +144,7 @@ def timeline(paths: Sequence[Path], wanted: Wanted, **options: Unpack[Options]) 
 
 
 def evidence(
-    paths: Sequence[Path],
+    paths: Paths,
     name: str | None = None,
     wanted: Wanted | None = None,
     *,
@@ -161,7 +157,7 @@ def evidence(
 
 
 def answer_evidence(  # noqa: PLR0913 - one parameter for each option
-    paths: Sequence[Path],
+    paths: Paths,
     options: Options,
     name: str | None,
     wanted: Wanted | None,
@@ -174,7 +170,7 @@ def answer_evidence(  # noqa: PLR0913 - one parameter for each option
     from pcmklog.query.evidence.kept import EvidenceAnswer, keep_answer, load_answer, name_answer
 
     key = name_answer(options, name, wanted, summary, question, brief_size)
-    if key and (kept := load_answer(paths, options, key)):
+    if key and (kept := load_answer(list_paths(paths), options, key)):
         return kept
     done = _run_pipeline(paths, **options)
     with closing(done.store):
@@ -226,8 +222,9 @@ def collect_evidence(  # noqa: PLR0913 - one parameter for each option
         return found
 
 
-def compare(paths: Sequence[Path], names: tuple[str, str] | None = None, **options: Unpack[Options]) -> dict[str, Any]:
+def compare(paths: Paths, names: tuple[str, str] | None = None, **options: Unpack[Options]) -> dict[str, Any]:
     """Compare two bundles, or the two startups or shutdowns of one bundle whose ids are `names`."""
+    paths = list_paths(paths)
     if len(paths) != (1 if names else 2):
         raise PcmklogError(
             "Name two bundles, or one bundle with --sequence and --with to compare two of its startups or shutdowns."
@@ -248,7 +245,7 @@ def compare(paths: Sequence[Path], names: tuple[str, str] | None = None, **optio
 
 
 def sequences(
-    paths: Sequence[Path], name: str | None = None, wanted: Wanted | None = None, **options: Unpack[Options]
+    paths: Paths, name: str | None = None, wanted: Wanted | None = None, **options: Unpack[Options]
 ) -> dict[str, Any]:
     """List the startups and shutdowns, of all nodes or of one; for an id such as `s3`, give its steps."""
     from pcmklog import pipeline
@@ -261,7 +258,7 @@ def sequences(
         return clean(found) if clean else found
 
 
-def picture(paths: Sequence[Path], wanted: Wanted, fmt: str, **options: Unpack[Options]) -> bytes:
+def picture(paths: Paths, wanted: Wanted, fmt: str, **options: Unpack[Options]) -> bytes:
     """Draw the timeline of some nodes and a time range as `svg` or `png`."""
     if wanted.daemons or wanted.min_severity or wanted.where:
         raise PcmklogError("--daemon, --min-severity and --where cannot be used with a picture (svg or png).")
@@ -279,9 +276,7 @@ def picture(paths: Sequence[Path], wanted: Wanted, fmt: str, **options: Unpack[O
     return render_scene(scene, fmt)
 
 
-def lines(
-    paths: Sequence[Path], wanted: Wanted, *, short_paths: bool = False, **options: Unpack[Options]
-) -> Iterator[RawLine]:
+def lines(paths: Paths, wanted: Wanted, *, short_paths: bool = False, **options: Unpack[Options]) -> Iterator[RawLine]:
     """Iterate over all log lines of a time range in order of time, whether recognised or not.
 
     With `short_paths`, each file has the shortest name that `show` accepts.
@@ -303,7 +298,7 @@ def lines(
 
 
 def show(
-    paths: Sequence[Path],
+    paths: Paths,
     place: str | None = None,
     *,
     context: int = 5,
@@ -336,12 +331,12 @@ def show(
     return show_place(reader, done.bundle.links, place, context, diff=diff)
 
 
-def answers(paths: Sequence[Path], **options: Unpack[Options]) -> BundleSession:
+def answers(paths: Paths, **options: Unpack[Options]) -> BundleSession:
     """Open a bundle for SQL queries on its views."""
     from pcmklog.query.quick_open import open_if_current
     from pcmklog.query.sql import BundleSession
 
-    done = open_if_current(paths, options, shows_findings=False)
+    done = open_if_current(list_paths(paths), options, shows_findings=False)
     if done is None:
         return case(paths, **options).answers
     if on_read := options.get("on_read"):
@@ -352,14 +347,14 @@ def answers(paths: Sequence[Path], **options: Unpack[Options]) -> BundleSession:
     return BundleSession(done.store, clean.texts if clean else None, worded)
 
 
-def _examine_into_tables(paths: Sequence[Path], options: Options) -> Store:
+def _examine_into_tables(paths: Paths, options: Options) -> Store:
     """Return a store with the tables of findings, whose texts give times in the display zone."""
     done = _run_pipeline(paths, **options)
     done.write_tables()
     return done.store
 
 
-def case(paths: Sequence[Path], **options: Unpack[Options]) -> ExportSource:
+def case(paths: Paths, **options: Unpack[Options]) -> ExportSource:
     """Analyse a bundle for an export, which needs both its views and its report."""
     from pcmklog import pipeline
     from pcmklog.query.export import ExportSource
@@ -374,7 +369,7 @@ def case(paths: Sequence[Path], **options: Unpack[Options]) -> ExportSource:
     )
 
 
-def whois(paths: Sequence[Path], name: str, **options: Unpack[Options]) -> list[Profile]:
+def whois(paths: Paths, name: str, **options: Unpack[Options]) -> list[Profile]:
     """Describe each node, resource, process, finding or incident with this name; it is an error if there is none."""
     from pcmklog.query.whois import build_incident_profile, shorten_advice, write_incident_plan
     from pcmklog.query.whois import find_profiles as known
@@ -405,7 +400,7 @@ def _find_sequence_profiles(done: Examined, name: str) -> list[Profile]:
     return [build_sequence_profile(done, report, name)]
 
 
-def check(paths: Sequence[Path], **options: Unpack[Options]) -> dict[str, Any]:
+def check(paths: Paths, **options: Unpack[Options]) -> dict[str, Any]:
     """Check each cluster's configuration for pitfalls, and list what could not run after the loss of each node."""
     from pcmklog.query.checks import check_clusters
 
@@ -415,16 +410,15 @@ def check(paths: Sequence[Path], **options: Unpack[Options]) -> dict[str, Any]:
     return clean(found) if clean else found
 
 
-def why(
-    paths: Sequence[Path], name: str | None = None, at: str | None = None, **options: Unpack[Options]
-) -> dict[str, Any]:
+def why(paths: Paths, name: str | None = None, at: str | None = None, **options: Unpack[Options]) -> dict[str, Any]:
     """Explain why a resource is stopped or was moved, or a node fenced; `at` is a time as typed on the command line."""
     from pcmklog.query.why.lone import ask_file, find_lone_cib
 
+    paths = list_paths(paths)
     if at is None and (text := find_lone_cib(paths, options)):
         warn_of_unknown_options(options)
         shell = options.get("cluster_shell")
-        return ask_file(Path(paths[0]), text, name, secrets=options.get("secrets", False), shell=shell)
+        return ask_file(paths[0], text, name, secrets=options.get("secrets", False), shell=shell)
     from pcmklog.query.why.bundle import ask_bundle
 
     with _open_for_question(paths, options, [name, at]) as done:
@@ -433,7 +427,7 @@ def why(
         return clean(found) if clean else found
 
 
-def transitions(paths: Sequence[Path], wanted: str, **options: Unpack[Options]) -> list[Plan]:
+def transitions(paths: Paths, wanted: str, **options: Unpack[Options]) -> list[Plan]:
     """Return the scheduler's transitions that `wanted` names, or all if it is empty."""
     from pcmklog.query.transitions.differences import select_transitions
 
@@ -443,7 +437,7 @@ def transitions(paths: Sequence[Path], wanted: str, **options: Unpack[Options]) 
         return clean(found) if clean else found
 
 
-def scheduler_input(paths: Sequence[Path], wanted: str, **options: Unpack[Options]) -> str:
+def scheduler_input(paths: Paths, wanted: str, **options: Unpack[Options]) -> str:
     """Return the XML from which the scheduler calculated a transition, for `crm_simulate`."""
     from pcmklog.query.transitions.differences import select_transitions
     from pcmklog.query.transitions.scores import read_input_xml
@@ -459,7 +453,7 @@ def scheduler_input(paths: Sequence[Path], wanted: str, **options: Unpack[Option
         return clean.text(text) if clean else text
 
 
-def examine(paths: Sequence[Path], **options: Unpack[Options]) -> Examined:
+def examine(paths: Paths, **options: Unpack[Options]) -> Examined:
     """Analyse a bundle and return its tables and findings, without building a report."""
     from pcmklog import pipeline
 
@@ -467,7 +461,7 @@ def examine(paths: Sequence[Path], **options: Unpack[Options]) -> Examined:
     return pipeline.examine(paths, with_tables=True, **options)._replace(reports=None)
 
 
-def _run_pipeline(paths: Sequence[Path], **options: Unpack[Options]) -> Examined:
+def _run_pipeline(paths: Paths, **options: Unpack[Options]) -> Examined:
     """Analyse a bundle without filling the tables of findings, which only queries need."""
     from pcmklog import pipeline
 
@@ -475,12 +469,12 @@ def _run_pipeline(paths: Sequence[Path], **options: Unpack[Options]) -> Examined
 
 
 def _open_or_examine(
-    paths: Sequence[Path], options: Options, words: Sequence[str | None] = (), *, shows_findings: bool = True
+    paths: Paths, options: Options, words: Sequence[str | None] = (), *, shows_findings: bool = True
 ) -> Examined | SavedAnalysis:
     """Open a current database or a cached bundle as it is; analyse anything else, or if `words` name an incident."""
     from pcmklog.query.quick_open import open_if_cached, open_if_current
 
-    opened = None
+    paths, opened = list_paths(paths), None
     if not any(word and mentions_incident(word) for word in words):
         opened = open_if_current(paths, options, shows_findings=shows_findings) or open_if_cached(paths, options)
     if opened and (on_read := options.get("on_read")):
@@ -493,7 +487,7 @@ def _open_or_examine(
 
 @contextmanager
 def _open_for_question(
-    paths: Sequence[Path], options: Options, words: Sequence[str | None] = (), *, shows_findings: bool = True
+    paths: Paths, options: Options, words: Sequence[str | None] = (), *, shows_findings: bool = True
 ) -> Iterator[Examined | SavedAnalysis]:
     """Close the database after the answer, so that its file is free without waiting for the garbage collector."""
     done = _open_or_examine(paths, options, words, shows_findings=shows_findings)

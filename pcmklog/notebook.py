@@ -14,13 +14,13 @@ docs/reference/sql.md describes the views and the tables.
 from __future__ import annotations
 
 from functools import cached_property
-from pathlib import Path
 from typing import Unpack
 
 import pandas as pd
 import plotly.graph_objects as go
 
 from pcmklog.analyze import Options, Report, build_report, examine
+from pcmklog.common.input_paths import Paths, list_paths
 from pcmklog.query.sql.store_views import StoreViews
 from pcmklog.report.picture import figure
 
@@ -39,8 +39,8 @@ class Analysis:
     `bundles` are what `pcmklog analyze` takes, a kept database too.  Raises PcmklogError as `analyze.analyze` does.
     """
 
-    def __init__(self, *bundles: str | Path, **options: Unpack[Options]) -> None:
-        self._done = examine([Path(bundle) for bundle in bundles], **options)
+    def __init__(self, *bundles: Paths, **options: Unpack[Options]) -> None:
+        self._done = examine([path for bundle in bundles for path in list_paths(bundle)], **options)
         self._secrets, self._redact = options.get("secrets", False), options.get("redact")
 
     @cached_property
@@ -53,9 +53,12 @@ class Analysis:
         return StoreViews(self._done.store)
 
     def frame(self, query: str, *values: object) -> pd.DataFrame:
-        """The rows of a query on the views, whose times are in UTC, and the tables, which have seconds since 1970."""
-        self._views.prepare_query(query)
-        return self._done.store.frame(query, *values)
+        """Return the rows of a query on the views of `pcmklog sql` and on the tables.
+
+        If a view and a table have the same name, the name means the view, and the table is `main.NAME`.
+        """
+        with self._views.prefer_views(query):
+            return self._done.store.frame(query, *values)
 
     @property
     def events(self) -> pd.DataFrame:

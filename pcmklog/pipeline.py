@@ -15,6 +15,7 @@ from shlex import join
 from typing import TYPE_CHECKING, Any, Unpack, cast
 
 from pcmklog.bundle import Limits, open_bundle
+from pcmklog.common.input_paths import Paths, list_paths
 from pcmklog.database import saved
 from pcmklog.database.internal_errors import list_failed_parts
 from pcmklog.database.saved import ReuseLevel
@@ -69,13 +70,13 @@ def no_progress() -> None:
     """Do nothing: the default progress callback."""
 
 
-def examine(paths: Sequence[Path], *, with_tables: bool = False, **options: Unpack[Options]) -> Examined:
+def examine(paths: Paths, *, with_tables: bool = False, **options: Unpack[Options]) -> Examined:
     """Run all stages up to the report on a bundle, or on a saved database.
 
     `with_tables` also puts all findings and incidents into the store, as a saved database has them.
     """
     warn_of_unknown_options(options)
-    paths = [*map(Path, paths)]  # scripts pass strings too
+    paths = list_paths(paths)
     options["messages"] = list_message_folders(options)
 
     # 1. Refuse wrong options before the work is done.
@@ -166,9 +167,10 @@ def _open_store(
 
 
 def reopen(
-    paths: Sequence[Path], store: Store, messages: Sequence[Path] = (), given: Given = NO_OVERRIDES
+    paths: Paths, store: Store, messages: Sequence[Path] = (), given: Given = NO_OVERRIDES
 ) -> saved.SavedDatabase | None:
     """Attach the saved database that `paths` names; return None if they name a bundle."""
+    paths = list_paths(paths)
     databases = [path for path in paths if saved.is_saved_database(path)]
     if not databases:
         return None
@@ -180,7 +182,7 @@ def reopen(
 
 
 def load(  # noqa: PLR0913 - options of the same names
-    paths: Sequence[Path],
+    paths: Paths,
     store: Store,
     progress: Progress | None = None,
     messages: Sequence[Path] = (),
@@ -191,7 +193,7 @@ def load(  # noqa: PLR0913 - options of the same names
 ) -> Bundle:
     """Fill the store with all tables that rules read, without applying the rules."""
     options = Options(progress=progress, messages=messages, given=given, jobs=jobs)
-    return _fill_store(paths, store, reopen(paths, store, messages, given), options, step)
+    return _fill_store(list_paths(paths), store, reopen(paths, store, messages, given), options, step)
 
 
 def _fill_store(
@@ -227,9 +229,9 @@ def _read_files(bundle: Bundle, store: Store, catalog: Catalog, options: Options
         raise
 
 
-def load_messages(folders: Sequence[Path] = ()) -> Catalog:
+def load_messages(folders: Paths = ()) -> Catalog:
     """Load the built-in message catalogue and the user's message files, which are validated."""
-    catalog = Catalog.load(folders)
+    catalog = Catalog.load(list_paths(folders))
     if folders:
         check_user_templates(catalog)
     return catalog
@@ -260,9 +262,9 @@ def derive(store: Store, catalog: Catalog, given: Given = NO_OVERRIDES, step: St
 # ---------------------------------------------------------------------- tables -> findings
 
 
-def load_rules(folders: Sequence[Path] = ()) -> list[Rule]:
+def load_rules(folders: Paths = ()) -> list[Rule]:
     """Load the built-in rules and those in the user's folders."""
-    found = rules([*map(Path, folders)])
+    found = rules(list_paths(folders))
     if USER_CAUSES:
         from pcmklog.rules.checks.run import list_static_checks  # noqa: PLC0415 - it loads all checks
 

@@ -1,5 +1,6 @@
 """A bundle in a notebook: its tables as data frames, its timeline as a figure."""
 
+import duckdb
 import pandas as pd
 import pytest
 
@@ -45,9 +46,17 @@ def test_views_and_tables_can_be_joined(case):
     assert ([*found.name], str(found.time.dtype.tz)) == (["pcmk-3"], "UTC")
 
 
-def test_a_table_keeps_its_name_beside_a_view(case):
-    assert "wanted" in case.frame("from fencing")
+def test_a_name_means_the_same_view_as_in_sql(case):
+    assert "asked" in case.frame("from fencing")
     assert "asked" in case.frame("from pcmklog.fencing")
+    assert "wanted" in case.frame("from main.fencing")
+
+
+def test_the_report_reads_the_tables_even_after_a_wrong_query(root):
+    case = Analysis(str(root / "sample_logs/rules/FEN601/bad"))
+    with pytest.raises(duckdb.BinderException):
+        case.frame("select wanted from fencing")
+    assert ([*case.findings.code], case.report["unread"]) == (["FEN601"], [])
 
 
 def test_a_query_for_a_part_of_the_log_does_not_shorten_later_answers(case):
@@ -65,7 +74,7 @@ def test_each_view_has_the_columns_and_rows_that_sql_shows(root, tmp_path):
         answer = next(session.ask(f"from {name}"))
         expected = (answer.names, sum(map(len, answer.batches)))
         for case in cases:
-            frame = case.frame(f"from pcmklog.{name}")
+            frame = case.frame(f"from {name}")
             assert (tuple(frame.columns), len(frame)) == expected, name
     assert all(case.report["incidents"] for case in cases)
 

@@ -5,12 +5,14 @@ import inspect
 import pytest
 
 from pcmklog import analyze, compare, model, notebook, rule, store, timeline, words
+from pcmklog.bundle import open_bundle
 from pcmklog.detectors import status
 from pcmklog.privacy import standins
+from tests.support.paths import SAMPLES
 
 OFFERED = {
-    analyze: "analyze timeline compare picture lines examine build_report load reopen derive load_messages load_rules find "
-    "Examined Options Report",
+    analyze: "analyze timeline compare picture lines examine build_report load reopen derive "
+    "load_messages load_rules find Examined Options Report",
     compare: "compare render sequences side",
     model: "Event Evidence Finding Given Line Member Note PcmklogError Setting SEVERITIES ConfigError ConfigResult",
     notebook: "Analysis",
@@ -77,5 +79,26 @@ def test_a_rule_of_a_user_runs_with_the_public_names(tmp_path):
     log.write_text(
         "Jun 01 10:00:00 corosync [MAIN  ] Corosync Cluster Engine ('1.4.7'): started and ready to provide service.\n"
     )
-    report = analyze.analyze([log], rules=[tmp_path / "rules"])
+    report = analyze.analyze(log, rules=tmp_path / "rules")
     assert [finding["title"] for finding in report["findings"] if finding["code"] == "OWN001"]
+
+
+ONE_PATH = {
+    "analyze": lambda path: analyze.analyze(path, page=False)["findings"],
+    "lines": lambda path: [*analyze.lines(path, timeline.Wanted())],
+    "why": lambda path: analyze.why(path, "node3"),
+    "answers": lambda path: [*next(analyze.answers(path).ask("select code from findings")).batches],
+    "load": lambda path: analyze.load(path, store.Store()).name,
+    "open_bundle": lambda path: [member.path for member in open_bundle(path)],
+}
+
+
+@pytest.mark.parametrize("call", ONE_PATH.values(), ids=ONE_PATH)
+def test_a_single_path_means_the_same_as_a_list_with_it(call):
+    path = SAMPLES / "rules/FEN601/bad"
+    assert call(str(path)) == call([path])
+
+
+def test_one_bundle_is_not_counted_by_its_characters():
+    with pytest.raises(model.PcmklogError, match="Name two bundles"):
+        analyze.compare("ab")

@@ -31,6 +31,7 @@ from pcmklog.bundle.parts import (
 )
 from pcmklog.bundle.streams import CountingFile, Stream
 from pcmklog.bundle.walk import BundleReader, FileLocation
+from pcmklog.common.input_paths import Paths, list_paths
 from pcmklog.model import READ_ERROR, Bundle, Member, Note, PcmklogError
 
 __all__ = ["DENIED", "LEFT_OUT", "Bundle", "Limits", "name_special_input", "open_bundle"]
@@ -53,13 +54,14 @@ class InputPath(NamedTuple):
         return self.paths[0]
 
 
-def open_bundle(paths: Sequence[Path], limits: Limits = DEFAULT) -> Bundle:
+def open_bundle(paths: Paths, limits: Limits = DEFAULT) -> Bundle:
     """Open archives, folders and log files as one bundle, whose members can be read in one pass.
 
     `-` is standard input.  The root folder of a machine gives what tells of its cluster: its journal, the logs below
     `/var/log` and its configuration.  Raises PcmklogError, with a sentence for the user, when one of the paths cannot
     be opened or there is nothing in them.
     """
+    paths = list_paths(paths)
     if not paths:
         raise PcmklogError("No bundle was named.")
     errors: list[OSError] = []

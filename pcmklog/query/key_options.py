@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, TypedDict
 
+from pcmklog.common.input_paths import list_paths
 from pcmklog.common.packaged import USER_TOML
 
 if TYPE_CHECKING:
@@ -28,5 +29,5 @@ class KeyOptions(TypedDict, total=False):
 
 def list_message_folders(options: KeyOptions) -> list[Path]:
     """Return the folders with message files: those of `messages`, and those of `rules` that have TOML files."""
-    with_tables = (folder for folder in map(Path, options.get("rules", ())) if any(folder.glob(USER_TOML)))
-    return [*map(Path, options.get("messages", ())), *with_tables]
+    with_tables = (folder for folder in list_paths(options.get("rules", ())) if any(folder.glob(USER_TOML)))
+    return [*list_paths(options.get("messages", ())), *with_tables]

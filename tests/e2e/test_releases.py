@@ -145,8 +145,8 @@ def test_the_documented_tables_answer_with_every_column_that_the_release_had(dat
     case, answers = Analysis(databases[release]), open_answers(databases[release])
     assert {"event", "finding", "incident"} <= {*TABLES}
     for table in TABLES:
-        frame = case.frame(f"from {table} order by all")
-        assert frame.empty == fresh.frame(f"from {table}").empty, table
+        frame = case.frame(f"from main.{table} order by all")
+        assert frame.empty == fresh.frame(f"from main.{table}").empty, table
         assert {column for *name, column in columns if name == ["main", table]} <= {*frame.columns}, table
     for view in views.load_view_scripts():
         names = {column for *name, column in columns if name == [views.SCHEMA, view]}

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
+from contextlib import contextmanager
 from math import inf
 
 from pcmklog.database import views
@@ -13,6 +15,7 @@ from pcmklog.state.host.logs.all_lines import read_all_lines
 from pcmklog.store import Store
 
 INSERT_LINES = f"insert into {views.SCHEMA}.log select to_timestamp(ts), node, file, line, text from batch"  # noqa: S608 - our own name
+TABLES_FIRST, VIEWS_FIRST = f"set search_path = 'main,{views.SCHEMA}'", f"set search_path = '{views.SCHEMA},main'"
 
 
 class StoreViews:
@@ -27,10 +30,20 @@ class StoreViews:
         for name in views.load_view_scripts():
             kind = "table" if name in views.OF_TEXT else "view"
             connection.execute(f"create {kind} if not exists {views.SCHEMA}.{name} as {views.get_view_query(name)}")
-        connection.execute(f"set search_path = 'main,{views.SCHEMA}'")
+        connection.execute(TABLES_FIRST)
         connection.execute("set timezone = 'UTC'")
 
-    def prepare_query(self, query: str) -> None:
+    @contextmanager
+    def prefer_views(self, query: str) -> Iterator[None]:
+        """Prepare a user's query, in which a name means the view.  The queries of the package need the tables."""
+        self._prepare_query(query)
+        self._store.connection.execute(VIEWS_FIRST)
+        try:
+            yield
+        finally:
+            self._store.connection.execute(TABLES_FIRST)
+
+    def _prepare_query(self, query: str) -> None:
         """Unpack the log lines that a query needs."""
         connection = self._store.connection
         tree = parse_select(connection, query)
