@@ -40,7 +40,7 @@ def test_each_example_prints_what_the_page_shows_in_a_kernel_without_widgets(mon
 
 
 def test_the_listed_names_exist_and_include_all_of_analyze():
-    rows = re.findall(r"^\| `(pcmklog\.\w+)` \|(.*?)\|", PAGE, re.MULTILINE)
+    rows = re.findall(r"^\| `(pcmklog\.[\w.]+)` \|(.*?)\|", PAGE, re.MULTILINE)
     listed = {(module, name) for module, cell in rows for name in re.findall(r"`(\w+)`", cell)}
     assert [pair for pair in listed if not hasattr(import_module(pair[0]), pair[1])] == []
     assert {name for module, name in listed if module == "pcmklog.analyze"} == {*analyze.__all__}
