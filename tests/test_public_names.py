@@ -86,7 +86,7 @@ def test_a_rule_of_a_user_runs_with_the_public_names(tmp_path):
 ONE_PATH = {
     "analyze": lambda path: analyze.analyze(path, page=False)["findings"],
     "lines": lambda path: [*analyze.lines(path, timeline.Wanted())],
-    "why": lambda path: analyze.why(path, "node3"),
+    "why": lambda path: analyze.why(path, "node1"),
     "answers": lambda path: [*next(analyze.answers(path).ask("select code from findings")).batches],
     "load": lambda path: analyze.load(path, store.Store()).name,
     "open_bundle": lambda path: [member.path for member in open_bundle(path)],

@@ -77,7 +77,7 @@ def test_a_paste_gets_no_all_clear_however_long_its_configuration_is(tmp_path):
     ("report", "work", "text", "mood"),
     [
         (WHOLE, [], ALL_CLEAR, "healthy"),
-        (WHOLE | {"bundle": {"lines": 3}}, [], TOO_FEW_LINES, "healthy"),  # as 0.7.0 wrote it
+        (WHOLE | {"bundle": {"is_excerpt": True}}, [], TOO_FEW_LINES, "healthy"),
         (WHOLE | {"sources": [{"role": "status"}]}, [], WITHOUT_LOGS, "healthy"),
         (WHOLE, UNFINISHED, "Planned work is unfinished", "warned"),
         (WARNED, [], "No serious fault found: 1 warning", "warned"),
