@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 
 from pcmklog.incidents.lessons import find_lesson
 from pcmklog.model import EFFECT_AT, Finding
 from pcmklog.rules.engine.tables import Impact, find_table
 from pcmklog.words import clock, dated, fill_placeholders, listing
-
-PLAIN_WORD = re.compile(r"(?!systemd)[a-z]+ ")  # the name of a program, file or option keeps its spelling
 
 
 def get_impact(code: str) -> Impact:
@@ -30,10 +27,10 @@ def locate_findings(findings: Sequence[Finding]) -> str:
     return listing(f"on {finding.node} at {clock(finding.at)}" for finding in findings)
 
 
-def describe_effect(group: Sequence[Finding], names: str = "", *, is_opening: bool = False) -> str:
+def describe_effect(group: Sequence[Finding], names: str = "") -> str:
     """Return one phrase for findings of one code, with `names` in place of their nodes.
 
-    A rule without an impact is called by its name.  A phrase that `is_opening` begins a sentence.
+    A rule without an impact is called by its name.
     """
     first, impact = group[0], get_impact(group[0].code)
     own = list(dict.fromkeys(finding.node for finding in group if finding.node))
@@ -44,7 +41,5 @@ def describe_effect(group: Sequence[Finding], names: str = "", *, is_opening: bo
     template = text if own else impact.without_node or text
     if not template:
         return f"{first.name.replace('-', ' ') or first.code} on {names}"
-    if is_opening and PLAIN_WORD.match(template):
-        template = template[0].upper() + template[1:]
     phrase = template.format(nodes=names, at=clock(get_time_of_effect(first)), was="was" if len(nodes) < 2 else "were")
     return dated(fill_placeholders(phrase, first.extra))

@@ -45,17 +45,12 @@ def _is_one_barrier(report: IncidentReport, claim: AnyClaim) -> bool:
     return isinstance(claim, NoPlace) and any(isinstance(one, NoPlace) for one in others)
 
 
-def name_main_cause(report: IncidentReport, subject: str = "") -> str:
-    """Return the main cause as a clause to follow "because"; empty unless it explains all the harm.
-
-    The `subject` of its sentence is not named again.
-    """
+def name_main_cause(report: IncidentReport) -> str:
+    """Return the main cause as a clause to follow "because"; empty unless it explains all the harm."""
     if (cause := report.main_cause) is None or has_several_harms(report):
         return ""
     if _is_one_barrier(report, cause):
         return _add_shutdowns(report, _name_barriers(_list_node_barriers(report)))
-    if isinstance(cause, concluded.EffectStands) and cause.user == subject:
-        cause = replace(cause, user="it")
     if concluded.is_misstep(cause) and any(fault.operation == "start" for fault in report.findings):
         changes = (claim for claim in report.select_graded("cause") if isinstance(claim, CHANGES))
         return ", and ".join(filter(None, map(name_cause, (cause, *changes))))
