@@ -117,7 +117,7 @@ golden: .venv/.installed  ## write tests/golden/ and the examples in reports/ an
 gallery: .venv/.dev  ## make the pictures of the README anew from the pages in reports/; needs chromium
 	$(BIN)/python -m tools.gallery
 
-docs: .venv/.dev  ## write the pages that are made from the rules: docs/reference/rules.md, docs/contribute/faults.md; and the JSON Schema of the report
+docs: .venv/.dev  ## write the pages that are made from the rules: docs/reference/rule-index.md, docs/contribute/faults.md; and the JSON Schema of the report
 	$(BIN)/python -m tools.docs
 
 offline: .venv/.installed  ## build dist/pcmklog-*.tar.gz, which runs without Python or a network; needs micromamba; RENEW=1 pins the newest versions

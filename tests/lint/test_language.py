@@ -38,7 +38,7 @@ WRITTEN = (
     "sample_logs/README.md",
     "benchmarks/README.md",
 )
-GENERATED = {"rules.md", "faults.md"}  # made from texts that are checked where they are written
+GENERATED = {"rule-index.md", "faults.md"}  # made from texts that are checked where they are written
 TABLE_FOLDERS = ("rules", "parsers/software/services")
 QUOTED_KEYS = ("reason.pattern", "reason.unless", "reason.sample", "reason.also")  # the words of an agent
 BANNED = {
