@@ -11,8 +11,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from types import MappingProxyType
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.privacy.standins import NAMED, StandIns
 from pcmklog.query.search.patterns import BLANK, Alternatives, Run, make_literal, parse_pattern
-from pcmklog.report.privacy.identity.standins import NAMED, StandIns
 from pcmklog.report.privacy.secrets.known_values import fold_case
 from pcmklog.report.privacy.secrets.masking import HIDDEN
 

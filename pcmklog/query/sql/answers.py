@@ -31,7 +31,7 @@ from pcmklog.store import Store
 from pcmklog.words import Zone
 
 if TYPE_CHECKING:
-    from pcmklog.report.privacy.identity.standins import StandIns
+    from pcmklog.privacy.standins import StandIns
 
 Clean = Callable[[Sequence[str]], list[str]]
 TEXTS = {

@@ -14,7 +14,7 @@ from pcmklog.query.search.sieve import Sieve
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
-    from pcmklog.report.privacy.identity.standins import StandIns
+    from pcmklog.privacy.standins import StandIns
 
 Origin = tuple[str | None, str]
 """The node and the file of a line."""

@@ -19,8 +19,8 @@ from pcmklog.query.timeline import fields
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
+    from pcmklog.privacy.standins import StandIns
     from pcmklog.query.timeline.filters import Comparison, Filter
-    from pcmklog.report.privacy.identity.standins import StandIns
     from pcmklog.timeline import Wanted
 
 EQUAL = ("=", "==", "in")

@@ -11,13 +11,13 @@ from pcmklog import pipeline
 from pcmklog.analyze import make_redactor
 from pcmklog.ingest.files import blocks
 from pcmklog.model import PcmklogError
+from pcmklog.privacy.standins import StandIns
 from pcmklog.query.search import chunk_texts, line_times, log_search
 from pcmklog.query.search.needs import list_needs
 from pcmklog.query.search.sieve import Sieve
 from pcmklog.query.sql import BundleSession
 from pcmklog.query.timeline import rawlines
 from pcmklog.query.timeline.message_tails import MessageTails
-from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.privacy.secrets.masking import HIDDEN
 from pcmklog.state.host.logs.all_lines import read_all_lines
 from pcmklog.timeline import Wanted
