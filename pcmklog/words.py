@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import codecs
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
@@ -30,18 +29,6 @@ UNDATED = re.compile(r",? (?:starting )?(?:at|since) an unknown time| \(an unkno
 Version = tuple[int, ...]
 OPEN: Version = (1_000_000,)
 """The end of a range that has none: above every release."""
-
-
-def _western(error: UnicodeError) -> tuple[str, int]:
-    """The letter of Windows and of Latin-1 where a text is no UTF-8; half a letter at the end stays unknown."""
-    if not isinstance(error, UnicodeDecodeError) or "end of data" in error.reason:
-        return "\ufffd", getattr(error, "end", 0)
-    return error.object[error.start : error.end].decode("cp1252", "replace"), error.end
-
-
-WESTERN = "pcmklog.western"
-"""How `bytes.decode` takes what is no UTF-8 in a log: `k\\xf6ln` is a host that its daemon wrote in Latin-1."""
-codecs.register_error(WESTERN, _western)
 
 
 class Zone:

@@ -1,4 +1,4 @@
-"""Text of any encoding as UTF-8 with line feeds, which is all that the parsers know.
+"""Text as UTF-8 with line feeds, which is all that the parsers know.
 
 PowerShell and the Windows Event Viewer write UTF-16, Notepad puts a byte order mark in front of UTF-8, old Macs and
 some spreadsheets end lines with a carriage return, notes and web pages with a line separator of Unicode, Word with a
@@ -8,30 +8,20 @@ truncated under a daemon, begins with zeros.
 
 from __future__ import annotations
 
-import codecs
 import re
 from collections.abc import Callable
 from typing import NamedTuple
 
 from pcmklog.bundle.streams import CHUNK, Stream
 from pcmklog.bundle.text import is_text
+from pcmklog.common.decoding import make_decoder, name_marked_encoding
 
-LOOKED_AT = 4096
-# The mark of UTF-32 begins as that of UTF-16 does, and so comes first.
-MARKS = (
-    (codecs.BOM_UTF8, "utf-8"),
-    (codecs.BOM_UTF32_LE, "utf-32-le"),
-    (codecs.BOM_UTF32_BE, "utf-32-be"),
-    (codecs.BOM_UTF16_LE, "utf-16-le"),
-    (codecs.BOM_UTF16_BE, "utf-16-be"),
-)
-SHOWN = {"utf-8": "UTF-8 with a byte order mark", "utf-32-le": "UTF-32", "utf-32-be": "UTF-32"}
+SHOWN = {"utf-8": "UTF-8 with a byte order mark", "utf-16le": "UTF-16", "utf-16be": "UTF-16"}
 # Line and paragraph separator, vertical tab; a form feed ends no line.
 SEPARATED_BY = (b"\x0b", b"\x0c", b"\xe2\x80\xa8", b"\xe2\x80\xa9")
 SEPARATORS = re.compile(rb"(?:\xe2\x80[\xa8\xa9]|\x0b)(?:\r?\n)?|\x0c")
 BEGUN = re.compile(rb"(?:(?:\xe2\x80[\xa8\xa9]|\x0b)\r?|\xe2\x80?)\Z")
 LONGEST_BEGUN = 4  # bytes
-ASCII = re.compile(rb"[\t\n\r\x1b -~]")
 Convert = Callable[[bytes, bool], bytes]
 
 
@@ -44,26 +34,24 @@ class Utf8Stream(NamedTuple):
 
 
 def convert_to_utf8(stream: Stream, head: int) -> Utf8Stream:
-    """Convert a text stream to UTF-8, detecting its encoding from `head` bytes; binary data is not converted."""
+    """Convert a stream to UTF-8 with line feeds, judging its line endings by its first `head` bytes.
+
+    A stream without a byte order mark is not decoded, because it may be binary and the scanner works on bytes.
+    """
     zeros = _skip_zeros(stream, head)
-    first = stream.head(head)
-    mark, encoding = next(((mark, name) for mark, name in MARKS if first.startswith(mark)), (b"", ""))
-    stream.read(len(mark))
-    encoding = encoding or _wide(first)
-    if encoding not in ("", "utf-8"):
-        stream = Stream(_Converted(stream, _decoding(encoding)).pull)
+    if encoding := name_marked_encoding(stream.head(head)):
+        stream = Stream(_Converted(stream, _decoding()).pull)
     first = stream.head(head)
     if b"\r" in first and b"\n" not in first and b"\0" not in first:
         stream = Stream(_Converted(stream, _line_feeds).pull)
     if any(mark in first for mark in SEPARATED_BY) and b"\0" not in first and is_text(first):
         stream = Stream(_Converted(stream, _separated()).pull)
-    return Utf8Stream(stream, SHOWN.get(encoding, encoding[:6].upper()), zeros)
+    return Utf8Stream(stream, SHOWN.get(encoding, ""), zeros)
 
 
 def _skip_zeros(stream: Stream, size: int) -> int:
     """Leaves out the zeros at the beginning; gives how many."""
     skipped = 0
-    # One zero alone is the first half of a letter in UTF-16.
     while (head := stream.head(size)).startswith(b"\0\0"):
         count = len(head) - len(head.lstrip(b"\0"))
         stream.read(count)
@@ -73,26 +61,12 @@ def _skip_zeros(stream: Stream, size: int) -> int:
     return skipped
 
 
-def _wide(head: bytes) -> str:
-    """The encoding of text whose letters take two bytes, if it is any: every other byte is zero, the others are ASCII.
-
-    >>> _wide("Nov 22".encode("utf-16-le")), _wide("Nov 22".encode("utf-16-be")), _wide(b"Nov 22")
-    ('utf-16-le', 'utf-16-be', '')
-    """
-    head = head[:LOOKED_AT]
-    if b"\0" not in head or len(head) < 4:
-        return ""
-    for name, high, low in (("utf-16-le", head[1::2], head[::2]), ("utf-16-be", head[::2], head[1::2])):
-        if high.count(0) * 10 >= len(high) * 8 and len(ASCII.findall(low)) * 10 >= len(low) * 8:
-            return name
-    return ""
-
-
-def _decoding(encoding: str) -> Convert:
-    decoder = codecs.getincrementaldecoder(encoding)("replace")
+def _decoding() -> Convert:
+    decoder = make_decoder()
 
     def convert(data: bytes, last: bool) -> bytes:  # noqa: FBT001 - as codecs have it
-        return decoder.decode(data, last).encode("utf-8", "replace")
+        text: str = decoder.decode(data, last)
+        return text.encode()
 
     return convert
 

@@ -15,6 +15,7 @@ from select import PIPE_BUF
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
 
+from pcmklog.common.decoding import decode_text
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.query.notes.unwrap import undo_wrapping
@@ -63,7 +64,7 @@ class ModelCommand(NamedTuple):
                 _end_process_group(process)
         if process.returncode or not answer.strip():
             raise PcmklogError(_describe_failure(process.returncode, errors))
-        return strip_terminal_codes(undo_wrapping(answer.decode("utf-8-sig", "replace")).encode()).decode()
+        return strip_terminal_codes(undo_wrapping(decode_text(answer)).encode()).decode()
 
 
 def _exchange_bytes(process: subprocess.Popen[bytes], prompt: bytes, timeout_s: int) -> tuple[bytes, bytes]:

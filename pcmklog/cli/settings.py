@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from pcmklog.cli.options import SHARED
+from pcmklog.common.decoding import read_text_file
 from pcmklog.common.table_keys import warn_of_unknown_keys
 from pcmklog.model import PcmklogError
 
@@ -40,7 +41,7 @@ def read_config_file() -> str:
     """Return the text of the configuration file, or ""; raise PcmklogError if a named one cannot be read."""
     path = locate_config_file()
     try:
-        return path.read_bytes().decode("utf-8-sig", "replace")
+        return read_text_file(path)
     except OSError as error:
         if os.environ.get(FILE):
             raise PcmklogError(f"{path}: {error.strerror} ({FILE} names this configuration file).") from error

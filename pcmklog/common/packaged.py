@@ -33,8 +33,8 @@ CHECKSUM_BYTES = 4
 PRECOMPILED = "precompiled.marshal"
 PORTABLE_MARSHAL = 4
 """The version of the format that each Python since 3.4 reads; a wheel may be built with a newer one than runs it."""
-USER_TOML, USER_ENCODING = "*.[tT][oO][mM][lL]", "utf-8-sig"
-"""The names and the encoding of users' files: Windows tools write capitals and a byte order mark."""
+USER_TOML = "*.[tT][oO][mM][lL]"
+"""The names of users' files, which Windows tools may write in capitals."""
 filled_caches: list[Path] = []
 """The caches whose values this process had to build."""
 _recordings: list[dict[str, Any]] = []

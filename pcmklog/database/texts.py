@@ -8,8 +8,8 @@ from typing import Any
 
 import numpy as np
 
+from pcmklog.common.decoding import decode_part
 from pcmklog.database.rawtext import FrameSource, decompress_frame
-from pcmklog.words import WESTERN
 
 MAX_KEPT_BYTES = 24 << 20  # of raw text at hand while reports are written
 
@@ -43,7 +43,7 @@ class LineReader:
             begin, end = max(first - chunk.first_line, 0), min(last + 1 - chunk.first_line, len(ends))
             if end > begin:
                 inside = text[ends[begin - 1] + 1 if begin else 0 : ends[end - 1]]
-                found.extend(line.decode("utf-8", WESTERN).rstrip("\r") for line in inside.split(b"\n"))
+                found.extend(decode_part(line).rstrip("\r") for line in inside.split(b"\n"))
         return found
 
     def _chunk(self, frames: FrameSource, chunk: Any) -> tuple[bytes, np.ndarray]:

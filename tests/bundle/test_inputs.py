@@ -33,9 +33,9 @@ def notes(bundle):
 # Encodings
 
 
-@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "utf-32"])
-def test_text_of_any_encoding_is_read_as_utf_8(written, encoding):
-    data = TEXT.decode().encode(encoding)
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-16-le", "utf-16-be"])
+def test_text_with_a_byte_order_mark_is_read_as_utf_8(written, encoding):
+    data = f"\ufeff{TEXT.decode()}".encode(encoding)
     assert read(written("messages", data))[1] == {"messages": TEXT}
     assert read(written("a.tgz", gzip.compress(tar(("etc/corosync.conf", data)))))[1] == {"etc/corosync.conf": TEXT}
 

@@ -16,6 +16,7 @@ import pytest
 
 from pcmklog import analyze, pipeline
 from pcmklog.bundle import Limits, open_bundle
+from pcmklog.bundle.unread import summarize_unread_logs
 from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
 from pcmklog.model import PcmklogError
 from pcmklog.query import checks
@@ -51,6 +52,15 @@ def healthy(tmp_path_factory):
 @pytest.fixture(scope="module")
 def report(healthy):
     return analyze.analyze([healthy])
+
+
+@pytest.mark.parametrize("encoding", ["utf-16-le", "utf-32"])
+def test_a_log_in_an_unknown_encoding_is_reported_as_unread(tmp_path, encoding):
+    write_shop(tmp_path)
+    line = "Nov 22 10:00:01 n1 pacemaker-controld[7]: error: The database failed\n"
+    (tmp_path / "n1/pacemaker.log").write_bytes(line.encode(encoding))
+    notes = [(note.code, note.path, note.text) for note in pipeline.examine([tmp_path]).store.table("note")]
+    assert summarize_unread_logs(notes) == "Faults may be missing: n1/pacemaker.log could not be read completely."
 
 
 def test_an_analysis_with_an_error_of_the_system_is_not_cached(healthy, tmp_path, monkeypatch):

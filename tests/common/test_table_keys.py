@@ -146,10 +146,13 @@ def test_each_fixed_key_is_refused_if_it_is_misspelled(kind, load_changed):
     ],
 )
 def test_a_file_is_checked_when_it_is_parsed(monkeypatch, path, right, wrong, load):
-    read_text = Path.read_text
+    read_text, read_bytes = Path.read_text, Path.read_bytes
     changed = (PACKAGE / path).read_text().replace(right, wrong, 1)
     monkeypatch.setattr(
         Path, "read_text", lambda file, *more: changed if file == PACKAGE / path else read_text(file, *more)
+    )
+    monkeypatch.setattr(
+        Path, "read_bytes", lambda file: changed.encode() if file == PACKAGE / path else read_bytes(file)
     )
     monkeypatch.setattr(packaged, "derive_cached", lambda _sources, _suffix, build: build())
     with pytest.raises(PcmklogError, match=rf"^{path}, \[\[\w+\]\] \d+: `sme` "):

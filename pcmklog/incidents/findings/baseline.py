@@ -18,6 +18,7 @@ from datetime import UTC, date, datetime, time, timedelta
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from pcmklog.common.decoding import read_text_file
 from pcmklog.common.table_keys import warn_of_unknown_keys
 from pcmklog.incidents.grouping import Incident
 from pcmklog.model import Finding, PcmklogError
@@ -43,8 +44,7 @@ class Accepted(NamedTuple):
 def load_baseline(path: Path) -> list[Accepted]:
     """Return the findings that a file accepts; raise PcmklogError if it cannot be read or is no baseline."""
     try:
-        data = path.read_bytes()
-        text = data.decode("utf-8")
+        text = read_text_file(path)
         is_json = text.lstrip().startswith("{")
         told = json.loads(text) if is_json else tomllib.loads(text)
     except OSError as error:

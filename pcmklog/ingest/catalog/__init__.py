@@ -35,7 +35,8 @@ from operator import attrgetter
 from pathlib import Path
 from typing import Any, NoReturn
 
-from pcmklog.common.packaged import USER_ENCODING, USER_TOML, check_table, derive_cached
+from pcmklog.common.decoding import read_text_file
+from pcmklog.common.packaged import USER_TOML, check_table, derive_cached
 from pcmklog.common.table_keys import read_user_file, warn_once
 from pcmklog.model import PcmklogError
 
@@ -309,8 +310,8 @@ def _list_files(folder: Traversable) -> list[Traversable]:
 def _parse_file(file: Traversable, ids: Iterator[int], *, user: bool) -> Iterator[Template]:
     """Yield the templates of a message file, numbered from `ids`."""
     try:
-        data = tomllib.loads(file.read_text(USER_ENCODING))
-    except (OSError, UnicodeDecodeError, tomllib.TOMLDecodeError) as error:
+        data = tomllib.loads(read_text_file(file))
+    except (OSError, tomllib.TOMLDecodeError) as error:
         raise PcmklogError(f"the message file {file.name} cannot be read: {error}") from error
     if user:
         data = _select_user_messages(data, file)

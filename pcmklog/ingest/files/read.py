@@ -15,8 +15,9 @@ from typing import IO, TYPE_CHECKING, cast
 from zstandard import frame_content_size
 
 from pcmklog.bundle import LEFT_OUT, Bundle
-from pcmklog.bundle.files import is_archived_cib, is_collected_non_log
+from pcmklog.bundle.files import is_archived_cib, is_collected_non_log, may_hold_log
 from pcmklog.bundle.limits import LimitNote, format_size
+from pcmklog.bundle.text import is_text
 from pcmklog.bundle.unread import summarize_unread_logs
 from pcmklog.database.store import Clock
 from pcmklog.ingest.catalog import Catalog
@@ -45,6 +46,7 @@ from pcmklog.model import (
 )
 from pcmklog.parsers.chain import extract_records
 from pcmklog.parsers.pasted import cib
+from pcmklog.parsers.sampling import find_cluster_record
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
@@ -54,6 +56,9 @@ MANY_UNKNOWN = 10  # lines, and a twentieth of the log
 LINKED_CONFIGS = ("corosync.conf", "cluster.conf")
 MAX_LINKED_CONFIGS = 256  # more than a cluster has nodes; further ones are only listed as links
 BATCH_FILES = 200  # short files that go through each step together
+UNDECODED = (
+    "It has NUL bytes in its text, as UTF-32 and UTF-16 without a byte order mark do. Convert it to UTF-8 with `iconv`."
+)
 GC_THRESHOLD = 100_000  # allocations between two collections; a block of lines may make 50,000
 NO_LOG = (
     "There is no cluster log in it: no message of Corosync, Pacemaker, CMAN, Heartbeat, DRBD, sbd or Proxmox VE, "
@@ -264,6 +269,13 @@ class _Reader:
         )
         return PeekableStream(extracted.text, member.stream), extracted.note
 
+    def _note_undecoded_log(self, source: Source) -> None:
+        """Report a log that counts as binary only because of its NUL bytes, so that no verdict passes over it."""
+        if may_hold_log(source.path):
+            rest = source.head.replace(b"\0", b"")
+            if is_text(rest) and find_cluster_record(rest) is not None:
+                self.scanner.call_after(partial(self.notes.append, Note(UNREAD_FILE, source.path, UNDECODED)))
+
     def _read_source(self, source: Source, note: str = "") -> None:
         """Store a source as what it is; `note` is shown beside it in the list of files."""
         self.count += 1
@@ -284,7 +296,7 @@ class _Reader:
             case SourceKind.SCHEDULER_INPUT:
                 self._store_scheduler_input(source)
             case SourceKind.BINARY:
-                pass
+                self._note_undecoded_log(source)
             case _:
                 self._store_text(source, kind, summary)
         self._list_source(source, kind, summary, listing, note)

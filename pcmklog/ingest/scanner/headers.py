@@ -14,12 +14,12 @@ from typing import NamedTuple, TypeVar
 
 import numpy as np
 
+from pcmklog.common.decoding import decode_part
 from pcmklog.ingest.catalog import Template
 from pcmklog.ingest.files.blocks import cut_texts
 from pcmklog.parsers import Format, daemons
 from pcmklog.parsers.lead import LEAD, LEVELS
 from pcmklog.parsers.timestamps.stamps import FACES, MONTHS
-from pcmklog.words import WESTERN
 
 NUMBER = re.compile(rb"\[(\d{1,9})\]")
 FUNCTION = re.compile(rb"(?:[A-Za-z_][\w.@-]*:[ \t]*)?")
@@ -397,7 +397,7 @@ def name_daemon(program: bytes) -> str:
 
 @lru_cache(4096)
 def _decode_word(text: bytes) -> str:
-    return text.decode("utf-8", WESTERN).strip()
+    return decode_part(text).strip()
 
 
 @lru_cache(4096)

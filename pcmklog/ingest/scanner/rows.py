@@ -14,10 +14,10 @@ from typing import Protocol
 
 import numpy as np
 
+from pcmklog.common.decoding import decode_part
 from pcmklog.ingest.catalog import Template
 from pcmklog.ingest.scanner.headers import Head, LineTime, parse_bsd_timestamps, parse_line_time
 from pcmklog.model import COLUMNS, Columns
-from pcmklog.words import WESTERN
 
 MAX_MESSAGE_BYTES = 4000
 PLAIN_BYTES = bytes(set(range(33, 127)) - set(b'"\\'))
@@ -134,7 +134,7 @@ def count_year_turns(before: int, month: int) -> int:
 
 def decode_message(text: bytes, begin: int, end: int) -> str:
     """Decode a message as it is stored in a row."""
-    return text[begin : min(end, begin + MAX_MESSAGE_BYTES)].decode("utf-8", WESTERN).strip()
+    return decode_part(text[begin : min(end, begin + MAX_MESSAGE_BYTES)]).strip()
 
 
 def format_fields(template: Template, match: re.Match[bytes]) -> str:
@@ -149,5 +149,5 @@ def format_fields(template: Template, match: re.Match[bytes]) -> str:
         if not odd.strip(b" "):
             return (template.object % tuple([value.strip() for value in values])).decode()
     return json.dumps(
-        {name: value.decode("utf-8", WESTERN).strip() for name, value in match.groupdict().items() if value is not None}
+        {name: decode_part(value).strip() for name, value in match.groupdict().items() if value is not None}
     )

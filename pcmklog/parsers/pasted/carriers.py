@@ -12,6 +12,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Sequence
 
+from pcmklog.common.decoding import decode_part
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.chain import clean_block
 from pcmklog.parsers.registry import get_transform
@@ -85,20 +86,12 @@ def compile_prefix(before: bytes) -> re.Pattern[bytes]:
     return re.compile(rb"[ \t]*" + b"".join(rb"[ \t]*\d+" if one[:1].isdigit() else re.escape(one) for one in pieces))
 
 
-def to_utf8(data: bytes) -> bytes:
-    """Return a text in UTF-8; what is not is taken as Windows-1252."""
-    try:
-        return data if data.isascii() else data.decode("utf-8").encode()
-    except UnicodeDecodeError:
-        return data.decode("cp1252", "replace").encode()
-
-
 def restore_characters(data: bytes) -> bytes:
     """Undo typographic blanks and quotation marks."""
-    data = to_utf8(data)
-    for shown, typed in TYPED if not data.isascii() else ():
-        data = data.replace(shown.encode(), typed.encode())
-    return data
+    text = decode_part(data)
+    for shown, typed in TYPED:
+        text = text.replace(shown, typed)
+    return text.encode()
 
 
 def _strip_prefix(lines: list[bytes], first: int, before: bytes) -> list[bytes]:

@@ -12,11 +12,12 @@ from collections.abc import Callable, Iterator
 from itertools import pairwise
 from typing import NamedTuple
 
+from pcmklog.common.decoding import decode_part
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import ConfigError
 from pcmklog.parsers.cleanup.terminal import ESCAPE, strip_terminal_codes
 from pcmklog.parsers.transform import Context
-from pcmklog.words import WESTERN, listing
+from pcmklog.words import listing
 
 Peek = Callable[[int], bytes]
 """Returns so many bytes from the beginning of a text, or all of a shorter one."""
@@ -150,7 +151,7 @@ def _describe_part(line: int) -> str:
 def _translate_listing(text: bytes) -> CibText | None:
     from pcmklog.parsers import shells  # noqa: PLC0415 - a bundle with a CIB does not need it
 
-    found = shells.translate_configuration(text.decode("utf-8", WESTERN))
+    found = shells.translate_configuration(decode_part(text))
     if found is None:
         return None
     first, last, command = min(found.lines), max(found.lines), LISTING_COMMANDS[found.shell]
@@ -205,7 +206,7 @@ def _decode(text: bytes) -> bytes:
     for entity, letter in () if _take_beginning(text) else ENTITIES:
         text = text.replace(entity, letter)
     is_typeset = TYPOGRAPHIC.search(_take_beginning(text)) is not None
-    return carriers.restore_characters(text) if is_typeset else carriers.to_utf8(text)
+    return carriers.restore_characters(text) if is_typeset else decode_part(text).encode()
 
 
 def _take_beginning(text: bytes) -> bytes:

@@ -10,7 +10,7 @@ from math import inf
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pcmklog.bundle.encodings import MARKS
+from pcmklog.common.decoding import decode_text
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.query.notes.labels import (
@@ -26,7 +26,7 @@ from pcmklog.query.notes.labels import (
 )
 from pcmklog.report.code_blocks import fence_code
 from pcmklog.report.notes.anchors import is_reference
-from pcmklog.words import COMMAND, WESTERN
+from pcmklog.words import COMMAND
 
 if TYPE_CHECKING:
     from pcmklog.query.notes.blocks import Block
@@ -74,7 +74,7 @@ def read_notes(path: Path) -> str:
         raise PcmklogError(f"The notes {path} cannot be read: {error.strerror}.") from error
     if len(data) > MAX_BYTES:
         raise PcmklogError(f"The notes {path} are longer than {MAX_BYTES:,} bytes.")
-    text = data.decode(next((name for mark, name in MARKS if data.startswith(mark)), "utf-8"), WESTERN)
+    text = decode_text(data)
     if "\0" in text or text.startswith("{\\rtf"):
         raise PcmklogError(f"The notes {path} are not plain text; save them as text or Markdown.")
     return text

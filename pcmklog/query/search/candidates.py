@@ -10,13 +10,14 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from pcmklog.bundle.files import SCHEDULER_INPUT
+from pcmklog.common.decoding import decode_part
 from pcmklog.database.rawtext import decompress_frame, read_texts
 from pcmklog.ingest.time.raw_lines import find_chunks, iterate_rows
 from pcmklog.query.search.sieve import Sieve
 from pcmklog.state.host.logs.all_lines import read_all_lines
 from pcmklog.state.host.logs.service_logs import PAGE_LINES, ServiceLog, find_service_logs
 from pcmklog.store import Row, Store
-from pcmklog.words import WESTERN, natural
+from pcmklog.words import natural
 
 FIRST_LINE = attrgetter("first_line")
 
@@ -92,7 +93,7 @@ class CandidateFinder:
     def _sift(self, chunk: Row, data: bytes) -> str:
         """Return the text of a chunk as it is quoted, or nothing if the sieve rules it out."""
         self._checkpoint()
-        text = data.decode("utf-8", WESTERN)
+        text = decode_part(data)
         if self._store.is_binary_journal(chunk.source):
             text = "\n".join(self._store.quote_texts(chunk.source, text.split("\n")))
         return text if self._sieve.admit(text) else ""

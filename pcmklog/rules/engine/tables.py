@@ -11,7 +11,8 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from pcmklog.common import packaged
-from pcmklog.common.packaged import USER_ENCODING, USER_TOML
+from pcmklog.common.decoding import read_text_file
+from pcmklog.common.packaged import USER_TOML
 from pcmklog.common.table_keys import read_user_file
 from pcmklog.model import ONLY_QUOTED, SEVERITIES, Event, Finding, PcmklogError
 from pcmklog.parsers import daemons
@@ -316,8 +317,8 @@ def _parse_user_files(folders: Sequence[Path]) -> Iterator[tuple[Path, dict[str,
     """Yield the TOML files: rule tables, known problems, causes, and message files, which the catalogue reads."""
     for path in (path for folder in folders for path in sorted(folder.glob(USER_TOML))):
         try:
-            data = tomllib.loads(path.read_text(USER_ENCODING))
-        except (OSError, UnicodeDecodeError, tomllib.TOMLDecodeError) as error:
+            data = tomllib.loads(read_text_file(path))
+        except (OSError, tomllib.TOMLDecodeError) as error:
             raise PcmklogError(f"The file {path} cannot be read: {error}.") from error
         yield path, data
 
