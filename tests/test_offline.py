@@ -29,8 +29,8 @@ def test_a_binary_for_a_newer_glibc_is_named(tmp_path):
 
 @linux_only
 def test_a_library_that_is_neither_glibc_nor_in_the_archive_is_named(tmp_path):
-    ahocorasick_rs = pytest.importorskip("ahocorasick_rs")  # written in Rust, so it needs libgcc
-    (library,) = (ROOT / ahocorasick_rs.__file__).parent.glob("*.so")
+    pydantic_core = pytest.importorskip("pydantic_core")  # written in Rust, so it needs libgcc
+    (library,) = (ROOT / pydantic_core.__file__).parent.glob("*.so")
     shutil.copy(library, tmp_path / "module.so")
     unmet = "module.so needs libgcc_s.so.1, which is not in the archive."
     assert list(find_unmet_needs(tmp_path, (2, 999))) == [unmet]

@@ -12,14 +12,10 @@ from dataclasses import dataclass
 from typing import Any, Protocol, cast
 
 import zstandard
+from isal import isal_zlib
 
 from pcmklog.bundle.limits import Limits, UnpackBudget
 from pcmklog.bundle.streams import CHUNK, BrokenError, LimitError, Stream
-
-try:  # a third of the time of zlib
-    from isal import isal_zlib as inflate
-except ImportError:
-    import zlib as inflate  # type: ignore[no-redef]
 
 GZIP_WITH_HEADER = 31
 # `xz -9` needs 65 MiB to decode; a header may ask for 4 GiB.
@@ -62,7 +58,7 @@ class _Adapter:
 
 class _Gzip(_Adapter):
     def __init__(self) -> None:
-        super().__init__(inflate.decompressobj(wbits=GZIP_WITH_HEADER))
+        super().__init__(isal_zlib.decompressobj(wbits=GZIP_WITH_HEADER))
 
     def decompress(self, data: bytes, max_length: int, /) -> bytes:
         out: bytes = self._decompressor.decompress(self._decompressor.unconsumed_tail + data, max_length)
@@ -111,9 +107,8 @@ CODECS = (
     Codec("zstd", ".zst", (b"\x28\xb5\x2f\xfd", *ZSTD_SKIPPED), _Zstd, ZSTD_FEED),
 )
 LONGEST_START = 10
-# isal's and zlib's errors share no base but Exception with each other; both modules call it `error`.
 ERRORS: tuple[type[Exception], ...] = (
-    cast("type[Exception]", inflate.error),
+    cast("type[Exception]", isal_zlib.error),
     lzma.LZMAError,
     zstandard.ZstdError,
     OSError,

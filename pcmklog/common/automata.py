@@ -1,118 +1,148 @@
-"""Automata that find many literals at once: those of ahocorasick_rs, or the same interface on hyperscan.
+"""Find many literals in one pass over a text, with hyperscan.
 
-ahocorasick_rs has no wheels for the newest Python, and is not installed there (see `pyproject.toml`).  Hyperscan finds
-the same matches in the same order, but takes longer to compile the literals.
+Hyperscan is imported on first use, so that a wheel can be built without it.
 """
+
+# ruff: noqa: PLC0415
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
-from enum import Enum
-from importlib.util import find_spec
+import os
+from collections.abc import Iterable, Sequence
 from itertools import pairwise
 from threading import Lock
-from typing import TYPE_CHECKING, Any
-
-__all__ = ["AhoCorasick", "BytesAhoCorasick", "Implementation", "MatchKind"]
+from typing import Any, NamedTuple
 
 Match = tuple[int, int, int]
 """The number of a literal, and the offsets of its start and end."""
-MAX_LITERALS = 2000  # in one database: the time to compile it grows with their square
-MAX_PREFIX_BYTES = 200  # hyperscan refuses very long literals, so their rest is compared afterwards
+MAX_LITERALS = 4000  # in one database, because the time to compile it grows with their square
+MAX_PREFIX_BYTES = 200  # hyperscan refuses very long literals
 
 
-class Preference(Enum):
-    """Which of several overlapping matches counts, under the names of ahocorasick_rs."""
+class Automaton(NamedTuple):
+    """Hyperscan's databases for the beginnings of literals, and the rest of each literal."""
 
-    Standard = "the one that ends first"
-    LeftmostFirst = "the one that starts first, then the first literal"
+    databases: list[Any]
+    rests: list[bytes]
 
 
-class HyperscanBytes:
-    """What pcmklog uses of `ahocorasick_rs.BytesAhoCorasick`."""
+def compile_automaton(
+    literals: Sequence[bytes], caseless: Sequence[bytes] = (), beginnings: Sequence[bytes] = ()
+) -> Automaton:
+    """Compile literals.  Those in `caseless` must be short, match in any case, and are numbered after the others.
 
-    def __init__(
-        self,
-        literals: Iterable[bytes],
-        matchkind: Preference = Preference.Standard,
-        implementation: object = None,  # noqa: ARG002 - it changes only the speed of ahocorasick_rs
-    ) -> None:
-        self._literals = [*literals]
-        if not all(self._literals):
-            raise ValueError("A literal is empty.")
-        self._preference = matchkind
+    `beginnings` has the part of each literal for which hyperscan searches.  It changes only the speed.
+    """
+    import hyperscan
+
+    prefixes = [beginning[:MAX_PREFIX_BYTES] for beginning in beginnings or literals]
+    words = [*prefixes, *caseless]
+    if not all(words):
+        raise ValueError("A literal is empty.")
+    flags = [0] * len(prefixes) + [hyperscan.HS_FLAG_CASELESS] * len(caseless)
+    has_nul = any(b"\0" in word for word in words)
+    if has_nul:  # it would end a C string, so the words become regular expressions
+        words = [b"".join(b"\\x%02x" % byte for byte in word) for word in words]
+    numbers = [*range(len(words))]
+    databases = []
+    for first in range(0, len(words), MAX_LITERALS):
+        part = slice(first, first + MAX_LITERALS)
+        database = hyperscan.Database(mode=hyperscan.HS_MODE_BLOCK)
+        database.compile(expressions=words[part], ids=numbers[part], flags=flags[part], literal=not has_nul)
+        databases.append(database)
+    return Automaton(databases, [*map(bytes.removeprefix, literals, prefixes), *[b""] * len(caseless)])
+
+
+def name_engine() -> tuple[str, str]:
+    """Return the version of hyperscan and the architecture, on which a serialized automaton depends."""
+    import hyperscan
+
+    return hyperscan.__version__, os.uname().machine  # type: ignore[attr-defined]
+
+
+def serialize_automaton(automaton: Automaton) -> tuple[list[bytes], list[bytes]]:
+    """Return an automaton as plain values."""
+    import hyperscan
+
+    return [*map(hyperscan.dumpb, automaton.databases)], automaton.rests
+
+
+def restore_automaton(serialized: list[bytes], rests: list[bytes]) -> Automaton | None:
+    """Return a serialized automaton, or None if it was compiled for another processor."""
+    import hyperscan
+
+    try:
+        databases = [hyperscan.loadb(data, hyperscan.HS_MODE_BLOCK) for data in serialized]
+        for database in databases:
+            database.scratch = hyperscan.Scratch(database)
+    except hyperscan.error:
+        return None
+    return Automaton(databases, rests)
+
+
+class Searcher:
+    """Runs an automaton.  Several threads may share it."""
+
+    def __init__(self, automaton: Automaton) -> None:
+        self._automaton = automaton
         self._lock = Lock()  # a database has scratch space for one scan
-        self._databases = [
-            _compile_prefixes(self._literals[first : first + MAX_LITERALS], first)
-            for first in range(0, len(self._literals), MAX_LITERALS)
-        ]
 
-    def find_matches_as_indexes(self, text: bytes, *, overlapping: bool = False) -> list[Match]:
-        """Return the matches in the order of their ends, the longer one first."""
-        matches: list[Match] = []
-        text = bytes(text)
+    def find_ends(self, text: bytes) -> tuple[list[int], list[int]]:
+        """Return the literal's number and the end offset of every occurrence, in no particular order."""
+        numbers: list[int] = []
+        ends: list[int] = []
+        databases, rests = self._automaton
 
-        def add_match(number: int, _start: int, end: int, _flags: int, _context: object) -> None:
-            literal = self._literals[number]
-            start = end - min(len(literal), MAX_PREFIX_BYTES)
-            if text.startswith(literal, start):
-                matches.append((number, start, start + len(literal)))
+        def add_hit(number: int, _start: int, end: int, _flags: int, _context: object) -> None:
+            if rest := rests[number]:
+                if not text.startswith(rest, end):
+                    return
+                end += len(rest)
+            numbers.append(number)
+            ends.append(end)
 
         with self._lock:
-            for database in self._databases:
-                database.scan(text, match_event_handler=add_match)
-        if self._preference is Preference.LeftmostFirst:
-            matches.sort(key=lambda match: (match[1], match[0]))
-        else:
-            matches.sort(key=lambda match: match[::-1])
-        return matches if overlapping else [*_drop_overlaps(matches)]
+            for database in databases:
+                database.scan(text, match_event_handler=add_hit)
+        return numbers, ends
 
 
-class HyperscanText:
-    """What pcmklog uses of `ahocorasick_rs.AhoCorasick`: offsets count characters."""
+class BytesFinder:
+    """Finds literals in bytes."""
 
-    def __init__(
-        self, literals: Iterable[str], matchkind: Preference = Preference.Standard, implementation: object = None
-    ) -> None:
-        self._automaton = HyperscanBytes(map(str.encode, literals), matchkind, implementation)
+    def __init__(self, literals: Iterable[bytes]) -> None:
+        self._literals = [*literals]
+        self._searcher = Searcher(compile_automaton(self._literals))
 
-    def find_matches_as_indexes(self, text: str, *, overlapping: bool = False) -> list[Match]:
-        """Return the matches in the order of their ends, the longer one first."""
+    def find_all(self, text: bytes) -> list[Match]:
+        """Return all matches, including those that overlap, in the order of their ends and the longer one first."""
+        numbers, ends = self._searcher.find_ends(text)
+        starts = [end - len(self._literals[number]) for number, end in zip(numbers, ends, strict=True)]
+        return [(number, start, end) for end, start, number in sorted(zip(ends, starts, numbers, strict=True))]
+
+    def find_leftmost(self, text: bytes) -> list[Match]:
+        """Return matches that do not overlap.  The one that starts first is preferred, and then the first literal."""
+        matches, position = [], 0
+        for number, start, end in sorted(self.find_all(text), key=lambda match: (match[1], match[0])):
+            if start >= position:
+                matches.append((number, start, end))
+                position = end
+        return matches
+
+
+class TextFinder:
+    """Finds literals in text.  Its offsets count characters."""
+
+    def __init__(self, literals: Iterable[str]) -> None:
+        self._finder = BytesFinder(map(str.encode, literals))
+
+    def find_all(self, text: str) -> list[Match]:
+        """Return all matches, including those that overlap, in the order of their ends and the longer one first."""
         data = text.encode()
-        matches = self._automaton.find_matches_as_indexes(data, overlapping=overlapping)
+        matches = self._finder.find_all(data)
         if text.isascii():
             return matches
         characters = {0: 0}  # before an offset in bytes
         for before, offset in pairwise(sorted({0, *(offset for match in matches for offset in match[1:])})):
             characters[offset] = characters[before] + len(data[before:offset].decode())
         return [(number, characters[start], characters[end]) for number, start, end in matches]
-
-
-def _compile_prefixes(literals: Sequence[bytes], first_number: int) -> Any:
-    import hyperscan  # noqa: PLC0415 - not every platform has it
-
-    prefixes = [literal[:MAX_PREFIX_BYTES] for literal in literals]
-    has_nul = any(b"\0" in prefix for prefix in prefixes)
-    if has_nul:  # it would end a C string
-        prefixes = [b"".join(b"\\x%02x" % byte for byte in prefix) for prefix in prefixes]
-    database = hyperscan.Database(mode=hyperscan.HS_MODE_BLOCK)
-    numbers = [*range(first_number, first_number + len(prefixes))]
-    database.compile(expressions=prefixes, ids=numbers, literal=not has_nul)
-    return database
-
-
-def _drop_overlaps(matches: Iterable[Match]) -> Iterator[Match]:
-    position = 0
-    for number, start, end in matches:
-        if start >= position:
-            yield number, start, end
-            position = end
-
-
-if not TYPE_CHECKING and find_spec("ahocorasick_rs"):
-    from ahocorasick_rs import AhoCorasick, BytesAhoCorasick, Implementation, MatchKind  # noqa: TID251
-else:  # the type checker sees these, and so refuses what only ahocorasick_rs can do
-    AhoCorasick = HyperscanText
-    BytesAhoCorasick = HyperscanBytes
-    Implementation = Enum("Implementation", ["DFA"])
-    MatchKind = Preference

@@ -1,7 +1,8 @@
-"""Find out whether DuckDB and NumPy run on this processor, before importing them ends in "Illegal instruction".
+"""Find out whether the compiled libraries run on this processor, before one of them ends in "Illegal instruction".
 
-The wheels of DuckDB 2 need x86-64-v3, and those of NumPy 2.4 need x86-64-v2.  The extra `old-cpu` installs releases
-that need neither, and the offline archive has these in a folder of their own.  This module imports nothing of ours.
+The wheels of DuckDB 2 need x86-64-v3, and those of NumPy 2.4 and hyperscan 0.8 need x86-64-v2.  The extra `old-cpu`
+installs releases that need neither, and the offline archive has these in a folder of their own.  This module imports
+nothing of ours.
 """
 
 from __future__ import annotations
@@ -15,9 +16,9 @@ from pathlib import Path
 OLD_CPU_FOLDER = "lib/old-cpu"
 """Below the prefix of the offline archive's Python."""
 REFUSAL = (
-    "This processor lacks AVX2 or another part of x86-64-v3, and the installed DuckDB or NumPy cannot run on it: "
-    "install pcmklog with `pipx install --force '.[old-cpu]'`, use its offline archive, or give a virtual machine the "
-    "processor model of its host."
+    "This processor lacks AVX2 or another part of x86-64-v3, and the installed DuckDB, NumPy or hyperscan cannot run "
+    "on it: install pcmklog with `pipx install --force '.[old-cpu]'`, use its offline archive, or give a virtual "
+    "machine the processor model of its host."
 )
 EBX, ECX = 1, 2
 V3_FEATURES = {
@@ -66,7 +67,7 @@ def _read_cpu_flags() -> set[str]:
 
 
 def do_libraries_crash() -> bool:
-    """Try DuckDB and NumPy in a child process: their versions do not tell for which processor they were built."""
+    """Try the libraries in a child process: their versions do not tell for which processor they were built."""
     try:
         if child := os.fork():
             return os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]) == signal.SIGILL
@@ -77,8 +78,10 @@ def do_libraries_crash() -> bool:
         libc = ctypes.CDLL(None)
         libc.signal(int(signal.SIGILL), libc["_exit"])  # its argument, the number of the signal, is the exit status
         import duckdb  # noqa: PLC0415 - only the child may import them
+        import hyperscan  # noqa: PLC0415
         import numpy as np  # noqa: PLC0415
 
         np.sum(duckdb.connect().execute("select 1").fetchall())
+        hyperscan.Database().compile(expressions=[b"pcmklog"], ids=[0], literal=True)
     finally:
         os._exit(0)

@@ -98,12 +98,12 @@ def clean_if_marked(block: bytes) -> bytes:
 
 def _find_cleaning_marks(block: bytes) -> set[bytes]:
     marks = list_cleaning_marks()
-    return {marks[number] for number, _, _ in _build_mark_finder().find_matches_as_indexes(block, overlapping=True)}
+    return {marks[number] for number, _, _ in _build_mark_finder().find_all(block)}
 
 
 @cache
-def _build_mark_finder() -> automata.BytesAhoCorasick:
-    return automata.BytesAhoCorasick(list_cleaning_marks(), implementation=automata.Implementation.DFA)
+def _build_mark_finder() -> automata.BytesFinder:
+    return automata.BytesFinder(list_cleaning_marks())
 
 
 def list_cleaning_marks() -> tuple[bytes, ...]:

@@ -75,7 +75,7 @@ def sample_beginning(text: bytes) -> bytes:
 @cache
 def _daemon_finder() -> Any:
     names = (name.encode() for name in daemons.get_roles() if daemons.get_family(name) != "system")
-    return automata.BytesAhoCorasick([*names, *SUBSYSTEMS], implementation=automata.Implementation.DFA)
+    return automata.BytesFinder([*names, *SUBSYSTEMS])
 
 
 def find_cluster_record(text: bytes) -> int | None:
@@ -85,9 +85,7 @@ def find_cluster_record(text: bytes) -> int | None:
     31
     """
     for start in range(0, len(text), HEAD):
-        for _, begin, end in _daemon_finder().find_matches_as_indexes(
-            text[start : start + HEAD + 64], overlapping=True
-        ):
+        for _, begin, end in _daemon_finder().find_all(text[start : start + HEAD + 64]):
             at, stop = start + begin, start + end
             in_header = BEFORE_NAME.match(text, at) and AFTER_NAME.match(text, stop)
             if (

@@ -22,7 +22,7 @@ from tests.support.paths import ROOT
 
 SAMPLES = ROOT / "sample_logs"
 HEAVY = ("pandas", "plotly", "duckdb", "numpy", "pyparsing", "jinja2", "hyperscan", "PIL")
-UNUSED = ("pandas", "plotly", "PIL", "hyperscan", "libarchive", "numpy.ma", "jinja2", "pyparsing")
+UNUSED = ("pandas", "plotly", "PIL", "libarchive", "numpy.ma", "jinja2", "pyparsing")
 """What no command needs that looks at a small bundle and writes no page."""
 IN_PROCESS = f"""
 import sys

@@ -19,7 +19,7 @@ LOST = "corosync[40]:   [TOTEM ] A processor failed, forming new configuration."
 
 @pytest.fixture(scope="module")
 def reader():
-    return LineReader(catalog(), "ahocorasick")
+    return LineReader(catalog())
 
 
 def read_rows(reader, text, *, is_sorted):

@@ -66,7 +66,7 @@ class Watcher:
         self._reporter = reporter
         self._kinds = frozenset(kind for rule in load_rules(config.options.get("rules", ())) for kind in rule.reads)
         own = list_message_folders(config.options)
-        self._reader = LineReader(load_messages(own), "ahocorasick")  # made in a tenth of the time of the other engine
+        self._reader = LineReader(load_messages(own))
         self._recent: dict[str, RecentLines] = {}
         self._warnings: set[str] = set()
         self._failed_parts: set[str] = set()

@@ -87,28 +87,27 @@ class NoClusterLogError(PcmklogError):
     """The files were read and stored, but none is a log, configuration or status of a cluster."""
 
 
-def read_bundle(  # noqa: PLR0913 - all but three are optional
+def read_bundle(
     bundle: Bundle,
     store: Store,
     catalog: Catalog,
     progress: Progress | None = None,
     jobs: int = 0,
-    engine: str = "",
     *,
     secrets: SecretCollector | None = None,
 ) -> None:
     """Read a bundle into the store.
 
     `progress` is called with the bytes that were read and the bytes in all; `jobs` is with how many processes large
-    logs are read (0: what the machine has), `engine` is the name of a matcher, and `secrets` searches all text that
-    is stored.  Raises PcmklogError when the bundle holds no line of any cluster daemon.
+    logs are read (0: what the machine has), and `secrets` searches all text that is stored.  Raises PcmklogError
+    when the bundle holds no line of any cluster daemon.
     """
 
     def tick() -> None:
         if progress is not None:
             progress(bundle.bytes_read, bundle.bytes_total)
 
-    scanner = Scanner(catalog, engine, jobs, bundle.bytes_total or LARGE_BUNDLE_BYTES, secrets)
+    scanner = Scanner(catalog, jobs, bundle.bytes_total or LARGE_BUNDLE_BYTES, secrets)
     reader = _Reader(store, scanner, tick)
     with closing(scanner), _reduced_gc():
         for member, by_hand, alone in _list_members(bundle):

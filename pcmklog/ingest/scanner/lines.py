@@ -42,7 +42,7 @@ from pcmklog.ingest.scanner.headers import (
     may_emit,
     name_daemon,
 )
-from pcmklog.ingest.scanner.matcher import NO_HITS, Hits, Matcher, build_matcher
+from pcmklog.ingest.scanner.matcher import NO_HITS, Hits, Matcher
 from pcmklog.ingest.scanner.rows import MAX_MESSAGE_BYTES, BlockRows, LineBounds, Row, decode_message, fill_columns
 from pcmklog.ingest.scanner.template_matches import PlacedMatch, TemplateMatch, TemplatesByLiteral, rank_match
 from pcmklog.ingest.shapes.logins import MANY_LOGINS, MANY_REPEATS, OF_STACK, ROUTINE_KINDS, STEP_KINDS, choose_logins
@@ -77,7 +77,7 @@ RowValues = tuple[Head, int | None, str, int, str, str, str] | None  # a row beh
 class LineReader:
     """Reads blocks with one automaton, which is made once."""
 
-    def __init__(self, catalog: Catalog, engine: str = "") -> None:
+    def __init__(self, catalog: Catalog) -> None:
         literals, numbers, leading, words = catalog.index
         self.severe_from = len(literals)
         self.marks_from = self.severe_from + len(SEVERE)
@@ -89,10 +89,8 @@ class LineReader:
         self.lengths = np.array([len(literal) for literal in (*literals, *SEVERE)])
         self.signs_from = self.marks_from + len(list_cleaning_marks())
         samples = (_make_sample_line(template) for template in catalog.templates if template.sample)
-        self.matcher = build_matcher(
-            [*literals, *SEVERE, *list_cleaning_marks(), *EXACT], engine, CASELESS, samples=samples
-        )
-        self._engine, self._literals = engine, literals
+        self.matcher = Matcher([*literals, *SEVERE, *list_cleaning_marks(), *EXACT], CASELESS, samples=samples)
+        self._literals = literals
         self.may_give_row = lru_cache(MAX_CACHED_TEXTS)(self._may_give_row)
         self.heads = HeadParser(formats())
         self.seen = SeenLines()
@@ -135,7 +133,7 @@ class LineReader:
 
     @cached_property
     def _marker_matcher(self) -> Matcher:
-        return build_matcher([*EXACT], self._engine, CASELESS)
+        return Matcher([*EXACT], CASELESS)
 
     def match_templates(self, literal: int, text: bytes) -> list[TemplateMatch]:
         """Match and cache the templates of a literal against a text that begins with it."""

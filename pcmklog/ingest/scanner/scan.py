@@ -137,15 +137,13 @@ class Scanner:
     def __init__(
         self,
         catalog: Catalog,
-        engine: str = "",
         jobs: int = 1,
         size: int = LARGE_BUNDLE_BYTES,
         secrets: SecretCollector | None = None,
     ) -> None:
         self.secrets = secrets
-        # For few lines the engine counts that is made in a tenth of the time.
         self.catalog = catalog
-        self.reader = LineReader(catalog, engine or ("" if size >= LARGE_BUNDLE_BYTES else "ahocorasick"))
+        self.reader = LineReader(catalog)
         self.counters = BlockCounters()
         self._known_tags = KnownTags()
         self.compress = zstandard.ZstdCompressor(level=1).compress

@@ -16,7 +16,7 @@ from itertools import compress, count
 import numpy as np
 
 from pcmklog.ingest.files.blocks import cut_texts, find_line_bounds
-from pcmklog.ingest.scanner.matcher import Hits, Matcher, build_matcher
+from pcmklog.ingest.scanner.matcher import Hits, Matcher
 from pcmklog.ingest.shapes.variables import blank_numbers
 
 Words = tuple[bytes, ...]
@@ -138,7 +138,7 @@ class TwinSearch:
             if (blanked := blank_numbers(word)).strip(b"\0 "):
                 choices[blanked] += (word,)
         self._matcher, self._choices = matcher, [*choices.values()]
-        self._numbered = build_matcher([*choices], "ahocorasick")
+        self._numbered = Matcher([*choices])
 
     def search(self, block: bytes) -> tuple[Hits, Twins]:
         """Return the hits in a block, and its groups."""

@@ -62,12 +62,12 @@ class _HintFinder:
     """Finds the keywords of all modules in one pass."""
 
     def __init__(self, keywords: list[tuple[bytes, str]]) -> None:
-        self._automaton = automata.BytesAhoCorasick([word for word, _ in keywords])
+        self._automaton = automata.BytesFinder([word for word, _ in keywords])
         self._modules = [module for _, module in keywords]
 
     def find(self, text: bytes) -> set[str]:
         """Return the modules of which a text has a keyword."""
-        return {self._modules[hit[0]] for hit in self._automaton.find_matches_as_indexes(text, overlapping=True)}
+        return {self._modules[hit[0]] for hit in self._automaton.find_all(text)}
 
 
 @cache

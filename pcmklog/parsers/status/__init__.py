@@ -142,11 +142,11 @@ def _words() -> tuple[Any, tuple[frozenset[_Start], ...]]:
     for start in _list_starts():
         for mark in start.marks:
             marks.setdefault(mark, set()).add(start)
-    return automata.BytesAhoCorasick([*marks, *answers.list_literals()]), tuple(map(frozenset, marks.values()))
+    return automata.BytesFinder([*marks, *answers.list_literals()]), tuple(map(frozenset, marks.values()))
 
 
 def _has_words(text: bytes) -> bool:
-    return bool(_words()[0].find_matches_as_indexes(text))
+    return bool(_words()[0].find_all(text))
 
 
 def _recognises(line: str) -> bool:
@@ -170,7 +170,7 @@ def begins_output(text: bytes) -> bool:
     found: set[int] = set()
     for start in range(0, len(text), PIECE_BYTES):
         piece = text[start : start + PIECE_BYTES + LONGEST_WORD]
-        found.update(map(itemgetter(0), words.find_matches_as_indexes(piece, overlapping=True)))
+        found.update(map(itemgetter(0), words.find_all(piece)))
     if not found:
         return False
     marked = {begin for number in found if number < len(begins) for begin in begins[number]}

@@ -111,11 +111,11 @@ class _Catalogue:
     @cached_property
     def automaton(self) -> Any:
         """Finds the literals; the type is that of a module without annotations."""
-        return automata.BytesAhoCorasick([one.literal.encode() for one in self.templates])
+        return automata.BytesFinder([one.literal.encode() for one in self.templates])
 
     def hits(self, text: bytes) -> list[tuple[int, int]]:
         """The templates whose literals are in a text, with the places where these begin."""
-        found = self.automaton.find_matches_as_indexes(text, overlapping=True)
+        found = self.automaton.find_all(text)
         return [(number, begin) for number, begin, _ in found]
 
 

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from itertools import accumulate, takewhile
 from math import inf
 
-from pcmklog.common.automata import AhoCorasick
+from pcmklog.common.automata import TextFinder
 from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.model import PcmklogError
 from pcmklog.query.show.citations import MARKDOWN_ESCAPE, choose_file, resolve_citation
@@ -92,15 +92,15 @@ class _PartIndex:
 
     def __init__(self, quotations: Sequence[Quotation]) -> None:
         self._parts = sorted({part for quotation in quotations for part in quotation.parts})
-        self._by_part, self._by_word = AhoCorasick(self._parts), AhoCorasick([own.word for own in quotations])
+        self._by_part, self._by_word = TextFinder(self._parts), TextFinder([own.word for own in quotations])
 
     def locate_parts(self, first: int, lines: Sequence[str]) -> dict[str, set[int]]:
         """Return the numbers of the lines that have each part."""
         places: dict[str, set[int]] = defaultdict(set)
-        if self._by_word.find_matches_as_indexes("\n".join(lines).lower()):
+        if self._by_word.find_all("\n".join(lines).lower()):
             whole = "\n".join(flatten_texts(lines)).translate(SAME_SIGNS).lower()
             ends = [*accumulate(len(line) + 1 for line in whole.split("\n"))]
-            for part, start, _ in self._by_part.find_matches_as_indexes(whole, overlapping=True):
+            for part, start, _ in self._by_part.find_all(whole):
                 places[self._parts[part]].add(first + bisect_right(ends, start))
         return places
 

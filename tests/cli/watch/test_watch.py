@@ -243,9 +243,7 @@ def test_the_logs_of_a_machine_are_found_once_without_the_rotated_ones(tmp_path)
 
 
 def test_only_telling_lines_ask_for_an_analysis():
-    recent = RecentLines(
-        LineReader(load_messages(), "ahocorasick"), frozenset(kind for rule in load_rules() for kind in rule.reads)
-    )
+    recent = RecentLines(LineReader(load_messages()), frozenset(kind for rule in load_rules() for kind in rule.reads))
     ordinary = b"""\
 Nov 22 10:00:00 node1 systemd[1]: Started session-0.scope - Session 0 of User root.
 Nov 22 10:00:05 node1 pacemaker-controld[127]:  notice: State transition S_IDLE -> S_POLICY_ENGINE

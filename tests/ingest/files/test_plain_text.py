@@ -20,7 +20,7 @@ from tests.support.paths import SAMPLES
 
 @pytest.fixture(scope="module")
 def scanner():
-    return Scanner(Catalog.load(), "ahocorasick")
+    return Scanner(Catalog.load())
 
 
 @pytest.fixture

@@ -1,27 +1,21 @@
-"""Blocks of bytes to columns: the year that turns, long lines, dirt, and two engines that find the same."""
+"""Blocks of bytes to columns: the year that turns, long lines and dirt."""
 
 import io
 from random import Random
 
-import numpy as np
 import pytest
 
-from pcmklog.bundle import open_bundle
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.files.blocks import MAX_LINE_BYTES
 from pcmklog.ingest.files.markers import Marker
-from pcmklog.ingest.files.read import read_bundle
 from pcmklog.ingest.scanner.lines import LineReader
-from pcmklog.ingest.scanner.matcher import MIN_TUNING_BYTES, build_matcher
+from pcmklog.ingest.scanner.matcher import MIN_TUNING_BYTES, Matcher
 from pcmklog.ingest.scanner.scan import Scanner, SourceSummary
-from pcmklog.store import Store
-from tests.support.paths import ROOT
-from tests.support.selection import name_stack, pick_distinct
 
 
-@pytest.fixture(scope="module", params=["hyperscan", "ahocorasick"])
-def scanner(request):
-    return Scanner(Catalog.load(), request.param)
+@pytest.fixture(scope="module")
+def scanner():
+    return Scanner(Catalog.load())
 
 
 def scan(scanner, data):
@@ -131,37 +125,26 @@ def test_stamps_of_its_own_or_of_the_line_before(scanner):
     assert rows[0]["local"] == rows[1]["local"]
 
 
-def test_both_engines_find_the_same_occurrences():
+def list_occurrences(literals, text):
+    """Return the number and the end of each occurrence, found without an automaton."""
+    found = []
+    for number, literal in enumerate(literals):
+        start = -1
+        while (start := text.find(literal, start + 1)) >= 0:
+            found.append((number, start + len(literal)))
+    return found
+
+
+def test_the_matcher_finds_all_occurrences():
     random = Random(2010)
     words = [bytes(random.choices(b"abc", k=random.randint(2, 5))) for _ in range(40)]
     block = bytes(random.choices(b"abc\n", k=20000))
-    found = []
-    for engine in ("hyperscan", "ahocorasick"):
-        numbers, ends = build_matcher(list(dict.fromkeys(words)), engine).find_hits(block)
-        found.append(sorted(zip(np.asarray(numbers).tolist(), np.asarray(ends).tolist(), strict=True)))
-    assert found[0] == found[1]
-    assert found[0]
+    assert sorted(zip(*Matcher(words).find_hits(block), strict=True)) == list_occurrences(words, block) != []
 
 
 def test_colours_of_a_terminal_and_hard_blanks_of_a_web_page_hide_nothing(scanner):
     rows, _ = scan(scanner, b"\x1b[32mNov 02 10:15:01 " + BANNER.replace(b"[MAIN  ]", b"[MAIN \xc2\xa0]\x1b[0m"))
     assert [row["kind"] for row in rows] == ["corosync.started"]
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize(
-    "bundle",
-    pick_distinct(sorted((ROOT / "sample_logs" / "bundles").iterdir()), name_stack),
-    ids=lambda path: path.name,
-)
-def test_the_second_engine_gives_the_same_rows(bundle):
-    found = []
-    for engine in ("hyperscan", "ahocorasick"):
-        store = Store()
-        read_bundle(open_bundle([bundle]), store, Catalog.load(), engine=engine)
-        found.append([store.rows(f"from {table} order by all") for table in ("raw_event", "chunk", "source", "note")])
-    assert found[0] == found[1]
-    assert all(found[0][:3])
 
 
 @pytest.mark.parametrize("program", ["sshd", "nginx", "multipathd", "bash", "vsftpd"])
@@ -178,10 +161,9 @@ def test_commands_log_in_the_words_of_daemons(scanner):
     assert [row["kind"] for row in scan(scanner, line)[0]] == ["scheduler.unseen_trusted"]
 
 
-@pytest.mark.parametrize("engine", ["hyperscan", "ahocorasick"])
-def test_a_block_says_what_later_stages_have_to_look_for(engine):
+def test_a_block_says_what_later_stages_have_to_look_for():
     """Else they would unpack the whole text again; what was there before tells no new secret."""
-    reader = LineReader(Catalog.load(), engine)
+    reader = LineReader(Catalog.load())
     lines = {
         b"Nov  2 10:15:01 node1 backup[7]: Login with PassWord=abc\n": Marker.SECRET,
         b"Nov  2 10:15:09 node1 backup[9]: Login with PassWord=abc\n": 0,
@@ -230,13 +212,12 @@ def test_plain_words_count_in_excerpts_only(scanner):
     assert scan(scanner, FAILING * 61)[0] == []
 
 
-def test_the_automaton_that_has_seen_much_text_finds_the_same():
+def test_the_tuned_automaton_finds_all_occurrences(monkeypatch, tmp_path):
+    monkeypatch.setattr("pcmklog.ingest.scanner.matcher.CACHE", tmp_path / "automaton")
     literals, random = Catalog.load().index[0], Random(7)
+    assert sum(map(len, literals)) >= MIN_TUNING_BYTES
     text = b" ".join(part for one in literals for part in (one[: random.randrange(len(one))], one, one[:-1]))
-    learnt = build_matcher(literals, "hyperscan", [b"failed"])
-    learnt.find_hits(FORK * (MIN_TUNING_BYTES // len(FORK) + 1))
-    ours, theirs = (one.find_hits(text) for one in (learnt, build_matcher(literals, "ahocorasick", [b"failed"])))
-    assert sorted(zip(*ours, strict=True)) == sorted(zip(*theirs, strict=True))
+    assert sorted(zip(*Matcher(literals).find_hits(text), strict=True)) == list_occurrences(literals, text)
 
 
 def test_a_line_that_comes_again_has_its_own_time_whatever_was_wrong_before(scanner):

@@ -114,14 +114,14 @@ def _find_in_places(text: bytes) -> Iterator[tuple[str, bytes, bool]]:
 
 def _select_arguments(text: bytes, programs: str) -> bytes:
     """Return a line with the arguments of each call of these programs."""
-    calls = _build_finder(programs).find_matches_as_indexes(text)
+    calls = _build_finder(programs).find_all(text)
     ends = (end for _, begin, end in calls if not begin or text.endswith(BEFORE_PROGRAM, 0, begin))
     return b"\n".join({text[end - 1 : end + LONGEST_COMMAND].partition(b"\n")[0] for end in ends})
 
 
 @cache
-def _build_finder(programs: str) -> automata.BytesAhoCorasick:
-    return automata.BytesAhoCorasick([f"{program} ".encode() for program in programs.split()])
+def _build_finder(programs: str) -> automata.BytesFinder:
+    return automata.BytesFinder([f"{program} ".encode() for program in programs.split()])
 
 
 @cache

@@ -25,7 +25,7 @@ class WordReplacer:
         self._texts = [*by_text]
         self._new = [new.encode("utf-8", "surrogateescape") for new in by_text.values()]
         self._spelled = spelled or (lambda _found, new: new)
-        self._automaton = automata.BytesAhoCorasick(self._texts) if by_text else None
+        self._automaton = automata.BytesFinder(self._texts) if by_text else None
 
     def text(self, text: str) -> str:
         """The text with the replacements."""
@@ -41,9 +41,7 @@ class WordReplacer:
             return data
         low = data.lower()
         found = [
-            (begin, -end, number)
-            for number, begin, end in self._automaton.find_matches_as_indexes(low, overlapping=True)
-            if _is_word(low, begin, end)
+            (begin, -end, number) for number, begin, end in self._automaton.find_all(low) if _is_word(low, begin, end)
         ]
         if not found:
             return data

@@ -77,7 +77,7 @@ def parse_task(text: str) -> Task | None:
     if "Invoked with " in text and (invoked := INVOKED.search(text)):
         return _parse_logged(text, invoked)
     searchable = text.encode("ascii", "replace").decode()  # the automaton refuses the stand-ins for invalid bytes
-    if not _build_finder().find_matches_as_indexes(searchable):
+    if not _build_finder().find_all(searchable):
         return None
     arguments: dict[str, Span] = {}
     for found in QUOTED_ARGUMENT.finditer(text):
@@ -87,8 +87,8 @@ def parse_task(text: str) -> Task | None:
 
 
 @cache
-def _build_finder() -> automata.AhoCorasick:
-    return automata.AhoCorasick(MARKS)
+def _build_finder() -> automata.TextFinder:
+    return automata.TextFinder(MARKS)
 
 
 def _parse_logged(text: str, invoked: re.Match[str]) -> Task:

@@ -49,11 +49,11 @@ class ValueMatcher:
                 self._by_word[word] = value
             else:
                 searched.append(value)
-        self._automaton = automata.AhoCorasick(searched) if searched else None
+        self._automaton = automata.TextFinder(searched) if searched else None
 
     def find(self, low: str) -> Iterator[tuple[int, int]]:
         """Yield begin and end of each value in a text that `fold_case` returned."""
-        hits = self._automaton.find_matches_as_indexes(low, overlapping=True) if self._automaton else ()
+        hits = self._automaton.find_all(low) if self._automaton else ()
         for number, begin, end in hits:
             if number < len(self._context_lengths):
                 if _is_word(low, begin, end):

@@ -66,12 +66,12 @@ def sieve_places(text: bytes, places: np.ndarray) -> np.ndarray:
 def _find_needed_words(text: bytes) -> list[int]:
     """Return where the words begin of which each pattern needs one."""
     finder, first_option = _build_finder()
-    hits = finder.find_matches_as_indexes(text.translate(FOLDED), overlapping=True)
+    hits = finder.find_all(text.translate(FOLDED))
     return [begin for number, begin, _ in hits if number < first_option or not NO_OPTION.match(text, begin)]
 
 
 @cache
-def _build_finder() -> tuple[automata.BytesAhoCorasick, int]:
+def _build_finder() -> tuple[automata.BytesFinder, int]:
     """Return the finder of needed words, and the number of the first that is the option of a program."""
     options = {option for _, way in PLACES for option in way.options}
     needed = {word for _, way in PLACES if not way.options for word in way.hints or way.needs}
@@ -80,4 +80,4 @@ def _build_finder() -> tuple[automata.BytesAhoCorasick, int]:
     names = (IN_NAMES - {"sess"}).union(patterns.SESSION_IDS, IN_WORDS)
     words = needed.union(names, ("identified",), misspellings.MARKS, unnamed.MARKS, REWRITTEN)
     literals = [word.encode().translate(FOLDED) for word in (*sorted(words), *sorted(options - words))]
-    return automata.BytesAhoCorasick(literals, implementation=automata.Implementation.DFA), len(words)
+    return automata.BytesFinder(literals), len(words)

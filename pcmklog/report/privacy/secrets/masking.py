@@ -98,7 +98,7 @@ class Masker:
     def _hide(self, text: str, *, keeps_own_words: bool = False) -> str:
         hide = self._hide_foreign_spans if keeps_own_words else hide_spans
         low = fold_case(text)
-        if not (_finder()[2].find_matches_as_indexes(low) or any(sign.search(low) for sign in unnamed.SIGNS)):
+        if not (_finder()[2].find_all(low) or any(sign.search(low) for sign in unnamed.SIGNS)):
             return hide(text, self._known.find(low)) if self._known else text
         find = _find_spans_in_code if "```\n" in text else _find_spans
         return encodings.rewrite_audit_fields(text, lambda plain: hide(plain, find(plain, self._known, self._store)))
@@ -194,7 +194,7 @@ def _find_words(low: str) -> list[int]:
     if b"op-secure-params" in data:
         data = re.sub(NAMES_ONLY.pattern.encode(), lambda names: b"." * len(names[0]), data)
     data = OPERATION_KEY.sub(b" ...=", data)
-    found = [begin for word, begin, _ in _quick_finder().find_matches_as_indexes(data) if word >= len(ORDINARY)]
+    found = [begin for word, begin, _ in _quick_finder().find_leftmost(data) if word >= len(ORDINARY)]
     if not low.isascii():
         foreign = (word for word in _finder()[0] if not word.isascii() and word in low)
         found += (each.start() for word in foreign for each in re.finditer(word, low))
@@ -218,7 +218,7 @@ FEATURE = " cibsecrets "  # of Pacemaker's build, which each start names
 
 
 @cache
-def _finder() -> tuple[list[str], dict[str, list[int]], automata.AhoCorasick]:
+def _finder() -> tuple[list[str], dict[str, list[int]], automata.TextFinder]:
     """Finds the words or escapes beside any secret, in lower case; with the places that need each."""
     others = (*misspellings.MARKS, HIDDEN, *IN_NAMES, *IN_WORDS, *encodings.MARKS, *unnamed.MARKS)
     needing: dict[str, list[int]] = {word: [] for word in others}
@@ -226,18 +226,14 @@ def _finder() -> tuple[list[str], dict[str, list[int]], automata.AhoCorasick]:
         for word in way.needs:
             needing.setdefault(word, []).append(number)
     words = sorted(needing.keys() - {ANY_NAME, ANY_WORD})
-    return words, needing, automata.AhoCorasick(words)
+    return words, needing, automata.TextFinder(words)
 
 
 @cache
-def _quick_finder() -> automata.BytesAhoCorasick:
-    """The same for many texts, where it pays to build a faster one; an ORDINARY name covers the words in it."""
+def _quick_finder() -> automata.BytesFinder:
+    """The same for many texts, as bytes; an ORDINARY name covers the words in it."""
     words = [word.encode() for word in _finder()[0] if word.isascii()]
-    return automata.BytesAhoCorasick(
-        [*ORDINARY, *words],
-        matchkind=automata.MatchKind.LeftmostFirst,
-        implementation=automata.Implementation.DFA,
-    )
+    return automata.BytesFinder([*ORDINARY, *words])
 
 
 def _match_places(text: str) -> list[SecretSpan]:
@@ -261,7 +257,7 @@ def _match_text(text: str) -> list[SecretSpan]:
     if "op-secure-params" in low:
         low = NAMES_ONLY.sub(lambda names: " " * len(names[0]), low)
     words, _, finder = _finder()
-    hits = finder.find_matches_as_indexes(low, overlapping=True)
+    hits = finder.find_all(low)
     if not hits:
         return []
     found = {words[number] for number, _, _ in hits}

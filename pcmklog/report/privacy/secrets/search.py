@@ -18,7 +18,7 @@ from pcmklog.ingest.files.markers import (
     SECRET_WORDS,
     SeenLines,
 )
-from pcmklog.ingest.scanner.matcher import Hits, Matcher, build_matcher
+from pcmklog.ingest.scanner.matcher import Hits, Matcher
 from pcmklog.model import FrameSecrets
 from pcmklog.parsers.secret_names import IN_NAMES
 from pcmklog.report.privacy.secrets import multiline
@@ -47,7 +47,6 @@ IN_BLOCK_MARKS = frozenset(
     map(SECRET_WORDS.index, (b'"tokens"', b"private key-", b"key block-", b"secret", b"private-lines: "))
 )
 """Numbers of the words of which one is at the beginning of each key and each list of tokens."""
-SMALL_BYTES = 1 << 23  # of text, for which the engine counts that is made faster
 
 
 class SecretSearch:
@@ -63,7 +62,6 @@ class SecretSearch:
         self.chunks: set[tuple[int, int]] = set()
         self._seen = SeenLines()
         self._before: tuple[tuple[int, int], FrameSecrets] | None = None
-        self._matched_bytes = 0
 
     @property
     def has_begun(self) -> bool:
@@ -117,16 +115,11 @@ class SecretSearch:
             self.chunks.update(chunks)
 
     def _find_words(self, text: bytes) -> Hits:
-        self._matched_bytes += len(text)
-        return (self._small_finder if self._matched_bytes < SMALL_BYTES else self._fast_finder).find_hits(text)
+        return self._finder.find_hits(text)
 
     @cached_property
-    def _small_finder(self) -> Matcher:
-        return build_matcher(CAPITALS, "ahocorasick", CASELESS)
-
-    @cached_property
-    def _fast_finder(self) -> Matcher:
-        return build_matcher(CAPITALS, "", CASELESS)
+    def _finder(self) -> Matcher:
+        return Matcher(CAPITALS, CASELESS)
 
     def _find_in_lines(self, text: bytes, hits: Hits) -> set[str]:
         found: set[str] = set()

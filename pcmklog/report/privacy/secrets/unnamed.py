@@ -36,14 +36,14 @@ def find_unnamed_values(text: str, original: str, store: Store | None) -> Iterat
     logged = kept.sub(lambda command: "`" * len(command[0]), text) if "`" in text else text
     low = fold_case(logged)
     has_lost_escapes = "s/" in original and "\\/" in original and "\\/" not in text  # which a script of sed needs
-    if _build_finder(written_texts.MARKS).find_matches_as_indexes(low) and not has_lost_escapes:
+    if _build_finder(written_texts.MARKS).find_all(low) and not has_lost_escapes:
         yield from written_texts.find_hidden_values(logged, partial(_is_public, store))
     if task := ansible_tasks.parse_task(text):
         yield from ansible_tasks.find_hidden_values(task, partial(_is_public, store))
-    if stack_traces.CALL.search(low) or _build_finder(stack_traces.MARKS).find_matches_as_indexes(low):
+    if stack_traces.CALL.search(low) or _build_finder(stack_traces.MARKS).find_all(low):
         yield from stack_traces.find_trace_values(logged)
     yield from logons.find_passwords(logged)
-    if _build_finder(parameters.MARKS).find_matches_as_indexes(low):
+    if _build_finder(parameters.MARKS).find_all(low):
         yield from parameters.find_parameter_secrets(logged, store)
     if store and "/etc/" in text and " " in text:
         from pcmklog.state.host.peers.quoted_lines import find_hidden_in_quotes
@@ -52,8 +52,8 @@ def find_unnamed_values(text: str, original: str, store: Store | None) -> Iterat
 
 
 @cache
-def _build_finder(marks: tuple[str, ...]) -> automata.AhoCorasick:
-    return automata.AhoCorasick(marks)
+def _build_finder(marks: tuple[str, ...]) -> automata.TextFinder:
+    return automata.TextFinder(marks)
 
 
 def _is_public(store: Store | None, value: str) -> bool:

@@ -13,7 +13,7 @@ from pcmklog.database.rawtext import decompress_frame
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.command_lines import KnownLines
 from pcmklog.ingest.files.markers import Marker, find_offsets
-from pcmklog.ingest.scanner.matcher import build_matcher
+from pcmklog.ingest.scanner.matcher import Matcher
 from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.ingest.time.raw_lines import FEW_PARTS, ChunkLines, cut_parts, is_usual, unpack_chunk, unpack_records
 from pcmklog.model import Line
@@ -26,7 +26,7 @@ MAX_LINE_BYTES = 1 << 13  # of a longer line, the start is returned
 REPEATED_S = 1800  # the least slack of a chunk in a time that daylight saving repeats
 AUTOMATON_BYTES = 1 << 20  # of the text times the number of marks, from which an automaton is worth building
 
-_build_finder = lru_cache(16)(build_matcher)
+_build_finder = lru_cache(16)(Matcher)
 
 
 class Hit(NamedTuple):
