@@ -9,12 +9,14 @@ from itertools import groupby
 
 from pcmklog.query.sequences.repeats import format_ids, group_repeats
 from pcmklog.report import facts, json_view, use_report_zone, wording
+from pcmklog.report.blocks.model import plain
 from pcmklog.report.facts import Row
 from pcmklog.report.markdown.markup import escape_markdown, format_table
 from pcmklog.report.quotations import format_message
 from pcmklog.report.sequences.process_tree import ProcessBranch, build_process_trees
 from pcmklog.report.sequences.timing import format_offset, format_seconds
-from pcmklog.report.text.cells import measure_width, pad_to_width, shorten_to_width, wrap_words
+from pcmklog.report.text.cells import measure_width, pad_to_width, shorten_to_width
+from pcmklog.report.text.lines import paint_line, style_text, wrap_line
 
 LIST_COLUMNS = (
     "id", "node", "kind", "began", "ended", "seconds", "outcome", "problem", "stack", "corosync", "pacemaker",
@@ -66,8 +68,14 @@ def _align(rows: Sequence[Cells]) -> list[str]:
 
 
 def _wrap(text: str, width: int) -> list[str]:
-    first, *rest = wrap_words(wording.flatten_text(text).split(" "), width, width - 2)
-    return [first, *(f"  {line}" for line in rest)]
+    """Return lines of which all but the first are indented."""
+
+    def wrap(words: str, room: int) -> list[str]:
+        return [paint_line(line, colour=False) for line in wrap_line(style_text(plain(words), has_marks=False), room)]
+
+    text = " ".join(wording.flatten_text(text).split())
+    first = wrap(text, width)[0]
+    return [first, *(f"  {line}" for line in wrap(text.removeprefix(first), width - 2) if line)]
 
 
 def _tabulate_list(answer: Row) -> tuple[list[str], list[Cells]]:

@@ -6,6 +6,9 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import zip_longest
 from typing import assert_never
 
+from rich.cells import cell_len
+from rich.text import Text as Line
+
 from pcmklog.report import wording
 from pcmklog.report.blocks.model import (
     Block,
@@ -25,7 +28,7 @@ from pcmklog.report.blocks.model import (
     split_opening,
 )
 from pcmklog.report.text.commands import wrap_shell_command
-from pcmklog.report.text.lines import Line, Run, measure_line, paint_line, split_words, wrap_words
+from pcmklog.report.text.lines import STYLES, paint_line, style_text, wrap_line
 
 NARROWEST = 20
 INDENT, GAP = 2, 2
@@ -49,8 +52,8 @@ class _Layout:
 
     def wrap(self, text: Text, indent: int, tone: str = "") -> list[Line]:
         """Return a text in indented lines."""
-        lines = wrap_words(split_words(text, tone, has_marks=self._has_marks), self._width - indent)
-        return [[Run(" " * indent), *line] for line in lines]
+        lines = wrap_line(style_text(text, tone, has_marks=self._has_marks), self._width - indent)
+        return [Line.assemble(" " * indent, line) for line in lines]
 
     def write_blocks(self, blocks: Sequence[Block], indent: int, *, follows_title: bool = False) -> Iterator[Line]:
         """Yield blocks, with an empty line between those that do not belong together."""
@@ -58,9 +61,9 @@ class _Layout:
         for block in blocks:
             if follows_title and not isinstance(block, Paragraph):
                 follows_title = False
-                yield []
+                yield Line()
             elif not follows_title and _are_apart(previous, block):
-                yield []
+                yield Line()
             yield from self._write_block(block, indent)
             previous = block
 
@@ -90,38 +93,38 @@ class _Layout:
             yield from self.write_blocks(section.blocks, indent + INDENT)
             return
         opening, blocks = split_opening(section)
-        label = split_words([*section.heading, Piece(":")], "strong", has_marks=self._has_marks)
-        words = split_words(opening, "", has_marks=self._has_marks) if opening else []
-        yield from self._hang([*label, *words], indent)
+        label = style_text([*section.heading, Piece(":")], "strong", has_marks=self._has_marks)
+        words = style_text(opening or [], has_marks=self._has_marks)
+        yield from self._hang(Line.assemble(label, " ", words) if words else label, indent)
         if blocks:
-            yield from [[]] if opening else ()
+            yield from [Line()] if opening else ()
             yield from self.write_blocks(blocks, indent + INDENT)
 
-    def _hang(self, words: list[Line], indent: int) -> Iterator[Line]:
+    def _hang(self, words: Line, indent: int) -> Iterator[Line]:
         """Yield words in lines of which all but the first are indented further."""
-        for place, line in enumerate(wrap_words(words, self._width - indent - INDENT)):
-            yield [Run(" " * (indent + INDENT if place else indent)), *line]
+        for place, line in enumerate(wrap_line(words, self._width - indent - INDENT)):
+            yield Line.assemble(" " * (indent + INDENT if place else indent), line)
 
     def _write_listing(self, listing: Listing, indent: int) -> Iterator[Line]:
         for line in listing.lines:
             text = join_texts([line.citation], plain(line.time), plain(line.text))
-            yield from self._hang(split_words(text, "", has_marks=False), indent)
+            yield from self._hang(style_text(text, "", has_marks=False), indent)
 
     def _write_code(self, code: Code, indent: int) -> Iterator[Line]:
         """Yield code.  Several lines that are not commands get no indent, which would change a here-document."""
         margin = " " * indent if code.are_commands or len(code.lines) == 1 else ""
         for line in (wording.escape_controls(line).replace("\n", " ") for line in code.lines):
             parts = wrap_shell_command(line, self._width, margin) if code.are_commands else [margin + line]
-            yield from ([Run(part, ("command",))] for part in parts)
+            yield from (Line.assemble((part, STYLES["command"])) for part in parts)
 
     def _write_items(self, items: Items, indent: int) -> Iterator[Line]:
         for number, blocks in enumerate(items.items, items.first_number or 0):
             mark = "- " if items.first_number is None else f"{number}. "
             lines = [line for block in blocks for line in self._write_nested(block, indent + len(mark))]
             if isinstance(blocks[0], Paragraph):
-                yield [Run(" " * indent + mark), *lines.pop(0)[1:]]
+                yield Line.assemble(" " * indent + mark, lines.pop(0)[indent + len(mark) :])
             else:
-                yield [Run(" " * indent + mark.rstrip())]
+                yield Line(" " * indent + mark.rstrip())
             yield from lines
 
     def _write_nested(self, block: Block, indent: int) -> Iterable[Line]:
@@ -138,29 +141,29 @@ class _Layout:
                 yield from (*self.wrap(plain(label), indent, "strong"), *self.wrap(text, indent + INDENT))
                 continue
             first, *others = self.wrap(text, margin)
-            yield [Run(" " * indent), Run(label, ("strong",)), Run(" " * (margin - indent - len(label))), *first[1:]]
+            yield Line.assemble(" " * indent, (label, STYLES["strong"]), first[indent + len(label) :])
             yield from others
 
     def _write_table(self, table: Table, indent: int) -> Iterator[Line]:
         filled = [place for place in range(len(table.heads)) if any(row.cells[place] for row in table.rows)]
-        cells = [[self._split_cell(table, row, place) for place in filled] for row in table.rows]
+        cells = [[self._style_cell(table, row, place) for place in filled] for row in table.rows]
         if not table.is_obvious:
-            cells.insert(0, [split_words(plain(table.heads[place]), "quiet", has_marks=False) for place in filled])
+            cells.insert(0, [style_text(plain(table.heads[place]), "quiet", has_marks=False) for place in filled])
         main = filled.index(table.main_column) if table.main_column in filled else len(filled) - 1
         widths = _fit_columns(cells, main, self._width - indent)
         if widths is None:
             yield from self._write_rows_as_text(table, indent)
             return
         for row in cells:
-            wrapped = [wrap_words(words, width) for words, width in zip(row, widths, strict=True)]
-            for parts in zip_longest(*wrapped, fillvalue=[]):
+            wrapped = [wrap_line(cell, width) for cell, width in zip(row, widths, strict=True)]
+            for parts in zip_longest(*wrapped, fillvalue=Line()):
                 yield _join_cells(parts, widths, indent)
 
-    def _split_cell(self, table: Table, row: TableRow, place: int) -> list[Line]:
-        """Return the words of a cell.  A column of single names needs no backticks."""
+    def _style_cell(self, table: Table, row: TableRow, place: int) -> Line:
+        """Return the text of a cell.  A column of single names needs no backticks."""
         text = row.cells[place]
         has_marks = self._has_marks and (place == table.main_column or len(text) > 1)
-        return split_words(text, "strong" if place == row.emphasis else "", has_marks=has_marks)
+        return style_text(text, "strong" if place == row.emphasis else "", has_marks=has_marks)
 
     def _write_rows_as_text(self, table: Table, indent: int) -> Iterator[Line]:
         """Yield each row as a line of its leading cells, with the other cells below it."""
@@ -183,12 +186,12 @@ def _are_apart(previous: Block | None, block: Block) -> bool:
     return not (isinstance(previous, Paragraph) and isinstance(block, Items))
 
 
-def _fit_columns(rows: Sequence[Sequence[list[Line]]], main: int, room: int) -> list[int] | None:
+def _fit_columns(rows: Sequence[Sequence[Line]], main: int, room: int) -> list[int] | None:
     """Return the widths of the columns; None if the main column would be too narrow."""
     natural, narrowest = [], []
     for column in zip(*rows, strict=True):
-        natural.append(max(sum(map(measure_line, words)) + len(words) - 1 for words in column))
-        narrowest.append(max(measure_line(word) for words in column for word in words))
+        natural.append(max(cell.cell_len for cell in column))
+        narrowest.append(max(cell_len(word) for cell in column for word in cell.plain.split(" ")))
     gaps = GAP * (len(natural) - 1)
     for limit in (room, MAX_SIDE_COLUMN, MAX_SIDE_COLUMN * 2 // 3, 1):
         widths = [max(least, min(most, limit)) for least, most in zip(narrowest, natural, strict=True)]
@@ -201,10 +204,10 @@ def _fit_columns(rows: Sequence[Sequence[list[Line]]], main: int, room: int) -> 
 
 
 def _join_cells(parts: Sequence[Line], widths: Sequence[int], indent: int) -> Line:
-    line, padding = [], indent
+    line, padding = Line(), indent
     for part, width in zip(parts, widths, strict=True):
         if part:
-            line += [Run(" " * padding), *part]
+            line.append(" " * padding).append_text(part)
             padding = 0
-        padding += width - measure_line(part) + GAP
+        padding += width - part.cell_len + GAP
     return line

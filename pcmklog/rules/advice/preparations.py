@@ -13,7 +13,7 @@ from pcmklog.rules.advice.runbook import STARTS
 from pcmklog.state import obstacles
 from pcmklog.state.obstacles import Obstacle
 from pcmklog.store import Store
-from pcmklog.words import fill_placeholders, list_first
+from pcmklog.words import fill_placeholders, list_first, shorten_at_word
 
 
 def list_preparations(goal: Goal, state: FinalState) -> Iterator[tuple[str, Mapping[str, str]]]:
@@ -93,12 +93,9 @@ def _describe(obstacle: Obstacle, state: FinalState) -> str:
 def _list_values(obstacle: Obstacle, state: FinalState) -> dict[str, str]:
     hosts = map_hosts(state.placement, state) if state.placement else {}
     others = {node for name in obstacle.resources for node in hosts.get(name, ()) if node != obstacle.node}
-    subject = obstacle.subject
     values = {
         "node": obstacle.node,
-        "subject": subject
-        if len(subject) <= MAX_QUOTED_CHARS
-        else f"{subject[:MAX_QUOTED_CHARS].rpartition(' ')[0]} ...",
+        "subject": shorten_at_word(obstacle.subject, MAX_QUOTED_CHARS),
         "names": list_first(obstacle.resources, MAX_NAMED),
         "hosts": list_first(sorted(others), MAX_NAMED),
     }

@@ -23,7 +23,7 @@ from pcmklog.rules.advice.runbook import (
 )
 from pcmklog.state.placement.consequences import name_service
 from pcmklog.state.placement.needs import collect_reachable, map_successors
-from pcmklog.words import fill_placeholders, list_first
+from pcmklog.words import fill_placeholders, list_first, shorten_at_word
 
 if TYPE_CHECKING:
     from pcmklog.parsers.cib.model import Cib, Resource
@@ -166,12 +166,8 @@ def _describe_act(work: ManualWork) -> str:
     activity = work.activity
     node = activity.node or "a node"
     if activity.is_equivalent:
-        return _fill("tool-acted", action=_shorten(activity.text), node=node)
-    return _fill("command-ran", command=_shorten(activity.subject), node=node)
-
-
-def _shorten(text: str) -> str:
-    return text if len(text) <= MAX_QUOTED_CHARS else f"{text[:MAX_QUOTED_CHARS].rpartition(' ')[0]} ..."
+        return _fill("tool-acted", action=shorten_at_word(activity.text, MAX_QUOTED_CHARS), node=node)
+    return _fill("command-ran", command=shorten_at_word(activity.subject, MAX_QUOTED_CHARS), node=node)
 
 
 def _is_open(work: ManualWork, resource: Resource, cib: Cib, hosts: Mapping[str, set[str]], state: FinalState) -> bool:

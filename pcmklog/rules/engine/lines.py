@@ -30,7 +30,7 @@ from pcmklog.rules.engine.titles import add_recovery
 from pcmklog.state.disruptions import HEALTHY_S, find_disruptions
 from pcmklog.state.episodes import REPEAT_COUNT, count_repeats
 from pcmklog.store import Store
-from pcmklog.words import NOBODY, clock, times
+from pcmklog.words import NOBODY, clock, shorten_at_word, times
 
 EPISODE_GAP_S = 300.0  # between lines of one fault, and between a line and a finding that reports the same
 BURST_WINDOW_S = 60.0
@@ -220,5 +220,4 @@ def _count_repeats(events: Sequence[Event]) -> int:
 def shorten_quote(text: str) -> str:
     """Return a message as it stands in a title."""
     text = REPEAT_COUNT.sub("", text).removesuffix("#010").rstrip("!.,: ")
-    head = text[:MAX_QUOTED_CHARS]
-    return text if text == head else f"{head.rpartition(' ')[0] or head} ..."
+    return shorten_at_word(text, MAX_QUOTED_CHARS)

@@ -24,7 +24,7 @@ from pcmklog.state.resources.blocked import find_blockages
 from pcmklog.state.resources.failures import DECLARED, Failure, find_bare_output, find_failures
 from pcmklog.state.resources.mounts import can_be_busy
 from pcmklog.store import Store
-from pcmklog.words import NOBODY, clock, duration, join_in_order, listing, times
+from pcmklog.words import NOBODY, clock, duration, join_in_order, listing, shorten_at_character, times
 
 READS = (
     "resource.ok",
@@ -298,8 +298,7 @@ def get_shared_advice(name: str) -> str:
 
 
 def _short(reason: str, most: int = LONGEST) -> str:
-    text = reason.rstrip(".! ")
-    return text if len(text) <= most else f"{text[: most - 1].rstrip()}…"
+    return shorten_at_character(reason.rstrip(".! "), most)
 
 
 def group_episodes(store: Store, wanted: Callable[[Failure], bool]) -> Iterator[Episode]:

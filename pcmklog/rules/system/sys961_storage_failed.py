@@ -39,11 +39,11 @@ from pcmklog.state.episodes import fill_in_node
 from pcmklog.state.standing import Extent, measure_extent
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Store
-from pcmklog.words import clock, listing, times
+from pcmklog.words import clock, listing, shorten_at_character, times
 
 EPISODE = 600.0
 UNNAMED = "an unnamed node"
-LONGEST = 110
+LONGEST = 111
 IO, SERVER, PATH, BACK, LEFT = (
     "kernel.io_error", "storage.server_silent", "storage.path_failed", "storage.back", "storage.paths_left",
 )  # fmt: skip
@@ -115,8 +115,7 @@ def _what(node: str, gravest: Event, when: str, alike: list[Event], *, is_standi
         disks = listing(dict.fromkeys(event.fields["device"].rstrip(",") for event in alike))
         count = f" ({times(len(alike))})" if len(alike) > 1 else ""
         return f"Storage of {node} failed {when}: I/O errors on {disks}{count}"
-    text = gravest.text.rstrip(".! ")
-    text = text if len(text) <= LONGEST else f"{text[:LONGEST].rstrip()}…"
+    text = shorten_at_character(gravest.text.rstrip(".! "), LONGEST)
     if gravest.kind == PATH:
         return f"{node} {'lacked' if is_standing else 'lost'} a path to its storage {when}: {text}"
     return f"Storage of {node} failed {when}: {text}"

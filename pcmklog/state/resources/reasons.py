@@ -13,6 +13,7 @@ from pcmklog.parsers.cleanup.nul_bytes import is_cut_repeat
 from pcmklog.state.fencing import agents
 from pcmklog.state.resources.agent_output import SPECIFIC_WORDS, find_first_error, is_noise
 from pcmklog.store import Row, Store
+from pcmklog.words import shorten_at_character
 
 MAX_REASON_CHARS = 160
 SAME_RUN_S = 1.0  # the executor logs all output of an operation when it ends
@@ -189,7 +190,7 @@ def shorten_message(text: str) -> str:
     parts = [part.strip(" .:") for part in BREAK.split(text) if part.strip(" .:")]
     first = re.sub(r"^(?:ERROR|CRIT|error)\s*:\s*|^\S+ end task UPID:\S+ ", "", parts[0] if parts else "")
     first += next((f": {part.removeprefix(FAILED)}" for part in parts[1:] if part.startswith(FAILED)), "")
-    return first if len(first) <= MAX_REASON_CHARS else f"{first[: MAX_REASON_CHARS - 1].rstrip()}…"
+    return shorten_at_character(first, MAX_REASON_CHARS)
 
 
 def _find_device_reasons(store: Store, failures: Sequence[tuple[float, str, str, str]]) -> dict[int, FailureReason]:
