@@ -247,6 +247,7 @@ FORMS: dict[str, Form] = {
         hazard=Names(CheckedByLoader(guide_for=WORDS, until_for=WORDS)),
         lag=CheckedByLoader(guide_for=WORDS, until_for=WORDS),
         loop=CheckedByLoader(guide_for=WORDS, until_for=WORDS),
+        unfenced_nodes=CheckedByLoader(guide_for=WORDS, until_for=WORDS),
         until=WORDS,
         replication=Keys("roles backup rivals split writers off stopped"),
         caution=Keys("plug outage taken monitor split urgent"),

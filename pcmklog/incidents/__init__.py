@@ -11,5 +11,6 @@ next_step.py         what to do, from the sources in `steps/`
 sentences.py         claims -> words, with `conclusions.py` and `outage_sentences.py`
 headline.py          whether the claim that `main_cause.py` chooses explains the most severe finding
 period.py            the entries of the timeline that an incident covers; `shown_events.py` adds what its cause cites
+storm.py             the limits for a report with thousands of findings
 verdict.py           the paragraph on a whole cluster
 """

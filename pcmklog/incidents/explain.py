@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from math import inf
 
@@ -13,6 +13,7 @@ from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.concluded import Concluded
 from pcmklog.incidents.claims.observed import EndState, NoOutage, RuleStates, ServiceEndState, ServicesMoved
 from pcmklog.incidents.diagnosis.kept import Diagnoses
+from pcmklog.incidents.diagnosis.result import Diagnosis
 from pcmklog.incidents.downtime import list_down_meanwhile
 from pcmklog.incidents.end_states import find_end_states, is_without_pacemaker, list_also_out
 from pcmklog.incidents.findings.clusters import Cluster
@@ -24,6 +25,7 @@ from pcmklog.incidents.involved_operations import list_involved_operations
 from pcmklog.incidents.main_cause import choose_main_cause
 from pcmklog.incidents.next_step import add_actions
 from pcmklog.incidents.planned_work import list_absences_at_begin, list_orderly_moves, was_started_by_hand
+from pcmklog.incidents.storm import is_storm
 from pcmklog.incidents.takeover_claims import list_database_claims
 from pcmklog.incidents.trace import get_recorder
 from pcmklog.ingest.files.excerpts import is_excerpt
@@ -115,10 +117,14 @@ def _explain_cluster(
     also_out = (*list_also_out(store, {state.name for state in ends}),)
     services = [row for row in store.table("service") if row.form not in NO_SERVICES]
     are_services_logged = any(row.nodes is not None for row in services)
+    abridged = _select_abridged(wanted)
     for place, incident in enumerate(one for one in wanted if one.root in by_id):
         is_detailed = place < MAX_DETAILED and incident.id in diagnosed
-        has_leads = is_detailed and not is_excerpt(store)
-        diagnosis = diagnoses.find(incident, by_id, has_leads=has_leads) if incident.id in diagnosed else None
+        is_abridged = incident.id in abridged
+        has_leads = is_detailed and _may_have_leads(store, is_abridged=is_abridged)
+        diagnosis = None
+        if incident.id in diagnosed:
+            diagnosis = _diagnose(diagnoses, incident, by_id, has_leads=has_leads, is_abridged=is_abridged)
         others = () if incident.outages else list_outages(store)
         moves = []
         if diagnosis:
@@ -171,7 +177,7 @@ def _explain_cluster(
         report = replace(report, also_out=tuple(one for one in also_out if one.name not in told and not place))
         report = replace(report, impact=impact, returns=returns, state=_doubt_stops(states[incident.id], report))
         series = () if place else (*list_series(report.root, by_id.values()),)
-        report = replace(report, main_cause=choose_main_cause(report), series=series)
+        report = replace(report, main_cause=choose_main_cause(report), series=series, is_abridged=is_abridged)
         report = _add_durations(store, report)
         if is_excerpt(store) and not (down or incident.outages):
             with contain_errors(store, "the search for planned stops"):
@@ -180,6 +186,25 @@ def _explain_cluster(
             report = _add_key_lines(store, report, findings, own)
             report = _add_changes_since_success(store, report, findings, own)
         yield _add_advice(store, report, own, has_settings=is_detailed)
+
+
+def _select_abridged(incidents: Sequence[Incident]) -> set[str]:
+    """Return the ids of the incidents that get no leads because they follow the leading incident of a storm."""
+    if not is_storm(incident.findings for incident in incidents):
+        return set()
+    return {incident.id for incident in incidents[1:]}
+
+
+def _may_have_leads(store: Store, *, is_abridged: bool) -> bool:
+    return not (is_abridged or is_excerpt(store))
+
+
+def _diagnose(
+    diagnoses: Diagnoses, incident: Incident, by_id: Mapping[str, Finding], *, has_leads: bool, is_abridged: bool
+) -> Diagnosis:
+    """Return the diagnosis of an incident.  An abridged search cannot show that nothing stands out in the logs."""
+    diagnosis = diagnoses.find(incident, by_id, has_leads=has_leads)
+    return replace(diagnosis, nothing_found=None) if is_abridged else diagnosis
 
 
 def select_detailed(reports: Sequence[IncidentReport]) -> list[IncidentReport]:

@@ -103,6 +103,7 @@ class IncidentReport:
     waits: Mapping[Outage, list[Wait]] = field(default_factory=dict, compare=False)  # by outage of a resource or group
     operations: tuple[OperationSpan, ...] = ()  # of the resources and units that it involves
     cluster: str | None = None
+    is_abridged: bool = False  # it is one of many in a storm, so the logs are not searched for its leads
     repairs: tuple[AnyClaim, ...] = ()  # the acts that have removed a cause
     plan: Plan = field(default_factory=Plan)
     verification: AdviceStep | None = None  # the last check, unless a step has it

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple
 
+from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.state.config.config_files import is_address
 from pcmklog.state.config.corosync import read_corosync_configs
@@ -44,6 +45,7 @@ DLM_AGENTS = ("controld", "o2cb", "clvm", "clvmd", "lvmlockd")
 CLUSTER_FILE_SYSTEMS = ("gfs2", "ocfs2")
 ACCOUNTED_FOR = ("member", "no pacemaker", "broken pacemaker", "stopped", "booted")
 PAIR = 2
+MAX_SEPARATE_UNFENCED = 5  # more nodes are one hazard, because each step of advice can repeat every warning
 SLACK_S = 2.0
 
 
@@ -66,7 +68,8 @@ def list_hazards(store: Store) -> list[Hazard]:
     placement = load_last_placement(store)
     found = [*_list_configured(placement)] if placement else []
     found += (_confine(copies, placement) for copies in list_differing_copies(store))
-    found += (*_list_unfenced(store), *_list_splits(store), *_compare_nodelists(store), *_list_unsaved(store))
+    found += _merge_unfenced([*_list_unfenced(store)])
+    found += (*_list_splits(store), *_compare_nodelists(store), *_list_unsaved(store))
     newest, change = find_input(store), find_change(store, "maintenance-mode", inf)
     if change and not is_on(change) and newest and change.ts > (newest.ts or inf):
         found = [hazard for hazard in found if hazard != Hazard("maintenance")]
@@ -221,6 +224,19 @@ def _list_unfenced(store: Store) -> Iterator[Hazard]:
         is_looping = _is_open(request) and is_in_loop(node, read_fencings(store))
         is_assumed = node not in unclean and request is None
         yield Hazard("unfenced", (node,), has_failed=_has_failed(request), is_looping=is_looping, is_assumed=is_assumed)
+
+
+def _merge_unfenced(hazards: Sequence[Hazard]) -> list[Hazard]:
+    """Return the hazards of single nodes, with one hazard in the place of many that have the same warning."""
+    merged = [hazard for hazard in hazards if hazard.is_looping]
+    others = [hazard for hazard in hazards if not hazard.is_looping]
+    if len(others) <= MAX_SEPARATE_UNFENCED:
+        return [*hazards]
+    for is_assumed, alike in group_rows(others, "is_assumed").items():
+        nodes = tuple(hazard.nodes[0] for hazard in alike)
+        has_failed = any(hazard.has_failed for hazard in alike)
+        merged.append(Hazard("unfenced", nodes, has_failed=has_failed, is_assumed=is_assumed))
+    return merged
 
 
 def _is_lost_only_to_minority(store: Store, node: str, request: FencingRow | None) -> bool:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from hashlib import sha256
 
+from pcmklog.incidents import storm
 from pcmklog.incidents.findings.caveats import Caveats, compute_confidence
 from pcmklog.ingest.time.local_time import LocalTimes
 from pcmklog.model import Evidence, Finding, Line, Section
@@ -38,14 +39,18 @@ def build_finding_rows(store: Store, findings: Sequence[Finding], missed: Sequen
     return rows
 
 
-def build_context(store: Store, findings: Sequence[Section]) -> dict[str, list[Section]]:
-    """Return the report's key `context`: for each finding, its evidence with the lines around it."""
-    paths = {line["file"] for finding in findings for line in finding["evidence"][:IN_CONTEXT]}
+def build_context(store: Store, findings: Sequence[Section], *, in_storm: bool = False) -> dict[str, list[Section]]:
+    """Return the report's key `context`: for each finding, its evidence with the lines around it.
+
+    In a storm, the lists of the later findings are empty.
+    """
+    chosen = findings[: storm.FINDINGS_WITH_CONTEXT] if in_storm else findings
+    paths = {line["file"] for finding in chosen for line in finding["evidence"][:IN_CONTEXT]}
     sources = {row.path: row for row in store.sources if row.path in paths}
     # In the order of the text, so that each part of it is unpacked once.
-    ordered = sorted(findings, key=lambda finding: [(line["file"], line["line"]) for line in finding["evidence"][:1]])
+    ordered = sorted(chosen, key=lambda finding: [(line["file"], line["line"]) for line in finding["evidence"][:1]])
     told = {finding["id"]: _context(store, sources, finding["evidence"]) for finding in ordered}
-    return {finding["id"]: told[finding["id"]] for finding in findings}
+    return {finding["id"]: told.get(finding["id"], []) for finding in findings}
 
 
 def _finding(finding: Finding, evidence: list[Section], face: str | None) -> Section:

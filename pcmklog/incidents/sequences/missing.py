@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from functools import cache
 from typing import Any, Literal, NamedTuple
 
 from pcmklog.common import packaged
@@ -54,6 +55,7 @@ def list_missing_sequences(
     return [*found.values()]
 
 
+@cache
 def _load_codes() -> Mapping[str, Any]:
     codes: Mapping[str, Any] = packaged.table("pcmklog.incidents.sequences", "faults.toml")["missing"]
     return codes

@@ -86,9 +86,11 @@ def drop_searches(store: Store, finding: Finding, step: AdviceStep) -> AdviceSte
     return (find_first_safe_step(left) or AdviceStep(""))._replace(goals=step.goals)
 
 
-def render_without_searches(store: Store, finding: Finding, template: str) -> tuple[AdviceStep, ...]:
-    """Return what the logs of the bundle leave of one step of a finding."""
-    arguments = Arguments(EvidenceEvents(store, [finding]), finding)
+def render_without_searches(
+    store: Store, finding: Finding, template: str, proofs: EvidenceEvents | None = None
+) -> tuple[AdviceStep, ...]:
+    """Return what the logs of the bundle leave of one step of a finding; `proofs` are its own and others'."""
+    arguments = Arguments(proofs or EvidenceEvents(store, [finding]), finding)
     return render_for_finding(f"1. {template}", arguments, partial(_has_logs, store, finding))
 
 

@@ -31,7 +31,7 @@ def collect_incident_keys(
         store, _ = done.find_cluster(told.incident.root)
         with contain_errors(store, "the chart of durations"):
             durations.append(collect_durations(store, report, incident, plans.get(incident["id"], ())))
-        if not is_excerpt(store):
+        if not (is_excerpt(store) or told.is_abridged):
             with contain_errors(store, "the lists of evidence"):
                 leads.append(collect_leads(done, told, reports, application_lines=application_lines))
     return {"leads": [*filter(None, leads)], "durations": [*filter(None, durations)]}

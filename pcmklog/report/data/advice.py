@@ -10,6 +10,7 @@ from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.steps.action import drop_searches, render_without_searches
 from pcmklog.model import AdviceStep, Finding, Section
+from pcmklog.rules.advice.arguments import EvidenceEvents
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.next_step import list_safe_steps
 from pcmklog.rules.advice.plan import plan_options
@@ -19,11 +20,11 @@ from pcmklog.store import Store
 READ_PROOF = AdviceStep("Go by the lines that are quoted for this finding.", effect="reads")
 
 
-def write_advice_left(store: Store, finding: Finding) -> str:
+def write_advice_left(store: Store, finding: Finding, proofs: EvidenceEvents | None = None) -> str:
     """Return the advice that the logs of the bundle leave to follow; it can be empty."""
     steps: list[AdviceStep] = []
     for step in finding.steps:
-        left = render_without_searches(store, finding, step.template) if step.template else (step,)
+        left = render_without_searches(store, finding, step.template, proofs) if step.template else (step,)
         if [own.commands for own in left] == [step.commands] and len(left[0].text) >= len(step.text):
             left = (step,)  # rendered alone, it would repeat the note of an earlier step
         steps += left
@@ -42,8 +43,9 @@ def add_advice_left(
     additions: dict[str, Section] = {}
     with contain_errors(store, "the choice of steps"):
         for own_store, own_findings in groups:
+            proofs = EvidenceEvents(own_store, own_findings)
             for finding in own_findings:
-                if (left := write_advice_left(own_store, finding)) != finding.advice:
+                if (left := write_advice_left(own_store, finding, proofs)) != finding.advice:
                     additions[finding.id] = {"advice_left": left}
     return [row | additions.get(row["id"], {}) for row in rows]
 

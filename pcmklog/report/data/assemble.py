@@ -20,6 +20,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.line_answers import LineAnswer, answer_lines
 from pcmklog.incidents.open_lines import MAX_LISTED_TEXTS, OpenLine, find_open_lines
 from pcmklog.incidents.sequences.faults import SequenceFault, map_faults
+from pcmklog.incidents.storm import is_storm
 from pcmklog.incidents.verdict import write_verdict
 from pcmklog.incidents.window import Window
 from pcmklog.ingest.catalog import Catalog
@@ -156,7 +157,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "verdict": {},  # it is drawn from the other keys, as are the clusters
         **build_chart_keys(store, findings),
         **doings,
-        "context": evidence.build_context(store, told),
+        "context": _build_context(store, told, incidents),
         "rules": {r.code: {"name": r.name, "what": r.what, "why": r.why, "remedy": r.remedy} for r in rules},
         "not_checked": missed,
         "checks": summarize_checks(stores),
@@ -236,6 +237,12 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         add_review_title(readable, postmortem)
         _add_charts(postmortem, _map_stores(store, parts), incidents if find_leads else ())
         return reword_unnamed_node(result | {"postmortem": postmortem})
+
+
+def _build_context(
+    store: Store, findings: Sequence[Section], incidents: Sequence[IncidentReport]
+) -> dict[str, list[Section]]:
+    return evidence.build_context(store, findings, in_storm=is_storm(one.incident.findings for one in incidents))
 
 
 def _reword_without_applications(

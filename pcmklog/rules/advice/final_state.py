@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import TYPE_CHECKING
 
-from pcmklog.model import Event, Finding
+from pcmklog.model import AdviceStep, Event, Finding
 from pcmklog.rules.advice.environment import Environment, detect_environment
 from pcmklog.state.config.corosync import CorosyncConfig, read_corosync_configs
 from pcmklog.state.fencing.devices import lacks_fence_device
@@ -143,6 +143,11 @@ class FinalState:
         addresses = [address for config in self.configs for node in config.nodes for address in node.addresses]
         tied = {name for resource in resources for name in self.list_tied(resource)}
         return [*list_taken(self.placement, tied, addresses)] if self.placement and tied else []
+
+    @cached_property
+    def rendered_warnings(self) -> dict[object, list[AdviceStep]]:
+        """The warnings that `hazard_steps.py` has rendered so far, which the advice of each finding can repeat."""
+        return {}
 
     @cached_property
     def _tied(self) -> Mapping[str, frozenset[str]]:

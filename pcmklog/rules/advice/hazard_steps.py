@@ -16,7 +16,7 @@ from pcmklog.rules.advice.guard import DATA_GUARD, continue_sentence, refer_to_g
 from pcmklog.rules.advice.next_step import list_safe_steps
 from pcmklog.rules.advice.render import fill_text, render_steps
 from pcmklog.state.hazards import Hazard
-from pcmklog.words import clock, fill_placeholders, listing
+from pcmklog.words import clock, fill_placeholders, join_in_order, listing
 
 if TYPE_CHECKING:
     from pcmklog.state.replication.copies import Copy, CopySet
@@ -43,6 +43,7 @@ class HazardWords(NamedTuple):
     hazard: Mapping[str, HazardEntry]
     lag: HazardEntry
     loop: HazardEntry
+    unfenced_nodes: HazardEntry
     replication: Mapping[str, str]
     standing: Mapping[str, Sequence[str]]
     unmet: Mapping[str, str]
@@ -62,7 +63,8 @@ def load_words() -> HazardWords:
         kind: read_record(HazardEntry, entry, f"hazards.toml, [hazard.{kind}]")
         for kind, entry in table["hazard"].items()
     }
-    special = {name: read_record(HazardEntry, table[name], f"hazards.toml, [{name}]") for name in ("lag", "loop")}
+    names = "lag", "loop", "unfenced_nodes"
+    special = {name: read_record(HazardEntry, table[name], f"hazards.toml, [{name}]") for name in names}
     return read_record(HazardWords, table | {"hazard": hazards, **special}, "hazards.toml")
 
 
@@ -70,7 +72,13 @@ def get_entry(hazard: Hazard, state: FinalState) -> HazardEntry:
     """Return the words for a hazard."""
     if hazard.is_looping:
         return load_words().loop
+    if _has_several_unfenced(hazard):
+        return load_words().unfenced_nodes
     return load_words().lag if is_mere_lag(hazard, state) else load_words().hazard[hazard.kind]
+
+
+def _has_several_unfenced(hazard: Hazard) -> bool:
+    return hazard.kind == "unfenced" and len(hazard.nodes) > 1
 
 
 def is_mere_lag(hazard: Hazard, state: FinalState) -> bool:
@@ -104,12 +112,18 @@ def write_warning(hazard: Hazard, state: FinalState) -> list[AdviceStep]:
     if hazard.copies and not is_mere_lag(hazard, state):
         return _warn_of_copies(template, hazard, hazard.copies, state)
     without_command = template.rpartition(". ")[0] + "."
-    warning = render_template(template, state.environment, values) or render_template(
-        without_command, state.environment, values
-    )
+    warning = _render_warning(template, state, values) or _render_warning(without_command, state, values)
     if stopgap := get_entry(hazard, state).stopgap:
-        warning += render_template(stopgap, state.environment, values)
+        warning += _render_warning(stopgap, state, values)
     return warning
+
+
+def _render_warning(template: str, state: FinalState, values: Mapping[str, str]) -> list[AdviceStep]:
+    """Return a template as a step.  It is rendered only once for the same state and values."""
+    key = template, *values.items()
+    if key not in state.rendered_warnings:
+        state.rendered_warnings[key] = render_template(template, state.environment, values)
+    return [*state.rendered_warnings[key]]
 
 
 def summarize_warning(hazard: Hazard, state: FinalState) -> str:
@@ -146,8 +160,10 @@ def _list_values(hazard: Hazard) -> dict[str, str]:
     subject = resources or (f"the resources on {nodes}" if nodes else "any resource")
     resource = hazard.copies.resource if hazard.copies else ""
     facts = ", and ".join(map(_describe_copy, hazard.copies.copies)) if hazard.copies else ""
-    node = next(iter(hazard.nodes), "")
-    return {"nodes": nodes, "node": node, "resource": resource, "subject": subject, "facts": facts}
+    values = {"nodes": nodes, "resource": resource, "subject": subject, "facts": facts}
+    if _has_several_unfenced(hazard):  # the command keeps its placeholder, because it is run for each node
+        return values | {"every node": join_in_order(hazard.nodes)}
+    return values | {"node": next(iter(hazard.nodes), "")}
 
 
 def _name_sides(hazard: Hazard, state: FinalState) -> str:
@@ -178,7 +194,7 @@ def _warn_of_copies(warning: str, hazard: Hazard, copies: CopySet, state: FinalS
         takeover = [own.get(key) for key in ("" if copies.writers else "promote", "former_primary", "adopt")]
         ways = {"<primary>": "\n".join(filter(None, takeover)), "<node>": own.get("last_primary")}
         templates += (continue_sentence(f"To keep the copy of {kept},", way) for kept, way in ways.items() if way)
-    return [step for template in templates for step in render_template(template, state.environment, values)]
+    return [step for template in templates for step in _render_warning(template, state, values)]
 
 
 def _may_reconnect(rival: Copy, hazard: Hazard, state: FinalState) -> bool:

@@ -34,7 +34,7 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.state.sequences.processes import SILENT_ATTEMPTS
 from pcmklog.state.status.status_facts import list_status_facts
-from pcmklog.store import Query, Store
+from pcmklog.store import Query, Store, once
 from pcmklog.words import clock, duration
 
 EPISODE = 120.0  # seconds: attempts that follow each other so closely are one story
@@ -123,8 +123,13 @@ def _find_status_down(store: Store, node: str, began: float) -> list[Line]:
 
 def _choose_variant(store: Store, node: str | None, began: float) -> str:
     """Return `too-early`, unless Corosync or CMAN had just failed there: then another start would fail too."""
-    failures = (event for event in store.events(*LAYER_FAILURES, node=node) if LAYER.search(event.daemon + event.text))
+    failures = (event for event in _list_layer_failures(store) if node in (None, event.node))
     return "" if any(began - EPISODE <= (event.ts or began) <= began + SOON for event in failures) else "too-early"
+
+
+@once
+def _list_layer_failures(store: Store) -> list[Event]:
+    return [event for event in store.events(*LAYER_FAILURES) if LAYER.search(event.daemon + event.text)]
 
 
 def _name_layer(store: Store, node: str | None) -> str:

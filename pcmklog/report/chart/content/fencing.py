@@ -7,6 +7,7 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.rows import coalesce
+from pcmklog.model import Event
 from pcmklog.report.chart.content.history import SpanIndex
 from pcmklog.report.chart.content.tracks import Frame, Period, Track, label, stack_periods
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
@@ -93,8 +94,14 @@ def find_actor(store: Store, attempt: Attempt) -> str:
     nodes = {node.name for node in store.table("node")}
     if actor := next((name for name in names if name in nodes), None):
         return actor
-    event = store.known([operation.wanted_event]).get(operation.wanted_event) if operation else None
+    event = _load_requests(store).get(operation.wanted_event) if operation else None
     return event.node if event and event.node else attempt.target
+
+
+@once
+def _load_requests(store: Store) -> Mapping[int, Event]:
+    """Return the events that asked for a fencing operation, by their ids."""
+    return store.known({row.wanted_event for row in read_fencings(store)})
 
 
 def build_fencing_tracks(node: str, attempts: Sequence[Attempt], frame: Frame) -> Iterator[Track]:

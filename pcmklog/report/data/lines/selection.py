@@ -13,6 +13,7 @@ from typing import NamedTuple
 
 import numpy as np
 
+from pcmklog.incidents import storm
 from pcmklog.incidents.explain import MAX_DETAILED
 from pcmklog.incidents.failures.ranking import is_foreign
 from pcmklog.incidents.failures.tied_lines import reports_trouble
@@ -105,8 +106,7 @@ def collect_raw_lines(
     # Like logins within seconds of each other are one activity, but each has its line.
     is_near = measure_distances(lines.ts, lines.ts, np.sort(lines.ts[is_activity])) <= SAME_ACTIVITY_S
     is_activity[is_near] = np.isin(lines.shape[is_near], lines.shape[is_activity])
-    budget = (MAX_WHOLE_LINES, MAX_WHOLE_BYTES) if is_whole else (MAX_LINES, MAX_BYTES)
-    chosen = _choose(lines, is_cited | is_activity, budget)
+    chosen = _choose(lines, is_cited | is_activity, _choose_budget(incidents, is_whole=is_whole))
     left_out = np.concatenate([np.delete(lines.distance, chosen), _measure_blocks(skipped, moments)])
     shapes, counts = np.unique(lines.shape, return_counts=True)
     total, lines, owner = len(owner), LineMetrics(*(column[chosen] for column in lines)), owner[chosen]
@@ -135,6 +135,13 @@ def collect_raw_lines(
     known = [map_earliest_times(store).get(path, {}) for path in raw["files"]]
     raw |= _place_messages(logged, kept, find_earliest_times(logged, known))
     return raw | _describe_messages(store, raw, kept, np.array([block.is_detail for block in blocks])[owner])
+
+
+def _choose_budget(incidents: Sequence[Incident], *, is_whole: bool) -> tuple[int, int]:
+    """Return how many lines and bytes may be embedded."""
+    if storm.is_storm(incident.findings for incident in incidents):
+        return storm.PAGE_LINES, storm.PAGE_BYTES
+    return (MAX_WHOLE_LINES, MAX_WHOLE_BYTES) if is_whole else (MAX_LINES, MAX_BYTES)
 
 
 def _place_messages(lines: LoggedLines, kept: SelectedLines, earliest: np.ndarray) -> Section:

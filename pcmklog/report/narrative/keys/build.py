@@ -182,7 +182,7 @@ def _add_details(
     by_id = {one.incident.id: one for one in detailed}
     for incident in (one for one in incidents if one["id"] in by_id):
         whole = by_id[incident["id"]]
-        if find_leads:
+        if find_leads and not whole.is_abridged:
             best = find_leads(whole)
             with whole.bind_day():
                 incident["leads"] = {

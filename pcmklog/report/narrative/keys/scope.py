@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
+from pcmklog.incidents import storm
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.narrative.keys.types import Entry, make_entry
@@ -79,9 +80,24 @@ def describe_open_errors(report: Report, quoted: Collection[Row]) -> list[Entry]
 
 
 def list_log_limits(report: Report) -> list[str]:
-    """Return which logs of failed services could not be used, or only on an assumption, and why."""
+    """Return what a storm of faults has limited, and which logs of failed services could not be fully used."""
     diagnoses = (facts.get_section(incident, "diagnosis") for incident in facts.get_rows(report, "incidents"))
-    return [*dict.fromkeys(text for one in diagnoses for text in one.get("not_covered") or ())][:MAX_LISTED]
+    of_logs = [*dict.fromkeys(text for one in diagnoses for text in one.get("not_covered") or ())][:MAX_LISTED]
+    return [*_describe_storm(report), *of_logs]
+
+
+def _describe_storm(report: Report) -> list[str]:
+    """Return which details a report on a storm of faults omits; nothing for any other report."""
+    incidents = facts.get_rows(report, "incidents")
+    if not storm.is_storm(incident.get("findings") or () for incident in incidents):
+        return []
+    return [
+        f"The incidents have more than {storm.MAX_FINDINGS:,} findings, so the search for changes and unusual log "
+        f"messages covered only incident {incidents[0]['id']}. The logs may show further causes of the other incidents. "
+        f"Only the first {storm.FINDINGS_WITH_CONTEXT:,} findings have the lines around their evidence, and the HTML "
+        f"report embeds at most {storm.PAGE_LINES:,} lines for its search. No finding, incident or event was left out "
+        "for this reason. For the full account of one incident, run `pcmklog analyze` with `--incident <id>`."
+    ]
 
 
 def list_usual_limits(report: Report) -> list[str]:
