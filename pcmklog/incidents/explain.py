@@ -25,7 +25,7 @@ from pcmklog.incidents.involved_operations import list_involved_operations
 from pcmklog.incidents.main_cause import choose_main_cause
 from pcmklog.incidents.next_step import add_actions
 from pcmklog.incidents.planned_work import list_absences_at_begin, list_orderly_moves, was_started_by_hand
-from pcmklog.incidents.storm import is_storm
+from pcmklog.incidents.storm import select_abridged_incidents
 from pcmklog.incidents.takeover_claims import list_database_claims
 from pcmklog.incidents.trace import get_recorder
 from pcmklog.ingest.files.excerpts import is_excerpt
@@ -117,7 +117,7 @@ def _explain_cluster(
     also_out = (*list_also_out(store, {state.name for state in ends}),)
     services = [row for row in store.table("service") if row.form not in NO_SERVICES]
     are_services_logged = any(row.nodes is not None for row in services)
-    abridged = _select_abridged(wanted)
+    abridged = select_abridged_incidents(wanted)
     for place, incident in enumerate(one for one in wanted if one.root in by_id):
         is_detailed = place < MAX_DETAILED and incident.id in diagnosed
         is_abridged = incident.id in abridged
@@ -186,13 +186,6 @@ def _explain_cluster(
             report = _add_key_lines(store, report, findings, own)
             report = _add_changes_since_success(store, report, findings, own)
         yield _add_advice(store, report, own, has_settings=is_detailed)
-
-
-def _select_abridged(incidents: Sequence[Incident]) -> set[str]:
-    """Return the ids of the incidents that get no leads because they follow the leading incident of a storm."""
-    if not is_storm(incident.findings for incident in incidents):
-        return set()
-    return {incident.id for incident in incidents[1:]}
 
 
 def _may_have_leads(store: Store, *, is_abridged: bool) -> bool:

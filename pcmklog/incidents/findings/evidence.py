@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 from hashlib import sha256
 
-from pcmklog.incidents import storm
 from pcmklog.incidents.findings.caveats import Caveats, compute_confidence
 from pcmklog.ingest.time.local_time import LocalTimes
 from pcmklog.model import Evidence, Finding, Line, Section
@@ -39,12 +38,12 @@ def build_finding_rows(store: Store, findings: Sequence[Finding], missed: Sequen
     return rows
 
 
-def build_context(store: Store, findings: Sequence[Section], *, in_storm: bool = False) -> dict[str, list[Section]]:
+def build_context(store: Store, findings: Sequence[Section], abridged: Container[str] = ()) -> dict[str, list[Section]]:
     """Return the report's key `context`: for each finding, its evidence with the lines around it.
 
-    In a storm, the lists of the later findings are empty.
+    The findings whose ids are in `abridged` get an empty list.
     """
-    chosen = findings[: storm.FINDINGS_WITH_CONTEXT] if in_storm else findings
+    chosen = [finding for finding in findings if finding["id"] not in abridged]
     paths = {line["file"] for finding in chosen for line in finding["evidence"][:IN_CONTEXT]}
     sources = {row.path: row for row in store.sources if row.path in paths}
     # In the order of the text, so that each part of it is unpacked once.

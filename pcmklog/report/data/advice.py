@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import replace
 
 from pcmklog.database.internal_errors import contain_errors
@@ -18,6 +18,9 @@ from pcmklog.rules.advice.render import print_steps
 from pcmklog.store import Store
 
 READ_PROOF = AdviceStep("Go by the lines that are quoted for this finding.", effect="reads")
+ADVICE_OMITTED = (
+    "This report omits the advice because it has too many findings. To read it, run `pcmklog whois <bundle> {id}`."
+)
 
 
 def write_advice_left(store: Store, finding: Finding, proofs: EvidenceEvents | None = None) -> str:
@@ -36,15 +39,24 @@ def write_advice_left(store: Store, finding: Finding, proofs: EvidenceEvents | N
 
 
 def add_advice_left(
-    store: Store, rows: Sequence[Section], findings: Sequence[Finding], clusters: Sequence[Cluster]
+    store: Store,
+    rows: Sequence[Section],
+    findings: Sequence[Finding],
+    clusters: Sequence[Cluster],
+    abridged: Collection[str] = (),
 ) -> list[Section]:
-    """Return the rows of findings with `advice_left` where that differs; `clusters` are those of a mixed bundle."""
+    """Return the rows of findings with `advice_left` where that differs; `clusters` are those of a mixed bundle.
+
+    The advice of the findings whose ids are in `abridged` only says where to find it.  It is replaced as a whole,
+    because its steps are not safe without the warnings before them.
+    """
     groups = [(cluster.store, cluster.localize_findings()) for cluster in clusters] or [(store, [*findings])]
-    additions: dict[str, Section] = {}
+    additions: dict[str, Section] = {name: {"advice": ADVICE_OMITTED.format(id=name)} for name in abridged}
     with contain_errors(store, "the choice of steps"):
         for own_store, own_findings in groups:
-            proofs = EvidenceEvents(own_store, own_findings)
-            for finding in own_findings:
+            detailed = [finding for finding in own_findings if finding.id not in abridged]
+            proofs = EvidenceEvents(own_store, detailed)
+            for finding in detailed:
                 if (left := write_advice_left(own_store, finding, proofs)) != finding.advice:
                     additions[finding.id] = {"advice_left": left}
     return [row | additions.get(row["id"], {}) for row in rows]

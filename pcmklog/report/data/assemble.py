@@ -20,7 +20,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.line_answers import LineAnswer, answer_lines
 from pcmklog.incidents.open_lines import MAX_LISTED_TEXTS, OpenLine, find_open_lines
 from pcmklog.incidents.sequences.faults import SequenceFault, map_faults
-from pcmklog.incidents.storm import is_storm
+from pcmklog.incidents.storm import select_abridged_findings
 from pcmklog.incidents.verdict import write_verdict
 from pcmklog.incidents.window import Window
 from pcmklog.ingest.catalog import Catalog
@@ -117,7 +117,8 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     """
     missed = _not_checked(store, rules)
     unexplained = find_open_lines(store, [*findings, *accepted, *(window.outside if window else ())], window)
-    told = add_advice_left(store, evidence.build_finding_rows(store, findings, missed), findings, parts)
+    abridged = _select_abridged(findings, incidents)
+    told = add_advice_left(store, evidence.build_finding_rows(store, findings, missed), findings, parts, abridged)
     stores, until = [part.store for part in parts] or [store], window.until if window else inf
     left_down = [name for own in stores for name in list_left_down(own, until)]
     activities = [build_activity_keys(part.store, part.findings) for part in parts]
@@ -157,7 +158,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "verdict": {},  # it is drawn from the other keys, as are the clusters
         **build_chart_keys(store, findings),
         **doings,
-        "context": _build_context(store, told, incidents),
+        "context": evidence.build_context(store, told, abridged),
         "rules": {r.code: {"name": r.name, "what": r.what, "why": r.why, "remedy": r.remedy} for r in rules},
         "not_checked": missed,
         "checks": summarize_checks(stores),
@@ -239,10 +240,8 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         return reword_unnamed_node(result | {"postmortem": postmortem})
 
 
-def _build_context(
-    store: Store, findings: Sequence[Section], incidents: Sequence[IncidentReport]
-) -> dict[str, list[Section]]:
-    return evidence.build_context(store, findings, in_storm=is_storm(one.incident.findings for one in incidents))
+def _select_abridged(findings: Sequence[Finding], incidents: Sequence[IncidentReport]) -> set[str]:
+    return select_abridged_findings(findings, [report.incident for report in incidents])
 
 
 def _reword_without_applications(

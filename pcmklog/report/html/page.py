@@ -8,6 +8,7 @@ all templates.
 from __future__ import annotations
 
 import base64
+import gc
 import hashlib
 from collections.abc import Callable, Hashable
 from functools import cache, partial
@@ -183,6 +184,7 @@ def render(report: Report) -> str:
         if reducible <= MOST_BYTES:
             break
         by *= max(2, -(-(reducible - FIXED_BYTES) // (MOST_BYTES - FIXED_BYTES)))
+        gc.collect()  # the discarded page has left cycles of objects, and the command line collects them only rarely
     document = fragments.once("document", caller=partial(accounts.PageAccounts, report))
     more = {
         "node_colours": [*get_node_colours(document.writer).items()],

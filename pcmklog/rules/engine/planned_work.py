@@ -88,6 +88,8 @@ def _is_during(finding: Finding, work: Work) -> bool:
     """Return whether a finding began then; the end of a quiet node is dated by its last line, however old."""
     if finding.at is None:
         return False
-    is_fenced = any(step.node == finding.node for step in work.select("fence"))
-    times = (finding.at, finding.until or finding.at) if is_fenced else (finding.at,)
-    return any(work.began - STAMP_SLACK <= at <= work.ended + SETTLING_S for at in times)
+    since, until = work.began - STAMP_SLACK, work.ended + SETTLING_S
+    if since <= finding.at <= until:
+        return True
+    has_ended_then = since <= (finding.until or finding.at) <= until
+    return has_ended_then and any(step.node == finding.node for step in work.select("fence"))

@@ -23,7 +23,7 @@ WITHOUT_QUORUM = replace(WELL, hazards=[Hazard("no-quorum", is_idle=True)])
 
 def test_each_prohibition_in_the_table_says_what_lifts_it():
     words = load_words()
-    steps = [entry.step for entry in (*words.hazard.values(), words.lag, words.loop)]
+    steps = [entry.step for entry in (*words.hazard.values(), words.lag, words.loop, words.unfenced_nodes)]
     steps += (text for name, text in words.unmet.items() if name not in words.until and " yet" in text)
     assert [step for step in steps if PROHIBITION.search(step) and not LIFT.search(step)] == []
     assert words.until.keys() <= words.unmet.keys()

@@ -92,11 +92,12 @@ def _describe_storm(report: Report) -> list[str]:
     if not storm.is_storm(incident.get("findings") or () for incident in incidents):
         return []
     return [
-        f"The incidents have more than {storm.MAX_FINDINGS:,} findings, so the search for changes and unusual log "
-        f"messages covered only incident {incidents[0]['id']}. The logs may show further causes of the other incidents. "
-        f"Only the first {storm.FINDINGS_WITH_CONTEXT:,} findings have the lines around their evidence, and the HTML "
-        f"report embeds at most {storm.PAGE_LINES:,} lines for its search. No finding, incident or event was left out "
-        "for this reason. For the full account of one incident, run `pcmklog analyze` with `--incident <id>`."
+        f"The incidents have more than {storm.MAX_FINDINGS:,} findings, so this report limits their details. It still "
+        f"has all findings, incidents and events. The logs were searched for changes and unusual messages only for "
+        f"incident {incidents[0]['id']}, so they may show further causes of the other incidents. Only "
+        f"{storm.DETAILED_FINDINGS:,} findings have their own advice and the lines around their evidence, and the "
+        f"HTML report has a selection of about {storm.PAGE_LINES:,} log lines. For the full account of one incident, "
+        "run `pcmklog analyze` with `--incident <id>`."
     ]
 
 

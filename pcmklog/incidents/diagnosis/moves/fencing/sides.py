@@ -43,10 +43,10 @@ def find_request(case: Case, question: WhyFound) -> Link | None:
 
 def select_race(sides: Sequence[Side]) -> tuple[Side, Side] | None:
     """Return two nodes that asked for each other's fencing within seconds, and whose logs both broke off then."""
-    for one, other in combinations(sides, 2):
+    cut = [side for side in sides if side.last_line is not None and abs(side.last_line - side.asked) <= CUT_S]
+    for one, other in combinations(cut, 2):
         is_mutual = one.target in other.askers and other.target in one.askers
-        are_cut = all(side.last_line is not None and abs(side.last_line - side.asked) <= CUT_S for side in (one, other))
-        if is_mutual and are_cut and abs(one.asked - other.asked) <= RACE_S:
+        if is_mutual and abs(one.asked - other.asked) <= RACE_S:
             return one, other
     return None
 
