@@ -109,22 +109,16 @@ def _explain_cluster(
     read_line = _make_line_reader(
         store, by_id.values() if len(by_id) > FEW_FINDINGS and len(wanted) >= len(own) else ()
     )
-    states: dict[str, list[EndState]] = {incident.id: [] for incident in own}
-    for state in find_end_states(store, own, by_id):
-        for name in state.incidents:
-            states[name].append(state)
-    ends = (state for one in own if one.is_open for state in states[one.id])
-    also_out = (*list_also_out(store, {state.name for state in ends}),)
-    services = [row for row in store.table("service") if row.form not in NO_SERVICES]
-    are_services_logged = any(row.nodes is not None for row in services)
+    states = _map_end_states(store, own, by_id)
+    also_out = (*list_also_out(store, {state.name for one in own if one.is_open for state in states[one.id]}),)
+    are_services_logged = any(row.nodes is not None for row in store.table("service") if row.form not in NO_SERVICES)
     abridged = select_abridged_incidents(wanted)
     for place, incident in enumerate(one for one in wanted if one.root in by_id):
         is_detailed = place < MAX_DETAILED and incident.id in diagnosed
         is_abridged = incident.id in abridged
         has_leads = is_detailed and _may_have_leads(store, is_abridged=is_abridged)
-        diagnosis = None
-        if incident.id in diagnosed:
-            diagnosis = _diagnose(diagnoses, incident, by_id, has_leads=has_leads, is_abridged=is_abridged)
+        diagnosis = diagnoses.find(incident, by_id, has_leads=has_leads) if incident.id in diagnosed else None
+        diagnosis = _drop_denial(diagnosis, is_abridged=is_abridged)
         others = () if incident.outages else list_outages(store)
         moves = []
         if diagnosis:
@@ -188,16 +182,26 @@ def _explain_cluster(
         yield _add_advice(store, report, own, has_settings=is_detailed)
 
 
+def _map_end_states(
+    store: Store, incidents: Sequence[Incident], by_id: Mapping[str, Finding]
+) -> dict[str, list[EndState]]:
+    """Return the last states of services and nodes, by the ids of the incidents that they belong to."""
+    states: dict[str, list[EndState]] = {incident.id: [] for incident in incidents}
+    for state in find_end_states(store, incidents, by_id):
+        for name in state.incidents:
+            states[name].append(state)
+    return states
+
+
 def _may_have_leads(store: Store, *, is_abridged: bool) -> bool:
     return not (is_abridged or is_excerpt(store))
 
 
-def _diagnose(
-    diagnoses: Diagnoses, incident: Incident, by_id: Mapping[str, Finding], *, has_leads: bool, is_abridged: bool
-) -> Diagnosis:
-    """Return the diagnosis of an incident.  An abridged search cannot show that nothing stands out in the logs."""
-    diagnosis = diagnoses.find(incident, by_id, has_leads=has_leads)
-    return replace(diagnosis, nothing_found=None) if is_abridged else diagnosis
+def _drop_denial(diagnosis: Diagnosis | None, *, is_abridged: bool) -> Diagnosis | None:
+    """Return a diagnosis without the claim that nothing stands out in the logs, if they were not searched in full."""
+    if diagnosis is not None and is_abridged:
+        return replace(diagnosis, nothing_found=None)
+    return diagnosis
 
 
 def select_detailed(reports: Sequence[IncidentReport]) -> list[IncidentReport]:

@@ -117,8 +117,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     """
     missed = _not_checked(store, rules)
     unexplained = find_open_lines(store, [*findings, *accepted, *(window.outside if window else ())], window)
-    abridged = _select_abridged(findings, incidents)
-    told = add_advice_left(store, evidence.build_finding_rows(store, findings, missed), findings, parts, abridged)
+    told, context = _describe_findings(store, findings, parts, incidents, missed)
     stores, until = [part.store for part in parts] or [store], window.until if window else inf
     left_down = [name for own in stores for name in list_left_down(own, until)]
     activities = [build_activity_keys(part.store, part.findings) for part in parts]
@@ -158,7 +157,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "verdict": {},  # it is drawn from the other keys, as are the clusters
         **build_chart_keys(store, findings),
         **doings,
-        "context": evidence.build_context(store, told, abridged),
+        "context": context,
         "rules": {r.code: {"name": r.name, "what": r.what, "why": r.why, "remedy": r.remedy} for r in rules},
         "not_checked": missed,
         "checks": summarize_checks(stores),
@@ -240,8 +239,17 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         return reword_unnamed_node(result | {"postmortem": postmortem})
 
 
-def _select_abridged(findings: Sequence[Finding], incidents: Sequence[IncidentReport]) -> set[str]:
-    return select_abridged_findings(findings, [report.incident for report in incidents])
+def _describe_findings(
+    store: Store,
+    findings: Sequence[Finding],
+    parts: Sequence[Cluster],
+    incidents: Sequence[IncidentReport],
+    missed: Sequence[Section],
+) -> tuple[list[Section], dict[str, list[Section]]]:
+    """Return the keys `findings` and `context`; `missed` is the key `not_checked`."""
+    abridged = select_abridged_findings(findings, [report.incident for report in incidents])
+    rows = add_advice_left(store, evidence.build_finding_rows(store, findings, missed), findings, parts, abridged)
+    return rows, evidence.build_context(store, rows, abridged)
 
 
 def _reword_without_applications(

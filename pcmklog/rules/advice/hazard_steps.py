@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from functools import cache
+from functools import cache, lru_cache
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.common import packaged
@@ -155,8 +155,14 @@ def find_guide(hazard: Hazard, state: FinalState) -> str | None:
     return own or words.guide or None
 
 
+@lru_cache(64)
+def _list_names(names: tuple[str, ...]) -> str:
+    """Return a listing.  It is cached because the advice of each finding needs it, and sorting the names is slow."""
+    return listing(names)
+
+
 def _list_values(hazard: Hazard) -> dict[str, str]:
-    nodes, resources = listing(hazard.nodes), listing(hazard.resources)
+    nodes, resources = _list_names(hazard.nodes), _list_names(hazard.resources)
     subject = resources or (f"the resources on {nodes}" if nodes else "any resource")
     resource = hazard.copies.resource if hazard.copies else ""
     facts = ", and ".join(map(_describe_copy, hazard.copies.copies)) if hazard.copies else ""

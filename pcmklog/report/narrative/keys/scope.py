@@ -91,14 +91,15 @@ def _describe_storm(report: Report) -> list[str]:
     incidents = facts.get_rows(report, "incidents")
     if not storm.is_storm(incident.get("findings") or () for incident in incidents):
         return []
-    return [
+    text = (
         f"The incidents have more than {storm.MAX_FINDINGS:,} findings, so this report limits their details. It still "
         f"has all findings, incidents and events. The logs were searched for changes and unusual messages only for "
         f"incident {incidents[0]['id']}, so they may show further causes of the other incidents. Only "
         f"{storm.DETAILED_FINDINGS:,} findings have their own advice and the lines around their evidence, and the "
         f"HTML report has a selection of about {storm.PAGE_LINES:,} log lines. For the full account of one incident, "
-        "run `pcmklog analyze` with `--incident <id>`."
-    ]
+        "analyse the logs again with the option --incident."
+    )
+    return [text]
 
 
 def list_usual_limits(report: Report) -> list[str]:
