@@ -5,12 +5,14 @@ import inspect
 import pytest
 
 from pcmklog import analyze, compare, model, notebook, rule, store, timeline, words
+from pcmklog.bundle import open_bundle
 from pcmklog.detectors import status
 from pcmklog.privacy import standins
+from tests.support.paths import SAMPLES
 
 OFFERED = {
-    analyze: "analyze timeline compare picture lines examine told load reopen derive load_messages load_rules find "
-    "Examined Options Report",
+    analyze: "analyze timeline compare picture lines examine build_report load reopen derive "
+    "load_messages load_rules find Examined Options Report",
     compare: "compare render sequences side",
     model: "Event Evidence Finding Given Line Member Note PcmklogError Setting SEVERITIES ConfigError ConfigResult",
     notebook: "Analysis",
@@ -32,7 +34,7 @@ ARGUMENTS = {
     store.Store.rows: "self query values",
     store.Store.events: "self kinds",
 }
-EARLIER = '''"""Corosync said that it is up.
+USER_RULE = '''"""Corosync said that it is up.
 
 ## What it finds
 A start of Corosync.
@@ -70,12 +72,33 @@ def test_a_function_takes_its_arguments(function):
     assert [*inspect.signature(function).parameters][: len(names)] == names
 
 
-def test_a_rule_written_for_the_release_before_runs(tmp_path):
+def test_a_rule_of_a_user_runs_with_the_public_names(tmp_path):
     (tmp_path / "rules").mkdir()
-    (tmp_path / "rules" / "own001.py").write_text(EARLIER)
+    (tmp_path / "rules" / "own001.py").write_text(USER_RULE)
     log = tmp_path / "corosync.log"
     log.write_text(
         "Jun 01 10:00:00 corosync [MAIN  ] Corosync Cluster Engine ('1.4.7'): started and ready to provide service.\n"
     )
-    report = analyze.analyze([log], rules=[tmp_path / "rules"])
+    report = analyze.analyze(log, rules=tmp_path / "rules")
     assert [finding["title"] for finding in report["findings"] if finding["code"] == "OWN001"]
+
+
+ONE_PATH = {
+    "analyze": lambda path: analyze.analyze(path, page=False)["findings"],
+    "lines": lambda path: [*analyze.lines(path, timeline.Wanted())],
+    "why": lambda path: analyze.why(path, "node1"),
+    "answers": lambda path: [*next(analyze.answers(path).ask("select code from findings")).batches],
+    "load": lambda path: analyze.load(path, store.Store()).name,
+    "open_bundle": lambda path: [member.path for member in open_bundle(path)],
+}
+
+
+@pytest.mark.parametrize("call", ONE_PATH.values(), ids=ONE_PATH)
+def test_a_single_path_means_the_same_as_a_list_with_it(call):
+    path = SAMPLES / "rules/FEN601/bad"
+    assert call(str(path)) == call([path])
+
+
+def test_one_bundle_is_not_counted_by_its_characters():
+    with pytest.raises(model.PcmklogError, match="Name two bundles"):
+        analyze.compare("ab")
