@@ -296,7 +296,7 @@ def lines(paths: Paths, wanted: Wanted, *, short_paths: bool = False, **options:
     return found
 
 
-def count_lines(paths: Sequence[Path], wanted: Wanted, length: float, **options: Unpack[Options]) -> LineCounts:
+def count_lines(paths: Paths, wanted: Wanted, length: float, **options: Unpack[Options]) -> LineCounts:
     """Count the lines that `lines` would return, by node and in intervals of `length` seconds."""
     from pcmklog.query.timeline import counts, rawlines
 

@@ -10,7 +10,9 @@ import pytest
 from pcmklog import pipeline
 from pcmklog.analyze import make_redactor
 from pcmklog.ingest.files import blocks
+from pcmklog.ingest.time.dates import parse_clock_options
 from pcmklog.model import PcmklogError
+from pcmklog.query.timeline.counts import count_batches, count_lines
 from pcmklog.privacy.standins import StandIns
 from pcmklog.query.search import chunk_texts, line_times, log_search
 from pcmklog.query.search.needs import list_needs
@@ -251,3 +253,24 @@ def test_a_path_on_a_node_is_a_word_to_search_for(run, tmp_path):
     logs = bundle(tmp_path, write_logs())
     assert run("lines", logs, "/srv/erp").stdout.count("mounted /srv/erp") == 4
     assert "does not exist" in run("lines", logs, "/srv/erp.tar.gz").stderr
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("zones", "offsets"), [(["Europe/Berlin"], []), ([], ["alpha1=0.3"])])
+def test_a_found_line_has_its_time_in_a_repeated_hour_and_with_a_small_offset(tmp_path, zones, offsets):
+    times = [f"Oct 25 02:{minute:02d}:00" for _ in range(2) for minute in range(0, 60, 5)]
+    text = f"Oct 25 01:59:00 alpha1 corosync[40]:   {COROSYNC_START[0][1]}\n"
+    text += "".join(f"{time} alpha1 cron[3]: job {number}\n" for number, time in enumerate(times))
+    given = parse_clock_options(2026, zones, offsets)
+    done = pipeline.examine([bundle(tmp_path, {"messages": text})], given=given, jobs=1)
+    clean = make_redactor(done, secrets=False, redact=None)
+    assert search(done, clean, grep=["job 14"]) == grep(search_without_sieve(done, clean), "job 14") != []
+
+
+@pytest.mark.parametrize("wanted", [Wanted(), Wanted(grep=["job"]), Wanted(until="2026-11-02 10:00:30.5")], ids=str)
+def test_lines_are_counted_as_they_are_listed(written, wanted):
+    scope, _ = rawlines.resolve_scope(written.store, [], wanted, [])
+    batches = rawlines.find_lines(written.store, scope, wanted, None, with_text=False)
+    listed = count_lines(rawlines.select_lines(written.store, [], wanted), 10)
+    assert count_batches(written.store, batches, 10, str) == listed
+    assert listed.counts
