@@ -12,13 +12,13 @@ from pcmklog.analyze import make_redactor
 from pcmklog.ingest.files import blocks
 from pcmklog.ingest.time.dates import parse_clock_options
 from pcmklog.model import PcmklogError
-from pcmklog.query.timeline.counts import count_batches, count_lines
 from pcmklog.privacy.standins import StandIns
 from pcmklog.query.search import chunk_texts, line_times, log_search
 from pcmklog.query.search.needs import list_needs
 from pcmklog.query.search.sieve import Sieve
 from pcmklog.query.sql import BundleSession
 from pcmklog.query.timeline import rawlines
+from pcmklog.query.timeline.counts import count_batches, count_lines
 from pcmklog.query.timeline.message_tails import MessageTails
 from pcmklog.report.privacy.secrets.masking import HIDDEN
 from pcmklog.state.host.logs.all_lines import read_all_lines
