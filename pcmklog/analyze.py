@@ -221,11 +221,11 @@ def collect_evidence(  # noqa: PLR0913 - one parameter for each option
             if unranked := collect_unranked(done, choice):
                 found["unranked"] = clean(unranked) if clean else unranked
             covered = choice.done if name or wanted else pipeline.explain(done)  # a first call lists all incidents
-            report, _ = pipeline.assemble_in_steps(covered, clean, stories=False, every_file=False)
+            report, _ = pipeline.assemble_in_steps(covered, clean, stories=False)
             files = list_files(done.store, {}, clean.texts if clean else list)
             return add_brief_summary(found, report, brief_size, [file.shown for file in files])
         if summary:
-            report, _ = pipeline.assemble_in_steps(choice.done, clean, stories=False, every_file=False)
+            report, _ = pipeline.assemble_in_steps(choice.done, clean, stories=False)
             found["summary"] = render(report, width=SUMMARY_WIDTH, details=True)
         return found
 
@@ -260,7 +260,7 @@ def sequences(
 
     done = _run_pipeline(paths, **options)
     with closing(done.store):
-        report, _ = pipeline.assemble_in_steps(done, None, stories=False, every_file=False)
+        report, _ = pipeline.assemble_in_steps(done, None, stories=False)
         found, clean = ask_sequences(done, report, name, wanted), _redactor_for(done, options)
         return clean(found) if clean else found
 
@@ -277,7 +277,7 @@ def picture(paths: Sequence[Path], wanted: Wanted, fmt: str, **options: Unpack[O
     done = _run_pipeline(paths, **options)
     chart = select_chart(done, wanted)
     clean = make_redactor(done, secrets=options.get("secrets", False), redact=options.get("redact"))
-    report, _ = pipeline.assemble_in_steps(done, clean, stories=False, every_file=False)
+    report, _ = pipeline.assemble_in_steps(done, clean, stories=False)
     with use_report_zone(report):
         scene = build_bundle_scene(report, clean(chart) if clean else chart, has_all_nodes=not wanted.nodes)
     return render_scene(scene, fmt)
@@ -405,7 +405,7 @@ def _find_sequence_profiles(done: Examined, name: str) -> list[Profile]:
     from pcmklog import pipeline
     from pcmklog.query.sequences.profile import build_sequence_profile
 
-    report, _ = pipeline.assemble_in_steps(done, None, stories=False, every_file=False)
+    report, _ = pipeline.assemble_in_steps(done, None, stories=False)
     return [build_sequence_profile(done, report, name)]
 
 

@@ -364,11 +364,10 @@ def assemble_in_steps(
     application_lines: bool = True,
     stories: bool = True,
     with_helpers: bool = False,
-    every_file: bool = True,
 ) -> tuple[Report, Callable[[], Report]]:
     """Return the report without what only the page needs, and a function that returns it with that.
 
-    `with_helpers` lets other processes begin on the page meanwhile.  A summary does not need `every_file` listed.
+    `with_helpers` lets other processes begin on the page meanwhile.
     """
     done = explain(done) if done.whole else done  # that may add findings
     page = PageData(done, clean, application_lines=application_lines, with_helpers=with_helpers)
@@ -380,7 +379,7 @@ def assemble_in_steps(
             done.store, done.bundle, done.checks, done.findings, done.parts, reports,
             window=done.window, accepted=[finding for finding, _ in done.accepted],
             find_leads=partial(done.find_best_leads, application_lines=application_lines) if stories else None,
-            noted=[one.heading for one in done.notes if any(field.text for field in one.fields)], every_file=every_file,
+            noted=[one.heading for one in done.notes if any(field.text for field in one.fields)],
             application_lines=application_lines, nearest_titles=done.map_nearest_titles(),
         )  # fmt: skip
         failed_before = list_failed_parts(done.store)

@@ -65,7 +65,7 @@ def _select_evidence(done: Examined, request: PromptRequest) -> tuple[EvidenceLi
     choice = choice._replace(done=pipeline.explain(choice.done))
     found = write_evidence(done, choice)
     assembled, _ = pipeline.assemble_in_steps(
-        choice.done, None, application_lines=request.application_lines, stories=False, every_file=False
+        choice.done, None, application_lines=request.application_lines, stories=False
     )
     report: Section = dict(assembled)
     if not request.application_lines:

@@ -45,7 +45,6 @@ def assemble_reports(
         clean,
         application_lines=plan.application_lines,
         with_helpers=has_page and plan.reading.jobs != 1 and not plan.reading.redact,
-        every_file=[*plan.formats] != ["text"],
     )
 
     def finish() -> tuple[Report, Report | None]:

@@ -114,7 +114,8 @@ def is_excerpt(report: Row) -> bool:
 def has_no_logs(report: Row) -> bool:
     """Return whether only configuration and command output were read."""
     sources = get_rows(report, "sources")
-    return bool(sources) and all(row.get("role") not in ("log", None) for row in sources)
+    has_files = bool(sources or report.get("sources_left_out"))
+    return has_files and all(row.get("role") not in ("log", None) for row in sources)
 
 
 def capitalize_sentence(text: object) -> str:

@@ -19,14 +19,14 @@ LONE_SURROGATE = re.compile("[\ud800-\udfff]")
 MANY_ROWS = 100
 PAGE_ONLY = frozenset(
     {"applications", "documents", "durations", "events", "leads", "origins", "raw_lines", "transitions"}
-    | {"bundle_chart", "cluster_chart", "sequence_charts", "tabs"}
+    | {"bundle_chart", "cluster_chart", "other_sources", "sequence_charts", "tabs"}
 )
 """What a page browses; programs take all events from `pcmklog timeline --raw --format json`."""
 
 
 def render(report: Mapping[str, Any]) -> str:
     """Render the report as indented JSON that can be encoded as UTF-8; NaN and infinity become null."""
-    pieces: list[str] = []  # joined once: the list of a sosreport's files alone has tens of megabytes
+    pieces: list[str] = []
     _dump({key: value for key, value in report.items() if key not in PAGE_ONLY}, "", "\n", pieces)
     pieces.append("\n")
     return "".join(pieces)

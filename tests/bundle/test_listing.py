@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import bz2
+import json
 import random
 import tarfile
 
@@ -60,6 +61,32 @@ def test_files_that_are_no_logs_are_listed_with_what_they_are(written):
     assert [row["path"] for row in report["unread"]] == ["r/node1/system.journal"]
 
 
+def test_a_whole_bundle_lists_the_files_that_were_read_and_counts_the_others(written, run):
+    long_log = FULL + text(corosync(200, [(n, "[TOTEM ] Retransmit List: 3") for n in range(70)])).encode()
+    members = [
+        ("r/node1/corosync.log", long_log),
+        ("r/node1/corosync.conf", CONF),
+        ("r/node1/pengine/pe-input-7.bz2", bz2.compress(CIB)),
+        ("r/node1/README", b"Some words.\n"),
+        ("r/node1/proc/77/environ", b"SHELF=7\n"),
+        header("r/node1/cluster-log.txt", tarfile.SYMTYPE, "corosync.log"),
+        header("r/node1/manual", tarfile.SYMTYPE, "README"),
+    ]
+    path = written("r.tar", tar(*members))
+    rows, report = listed(path)
+    assert [*rows] == ["r/node1/corosync.log", "r/node1/corosync.conf", "r/node1/cluster-log.txt"]
+    assert (report["sources_left_out"], report["bundle"]["files"]) == (4, 5)
+
+    page = run("analyze", path, "--format", "html", "-o", "-").stdout
+    table = page.partition('<table class="sources">')[2].partition("</table>")[0]
+    assert [name for name in ("corosync.conf", "pe-input-7", "README", "environ", "manual") if name not in table] == []
+    assert "<summary>7 files</summary>" in page
+    assert "other_sources" not in json.loads(run("analyze", path, "--format", "json", "-o", "-").stdout)
+
+    in_sql = json.loads(run("sql", path, "select file from files", "--format", "json").stdout)
+    assert [row["file"] for row in in_sql] == [name for name, _ in members[:5]]
+
+
 def test_the_same_file_twice_is_told(written):
     rows, report = listed(written("r.tar", tar(("node1/corosync.log", FULL), ("node1/ha-log.txt", FULL))))
     assert rows["node1/ha-log.txt"]["note"] == "same as node1/corosync.log"
@@ -98,10 +125,12 @@ def test_every_member_is_a_source_a_link_or_in_a_note(written, seed):
     expected: set[str] = set()
     data = _archive(rand, "", expected, depth=3)
     _, report = listed(written("bundle.tar", data))
-    told = {row["path"] for row in report["sources"]} | {row["path"] for row in report["unread"]}
+    files = [*report["sources"], *report["other_sources"]]
+    told = {row["path"] for row in files} | {row["path"] for row in report["unread"]}
     assert len(expected) > 1
     assert expected <= told
-    assert report["bundle"]["files"] == sum(row["role"] != "link" for row in report["sources"])
+    assert report["bundle"]["files"] == sum(row["role"] != "link" for row in files)
+    assert report["sources_left_out"] == len(report["other_sources"])
 
 
 CONTENTS = (FULL, CONF, CIB, CORE, b"", b"x", bytes(5000), b"words\n" * 9, b"\x1f\x8b\x08broken", b"PK\x03\x04broken")

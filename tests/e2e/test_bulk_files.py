@@ -37,8 +37,8 @@ def bundle(tmp_path_factory):
 
 
 def test_a_bulk_file_is_listed_with_its_node(run, bundle):
-    report = json.loads(run("analyze", bundle, "--format", "json", "-o", "-").stdout)
-    listed = {row["path"]: (row["node"], row["lines"]) for row in report["sources"]}
+    rows = json.loads(run("sql", bundle, "from files", "--format", "json").stdout)
+    listed = {row["file"]: (row["node"], row["lines"]) for row in rows}
     assert [listed[BULK.format(node)] for node in ("ash", "elm")] == [("ash", 2), ("elm", 2)]
 
 

@@ -154,7 +154,7 @@ def ask(
         answer = None
         try:
             command = _choose_command(context, model, bundles)
-            ours, _ = pipeline.assemble_in_steps(done, None, stories=False, every_file=False)
+            ours, _ = pipeline.assemble_in_steps(done, None, stories=False)
             dialogue = Dialogue(done, ours, standins, prompt.heading, command.program)
             _print_disclosures(prompt.disclosures)
             answer = _ask_model(dialogue, command, prompt.text, quiet=reading.quiet)

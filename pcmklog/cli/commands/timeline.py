@@ -164,7 +164,7 @@ def _render_story(
     clean = make_redactor(done, secrets=options["secrets"], redact=options["redact"])
     with shown_in(done.store.zone):
         incident = story.choose_incident(done, name)
-        report, _ = assemble_in_steps(done.keep_incident(incident), None, every_file=False)
+        report, _ = assemble_in_steps(done.keep_incident(incident), None)
         story.add_story_paths(report, done.store.sources)
         shown = cast("Report", clean.report(dict(report))) if clean else report
         if fmt is OutputFormat.JSON:

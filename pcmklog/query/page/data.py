@@ -13,6 +13,7 @@ from pcmklog.query.examined import Examined
 from pcmklog.query.helper import compute_beside
 from pcmklog.report.data.assemble import map_origins
 from pcmklog.report.data.checks import summarize_checks
+from pcmklog.report.data.file_list import list_other_sources
 from pcmklog.report.data.lines.applications import list_application_logs, list_evidence
 from pcmklog.report.data.lines.event_log import build_event_log
 from pcmklog.report.data.lines.selection import Place, collect_raw_lines
@@ -71,6 +72,7 @@ class PageData:
                 withhold_quotations(store, frozenset(evidence), data["tabs"]["events"])
             documents, cited_rows = pane.collect_documents(self._done, report | data, raw, self._clean, evidence)
             logs = list_application_logs(store, report, raw)
+            data["other_sources"] = list_other_sources(store, self._done.bundle.links, report)
             data = self._mask(data | {"applications": {"only_evidence": evidence is not None, "logs": logs}})
         undated = {row["name"] for row in documents if row["group"] == "undated"}
         undated -= {row["file"] for row in data["applications"]["logs"]}

@@ -198,8 +198,11 @@ class BundleSession(SqlSession):
                 cleaner = clean if kind == "VARCHAR" else partial(clean_json, clean=clean)
                 changed = list(self._find_changes(table, old, cleaner))
                 if changed:
+                    before, after = zip(*changed, strict=True)
+                    self._tables.register("batch", {"old": _texts(before), "new": _texts(after)})
                     self._tables.execute("create or replace temp table hidden (old varchar, new varchar)")
-                    self._tables.executemany("insert into hidden values (?, ?)", changed)
+                    self._tables.execute("insert into hidden from batch")
+                    self._tables.unregister("batch")
                     self._tables.execute(f'update {table} set "{column}" = {new} from hidden where {old} = old')
 
     def _find_changes(self, table: str, text: str, clean: Clean) -> Iterator[Sequence[str]]:

@@ -37,7 +37,7 @@ from pcmklog.report.data.clusters import judge_clusters, merge_cluster_sections
 from pcmklog.report.data.collecting import expand_requests
 from pcmklog.report.data.coverage import build_coverage_keys, describe_releases
 from pcmklog.report.data.expected_messages import list_expected_messages
-from pcmklog.report.data.file_list import list_sources
+from pcmklog.report.data.file_list import add_cited_sources, build_source_keys
 from pcmklog.report.data.impact import describe_impact
 from pcmklog.report.data.incidents import build_incident_row
 from pcmklog.report.data.left_down import describe_down_services
@@ -104,14 +104,13 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     accepted: Sequence[Finding] = (),
     find_leads: FindLeads | None = None,
     noted: Sequence[str] = (),
-    every_file: bool = True,
     application_lines: bool = True,
 ) -> Section:
     """Build the report dictionary, without the keys that only the HTML page uses.
 
     `parts` are the clusters of the bundle where it has several, `window` is the time range that it was narrowed to.
     `nearest_titles` are the titles of the incidents next to that range, by id.
-    `noted` are the headings under which an author has written.  For `every_file`, see `list_sources`.
+    `noted` are the headings under which an author has written.
     Without `application_lines`, the changes since the last success do not quote uncited lines of applications.
     """
     missed = _not_checked(store, rules)
@@ -161,7 +160,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "not_checked": missed,
         "checks": summarize_checks(stores),
         "changes": list_config_changes(store),
-        "sources": list_sources(store, bundle.links, every_file=every_file),
+        **build_source_keys(store, bundle.links),
         **build_coverage_keys(store),
         "lacks": lacking,
         **asked,
@@ -235,7 +234,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         )  # fmt: skip
         add_review_title(readable, postmortem)
         _add_charts(postmortem, _map_stores(store, parts), incidents if find_leads else ())
-        return reword_unnamed_node(result | {"postmortem": postmortem})
+        return reword_unnamed_node(add_cited_sources(store, result | {"postmortem": postmortem}))
 
 
 def _reword_without_applications(

@@ -471,6 +471,7 @@ class Report(TypedDict, total=False):  # a whole report has all keys that are no
     bundle_chart: NotRequired[Chart | None]
     cluster_chart: NotRequired[Section | None]
     tabs: NotRequired[Section | None]
+    other_sources: NotRequired[list[Section]]
     # The drawn timeline
     timeline: list[Section]
     marks: list[Section]
@@ -478,6 +479,7 @@ class Report(TypedDict, total=False):  # a whole report has all keys that are no
     density: list[Section]
     # What was read, and what is missing
     sources: list[Section]
+    sources_left_out: NotRequired[int]
     unread: list[Section]
     unexplained: list[Section]
     not_checked: list[Section]

@@ -61,7 +61,7 @@ class Redactor:
     def __call__(self, told: Any) -> Any:
         """The same with all texts in it cleaned: a report or a part of it, a row, a value of a dataclass.
 
-        What has nothing to hide is returned itself: a report has a row for each of perhaps a million files.
+        What has nothing to hide is returned itself, so that a large report is not copied.
         """
         if type(told) in NO_TEXT or isinstance(told, str):
             return self.sentence(told) if isinstance(told, str) else told

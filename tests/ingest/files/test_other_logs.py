@@ -36,13 +36,17 @@ def report(tmp_path_factory):
     return analyze([bundle(tmp_path_factory.mktemp("sosreport-node1-2026-11-02"), files)])
 
 
+def list_files(report):
+    return [*report["sources"], *report["other_sources"]]
+
+
 def warned_of(report):
     return " ".join(finding["title"] for finding in report["findings"] if finding["code"] == "LOG004")
 
 
 @pytest.mark.parametrize("name", OTHERS)
 def test_the_log_of_another_program_is_listed_as_such_and_is_no_finding(report, name):
-    [source] = (source for source in report["sources"] if source["path"] == f"var/log/{name}")
+    [source] = (source for source in list_files(report) if source["path"] == f"var/log/{name}")
     assert (source["role"], source["note"]) == ("text", "not read" if name == "ups/ups.dat" else "read near incidents")
     assert name not in warned_of(report)
 
@@ -53,4 +57,4 @@ def test_a_cluster_log_in_an_unknown_format_is_a_finding(report, name):
 
 
 def test_the_readme_of_systemd_is_no_log(report):
-    assert [source["format"] for source in report["sources"] if source["path"] == "var/log/README"] == [None]
+    assert [source["format"] for source in list_files(report) if source["path"] == "var/log/README"] == [None]
