@@ -122,6 +122,16 @@ def test_the_answer_is_the_same_with_and_without_it(run, real_cache, folder, wor
     assert count_entries(entry.parent) == 1
 
 
+def test_the_names_to_redact_are_collected_once(run, real_cache, folder):
+    entry = copy_entry(real_cache, folder)
+    command = ("lines", BUNDLE, "--around", "f1", "--redact")
+    first = answer(run(*command))
+    results = [name for file in entry.glob("results-*") for name in read_results(file)]
+    assert "pcmklog.report.privacy.identity.names.collect_names" in results
+    assert answer(run(*command)) == first
+    assert "px-south" not in first[1]
+
+
 def test_the_first_use_says_so_in_one_line_and_only_the_user_can_read_it(case, run, first_run, entry):
     done, cache = first_run
     assert done.stderr.count("\n") == 1

@@ -7,7 +7,9 @@ from ipaddress import IPv4Address, IPv6Address
 from itertools import accumulate
 from typing import Literal
 
+from pcmklog.common import automata
 from pcmklog.report.privacy.identity.free_text import DOTTED, name_owner
+from pcmklog.report.privacy.identity.hints import HintedPattern, replace_near_hints
 from pcmklog.report.privacy.identity.names import collect_names, find_bundle_labels
 from pcmklog.report.privacy.identity.ordinary import is_known_term, is_ordinary_word, is_system_user
 from pcmklog.report.privacy.identity.replace import WordReplacer
@@ -37,6 +39,13 @@ SERIAL = re.compile(
     rb"([0-9a-z][\w./-]{3,63})",
     re.IGNORECASE,
 )
+# Each of these hints is a part of its expression, with the same or wider character classes.
+HINTED_MAIL = HintedPattern(MAIL, rb"@[\w-]+\.")
+HINTED_SERIAL = HintedPattern(SERIAL, rb"serial|service tag|asset tag|system uuid|product uuid")
+HINTED_IPV4 = HintedPattern(IPV4, rb"\d\.\d{1,3}\.\d{1,3}\.\d")
+HINTED_MAC = HintedPattern(MAC, rb"[:-](?:[0-9a-f]{2}[:-]){4}")
+# IPV6 also matches each time of day.  Only a valid address is replaced, and one without `::` has all eight groups.
+HINTED_IPV6 = HintedPattern(IPV6, rb"::|:(?:[0-9a-f]{1,4}:){6}")
 AUDIT_RECORD = re.compile(rb"[=\"][0-9A-F]{6}")  # a block without it has no field in hexadecimal
 NO_SERIALS = frozenset((b"none", b"unknown", b"null", b"specified", b"console", b"number"))
 HIGHEST = 255
@@ -82,6 +91,9 @@ class Redaction:
         self.masker = Masker(collect_secrets(store), store)
         self._names = WordReplacer(known, spelled=_match_case)
         self._domains = {domain.lower() for domain in standins.known["domain"]}
+        endings = [f".{domain}".encode("utf-8", "surrogatepass") for domain in self._domains]
+        self._domain_finder = automata.BytesAhoCorasick(endings) if endings else None
+        self._addresses: dict[bytes, bytes] = {}  # the replacements of the IPv4 addresses that were met
 
     def list_domain_owners(self) -> list[str]:
         """Return the labels such as `acme` of acme.de, which are replaced only as part of their domain."""
@@ -112,18 +124,23 @@ class Redaction:
 
     def _replace_names(self, data: bytes) -> bytes:
         if b"@" in data:
-            data = MAIL.sub(self._replace_mail, data)
-        data = SERIAL.sub(self._replace_serial, data)
-        if self._domains:
-            data = DOTTED.sub(self._replace_host, data)
+            data = HINTED_MAIL.sub(self._replace_mail, data)
+        data = HINTED_SERIAL.sub(self._replace_serial, data)
+        data = self._replace_hosts_in_domains(data)
         data = self._names.data(data)
         data = RING.sub(lambda found: found[1] + IPV4.sub(self._replace_ipv4, found[2]), data)
-        data = IPV4.sub(self._replace_ipv4, data)
+        data = HINTED_IPV4.sub(self._replace_ipv4, data)
         if b":" in data:
-            data = IPV6.sub(
-                self._replace_ipv6, MAC.sub(lambda found: self.standins.mac(found[0].decode()).encode(), data)
-            )
+            data = HINTED_MAC.sub(lambda found: self.standins.mac(found[0].decode()).encode(), data)
+            data = HINTED_IPV6.sub(self._replace_ipv6, data)
         return data
+
+    def _replace_hosts_in_domains(self, data: bytes) -> bytes:
+        """Apply `_replace_host`, which changes only a word that contains a dot and then a known domain."""
+        if self._domain_finder is None:
+            return data
+        hints = self._domain_finder.find_matches_as_indexes(data.lower(), overlapping=True)
+        return replace_near_hints(DOTTED, self._replace_host, data, (end for _, _, end in hints))
 
     def _replace_host(self, found: re.Match[bytes]) -> bytes:
         """Replace a host that is known only by the domain that follows it."""
@@ -152,10 +169,14 @@ class Redaction:
         return found[1] + self.standins.name("serial", value.decode("utf-8", "replace")).encode()
 
     def _replace_ipv4(self, found: re.Match[bytes]) -> bytes:
-        parts = found[0].split(b".")
-        if any(int(part) > HIGHEST or (len(part) > 1 and part[:1] == b"0") for part in parts):
-            return found[0]
-        return found[0] if _is_package_version(found) else self.standins.address(found[0].decode()).encode()
+        address = found[0]
+        if _is_package_version(found):
+            return address
+        if address not in self._addresses:
+            if any(int(part) > HIGHEST or (len(part) > 1 and part[:1] == b"0") for part in address.split(b".")):
+                return address
+            self._addresses[address] = self.standins.address(address.decode()).encode()
+        return self._addresses[address]
 
     def _replace_ipv6(self, found: re.Match[bytes]) -> bytes:
         try:

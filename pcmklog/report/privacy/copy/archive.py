@@ -33,11 +33,12 @@ from pcmklog.report.privacy.redaction import Redaction
 
 MODES = {".gz": "w:gz", ".tgz": "w:gz", ".bz2": "w:bz2", ".tbz": "w:bz2", ".xz": "w:xz", ".txz": "w:xz", ".tar": "w:"}
 BLOCK = 1 << 20
+GZIP_LEVEL = 6  # level 9, the default of `tarfile`, takes almost twice as long and saves 2 %
 IN_MEMORY = 16 << 20
 ZONE = b"TZif"  # the rules of a time zone
 ARCHIVED = re.compile(r"(?:\.(?:tar|tgz|tbz2?|txz|zip|gz|bz2|xz|zst))+!")
 COMPRESSORS: dict[str, Callable[[Any], Any]] = {
-    ".gz": lambda file: gzip.GzipFile("", "wb", 6, file, mtime=0),
+    ".gz": lambda file: gzip.GzipFile("", "wb", GZIP_LEVEL, file, mtime=0),
     ".bz2": lambda file: bz2.BZ2File(file, "wb"),
     ".xz": lambda file: lzma.LZMAFile(file, "wb", preset=1),  # noqa: SIM115 - the caller closes it
     ".zst": lambda file: zstandard.ZstdCompressor().stream_writer(file, closefd=False),
@@ -81,9 +82,8 @@ def write_redacted_copy(
     left_out: list[tuple[OmissionReason, str]] = []
     foreign: list[str] = []
     copied = 0
-    open_tar = cast("Callable[..., tarfile.TarFile]", tarfile.open)
     with OutputWriter(is_private=True, origin=hash_logs(redaction.store)).open_file(output) as stream:
-        with open_tar(fileobj=stream, mode=choose_tar_mode(output)) as tar:
+        with _open_tar(stream, choose_tar_mode(output)) as tar:
             seen: Counter[str] = Counter()
             for member in (bundle := open_bundle(paths)):
                 name = _redact_path(redaction, member.path)
@@ -122,6 +122,11 @@ def format_omissions(left_out: Iterable[tuple[OmissionReason, str]]) -> list[str
     """Return one line for each file that was left out: the reason and the name."""
     width = max(len(reason.value) for reason in OmissionReason)
     return [f"  {reason:{width}}  {name}" for reason, name in left_out]
+
+
+def _open_tar(stream: IO[bytes], mode: str) -> tarfile.TarFile:
+    options = {"compresslevel": GZIP_LEVEL} if mode == "w:gz" else {}
+    return cast("Callable[..., tarfile.TarFile]", tarfile.open)(fileobj=stream, mode=mode, **options)
 
 
 def _redact_path(redaction: Redaction, path: str) -> str:

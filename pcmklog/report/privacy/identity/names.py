@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from pcmklog.bundle import kinds
+from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.ingest.identity.nodes import COMMON
 from pcmklog.report.privacy.identity.free_text import find_free_names
@@ -149,6 +150,7 @@ class IdentifyingNames(NamedTuple):
     like_standins: set[str]  # the words that have the form of a stand-in
 
 
+@once_per_bundle
 def collect_names(store: Store) -> IdentifyingNames:
     """Collect names from the tables and from the text of all files, including those that a copy leaves out."""
     found: dict[str, set[str]] = {kind: set() for kind in KINDS}

@@ -47,7 +47,9 @@ NAME = re.compile(r"(?!0x|[0-9a-f]{8,}$)\w[\w.@-]+\w", re.ASCII | re.IGNORECASE)
 
 def find_parameters(text: bytes) -> Iterator[tuple[str, str]]:
     """Yield (name, value) for the parameters in a block of configuration or log text."""
-    pairs = {(name, b"".join(values)) for name, *values in set(ASSIGNMENT.findall(text))}
+    # ASSIGNMENT is slow, needs an equals sign and never looks beyond its line.
+    assigning = b"\n".join([line for line in text.split(b"\n") if b"=" in line])
+    pairs = {(name, b"".join(values)) for name, *values in set(ASSIGNMENT.findall(assigning))}
     pairs.update(LONG_OPTION.findall(text), CIB_CHANGE.findall(text))
     for element in set(NVPAIR.findall(text)):
         if (name := NVPAIR_NAME.search(element)) and (value := NVPAIR_VALUE.search(element)):
