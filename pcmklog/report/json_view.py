@@ -84,8 +84,4 @@ def _text(text: str) -> str:
 
 
 def _escape(quoted: str) -> str:
-    return (
-        quoted
-        if quoted.isascii() and "\x7f" not in quoted
-        else escape_json_controls(LONE_SURROGATE.sub("\ufffd", quoted))
-    )
+    return escape_json_controls(quoted if quoted.isascii() else LONE_SURROGATE.sub("\ufffd", quoted))

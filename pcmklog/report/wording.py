@@ -172,6 +172,8 @@ def escape_controls(text: str) -> str:
 
 def escape_json_controls(text: str) -> str:
     r"""Escape terminal controls and invisible characters (`\u009b`) in JSON without changing its values."""
+    if text.isascii() and "\x7f" not in text:
+        return text
     return UNSEEN.sub(lambda found: f"\\u{ord(found[0]):04x}", text)
 
 

@@ -10,6 +10,7 @@ from collections.abc import Callable, Iterator
 from importlib import import_module
 from importlib.resources import files as packaged
 from pathlib import Path
+from string import Template
 from typing import Any, NamedTuple
 
 from pcmklog.query.sql import BundleSession
@@ -25,9 +26,11 @@ class ExportSource(NamedTuple):
     answers: BundleSession
     report: Callable[[], Report]
 
-    def rows(self, query: str) -> Iterator[dict[str, Any]]:
-        """What a query of this package gives, each row by the names of its columns."""
-        for answer in self.answers.ask(packaged(__name__).joinpath(query).read_text("utf-8")):
+    def rows(self, query: str, **numbers: float | None) -> Iterator[dict[str, Any]]:
+        """Yield the rows of a query of this package by column name, with the `numbers` in place of its `$names`."""
+        template = Template(packaged(__name__).joinpath(query).read_text("utf-8"))
+        constants = {name: "null::double" if value is None else f"'{value}'::double" for name, value in numbers.items()}
+        for answer in self.answers.ask(template.substitute(constants)):
             for batch in answer.batches:
                 yield from (dict(zip(answer.names, row, strict=True)) for row in batch)
 

@@ -35,7 +35,8 @@ class TrackSlice(NamedTuple):
 
 def files(case: ExportSource) -> Files:
     """Yield the Perfetto trace as one file, usually called `.pftrace`."""
-    yield "", _trace(list(case.rows("tracks.sql")))
+    first, last = case.answers.find_log_times() or (None, None)
+    yield "", _trace(list(case.rows("tracks.sql", first=first, last=last)))
 
 
 def _trace(rows: Sequence[dict[str, Any]]) -> Iterator[bytes]:

@@ -47,7 +47,7 @@ with bars as (
     began, ended, to_json({version: version, status: status, signal: signal, parent: parent}) as details
   from processes
 ), span as (
-  select min(time) as first, max(time) as last from log
+  select to_timestamp($first) as first, to_timestamp($last) as last   -- of the lines of all logs
 )
 select
   section, track, name, details::varchar as details, causes, id,

@@ -86,6 +86,12 @@ class BundleSession(SqlSession):
         known = super().about()
         return {name: known.get(name, "") for name in views.load_view_scripts()}
 
+    def find_log_times(self) -> tuple[float, float] | None:
+        """Return the earliest and the latest time of the view `log` without filling it; None if it has no rows."""
+        from pcmklog.state.host.logs.all_lines import find_first_and_last_time  # noqa: PLC0415 - only for an export
+
+        return find_first_and_last_time(self._store)
+
     def _prepare(self, query: str) -> None:
         """Fills the views that the question names."""
         try:

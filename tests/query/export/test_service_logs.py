@@ -68,6 +68,15 @@ def test_the_exports_have_the_same_lines(case, tmp_path):
     assert sorted(log.project("file, line, text").fetchall()) == expected
 
 
+def test_the_ends_of_the_log_are_known_without_reading_it(case, tmp_path):
+    opened = analyze.case([case])
+    export.save_files(export.export_files(opened, "perfetto"), tmp_path / "trace", OutputWriter())
+    assert opened.answers.lines_read == 0
+    assert [opened.answers.find_log_times()] == ask(
+        opened.answers, "select epoch(min(time)), epoch(max(time)) from log"
+    )
+
+
 def test_a_long_service_log_is_merged_in_order_of_time(tmp_path):
     log = "".join(f"2026-12-25 13:00:{n // 2000:02}.{n % 2000 * 5:04} order {n}\n" for n in range(25_000))
     answers = analyze.answers([bundle(tmp_path, NODES | {"n1/var/log/shop/shop.log": log})])

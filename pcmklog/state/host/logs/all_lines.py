@@ -11,7 +11,7 @@ from operator import itemgetter
 
 import numpy as np
 
-from pcmklog.ingest.time.raw_lines import AdmitSpan, LineColumns, merge_columns, read_line_batches
+from pcmklog.ingest.time.raw_lines import AdmitSpan, LineColumns, find_chunks, merge_columns, read_line_batches
 from pcmklog.state.host.logs.service_logs import PAGE_LINES, ServiceLog, find_service_logs
 from pcmklog.store import Store
 
@@ -36,6 +36,20 @@ def read_all_lines(
         if len(rest.ts):
             yield rest
     yield from (merge_columns([some]) for some in _take_before(inf, waiting, services))
+
+
+def find_first_and_last_time(store: Store) -> tuple[float, float] | None:
+    """Return the earliest and the latest time of `read_all_lines`, reading only both ends; None if it has no lines."""
+    early = next(read_all_lines(store, -inf, inf), None)
+    if early is None:
+        return None
+    known = float(early.ts[0])
+    first = min((float(some.ts.min()) for some in read_all_lines(store, -inf, known)), default=known)
+    # The latest chunk may have no line as late as its start, so earlier starts are tried in turn.
+    for since in sorted({known, *(chunk.since for chunk in find_chunks(store, known, inf))}, reverse=True):
+        if times := [float(some.ts.max()) for some in read_all_lines(store, since, inf)]:
+            return first, max(times)
+    return first, known
 
 
 def _take_before(end: float, waiting: deque[Line], later: Iterator[Line]) -> Iterator[LineColumns]:
