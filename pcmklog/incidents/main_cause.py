@@ -45,17 +45,12 @@ def _is_one_barrier(report: IncidentReport, claim: AnyClaim) -> bool:
     return isinstance(claim, NoPlace) and any(isinstance(one, NoPlace) for one in others)
 
 
-def name_main_cause(report: IncidentReport, subject: str = "") -> str:
-    """Return the main cause as a clause to follow "because"; empty unless it explains all the harm.
-
-    The `subject` of its sentence is not named again.
-    """
+def name_main_cause(report: IncidentReport) -> str:
+    """Return the main cause as a clause to follow "because"; empty unless it explains all the harm."""
     if (cause := report.main_cause) is None or has_several_harms(report):
         return ""
     if _is_one_barrier(report, cause):
         return _add_shutdowns(report, _name_barriers(_list_node_barriers(report)))
-    if isinstance(cause, concluded.EffectStands) and cause.user == subject:
-        cause = replace(cause, user="it")
     if concluded.is_misstep(cause) and any(fault.operation == "start" for fault in report.findings):
         changes = (claim for claim in report.select_graded("cause") if isinstance(claim, CHANGES))
         return ", and ".join(filter(None, map(name_cause, (cause, *changes))))
@@ -106,12 +101,6 @@ def _rank_generality(claim: AnyClaim) -> int:
     if isinstance(claim, concluded.Concluded) and get_entry(claim.kind).is_link:
         return 0
     return GENERAL.index(type(claim)) + 1 if isinstance(claim, GENERAL) else -1
-
-
-def list_separate_changes(report: IncidentReport) -> list[AnyClaim]:
-    """Return the changes among the causes, if no one cause explains all."""
-    causes = report.select_graded("cause") if has_several_harms(report) else ()
-    return [one for one in causes if isinstance(one, CHANGES) and one.role == "cause"]
 
 
 def is_caused_by_change(report: IncidentReport) -> bool:

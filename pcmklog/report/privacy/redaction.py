@@ -8,12 +8,12 @@ from itertools import accumulate
 from typing import Literal
 
 from pcmklog.common import automata
+from pcmklog.privacy.standins import StandIns
 from pcmklog.report.privacy.identity.free_text import DOTTED, name_owner
 from pcmklog.report.privacy.identity.hints import HintedPattern, replace_near_hints
 from pcmklog.report.privacy.identity.names import collect_names, find_bundle_labels
 from pcmklog.report.privacy.identity.ordinary import is_known_term, is_ordinary_word, is_system_user
 from pcmklog.report.privacy.identity.replace import WordReplacer
-from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.report.privacy.secrets.bundle_secrets import collect_secrets
 from pcmklog.report.privacy.secrets.encodings import decode_audit_fields, rewrite_audit_fields
 from pcmklog.report.privacy.secrets.masking import Masker
@@ -92,7 +92,7 @@ class Redaction:
         self._names = WordReplacer(known, spelled=_match_case)
         self._domains = {domain.lower() for domain in standins.known["domain"]}
         endings = [f".{domain}".encode("utf-8", "surrogatepass") for domain in self._domains]
-        self._domain_finder = automata.BytesAhoCorasick(endings) if endings else None
+        self._domain_finder = automata.BytesFinder(endings) if endings else None
         self._addresses: dict[bytes, bytes] = {}  # the replacements of the IPv4 addresses that were met
 
     def list_domain_owners(self) -> list[str]:
@@ -139,7 +139,7 @@ class Redaction:
         """Apply `_replace_host`, which changes only a word that contains a dot and then a known domain."""
         if self._domain_finder is None:
             return data
-        hints = self._domain_finder.find_matches_as_indexes(data.lower(), overlapping=True)
+        hints = self._domain_finder.find_all(data.lower())
         return replace_near_hints(DOTTED, self._replace_host, data, (end for _, _, end in hints))
 
     def _replace_host(self, found: re.Match[bytes]) -> bytes:

@@ -8,10 +8,10 @@ from re import _parser as parser
 import pytest
 
 from pcmklog.analyze import examine
+from pcmklog.privacy.standins import StandIns
 from pcmklog.report.privacy import redaction
 from pcmklog.report.privacy.identity import hints, parameters
 from pcmklog.report.privacy.identity.free_text import DOTTED
-from pcmklog.report.privacy.identity.standins import StandIns
 
 HINTED = {name: value for name, value in vars(redaction).items() if isinstance(value, hints.HintedPattern)}
 CATEGORIES = {

@@ -10,9 +10,8 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable
 from functools import cached_property
-from threading import Lock
 
-import hyperscan
+from pcmklog.common import automata
 
 MIN_HINTED_BYTES = 20_000  # a shorter text is searched in less time than it takes to compile a hint
 Replace = Callable[[re.Match[bytes]], bytes]
@@ -23,7 +22,6 @@ class HintedPattern:
 
     def __init__(self, pattern: re.Pattern[bytes], hint: bytes) -> None:
         self.pattern, self.hint = pattern, hint
-        self._lock = Lock()  # a database has scratch space for one scan
 
     def sub(self, replace: Replace, text: bytes) -> bytes:
         """Return the same text as `pattern.sub`."""
@@ -33,16 +31,12 @@ class HintedPattern:
 
     def find_hint_ends(self, text: bytes) -> list[int]:
         """Return each offset at which a hint ends, also of hints that overlap."""
-        ends: list[int] = []
-        with self._lock:
-            self._database.scan(text, match_event_handler=lambda _id, _start, end, _flags, _context: ends.append(end))
+        _, ends = self._searcher.find_ends(text)
         return ends
 
     @cached_property
-    def _database(self) -> hyperscan.Database:
-        database = hyperscan.Database(mode=hyperscan.HS_MODE_BLOCK)
-        database.compile(expressions=[self.hint], flags=hyperscan.HS_FLAG_CASELESS)
-        return database
+    def _searcher(self) -> automata.Searcher:
+        return automata.Searcher(automata.compile_expression(self.hint))
 
 
 def replace_near_hints(pattern: re.Pattern[bytes], replace: Replace, text: bytes, hint_ends: Iterable[int]) -> bytes:
