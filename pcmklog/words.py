@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import codecs
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
@@ -30,18 +29,6 @@ UNDATED = re.compile(r",? (?:starting )?(?:at|since) an unknown time| \(an unkno
 Version = tuple[int, ...]
 OPEN: Version = (1_000_000,)
 """The end of a range that has none: above every release."""
-
-
-def _western(error: UnicodeError) -> tuple[str, int]:
-    """The letter of Windows and of Latin-1 where a text is no UTF-8; half a letter at the end stays unknown."""
-    if not isinstance(error, UnicodeDecodeError) or "end of data" in error.reason:
-        return "\ufffd", getattr(error, "end", 0)
-    return error.object[error.start : error.end].decode("cp1252", "replace"), error.end
-
-
-WESTERN = "pcmklog.western"
-"""How `bytes.decode` takes what is no UTF-8 in a log: `k\\xf6ln` is a host that its daemon wrote in Latin-1."""
-codecs.register_error(WESTERN, _western)
 
 
 class Zone:
@@ -329,6 +316,17 @@ def full_stop(sentence: str) -> str:
     if sentence.startswith(" ...", len(bare) - 1):  # a quotation was shortened
         return f"{bare}..."
     return bare if bare.endswith(("?", "!", "…")) else f"{bare}."
+
+
+def shorten_at_character(text: str, limit: int) -> str:
+    """Return at most `limit` characters of a message, with an ellipsis if it was cut."""
+    return text if len(text) <= limit else f"{text[: limit - 1].rstrip()}…"
+
+
+def shorten_at_word(text: str, limit: int) -> str:
+    """Return the whole words among the first `limit` characters, followed by three dots if the text goes on."""
+    head = text[:limit]
+    return text if text == head else f"{head.rpartition(' ')[0] or head} ..."
 
 
 def times(count: int) -> str:
