@@ -53,6 +53,15 @@ def compile_automaton(
     return Automaton(databases, [*map(bytes.removeprefix, literals, prefixes), *[b""] * len(caseless)])
 
 
+def compile_expression(expression: bytes) -> Automaton:
+    """Compile one regular expression that matches in any case."""
+    import hyperscan
+
+    database = hyperscan.Database(mode=hyperscan.HS_MODE_BLOCK)
+    database.compile(expressions=[expression], ids=[0], flags=[hyperscan.HS_FLAG_CASELESS])
+    return Automaton([database], [b""])
+
+
 def name_engine() -> tuple[str, str]:
     """Return the version of hyperscan and the architecture, on which a serialized automaton depends."""
     import hyperscan
