@@ -18,6 +18,8 @@ from mmap import mmap
 from pathlib import Path
 from typing import TYPE_CHECKING, Generic, TypeVar
 
+from pcmklog.ingest.files.task_file import TaskFile
+
 if TYPE_CHECKING:
     from multiprocessing.connection import Connection
 
@@ -54,13 +56,28 @@ class _Job(Generic[Task, Result]):
     def __init__(self, task: Task, take: Callable[[Result], None]) -> None:
         self.take = take
         self.actions: list[Callable[[], None]] = []
-        self.task = task
+        self._task = task
+        self._load: Callable[[], Task] | None = None  # while the task is in a file
         self.results: list[Result | Exception] = []  # one when it is done
+
+    @property
+    def task(self) -> Task:
+        """The task, which is in memory from now on."""
+        if self._load:
+            self._task, self._load = self._load(), None
+        return self._task
+
+    def move_to(self, file: TaskFile[Task]) -> bool:
+        """Move the task from memory to a file; return whether the file has taken it."""
+        self._load = file.put(self._task)
+        if self._load:
+            del self._task
+        return self._load is not None
 
     def finish(self, result: Result | Exception) -> None:
         """Keep the result in place of the task, which is far larger."""
         self.results.append(result)
-        del self.task
+        del self._task
 
 
 class _Channel:
@@ -137,8 +154,8 @@ class Workers(Generic[Task, Result]):
 
     def __init__(self, work: Callable[[Task], Result], count: int) -> None:
         self._work = work
-        self.backlog = TASKS_PER_WORKER
-        """The tasks that may wait before this process does one; they keep the others busy while it has other work."""
+        self._backlog = TASKS_PER_WORKER  # the tasks that may wait before this process does one
+        self._file: TaskFile[Task] | None = None  # for a longer backlog
         self._waiting: deque[_Job[Task, Result]] = deque()  # all whose results were not taken yet
         self._own: deque[_Job[Task, Result]] = deque()  # those of them that no process has begun
         import multiprocessing  # noqa: PLC0415 - small bundles have no workers
@@ -155,6 +172,16 @@ class Workers(Generic[Task, Result]):
             theirs.close()
             self._hands.append(_Worker(_Channel(ours, slots)))
 
+    def allow_backlog(self, max_tasks: int) -> None:
+        """Let more tasks wait, which keep the other processes busy while this one has other work.
+
+        These tasks wait in a temporary file, so the backlog is shorter if there is little disk space.
+        """
+        if self._file is None:
+            with suppress(OSError):
+                self._file = TaskFile(max_tasks)
+                self._backlog = max(TASKS_PER_WORKER, self._file.capacity - 1)
+
     def map(self, tasks: Iterable[Task]) -> Iterator[Result]:
         """Yield the results in the order of the tasks; what no other process is free for is done here."""
         results: deque[Result] = deque()
@@ -169,8 +196,16 @@ class Workers(Generic[Task, Result]):
         """Add a task.  `take` gets its result in the order of the tasks, within this or a later call, or `wait`."""
         self._waiting.append(job := _Job(task, take))
         self._own.append(job)
-        self._share(self.backlog)
+        self._share(self._backlog)
+        if self._file and len(self._own) > TASKS_PER_WORKER and not job.move_to(self._file):
+            self._end_backlog()
         self._deliver_finished()
+
+    def _end_backlog(self) -> None:
+        """Work off the backlog and allow none again, because its tasks would stay in memory."""
+        self._backlog = TASKS_PER_WORKER
+        while len(self._own) > self._backlog:
+            self._share(self._backlog)
 
     def call_after(self, action: Callable[[], None]) -> None:
         """Call a function as soon as the results of all tasks so far were taken; meanwhile, hand out more."""
@@ -189,7 +224,7 @@ class Workers(Generic[Task, Result]):
             self._deliver_next()
 
     def _deliver_finished(self) -> None:
-        while self._waiting and (self._waiting[0].results or len(self._waiting) > self.backlog + MAX_WAITING_RESULTS):
+        while self._waiting and (self._waiting[0].results or len(self._waiting) > self._backlog + MAX_WAITING_RESULTS):
             self._deliver_next()
 
     def _deliver_next(self) -> None:
@@ -224,6 +259,8 @@ class Workers(Generic[Task, Result]):
         for hand in self._hands:
             hand.close()
         self._hands = []
+        if self._file:
+            self._file.close()
 
     def _result(self, given: _Job[Task, Result]) -> Result:
         """Return what became of the task; if its process is gone the work is done here."""

@@ -55,7 +55,7 @@ CLUSTER_WORD = compile_lazily(rb"pacemaker|corosync|crmd|pengine|lrmd|cib|attrd|
 PROBES, PROBE_BYTES = 32, 160
 FIRST_YEAR = 1000  # what is below counts turns of the year
 MAX_JOBS = 4  # one process decompresses and stores, and keeps about that many busy
-MAX_BACKLOG = 68  # blocks of up to 3 MB; the later stages of such a bundle take as much memory
+MAX_BACKLOG = 160  # blocks of about 3 MB, which keep a worker busy during the 40,000 short files of a sosreport
 FIRST_LINES = 400
 SAMPLED_LINES = 80  # lines of its beginning that tell a log
 LARGE_BUNDLE_BYTES = 1 << 19  # bytes of a bundle as it is on the disk: 10 to 20 times as many when it is unpacked
@@ -250,7 +250,7 @@ class Scanner:
     def allow_backlog(self) -> None:
         """Let blocks wait for the workers, so that these have work while many short files are read here."""
         if self._workers is not None:
-            self._workers.backlog = MAX_BACKLOG
+            self._workers.allow_backlog(MAX_BACKLOG)
 
     def scan_short_text(self, text: bytes, summary: SourceSummary) -> Iterable[Block]:
         """Return at once what `submit_text` stores of a short text without NUL; a sosreport has tens of thousands."""
