@@ -49,6 +49,7 @@ Clock = tuple[int, float, int | None] | None  # a stamp as in the table raw_even
 NO_STAMP = (None, None, None)
 CHUNK_BATCH = 8192
 EVENT_BATCH = 20_000
+STREAMED_ROWS = 2048
 MAX_CACHED_ROWS, MAX_CACHED_QUERIES = 1000, 100
 IS_BULK = f"(role = 'text' and format is null and regexp_matches(path, '{BULK_PATH.pattern}'))"
 """The condition for the rows of `source` that are listed, shown and searched, but take no part in an analysis."""
@@ -362,6 +363,15 @@ class Store:
         if not self._meets_requirements(query):
             return []
         return self._fetch_rows(query.sql if isinstance(query, Query) else query, values)
+
+    def stream_rows(self, query: Query, *values: object) -> Iterator[Row]:
+        """Yield the `rows` of a query without holding them all.  No other statement may run before the last row."""
+        if not self._meets_requirements(query):
+            return
+        cursor = self._run(query.sql, values)
+        row_type = make_row_type(tuple(column[0] for column in cursor.description or ()))
+        while batch := cursor.fetchmany(STREAMED_ROWS):
+            yield from map(tuple.__new__, repeat(row_type), batch)
 
     def cached_rows(self, table: str, query: str | Query, *values: object) -> list[Row]:
         """Return the `rows` of a query that reads only one table; few are kept until that changes."""

@@ -13,7 +13,7 @@ from pcmklog.report.data.waits import name_wait
 from pcmklog.report.wording import parse_epoch_ms
 from pcmklog.state.host.boots.sequence_steps import TASKS, find_span
 from pcmklog.state.host.boots.unit_spans import RUN, pair_unit_changes
-from pcmklog.state.host.boots.units import UnitChange, read_unit_changes
+from pcmklog.state.host.boots.units import UnitChange, read_unit_changes, stream_unit_changes
 from pcmklog.state.resources.activities import Wait
 from pcmklog.state.resources.operation_spans import list_operation_spans
 from pcmklog.state.sequences.record import SequenceRecord, list_sequences
@@ -56,8 +56,7 @@ def collect_durations(store: Store, report: Section, incident: Section, plans: S
     if incident["waterfall"]:
         bars += _list_units_of_sequence(store, incident["waterfall"])
     else:
-        units = _pair_units(read_unit_changes(store, None, since, until))
-        bars += (bar for bar in units if bar.until - bar.since >= SLOW_S)
+        bars += _pair_units(stream_unit_changes(store, None, since, until), min_seconds=SLOW_S)
     if not any(bar.until - bar.since > SLOW_S for bar in bars):  # one second may be a rounding
         return None
     rows = _choose_rows(bars)
@@ -153,9 +152,10 @@ def _list_operations(store: Store, since: float, until: float, awaited: Sequence
             yield bar._replace(is_failed=is_failed, is_awaited=_is_awaited(awaited, bar.name, bar.since, bar.until))
 
 
-def _pair_units(changes: Iterable[UnitChange]) -> Iterator[Bar]:
+def _pair_units(changes: Iterable[UnitChange], min_seconds: float = 0.0) -> Iterator[Bar]:
     """Return each start and stop of a unit up to its result; without a logged begin it has no length."""
-    return (_make_bar("unit", span) for span in pair_unit_changes(changes) if span.task != RUN and span.ended)
+    jobs = (span for span in pair_unit_changes(changes) if span.task != RUN and span.ended)
+    return (_make_bar("unit", span) for span in jobs if span.seconds >= min_seconds)
 
 
 def _map_first_jobs(store: Store, sequence: SequenceRecord) -> dict[str, Bar]:

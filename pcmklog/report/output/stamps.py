@@ -29,11 +29,13 @@ class Stamp(NamedTuple):
 
 def hash_logs(store: Store) -> str:
     """Return a hash of the files that were read.  A bundle, a copy of it and its saved database have the same hash."""
-    (row,) = store.rows(
-        "select sha256(coalesce(string_agg(concat_ws(':', path, bytes, digest), '/' order by path, id), '')) as origin "
-        "from source"
-    )
-    return str(row.origin)
+
+    def compute() -> str:
+        # To join the rows in SQL takes 90 MB for two sosreports.
+        (files,) = store.arrays("select concat_ws(':', path, bytes, digest) from source order by path, id")
+        return hashlib.sha256("/".join(files).encode()).hexdigest()
+
+    return str(store.results.get(f"{__name__}.origin", compute))
 
 
 def hash_location(folder: Path) -> str:

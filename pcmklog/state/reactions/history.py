@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from pcmklog.state.config.changes import WORD
 from pcmklog.state.config.origins import find_origin
-from pcmklog.state.host.actions.activities import read_activities
+from pcmklog.state.host.actions.activities import read_administration
 from pcmklog.state.placement.history import (
     RUN_S,
     Input,
@@ -129,8 +129,8 @@ def add_origins(store: Store, decision: Decision) -> Decision:
 
 def _find_origin(store: Store, setting: Setting, ts: float) -> Origin | None:
     if isinstance(setting, OptionValue) and setting.scope in FILES:
-        acts = () if setting.is_default else reversed(read_activities(store, ts - COMMAND_S, ts))
-        commands = (each for each in acts if each.kind == "command" and not each.is_undated)
+        acts = () if setting.is_default else reversed(read_administration(store))
+        commands = (each for each in acts if each.kind == "command" and ts - COMMAND_S <= each.ts <= ts)
         naming = (each for each in commands if {setting.name, setting.value} <= {*WORD.findall(each.subject)})
         return next((Origin(each.ts, each.node, each.user, each.proof) for each in naming), None)
     change = find_origin(store, [setting.element], ts) if setting.element else None

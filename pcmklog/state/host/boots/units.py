@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import re
 from bisect import bisect_left, bisect_right
-from collections.abc import Collection, Iterable
+from collections.abc import Collection, Iterable, Iterator
 from fnmatch import translate
 from functools import lru_cache
 from math import inf
@@ -117,7 +117,13 @@ def read_unit_changes(
     store: Store, node: str | None, since: float, until: float, *, with_mounts: bool = False
 ) -> list[UnitChange]:
     """Return the steps of the units of a node, or of all nodes, in order of time; targets are left out."""
-    changes: list[UnitChange] = []
+    return [*stream_unit_changes(store, node, since, until, with_mounts=with_mounts)]
+
+
+def stream_unit_changes(
+    store: Store, node: str | None, since: float, until: float, *, with_mounts: bool = False
+) -> Iterator[UnitChange]:
+    """Yield what `read_unit_changes` returns, for a long time range.  The store must not be queried meanwhile."""
     failed: dict[tuple[str, str], float] = {}
     for change in _select_changes(store, node, since, until, KINDS if with_mounts else ACTIONS):
         key = change.node, change.name
@@ -128,8 +134,7 @@ def read_unit_changes(
         else:
             failed[key] = change.ts
         if not _is_target(change):
-            changes.append(change)
-    return changes
+            yield change
 
 
 def read_changes_of_units(store: Store, units: Collection[str]) -> list[UnitChange]:
@@ -164,7 +169,7 @@ def _select_changes(
     store: Store, node: str | None, since: float, until: float, kinds: Collection[str]
 ) -> Iterable[UnitChange]:
     if (known := _load_if_few(store)) is None:
-        return map(_make_change, store.rows(CHANGES, since, until, [*kinds], node))
+        return map(_make_change, store.stream_rows(CHANGES, since, until, [*kinds], node))
     inside = known[bisect_left(known, since, key=_get_time) : bisect_right(known, until, key=_get_time)]
     return (change for kind, change in inside if kind in kinds and node in (None, change.node))
 
@@ -182,14 +187,21 @@ def _get_time(known: tuple[str, UnitChange]) -> float:
 
 
 def _make_change(row: Row) -> UnitChange:
-    unit, description = row.unit, row.description.rstrip(".").removesuffix(" with error")
+    unit, description = _parse_names(row.unit, row.description)
+    return UnitChange(row.ts, row.node, unit, description, KINDS[row.kind], Line(row.source, row.line))
+
+
+@lru_cache(1024)  # a timer repeats the same lines thousands of times
+def _parse_names(unit: str, description: str) -> tuple[str, str]:
+    """Return the name and the description of a unit from those fields of an event."""
+    description = description.rstrip(".").removesuffix(" with error")
     if unit and description and not UNIT_NAME.fullmatch(unit):  # a description with a dash
         unit, description = "", f"{unit} - {description}"
     if not unit and UNIT_NAME.fullmatch(description):
         unit, description = description, ""
     elif not unit and (controlled := CONTROLLED.fullmatch(description)):
         unit = controlled[1] if UNIT_NAME.fullmatch(controlled[1]) else f"{controlled[1]}.service"
-    return UnitChange(row.ts, row.node, unit, description, KINDS[row.kind], Line(row.source, row.line))
+    return unit, description
 
 
 def _is_listed(change: UnitChange, group: str) -> bool:
