@@ -255,14 +255,21 @@ def sequences(
     paths: Sequence[Path], name: str | None = None, wanted: Wanted | None = None, **options: Unpack[Options]
 ) -> dict[str, Any]:
     """List the startups and shutdowns, of all nodes or of one; for an id such as `s3`, give its steps."""
-    from pcmklog import pipeline
+    from pcmklog.query.kept_report import open_with_report
     from pcmklog.query.sequences.answer import ask_sequences
 
-    done = _run_pipeline(paths, **options)
+    done, report = open_with_report(paths, options) or _examine_with_report(paths, options)
     with closing(done.store):
-        report, _ = pipeline.assemble_in_steps(done, None, stories=False, every_file=False)
         found, clean = ask_sequences(done, report, name, wanted), _redactor_for(done, options)
         return clean(found) if clean else found
+
+
+def _examine_with_report(paths: Sequence[Path], options: Options) -> tuple[Examined, Report]:
+    from pcmklog import pipeline
+
+    done = _run_pipeline(paths, **options)
+    report, _ = pipeline.assemble_in_steps(done, None, stories=False, every_file=False)
+    return done, report
 
 
 def picture(paths: Sequence[Path], wanted: Wanted, fmt: str, **options: Unpack[Options]) -> bytes:
@@ -342,18 +349,23 @@ def show(
 
 def answers(paths: Sequence[Path], **options: Unpack[Options]) -> BundleSession:
     """Open a bundle for SQL queries on its views."""
-    from pcmklog.query.quick_open import open_if_current
+    from pcmklog.query.quick_open import open_if_cached, open_if_current
     from pcmklog.query.sql import BundleSession
+    from pcmklog.query.view_tables import make_view_tables
 
-    done = open_if_current(paths, options, shows_findings=False)
+    saved = open_if_current(paths, options, shows_findings=False)
+    done = saved or open_if_cached(paths, options)
     if done is None:
         return case(paths, **options).answers
     if on_read := options.get("on_read"):
         on_read(done.store)
     clean = _redactor_for(done, options)
+    mask = clean.texts if clean else None
+    if saved is None:
+        return BundleSession(done.store, mask, make_tables=partial(make_view_tables, done))
     is_reworded = options.get("display_tz") or options.get("cluster_shell")
     worded = partial(_examine_into_tables, paths, options) if is_reworded else None
-    return BundleSession(done.store, clean.texts if clean else None, worded)
+    return BundleSession(done.store, mask, worded)
 
 
 def _examine_into_tables(paths: Sequence[Path], options: Options) -> Store:

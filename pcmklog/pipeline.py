@@ -24,6 +24,8 @@ from pcmklog.incidents.findings import baseline
 from pcmklog.incidents.findings.clusters import Cluster, collect_incidents, link_cluster_findings, list_all_findings
 from pcmklog.incidents.findings.saved import FINDINGS, INCIDENTS, load_saved_findings
 from pcmklog.incidents.grouping import find_incidents, renumber_findings
+from pcmklog.incidents.incident_report import IncidentReport
+from pcmklog.incidents.kept_results import is_cached_analysis, load_or_compute
 from pcmklog.incidents.leading import order_by_impact
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.catalog.proofread import check_user_templates
@@ -33,6 +35,7 @@ from pcmklog.ingest.identity import cluster_stores, clusters, duplicates, node_n
 from pcmklog.ingest.time import alignment, dates, display
 from pcmklog.model import INTERNAL_ERROR, Bundle, Finding, Given, PcmklogError
 from pcmklog.query.examined import Examined
+from pcmklog.query.kept_report import ReportVariant
 from pcmklog.query.key_options import list_message_folders
 from pcmklog.query.options import Options, warn_of_unknown_options
 from pcmklog.query.page.data import PageData
@@ -374,19 +377,12 @@ def assemble_in_steps(
     page = PageData(done, clean, application_lines=application_lines, with_helpers=with_helpers)
     with shown_in(done.store.zone), page.prepare_lines():
         reports = explain(done).reports or ()
+    noted = tuple(one.heading for one in done.notes if any(field.text for field in one.fields))
+    variant = ReportVariant(stories, every_file, application_lines, noted)
+    build = partial(_build_unmasked_report, done, reports, variant)
+    is_cached = not done.whole and is_cached_analysis(done.store, done.findings, done.incidents)
     with shown_in(done.store.zone), page.prepare_events():
-        build = partial(
-            assemble.build_report_data,
-            done.store, done.bundle, done.checks, done.findings, done.parts, reports,
-            window=done.window, accepted=[finding for finding, _ in done.accepted],
-            find_leads=partial(done.find_best_leads, application_lines=application_lines) if stories else None,
-            noted=[one.heading for one in done.notes if any(field.text for field in one.fields)], every_file=every_file,
-            application_lines=application_lines, nearest_titles=done.map_nearest_titles(),
-        )  # fmt: skip
-        failed_before = list_failed_parts(done.store)
-        result = build()
-        if list_failed_parts(done.store) != failed_before:  # the verdict was written before that failure
-            result = build()
+        result = load_or_compute(done.store, variant.name, build) if is_cached else build()
     result["accepted"] = [
         {"id": finding.id, "code": finding.code, "node": finding.node, "title": finding.title, "reason": entry.reason}
         for finding, entry in done.accepted
@@ -402,6 +398,22 @@ def assemble_in_steps(
     result["postmortem"]["short_paths"] = [*list_short_paths(done.store.sources, cited)]
     report = clean.report(result) if clean else result
     return cast("Report", report), lambda: cast("Report", report | page.collect(result, reports))
+
+
+def _build_unmasked_report(done: Examined, reports: Sequence[IncidentReport], variant: ReportVariant) -> dict[str, Any]:
+    find_leads = partial(done.find_best_leads, application_lines=variant.application_lines)
+    build = partial(
+        assemble.build_report_data,
+        done.store, done.bundle, done.checks, done.findings, done.parts, reports,
+        window=done.window, accepted=[finding for finding, _ in done.accepted],
+        find_leads=find_leads if variant.stories else None, noted=variant.noted, every_file=variant.every_file,
+        application_lines=variant.application_lines, nearest_titles=done.map_nearest_titles(),
+    )  # fmt: skip
+    failed_before = list_failed_parts(done.store)
+    result = build()
+    if list_failed_parts(done.store) != failed_before:  # the verdict was written before that failure
+        result = build()
+    return result
 
 
 def _draw_bundle(done: Examined, *, application_lines: bool) -> object:

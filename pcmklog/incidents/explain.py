@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from math import inf
 
 from pcmklog.database.internal_errors import contain_errors
@@ -21,6 +22,7 @@ from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.grouping import Incident
 from pcmklog.incidents.incident_report import IncidentReport, arrange_claims
 from pcmklog.incidents.involved_operations import list_involved_operations
+from pcmklog.incidents.kept_results import is_cached_analysis, load_or_compute
 from pcmklog.incidents.main_cause import choose_main_cause
 from pcmklog.incidents.next_step import add_actions
 from pcmklog.incidents.planned_work import list_absences_at_begin, list_orderly_moves, was_started_by_hand
@@ -41,7 +43,7 @@ from pcmklog.state.resources.waits import split_outages
 from pcmklog.state.resources.witnesses import read_witnesses
 from pcmklog.state.status.pasted import map_pasted_states
 from pcmklog.store import Store, once
-from pcmklog.words import clock, listing
+from pcmklog.words import clock, display_zone, listing
 
 PLAN_S = 10.0  # from the last finding of an incident to a plan that reacts to it
 FEW_FINDINGS = 10  # their lines are read one by one, as far as they are needed
@@ -67,16 +69,38 @@ def explain_incidents(
     """Return a report for each incident, in their order; `clusters` are those of a bundle that has several.
 
     Where the incidents are only some, they are `among` those of the bundle, whose `findings` these are.
+    The cache of analyses keeps the reports, unless a baseline has removed findings.
     """
     size = _measure_bundle(store) if len(incidents) > MIN_DIAGNOSED else 0
     affordable = max(MIN_DIAGNOSED, int(DIAGNOSIS_BUDGET_BYTES / (size or 1)))
-    diagnosed = {incident.id for incident in incidents[: min(max_diagnosed, affordable)]}
+    count = min(max_diagnosed, affordable, len(incidents))
+    among = among or incidents
+    build = partial(_build_reports, store, incidents, findings, clusters, among=among, diagnosed_count=count)
+    if not is_cached_analysis(store, findings, among):
+        return build()
+    shared = {"store": store, **{one.id: one for one in findings}, **{one.id: one for one in among}}
+    if any(shared.get(incident.id) is not incident for incident in incidents):
+        return build()
+    name = f"reports {[incident.id for incident in incidents]} {count} {display_zone().name}"
+    return load_or_compute(store, name, build, shared)
+
+
+def _build_reports(
+    store: Store,
+    incidents: Sequence[Incident],
+    findings: Sequence[Finding],
+    clusters: Sequence[Cluster],
+    *,
+    among: Sequence[Incident],
+    diagnosed_count: int,
+) -> list[IncidentReport]:
+    diagnosed = {incident.id for incident in incidents[:diagnosed_count]}
     groups: list[tuple[str | None, Store, Sequence[Finding]]]
     groups = [(one.name, one.store, one.localize_findings()) for one in clusters] or [(None, store, findings)]
     reports = {
         report.incident.id: replace(report, cluster=name)
         for name, own_store, own_findings in groups
-        for report in _explain_cluster(own_store, among or incidents, own_findings, diagnosed, incidents)
+        for report in _explain_cluster(own_store, among, own_findings, diagnosed, incidents)
     }
     return [reports[incident.id] for incident in incidents]
 
@@ -90,7 +114,7 @@ def explain_incident(
     store: Store, incident: Incident, incidents: Sequence[Incident], findings: Sequence[Finding]
 ) -> IncidentReport:
     """Return the report of one of the `incidents` of a single cluster."""
-    return next(_explain_cluster(store, incidents, findings, {incident.id}, [incident]))
+    return explain_incidents(store, [incident], findings, among=incidents)[0]
 
 
 def _explain_cluster(
@@ -312,13 +336,13 @@ def _make_line_reader(store: Store, findings: Iterable[Finding]) -> ReadLine:
     """Return a function that gives the best line of a proof; those of the `findings` are read now, with one query."""
     proofs = [*{proof: None for finding in findings for proof in finding.evidence[:MAX_EVIDENCE]}]
     known = dict(zip(proofs, store.evidences(proofs, most=1), strict=True))
+    return partial(_read_line, store, known)  # unlike a closure, it can be pickled with the reports
 
-    def read_line(proof: int | Line) -> Evidence | None:
-        if proof not in known:
-            (known[proof],) = store.evidences([proof], most=1)
-        return next(iter(known[proof]), None)
 
-    return read_line
+def _read_line(store: Store, known: dict[int | Line, list[Evidence]], proof: int | Line) -> Evidence | None:
+    if proof not in known:
+        (known[proof],) = store.evidences([proof], most=1)
+    return next(iter(known[proof]), None)
 
 
 def _list_owners(incident: Incident, down: Sequence[str], others: Sequence[Incident]) -> tuple[str, ...]:

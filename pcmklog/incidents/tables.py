@@ -13,7 +13,7 @@ from pcmklog.state.config.changes import Change, read_changes
 from pcmklog.store import Store
 from pcmklog.words import natural
 
-TABLES = """
+FINDING_TABLE = """
 create table finding (
   n integer,              -- the order of the report
   id varchar, incident varchar, code varchar, name varchar, severity varchar,
@@ -32,15 +32,19 @@ create table finding (
   is_of_line boolean,     -- an entry of a table made it from one log line or status line
   unmet_needs varchar[],  -- the conditions of the rule's lessons that its nodes fail
   steps varchar           -- JSON: the advice, each step as the list of the fields of `AdviceStep`
-);
+)
+"""
+INCIDENT_TABLE = """
 create table incident (
   id varchar, severity varchar, began double, ended double, title varchar, headline varchar, root varchar,
   nodes varchar[], findings varchar[], services varchar[]
-);
+)
+"""
+CHANGE_TABLE = """
 create table change (
   ts double, version varchar, node varchar, tool varchar, "user" varchar, command varchar, by_hand boolean,
   edits varchar[], source integer, line bigint
-);
+)
 """
 
 
@@ -60,11 +64,21 @@ def write_finding_tables(
 
     `titles` are those of the incidents by id.  `clusters` are the names of several, if there are.
     """
-    changed = "change" not in store.relations
-    store.drop("finding")
+    write_finding_table(store, findings, incidents, clusters)
     store.drop("incident")
-    for statement in TABLES.split(";\n")[: 3 if changed else 2]:
-        store.execute(statement)
+    store.execute(INCIDENT_TABLE)
+    _insert(store, "incident", [_incident(incident, titles) for incident in incidents])
+    if "change" not in store.relations:
+        store.execute(CHANGE_TABLE)
+        _insert(store, "change", [_change(change) for change in read_changes(store)])
+
+
+def write_finding_table(
+    store: Store, findings: Sequence[Finding], incidents: Sequence[Incident], clusters: Sequence[str] = ()
+) -> None:
+    """Replace the table `finding` alone, which needs no diagnosis."""
+    store.drop("finding")
+    store.execute(FINDING_TABLE)
     owners = {name: incident.id for incident in incidents for name in incident.findings}
     first = [finding.evidence[0] for finding in findings if finding.evidence]
     proofs = dict(zip(first, store.evidences(first, most=1), strict=True))
@@ -76,9 +90,6 @@ def write_finding_tables(
         for n, finding in enumerate(findings)
     ]
     _insert(store, "finding", rows)
-    _insert(store, "incident", [_incident(incident, titles) for incident in incidents])
-    if changed:
-        _insert(store, "change", [_change(change) for change in read_changes(store)])
 
 
 def _finding(n: int, finding: Finding, owners: Mapping[str, str], proof: Evidence | None) -> dict[str, Any]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -14,10 +14,13 @@ from pcmklog.query.options import Options, find_unknown_options
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
+    from pcmklog.incidents.findings.clusters import Cluster
     from pcmklog.incidents.grouping import Incident
 
 SAME_FINDINGS = frozenset(("cache", "given", "jobs", "limits", "progress", "redact", "say", "secrets", "steps"))
 """Options that do not affect findings; `given` is compared with the saved clock options."""
+NARROWING = ("baseline", "window", "incident", "service", "notes")
+"""Options that only the pipeline applies to the cached findings."""
 
 
 class SavedAnalysis(NamedTuple):
@@ -27,12 +30,20 @@ class SavedAnalysis(NamedTuple):
     bundle: Bundle
     findings: list[Finding]
     incidents: Sequence[Incident] = ()  # not loaded: a question that names one runs the pipeline
+    parts: Sequence[Cluster] = ()  # only the pipeline separates the clusters of a bundle
 
 
-def open_if_cached(paths: Sequence[Path], options: Options, needed: str = FINDINGS) -> SavedAnalysis | None:
-    """Open a bundle from the cache, if that has its findings for these options, and the `needed` result."""
-    cached = cache.locate(paths, options) if (cache := options.get("cache")) else None
-    if not (cached and {FINDINGS, needed} <= cached.results.keys() and (found := cached.open())):
+def open_if_cached(
+    paths: Sequence[Path], options: Options, needed: Collection[str] = (FINDINGS,)
+) -> SavedAnalysis | None:
+    """Open a bundle from the cache, if that has its findings for these options, and one of the `needed` results."""
+    cache = options.get("cache")
+    if cache is None or any(map(options.get, NARROWING)):
+        return None
+    cached = cache.locate(paths, options)
+    if cached is None or FINDINGS not in cached.results or cached.results.keys().isdisjoint(needed):
+        return None
+    if (found := cached.open()) is None:
         return None
     store, bundle = found
     store.zone = display.choose_display_zone(store, options.get("display_tz"))

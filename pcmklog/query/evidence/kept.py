@@ -50,7 +50,7 @@ def name_answer(options: Options, *request: object) -> str | None:
 
 def load_answer(paths: Sequence[Path], options: Options, name: str) -> EvidenceAnswer | None:
     """Return an answer that an earlier command has kept."""
-    if (opened := open_if_cached(paths, options, needed=name)) is None:
+    if (opened := open_if_cached(paths, options, needed=[name])) is None:
         return None
     with closing(opened.store) as store:
         return EvidenceAnswer(store.results[name], store.zone)

@@ -10,13 +10,11 @@ from math import inf
 from operator import itemgetter
 from typing import TYPE_CHECKING, NamedTuple
 
-from pcmklog.database.internal_errors import list_failed_parts
-from pcmklog.database.results import pickle_value, unpickle_value
 from pcmklog.incidents.diagnosis.citations import read_typed_commands
 from pcmklog.incidents.diagnosis.kept import hash_context
 from pcmklog.incidents.diagnosis.questions import REACTION_S
-from pcmklog.incidents.findings.saved import FINDINGS
 from pcmklog.incidents.grouping import Incident
+from pcmklog.incidents.kept_results import load_or_compute
 from pcmklog.incidents.leads.collect import FOR_EVIDENCE, Leads, read_lead_lines
 from pcmklog.incidents.leads.focus import Focus, focus_on_incident, focus_on_span
 from pcmklog.incidents.leads.lead import Lead
@@ -87,14 +85,13 @@ def write_evidence(done: Examined, choice: Choice) -> EvidenceLists:
     store, told = done.store, [finding.id for finding in choice.done.findings]
     context = choice.about, choice.span, told, store.zone.name, hash_context(done.incidents, done.findings)
     name = f"evidence {sha256(repr(context).encode()).hexdigest()}"
-    if name in store.results and not list_failed_parts(store):
-        kept: EvidenceLists = unpickle_value(store.results[name], {})
-        return kept
-    found = _rank_evidence(done, choice)
-    found["unread"] = describe_incompleteness(store)
-    if FINDINGS in store.results and not list_failed_parts(store) and (pickled := pickle_value(found)):
-        store.results[name] = pickled
-    return found
+
+    def rank() -> EvidenceLists:
+        found = _rank_evidence(done, choice)
+        found["unread"] = describe_incompleteness(store)
+        return found
+
+    return load_or_compute(store, name, rank)
 
 
 def _rank_evidence(done: Examined, choice: Choice) -> EvidenceLists:

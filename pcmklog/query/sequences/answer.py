@@ -32,11 +32,14 @@ from pcmklog.words import format_iso
 
 if TYPE_CHECKING:
     from pcmklog.query.examined import Examined
+    from pcmklog.query.quick_open import SavedAnalysis
 
 SCHEMA = "pcmklog.sequences/1"
 
 
-def ask_sequences(done: Examined, report: Report, name: str | None, wanted: Wanted | None = None) -> dict[str, Any]:
+def ask_sequences(
+    done: Examined | SavedAnalysis, report: Report, name: str | None, wanted: Wanted | None = None
+) -> dict[str, Any]:
     """Return the list, of all nodes or of the node `name`; or the steps of the sequence with that id.
 
     A node wins over an id that is written the same.  Raises PcmklogError for any other name.
@@ -67,7 +70,7 @@ def ask_sequences(done: Examined, report: Report, name: str | None, wanted: Want
     return head | {"sequences": add_origins(done.store, entries)}
 
 
-def describe_sequence(done: Examined, report: Report, name: str) -> dict[str, Any]:
+def describe_sequence(done: Examined | SavedAnalysis, report: Report, name: str) -> dict[str, Any]:
     """Return the steps of the sequence with this id, also if a node has that name."""
     row = next(row for row in list_sequences(done.store) if f"s{row.id}" == name.lower())
     return _describe_sequence(done, report, row, list_sequence_entries(list_timed_sequences(report), report))
@@ -112,7 +115,9 @@ def add_origins(store: Store, entries: Sequence[Row]) -> list[dict[str, Any]]:
     return found
 
 
-def _describe_sequence(done: Examined, report: Report, row: SequenceRecord, entries: Sequence[Row]) -> dict[str, Any]:
+def _describe_sequence(
+    done: Examined | SavedAnalysis, report: Report, row: SequenceRecord, entries: Sequence[Row]
+) -> dict[str, Any]:
     name, by_id = f"s{row.id}", {entry["id"]: entry for entry in entries}
     waterfalls = (incident["waterfall"] for incident in report["postmortem"]["incidents"])
     waterfall = next((chart for chart in waterfalls if chart and chart["failing"]["id"] == name), None)
@@ -143,7 +148,9 @@ def _describe_sequence(done: Examined, report: Report, row: SequenceRecord, entr
     }
 
 
-def _find_good_id(done: Examined, report: Report, row: SequenceRecord, waterfall: Row | None) -> str | None:
+def _find_good_id(
+    done: Examined | SavedAnalysis, report: Report, row: SequenceRecord, waterfall: Row | None
+) -> str | None:
     """Return the id of the good sequence in the waterfall chart, or without a chart the last one without faults."""
     if waterfall:
         return waterfall["good"]["id"] if waterfall["good"] else None
@@ -154,7 +161,7 @@ def _find_good_id(done: Examined, report: Report, row: SequenceRecord, waterfall
     return f"s{last.id}" if last else None
 
 
-def _describe_divergence(done: Examined, entry: Row, table: ComparisonTable) -> dict[str, Any] | None:
+def _describe_divergence(done: Examined | SavedAnalysis, entry: Row, table: ComparisonTable) -> dict[str, Any] | None:
     """Return the first troubled line that a good sequence lacks, or else that of the first step which went wrong."""
     store = done.store
     own = (finding for finding in done.findings if finding.id in entry["findings"] and not finding.resources)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
@@ -86,4 +85,4 @@ def _index_commands(store: Store) -> TimeIndex:
 
 @once
 def _index_unit_starts(store: Store) -> TimeIndex:
-    return TimeIndex(event for event in store.events("unit.starting") if re.search(UNITS, event.text))
+    return TimeIndex(store.events_where("kind = 'unit.starting' and regexp_matches(text, ?)", UNITS))

@@ -64,11 +64,19 @@ class BundleSession(SqlSession):
 
     `clean` takes out of texts what is not to be shown: secrets, and names where they are wanted otherwise.  `worded`
     gives the store that has the texts of findings, where `store` has them in another zone of display.
+    `make_tables` adds the tables of a view to `store`, if that may lack them.
     """
 
-    def __init__(self, store: Store, clean: Clean | None, worded: Callable[[], Store] | None = None) -> None:
+    def __init__(
+        self,
+        store: Store,
+        clean: Clean | None,
+        worded: Callable[[], Store] | None = None,
+        *,
+        make_tables: Callable[[str], None] | None = None,
+    ) -> None:
         super().__init__(_open_database(store.zone), zone=store.zone)
-        self._worded = worded
+        self._worded, self._make_tables = worded, make_tables
         self._store, self._clean = store, clean
         self._tables = store.connection.cursor()
         self._sources: dict[str, str] = {}  # which of our files has the rows of a view
@@ -111,6 +119,9 @@ class BundleSession(SqlSession):
         """Lists all views with their columns and what these are; those that were not asked for have no rows."""
         if self._listed:
             return
+        if self._make_tables:
+            for name in views.load_view_scripts():
+                self._make_tables(name)
         self._listed = True
         self._tables.execute(f"attach '{escape_sql_path(self._path(SHAPES))}' as {SHAPES}")
         for name in views.load_view_scripts():
@@ -131,6 +142,8 @@ class BundleSession(SqlSession):
     def _fill(self, name: str) -> None:
         if self._sources.get(name, SHAPES) != SHAPES:
             return
+        if self._make_tables:
+            self._make_tables(name)
         if self._worded and name in WORDED:
             self._store, self._worded = self._worded(), None
             self._tables = self._store.connection.cursor()
