@@ -367,18 +367,17 @@ def assemble_in_steps(
     application_lines: bool = True,
     stories: bool = True,
     with_helpers: bool = False,
-    every_file: bool = True,
 ) -> tuple[Report, Callable[[], Report]]:
     """Return the report without what only the page needs, and a function that returns it with that.
 
-    `with_helpers` lets other processes begin on the page meanwhile.  A summary does not need `every_file` listed.
+    `with_helpers` lets other processes begin on the page meanwhile.
     """
     done = explain(done) if done.whole else done  # that may add findings
     page = PageData(done, clean, application_lines=application_lines, with_helpers=with_helpers)
     with shown_in(done.store.zone), page.prepare_lines():
         reports = explain(done).reports or ()
     noted = tuple(one.heading for one in done.notes if any(field.text for field in one.fields))
-    variant = ReportVariant(stories, every_file, application_lines, noted)
+    variant = ReportVariant(stories, application_lines, noted)
     build = partial(_build_unmasked_report, done, reports, variant)
     is_cached = not done.whole and is_cached_analysis(done.store, done.findings, done.incidents)
     with shown_in(done.store.zone), page.prepare_events():
@@ -406,7 +405,7 @@ def _build_unmasked_report(done: Examined, reports: Sequence[IncidentReport], va
         assemble.build_report_data,
         done.store, done.bundle, done.checks, done.findings, done.parts, reports,
         window=done.window, accepted=[finding for finding, _ in done.accepted],
-        find_leads=find_leads if variant.stories else None, noted=variant.noted, every_file=variant.every_file,
+        find_leads=find_leads if variant.stories else None, noted=variant.noted,
         application_lines=variant.application_lines, nearest_titles=done.map_nearest_titles(),
     )  # fmt: skip
     failed_before = list_failed_parts(done.store)

@@ -16,10 +16,9 @@ if TYPE_CHECKING:
 
 
 class ReportVariant(NamedTuple):
-    """What a report depends on besides the analysis.  See `build_report_data` for the fields."""
+    """What a report depends on besides the analysis.  `noted` are the headings that an author has filled in."""
 
     stories: bool = True
-    every_file: bool = True
     application_lines: bool = True
     noted: tuple[str, ...] = ()
 
@@ -29,8 +28,8 @@ class ReportVariant(NamedTuple):
         return ascii(self)
 
 
-WITH_SEQUENCES = (ReportVariant(stories=False, every_file=False), ReportVariant(every_file=False), ReportVariant())
-"""The variants that are equal in all that they say about startups and shutdowns, the smallest first."""
+WITH_SEQUENCES = (ReportVariant(stories=False), ReportVariant())
+"""The variants that are equal in all that they say about startups and shutdowns, the smaller first."""
 
 
 def open_with_report(paths: Sequence[Path], options: Options) -> tuple[SavedAnalysis, Report] | None:
