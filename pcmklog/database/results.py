@@ -41,6 +41,11 @@ class Results:
         self._pickled.pop(name, None)
         return value
 
+    def move_pickled(self, name: str, other: Results) -> None:
+        """Hand a value that came pickled over to other results without unpickling it, if there is one."""
+        if name in self._pickled:
+            other.add_pickled({name: self._pickled.pop(name)})
+
     def list_names(self) -> set[str]:
         """Return the names of all values."""
         return self._values.keys() | self._pickled.keys()

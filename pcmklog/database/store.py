@@ -65,6 +65,7 @@ class Store:
         """With `bare` there are no tables until a saved database supplies them, or `begin` creates them."""
         self._bare = bare
         self._memory = tuning.MemoryLimit()
+        self._is_large = False  # whether its queries use threads and much memory
         self._cache = TableCache()
         self._reader: SqlEventReader | None = None
         # A small insert costs more than its rows, so the rows of blocks are buffered.
@@ -165,8 +166,14 @@ class Store:
         """Set memory, threads and optimizers after loading."""
         (count,) = self._run("select count(*) from raw_event").fetchall()[0]
         tuning.tune_for_queries(self.connection, self._memory, count)
+        self._is_large = count > tuning.ROW_GROUP
 
     roomy = tune_for_queries  # its name in the first release
+
+    def release_memory(self) -> None:
+        """Give back what finished queries have freed.  DuckDB keeps some 50 MB of that for a large bundle."""
+        if self._is_large:
+            self._memory.renew(self.connection)
 
     def limit_memory(self) -> None:
         """Lower the limit on memory to that for loading, until `tune_for_queries`."""
@@ -443,6 +450,10 @@ class Store:
         if not self._texts.has_source(source) and (row := self.find_source(source)) and BULK_PATH.search(row.path):
             self._texts.add_chunks(self._cache.get("chunk", "by source", self._group_chunks).get(source, ()))
         return self._texts.lines(self.frames, source, first, last)
+
+    def forget_text(self) -> None:
+        """Free the text that `raw_lines` has kept at hand, for a reader that goes through many files once."""
+        self._texts.forget_text()
 
     def is_binary_journal(self, source: int) -> bool:
         """Return whether the lines of a source were made from the entries of a binary journal."""

@@ -46,6 +46,11 @@ class LineReader:
                 found.extend(line.decode("utf-8", WESTERN).rstrip("\r") for line in inside.split(b"\n"))
         return found
 
+    def forget_text(self) -> None:
+        """Free the chunks that were decompressed."""
+        self._read.clear()
+        self._kept_bytes = 0
+
     def _chunk(self, frames: FrameSource, chunk: Any) -> tuple[bytes, np.ndarray]:
         """The text of a chunk, and where its lines end: to cut all of them apart takes longer than to unpack them."""
         if chunk.place not in self._read:

@@ -67,11 +67,14 @@ class MemoryLimit:
 
     def apply(self, connection: duckdb.DuckDBPyConnection, limit: str) -> None:
         """Set the limit now or, while a result still takes more, before a later statement."""
-        if limit == self._limit and not self._lifted:  # setting it gives all free pages back to the system
-            return
-        self._limit = limit
+        if limit != self._limit or self._lifted:
+            self._limit = limit
+            self.renew(connection)
+
+    def renew(self, connection: duckdb.DuckDBPyConnection) -> None:
+        """Set the limit again, which gives all free pages back to the system."""
         try:
-            connection.execute(f"set memory_limit = '{limit}'")
+            connection.execute(f"set memory_limit = '{self._limit}'")
             self._lifted = False
         except duckdb.OutOfMemoryException:
             self._lifted = True

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
-from typing import Any, TypeVar, cast
+from typing import TypeVar, cast
 
+from pcmklog.database.results import Results
 from pcmklog.incidents.findings.evidence import build_finding_rows
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.model import Section
@@ -24,6 +25,7 @@ from pcmklog.report.privacy.redactor import Redactor
 from pcmklog.words import shown_in
 
 MIN_HELPED_LINES = 10_000  # of a bundle; with fewer, a fork costs what it saves
+LINES, EVENTS = "lines of the page", "events of the page"  # their names among the results of a helper
 Value = TypeVar("Value")
 
 
@@ -34,25 +36,25 @@ class PageData:
         self._done, self._clean, self._application_lines = done, clean, application_lines
         self._is_helped = with_helpers and bool(done.incidents) and not done.parts
         self._is_helped &= sum(row.lines or 0 for row in done.store.sources) >= MIN_HELPED_LINES
-        self._prepared: dict[str, Any] = {}
+        self._prepared = Results()  # what the helpers have made stays pickled, and so small, until it is needed
 
     def prepare_lines(self) -> AbstractContextManager[None]:
         """Let a helper choose and mask the raw lines, which does not depend on the diagnoses, while the block runs."""
 
-        def prepare() -> Section:
+        def prepare() -> tuple[Section | None, Section | None] | None:
             done = self._done
             summarize_checks([done.store])  # the store keeps what these two find, for the report
             build_activity_keys(done.store, done.findings)
             if not self._application_lines:  # then it does: their lines stay
-                return {}
+                return None
             findings = build_finding_rows(done.store, done.findings, [])
-            return {"lines": self._collect_lines(_list_cited({"findings": findings, "incidents": []}))}
+            return self._collect_lines(_list_cited({"findings": findings, "incidents": []}))
 
-        return self._prepare_beside(prepare)
+        return self._prepare_beside(LINES, prepare)
 
     def prepare_events(self) -> AbstractContextManager[None]:
         """Let a helper collect the events and the transitions, while the block runs."""
-        return self._prepare_beside(lambda: {"events": self._collect_events()})
+        return self._prepare_beside(EVENTS, self._collect_events)
 
     def collect(self, report: Section, reports: Sequence[IncidentReport]) -> Section:
         """Return the keys for a report whose texts are not yet masked."""
@@ -61,15 +63,16 @@ class PageData:
         store, evidence = self._done.store, None if self._application_lines else _list_cited(report)
         with shown_in(store.zone):
             cited = evidence or _list_cited({"findings": report["findings"], "incidents": []})
-            # The events first: their queries need memory that the lines would still hold.
-            masked_events, transitions = self._prepared.get("events") or self._collect_events()
-            raw, masked_lines = self._prepared.get("lines") or self._collect_lines(cited)
+            masked_events, transitions = self._prepared.pop(EVENTS, None) or self._collect_events()
             data: Section = {"origins": map_origins(store, report["findings"]), "transitions": transitions}
             data |= pane.collect_incident_keys(self._done, report | data, reports, application_lines=evidence is None)
             data |= charts.collect_charts(self._done, report, reports, application_lines=evidence is None)
             data["tabs"] = tabs.collect_tabs(self._done, reports)
             if evidence is not None and data["tabs"]:
                 withhold_quotations(store, frozenset(evidence), data["tabs"]["events"])
+            # The lines come last, because the queries above need memory that the lines would still hold.
+            store.release_memory()
+            raw, masked_lines = self._prepared.pop(LINES, None) or self._collect_lines(cited)
             documents, cited_rows = pane.collect_documents(self._done, report | data, raw, self._clean, evidence)
             logs = list_application_logs(store, report, raw)
             data["other_sources"] = list_other_sources(store, self._done.bundle.links, report)
@@ -81,14 +84,14 @@ class PageData:
         return dict(sorted((data | {"documents": documents, "events": masked_events, "raw_lines": lines}).items()))
 
     @contextmanager
-    def _prepare_beside(self, prepare: Callable[[], Section]) -> Iterator[None]:
+    def _prepare_beside(self, name: str, prepare: Callable[[], object]) -> Iterator[None]:
         store = self._done.store
         if not self._is_helped:
             yield
             return
-        with compute_beside(store, lambda: store.results.get(__name__, prepare)):
+        with compute_beside(store, lambda: store.results.get(name, prepare)):
             yield
-        self._prepared |= store.results.pop(__name__, {})
+        store.results.move_pickled(name, self._prepared)
 
     def _mask(self, value: Value) -> Value:
         return cast("Value", self._clean(value)) if self._clean else value

@@ -57,6 +57,7 @@ class FileCollector:
             if path not in whole and (path in by_file or file.shown.lines):
                 lines = by_file[path]
                 yield self._read_cited(file, lines, [line for line in lines if (path, line) in with_context])
+                self._store.forget_text()
 
     def _choose_whole(self, files: Sequence[StoredFile]) -> dict[str, StoredFile]:
         room, chosen = MAX_BYTES, {}
