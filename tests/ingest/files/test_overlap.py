@@ -1,6 +1,10 @@
 """Files are stored in their order, although logs overlap in the workers and short files are read in batches."""
 
 import bz2
+import resource
+import tempfile
+import time
+import tracemalloc
 from contextlib import closing
 from functools import partial
 
@@ -8,12 +12,14 @@ import pytest
 
 from pcmklog.bundle import open_bundle
 from pcmklog.ingest.catalog import Catalog
+from pcmklog.ingest.files import task_file
 from pcmklog.ingest.files.read import read_bundle
 from pcmklog.ingest.files.workers import Workers
 from pcmklog.ingest.scanner import scan
 from pcmklog.store import Store
 
 LINE = "Nov  2 10:15:01 node1 pacemakerd[51]:  notice: Forked child {} for process cib\n"
+SIZES = [*range(200_000, 200_060)]
 
 
 def test_results_and_actions_keep_their_order():
@@ -22,9 +28,54 @@ def test_results_and_actions_keep_their_order():
         for number in range(0, 100, 2):
             workers.call_after(partial(seen.append, number))
             workers.submit(-number - 1, seen.append)
-            workers.backlog = 30 if 20 < number < 80 else 3
+            if number == 20:
+                workers.allow_backlog(30)
         workers.wait()
     assert seen == [*range(100)]
+
+
+def measure_slowly(task):
+    time.sleep(0.005)
+    return len(task)
+
+
+def run_backlog(sizes):
+    """Submit tasks faster than they are done, and return the peak of memory."""
+    seen = []
+    with closing(Workers(measure_slowly, 2)) as workers:
+        workers.allow_backlog(len(sizes))
+        tracemalloc.start()
+        try:
+            for size in sizes:
+                workers.submit(bytes(size), seen.append)
+            workers.wait()
+            peak = tracemalloc.get_traced_memory()[1]
+        finally:
+            tracemalloc.stop()
+    assert seen == sizes
+    return peak
+
+
+def test_a_backlog_does_not_stay_in_memory():
+    assert run_backlog(SIZES) < sum(SIZES) / 4
+
+
+def test_a_backlog_ends_when_the_file_takes_no_more():
+    limits = resource.getrlimit(resource.RLIMIT_FSIZE)
+    resource.setrlimit(resource.RLIMIT_FSIZE, (2 * task_file.SLOT_BYTES + 1000, limits[1]))
+    try:
+        assert run_backlog(SIZES) < sum(SIZES) / 4
+    finally:
+        resource.setrlimit(resource.RLIMIT_FSIZE, limits)
+
+
+def test_a_task_that_is_too_large_for_the_file_keeps_its_place():
+    assert run_backlog([*SIZES[:20], task_file.SLOT_BYTES, *SIZES[:20]]) < 4 * task_file.SLOT_BYTES
+
+
+def test_without_a_temporary_directory_there_is_no_backlog(tmp_path, monkeypatch):
+    monkeypatch.setattr(tempfile, "tempdir", str(tmp_path / "missing"))
+    assert run_backlog(SIZES) < sum(SIZES) / 4
 
 
 def read_tables(folder, jobs):
