@@ -168,8 +168,6 @@ class Store:
         tuning.tune_for_queries(self.connection, self._memory, count)
         self._is_large = count > tuning.ROW_GROUP
 
-    roomy = tune_for_queries  # its name in the first release
-
     def release_memory(self) -> None:
         """Give back what finished queries have freed.  DuckDB keeps some 50 MB of that for a large bundle."""
         if self._is_large:

@@ -3,6 +3,7 @@
 import os
 import re
 import shlex
+import shutil
 
 import pytest
 
@@ -12,12 +13,11 @@ from pcmklog.database.internal_errors import contain_errors
 from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
 from pcmklog.incidents.kept_results import load_or_compute
 from pcmklog.model import Given
+from pcmklog.privacy.standins import StandIns
 from pcmklog.query.cache.session import CacheSession
 from pcmklog.query.kept_report import ReportVariant
-from pcmklog.report.privacy.identity.standins import StandIns
 from pcmklog.timeline import Wanted
 from tests.support.paths import SAMPLES
-from tests.support.shop import FAILED, write_shop
 
 pytestmark = pytest.mark.slow
 
@@ -86,8 +86,8 @@ def test_a_kept_report_equals_a_new_one_whatever_was_kept_before(name, tmp_path)
 
 def test_each_cluster_shell_has_its_own_report(tmp_path):
     """The other bundle shows which shell it uses."""
-    orders = [(400 + n / 10, "n1", f"shopd[7]: order {n} paid") for n in range(MAX_PASTE_LINES)]
-    logs = [write_shop(tmp_path / "logs", *FAILED, *orders)]
+    logs = [shutil.copytree(SAMPLES / "rules/FEN605/bad", tmp_path / "logs")]
+    (logs[0] / "node1/filler.txt").write_text("A short input is not cached.\n" * MAX_PASTE_LINES)
     expected = {shell: analyze.analyze(logs, page=False, cluster_shell=shell) for shell in ("pcs", "crmsh")}
     assert expected["pcs"] != expected["crmsh"]
     for shell in [*expected] * 2:

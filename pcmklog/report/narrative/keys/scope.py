@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
+from pcmklog.incidents import storm
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.report.narrative.keys.types import Entry, make_entry
@@ -79,9 +80,26 @@ def describe_open_errors(report: Report, quoted: Collection[Row]) -> list[Entry]
 
 
 def list_log_limits(report: Report) -> list[str]:
-    """Return which logs of failed services could not be used, or only on an assumption, and why."""
+    """Return what a storm of faults has limited, and which logs of failed services could not be fully used."""
     diagnoses = (facts.get_section(incident, "diagnosis") for incident in facts.get_rows(report, "incidents"))
-    return [*dict.fromkeys(text for one in diagnoses for text in one.get("not_covered") or ())][:MAX_LISTED]
+    of_logs = [*dict.fromkeys(text for one in diagnoses for text in one.get("not_covered") or ())][:MAX_LISTED]
+    return [*_describe_storm(report), *of_logs]
+
+
+def _describe_storm(report: Report) -> list[str]:
+    """Return which details a report on a storm of faults omits; nothing for any other report."""
+    incidents = facts.get_rows(report, "incidents")
+    if not storm.is_storm(incident.get("findings") or () for incident in incidents):
+        return []
+    text = (
+        f"The incidents have more than {storm.MAX_FINDINGS:,} findings, so this report limits their details. It still "
+        f"has all findings, incidents and events. The logs were searched for changes and unusual messages only for "
+        f"incident {incidents[0]['id']}, so they may show further causes of the other incidents. Only "
+        f"{storm.DETAILED_FINDINGS:,} findings have their own advice and the lines around their evidence, and the "
+        f"HTML report has a selection of about {storm.PAGE_LINES:,} log lines. For the full account of one incident, "
+        "analyse the logs again with the option --incident."
+    )
+    return [text]
 
 
 def list_usual_limits(report: Report) -> list[str]:
