@@ -28,6 +28,7 @@ from pcmklog.incidents.grouping import find_incidents, renumber_findings
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.kept_results import is_cached_analysis, load_or_compute
 from pcmklog.incidents.leading import order_by_impact
+from pcmklog.incidents.storm import is_storm
 from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.catalog.proofread import check_user_templates
 from pcmklog.ingest.files.excerpts import describe_long_service_log
@@ -381,9 +382,8 @@ def assemble_in_steps(
     noted = tuple(one.heading for one in done.notes if any(field.text for field in one.fields))
     variant = ReportVariant(stories, application_lines, noted)
     build = partial(_build_unmasked_report, done, reports, variant)
-    is_cached = not done.whole and is_cached_analysis(done.store, done.findings, done.incidents)
     with shown_in(done.store.zone), page.prepare_events():
-        result = load_or_compute(done.store, variant.name, build) if is_cached else build()
+        result = load_or_compute(done.store, variant.name, build) if _keeps_report(done) else build()
     result["accepted"] = [
         {"id": finding.id, "code": finding.code, "node": finding.node, "title": finding.title, "reason": entry.reason}
         for finding, entry in done.accepted
@@ -399,6 +399,13 @@ def assemble_in_steps(
     result["postmortem"]["short_paths"] = [*list_short_paths(done.store.sources, cited)]
     report = clean.report(result) if clean else result
     return cast("Report", report), lambda: cast("Report", report | page.collect(result, reports))
+
+
+def _keeps_report(done: Examined) -> bool:
+    """Return whether the cache keeps the report.  A copy of a storm's report would raise the peak of memory."""
+    if done.whole or not is_cached_analysis(done.store, done.findings, done.incidents):
+        return False
+    return not is_storm(incident.findings for incident in done.incidents)
 
 
 def _build_unmasked_report(done: Examined, reports: Sequence[IncidentReport], variant: ReportVariant) -> dict[str, Any]:

@@ -115,7 +115,9 @@ def _compute_checksums(path: Path) -> list[int]:
 
 
 def _write_checked(file: Path, content: bytes) -> None:
-    atomic_write.write_file(file, b"%d\n%b" % (crc32(content), content), atomic_write.PRIVATE)
+    with atomic_write.open_file(file, atomic_write.PRIVATE) as stream:
+        stream.write(b"%d\n" % crc32(content))
+        stream.write(content)
 
 
 def _read_checked(file: Path) -> bytes:
