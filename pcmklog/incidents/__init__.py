@@ -12,5 +12,6 @@ sentences.py         claims -> words, with `conclusions.py` and `outage_sentence
 headline.py          whether the claim that `main_cause.py` chooses explains the most severe finding
 period.py            the entries of the timeline that an incident covers; `shown_events.py` adds what its cause cites
 storm.py             the limits for a report with thousands of findings
+kept_results.py      keeps the reports of a cached bundle for later commands
 verdict.py           the paragraph on a whole cluster
 """
