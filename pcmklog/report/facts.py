@@ -363,7 +363,8 @@ def _sequences(report: Report) -> str:
     cut = outcomes.count("cut off")
     unfinished = f", {cut:,} not finished when the log ends" if cut else ""
     total = wording.format_count(len(found), "startup or shutdown sequence")
-    return f"{total}, {len(outcomes) - cut:,} {verdict}{unfinished}"
+    good = f", {len(outcomes) - cut:,} {verdict}" if len(outcomes) > cut else ""
+    return f"{total}{good}{unfinished}"
 
 
 def name_outcome(outcome: str | None, faults: Sequence[object]) -> str:

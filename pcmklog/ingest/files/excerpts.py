@@ -11,6 +11,7 @@ from pcmklog.store import Row, Store, once
 
 MAX_EXCERPT_LINES = 60  # the log of the shortest start of a node has more
 MAX_SHORT_LINES = 500  # up to which every line of the input is searched
+MAX_ZONE_CHARS = 17  # of the fraction of a second and the zone that follow a time
 TIME = compile_lazily(r"\d[:_]\d\d[:_]\d\d|\b1\d{9}\b")  # a time of day, or the seconds since 1970
 ZONED_TIME = compile_lazily(r"\d:\d\d(?:[.,]\d+)? ?(?:Z\b|[+-]\d\d|[A-Z]{3,5}\b)|\b1\d{9}\b")
 
@@ -40,6 +41,11 @@ def is_short_copy(store: Store) -> bool:
     return sum(row.lines or 0 for row in _list_texts(store)) <= MAX_SHORT_LINES and _has_loose_files(store)
 
 
+def is_listed_in_full(store: Store) -> bool:
+    """Return whether the input is so short that its summary accounts for every line."""
+    return is_excerpt(store) or is_short_copy(store)
+
+
 @once
 def may_be_unordered(store: Store) -> bool:
     """Return whether somebody may have copied the input together from several logs, in any order."""
@@ -54,8 +60,9 @@ def has_own_time(line: str) -> bool:
 
 
 def has_zoned_time(line: str) -> bool:
-    """Return whether a line has a time that can be converted to UTC."""
-    return ZONED_TIME.search(line) is not None
+    """Return whether the first time in a line can be converted to UTC.  A later one is part of the message."""
+    first = TIME.search(line)
+    return first is not None and ZONED_TIME.search(line[: first.end() + MAX_ZONE_CHARS], first.start()) is not None
 
 
 def describe_long_service_log(store: Store) -> str:

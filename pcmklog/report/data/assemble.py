@@ -23,7 +23,7 @@ from pcmklog.incidents.sequences.faults import SequenceFault, map_faults
 from pcmklog.incidents.verdict import write_verdict
 from pcmklog.incidents.window import Window
 from pcmklog.ingest.catalog import Catalog
-from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.ingest.files.excerpts import is_excerpt, is_listed_in_full, is_paste
 from pcmklog.ingest.origins import find_origins
 from pcmklog.ingest.time import dates
 from pcmklog.ingest.time.assumptions import is_year_of_node_assumed
@@ -183,13 +183,14 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         planned = [entry for own in stops for entry in describe_planned(own, may_quote)]
         build_waterfall = partial(_build_waterfall, store, readable, parts, faults)
         meanings = []
-        if not (parts or window):
+        is_whole_input = not (parts or window)
+        if is_whole_input:
             with contain_errors(store, "the explanation of single lines"):
                 meanings = answer_lines(store, findings, incidents, unexplained[:MAX_LISTED_TEXTS])
         works = _list_work(store, stops, may_quote)
         work = [entry for own in works for entry in own]
         analysis = ExcerptAnalysis(findings, incidents, meanings, unexplained)
-        paste = None if parts or window else _explain_excerpt(store, analysis, may_quote)
+        paste = _explain_excerpt(store, analysis, may_quote) if is_whole_input else None
         outcome = decide_result(
             result,
             work,
@@ -221,6 +222,8 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         add_planned_work(postmortem, work, verdict.next_step)
         postmortem["summary"][:0] = _describe_down(stores, incidents)
         _add_meanings(postmortem, meanings, incidents, paste)
+        if is_whole_input:
+            _add_line_account(store, postmortem, analysis)
         _add_omissions(store, readable, postmortem["not_covered"])
         postmortem |= {
             "incomplete": _summarize_missing_input(store, has_incidents=bool(incidents)),
@@ -343,11 +346,21 @@ def _add_meanings(
 def _explain_excerpt(store: Store, analysis: ExcerptAnalysis, may_quote: LineFilter) -> Paste | None:
     """Return the account of an excerpt; None for other input."""
     with contain_errors(store, "the explanation of the paste"):
-        if is_excerpt(store):
+        if is_paste(store):
             from pcmklog.report.log_excerpt.paste import explain_paste  # noqa: PLC0415 - only for excerpts
 
             return explain_paste(store, analysis, may_quote)
     return None
+
+
+def _add_line_account(store: Store, postmortem: Postmortem, analysis: ExcerptAnalysis) -> None:
+    """Add the account of a short input that is no pasted excerpt."""
+    with contain_errors(store, "the account of the lines"):
+        if is_listed_in_full(store) and not is_paste(store):
+            from pcmklog.report.log_excerpt.paste import account_for_lines  # noqa: PLC0415 - only for short inputs
+
+            if account := account_for_lines(store, analysis):
+                postmortem["line_account"] = account
 
 
 def _summarize_missing_input(store: Store, *, has_incidents: bool) -> str:

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from pcmklog.report import facts
 from pcmklog.report.blocks.model import Block, Document, make_paragraphs
 from pcmklog.report.blocks.writer import Writer
-from pcmklog.report.log_excerpt.excerpt import select_new_notes, write_account, write_requests
+from pcmklog.report.log_excerpt.excerpt import has_account, select_new_notes, write_account, write_requests
 from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.keys.build import suggest_reading
 from pcmklog.report.narrative.keys.types import Note
@@ -66,7 +66,7 @@ def write_review(writer: Writer, *, is_complete: bool, has_requests: bool = True
     elif no_incident.is_only_planned_work(writer):
         yield from _close_planned_work(writer)
     else:
-        yield from _write_excerpt_steps(writer) if "paste" in writer.postmortem else _write_scope_and_steps(writer)
+        yield from _write_excerpt_steps(writer) if has_account(writer) else _write_scope_and_steps(writer)
         yield from _write_closing(writer, has_requests=has_requests)
         yield from background.mention_risks(writer)
 

@@ -33,6 +33,7 @@ from pcmklog.report.narrative.parts import (
     other_incidents,
     overview,
     proof,
+    short_input,
 )
 from pcmklog.report.narrative.parts.account import Account, list_accounts, split_accounts
 from pcmklog.report.narrative.parts.actions import write_actions
@@ -47,7 +48,8 @@ def build_summary(report: Report, *, details: bool = False) -> Document:
     writer = Writer(report, "engineer", repeats_date=False)
     postmortem, accounts = writer.postmortem, list_accounts(writer)
     tone = TONES.get(postmortem["mood"], "strong")
-    head = [*environment.write_header(writer), *environment.write_warnings(writer)]
+    header = short_input.write_header(writer) if excerpt.has_account(writer) else environment.write_header(writer)
+    head = [*header, *environment.write_warnings(writer)]
     if not accounts:
         title = end_sentence(authored.write_title(writer)) or no_incident.state_result(writer)
         blocks = [
@@ -58,11 +60,13 @@ def build_summary(report: Report, *, details: bool = False) -> Document:
             *authored.write_statements(writer),
         ]
         blocks += review.write_review(writer, is_complete=details, has_requests=not excerpt.is_pasted(writer))
-        blocks += environment.write_time_remarks(writer, has_zones=True)
+        blocks += _write_time_remarks(writer)
         return Document(title, [*blocks, *_close(writer, title)], tone)
     main, small = split_accounts(accounts)
     title = end_sentence(main[0].title)
-    if main[1:]:
+    if excerpt.has_account(writer) and "case_notes" not in report:
+        body, result = [*_write_short_input(writer, accounts, details=details)], title
+    elif main[1:]:
         body = [*_write_several(writer, accounts, details=details)]
         result = overview.name_most_urgent(main[0])
         if noted := end_sentence(authored.write_title(writer)):
@@ -81,9 +85,24 @@ def build_summary(report: Report, *, details: bool = False) -> Document:
 def _close(writer: Writer, result: Text) -> list[Block]:
     """Return the end of the summary.  That of an excerpt is the command that collects what is missing."""
     if not excerpt.is_pasted(writer):
-        return guidance.repeat_result(result)
+        return [*excerpt.write_short_log(writer), *guidance.repeat_result(result)]
     requests, needed = excerpt.write_requests(writer), background.write_needed(writer)
     return [*requests, *needed] if asks_for_logs(writer.report) else [*needed, *requests]
+
+
+def _write_short_input(writer: Writer, accounts: Sequence[Account], *, details: bool) -> Iterator[Block]:
+    """Yield only what a few lines can show.  They cannot show an outage, a final state or a remaining risk."""
+    first, *others = accounts
+    yield from short_input.write_failure(first)
+    yield from proof.write_doubts(first)
+    yield from short_input.write_other_failures(others)
+    if not (details or excerpt.is_pasted(writer)):
+        yield from proof.write_timeline(first)
+        yield from proof.write_other_events(writer)
+    yield from short_input.write_other_evidence(first)
+    yield from excerpt.write_account(writer)
+    yield from write_actions(writer, [first], minor={other_incidents.name_by_id(own): own for own in others})
+    yield from proof.write_ruled_out(first, has_ours=details)
 
 
 def _write_answer(account: Account) -> Iterator[Block]:
@@ -127,9 +146,9 @@ def _write_proof(account: Account, *, has_timeline: bool) -> Iterator[Block]:
 
 
 def _write_related(account: Account, *, details: bool) -> list[Block]:
-    if not (details or facts.is_excerpt(account.writer.report)):  # somebody chose each line of an excerpt
+    if not details:
         return []
-    return proof.write_related(account, excerpt.drop_explained(account.writer, account.incident["related"]))
+    return proof.write_related(account, account.incident["related"])
 
 
 def _write_several(writer: Writer, accounts: Sequence[Account], *, details: bool) -> Iterator[Block]:
@@ -179,7 +198,8 @@ def _write_background(writer: Writer, accounts: Sequence[Account], *, details: b
     work = postmortem.get("planned_work", [])
     yield from background.write_work(writer, work if details else background.select_irregular(work))
     yield from () if accounts[0].narrative["began_with_failback"] else background.write_responses(writer)
-    yield from background.write_line_meanings(writer)
+    if not (excerpt.has_account(writer) and facts.is_excerpt(report)):
+        yield from background.write_line_meanings(writer)
     has_open_cause = not all(account.is_established for account in accounts)
     is_needed = details or lacks.lacks_logs(report) or has_open_cause
     if is_needed and not excerpt.is_pasted(writer):
@@ -191,5 +211,12 @@ def _write_background(writer: Writer, accounts: Sequence[Account], *, details: b
     yield from background.write_limits(writer, limits)
     yield from nodes.write_node_remarks(writer) if details else ()
     yield from background.mention_risks(writer) if details else ()
-    yield from make_paragraphs(answer.explain_ranges(accounts), tone="quiet")
-    yield from environment.write_time_remarks(writer, has_zones=True)
+    if not excerpt.has_account(writer):
+        yield from make_paragraphs(answer.explain_ranges(accounts), tone="quiet")
+    yield from _write_time_remarks(writer)
+
+
+def _write_time_remarks(writer: Writer) -> list[Block]:
+    if excerpt.has_account(writer):
+        return short_input.write_time_remarks(writer)
+    return environment.write_time_remarks(writer, has_zones=True)

@@ -211,5 +211,5 @@ def write_work_actions(writer: Writer, place: int) -> list[Block]:
 
 def write_excerpt_conclusions(writer: Writer) -> list[Block]:
     """Return the sections on an excerpt except its lines, which the page shows whole and with their links."""
-    title = paste_wording.format_title(writer.report, writer.postmortem["paste"])
+    title = paste_wording.format_title(writer.postmortem["paste"])
     return [part for part in select_sections(write_excerpt(writer)) if spell_plainly(part.heading) != title]

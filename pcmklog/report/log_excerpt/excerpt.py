@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from pcmklog.report import facts
+from pcmklog.report import facts, wording
 from pcmklog.report.blocks.model import (
     Block,
     Piece,
@@ -19,10 +19,12 @@ from pcmklog.report.blocks.model import (
 )
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.log_excerpt import paste_wording
-from pcmklog.report.narrative.keys.types import Entry, Note, Paste, PasteLine
+from pcmklog.report.narrative.keys.types import LineAccount, Note, find_line_account
 from pcmklog.report.narrative.lengths import spell_duration
 from pcmklog.report.notes.authored import is_replaced
 from pcmklog.report.quotations import describe_command_zone
+
+REQUESTS_HEADING = "What to ask for"
 
 
 def describe_events(writer: Writer) -> Text:
@@ -38,6 +40,22 @@ def is_pasted(writer: Writer) -> bool:
     return "paste" in writer.postmortem
 
 
+def has_account(writer: Writer) -> bool:
+    """Return whether the summary accounts for every line of the input."""
+    return find_line_account(writer.postmortem) is not None
+
+
+def write_short_log(writer: Writer) -> list[Block]:
+    """Return the account of a short input that is no excerpt, and the command for more logs if none is given."""
+    account = writer.postmortem.get("line_account")
+    if account is None:
+        return []
+    blocks = _write_lines(writer, account)
+    if writer.postmortem["incidents"] and not (_is_concluded(writer) or paste_wording.asks_for_logs(writer.report)):
+        blocks += make_section(REQUESTS_HEADING, _write_collection(writer, account))
+    return blocks
+
+
 def write_excerpt(writer: Writer) -> Iterator[Block]:
     """Yield the account of the lines, and what to ask for."""
     yield from write_account(writer)
@@ -49,7 +67,7 @@ def write_account(writer: Writer) -> Iterator[Block]:
     if (paste := writer.postmortem.get("paste")) is None:
         return
     yield from make_section(paste_wording.IMPLIES_HEADING, list_texts(map(writer.read_markup, paste["implies"])))
-    yield from make_section(paste_wording.format_title(writer.report, paste), make_list(_explain_lines(writer, paste)))
+    yield from _write_lines(writer, paste)
     yield from make_section("Next step", make_paragraphs(writer.read_markup(paste["step"])))
     if not _is_concluded(writer):
         limits = (_write_item(writer, text) for text in paste["cannot_show"])
@@ -62,11 +80,17 @@ def write_requests(writer: Writer) -> list[Block]:
     if paste is None or _is_concluded(writer):
         return []
     blocks = list_texts(_write_item(writer, text) for text in paste_wording.list_requests(writer.report, paste))
-    if (request := paste["collect"]) and not paste_wording.asks_for_logs(writer.report):
-        zone = describe_command_zone(writer.report, request["commands"])
-        blocks += make_paragraphs(join_texts(plain(zone), writer.mark(request["text"])))
-        blocks.append(writer.write_commands(request["commands"]))
-    return make_section("What to ask for", blocks)
+    if not paste_wording.asks_for_logs(writer.report):
+        blocks += _write_collection(writer, paste)
+    return make_section(REQUESTS_HEADING, blocks)
+
+
+def _write_collection(writer: Writer, account: LineAccount) -> list[Block]:
+    if (request := account["collect"]) is None:
+        return []
+    zone = describe_command_zone(writer.report, request["commands"])
+    introduction = make_paragraphs(join_texts(plain(zone), writer.mark(request["text"])))
+    return [*introduction, writer.write_commands(request["commands"])]
 
 
 def state_unexplained_failure(writer: Writer) -> list[Block]:
@@ -104,33 +128,23 @@ def _write_item(writer: Writer, text: str) -> Text:
     return end_sentence(writer.read_markup(facts.capitalize_sentence(text)))
 
 
-def _explain_lines(writer: Writer, paste: Paste) -> Iterator[list[Block]]:
+def _write_lines(writer: Writer, account: LineAccount) -> list[Block]:
+    return make_section(paste_wording.format_title(account), make_list(_explain_lines(writer, account)))
+
+
+def _explain_lines(writer: Writer, account: LineAccount) -> Iterator[list[Block]]:
     explained = {""}
-    for row in paste["quoted"]:
-        if row["pause_s"]:
+    has_several_files = len({row["evidence"]["file"] for row in account["quoted"]}) > 1
+    file = None
+    for row in account["quoted"]:
+        if has_several_files and row["evidence"]["file"] != file:
+            file = row["evidence"]["file"]
+            yield make_paragraphs([Piece("From "), Piece(wording.flatten_text(file), "name"), Piece(":")], tone="quiet")
+        elif row["pause_s"]:
             yield make_paragraphs(plain(f"There are no lines for {spell_duration(row['pause_s'])}."), tone="quiet")
         meaning = [] if row["meaning"] in explained else writer.read_markup(row["meaning"])
         explained.add(row["meaning"])
-        quoted = join_texts(_quote_line(writer, paste, row), plain(paste_wording.format_marks(row)))
+        labels = plain(paste_wording.format_repeats(row)), plain(paste_wording.format_marks(row))
+        quoted = join_texts([Piece(paste_wording.format_line(row), "quote")], *labels)
         is_prominent = row["is_gravest"] or row["mark"] == "first-failure"
         yield [*make_paragraphs(quoted, tone="strong" if is_prominent else ""), *make_paragraphs(meaning)]
-
-
-def _quote_line(writer: Writer, paste: Paste, row: PasteLine) -> Text:
-    origin, message, repeats = paste_wording.format_row(writer.report, paste, row)
-    return join_texts(plain(origin), [Piece(message, "quote")], plain(repeats))
-
-
-def drop_explained(writer: Writer, related: Sequence[Entry]) -> list[Entry]:
-    """Return the related events without those whose first line is explained as part of the excerpt."""
-    paste = writer.postmortem.get("paste")
-    places = {facts.format_location(row["evidence"]) for row in paste["quoted"] if row["meaning"]} if paste else set()
-
-    def is_explained(entry: Entry) -> bool:
-        finding = writer.findings.get(entry["finding"], {})
-        evidence = facts.get_rows(finding, "evidence")
-        if finding.get("resources") or not evidence:  # that of a resource adds its reason or its true time
-            return False
-        return facts.format_location(evidence[0]) in places
-
-    return [entry for entry in related if not is_explained(entry)]

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.ingest.files.excerpts import MAX_EXCERPT_LINES
-from pcmklog.report.log_excerpt.reading import PACEMAKER, ExcerptLine
+from pcmklog.report.log_excerpt.reading import PACEMAKER, ExcerptLine, compile_patterns
+from pcmklog.rules.known.matching import Proof
 
 SERIAL = compile_lazily(
     r"0x[0-9a-f]+|\b[0-9a-f]{12,}\b|\(\d+-\d+-\d+\)|\b(?:pid|duration\w*)[= ]\d+|(?:_\dof\d)?\[\d{3,}\]"
@@ -14,10 +15,26 @@ SERIAL = compile_lazily(
 )
 """What differs between the repetitions of a line; other numbers may be nodes, results or settings."""
 CATALOG_LINE = compile_lazily(r"\s*(?:--|░░)(?! Boot | Reboot )(?P<subject> Subject: )?")
+DETAIL_LEVELS = ("info", "debug", "trace")
 MAX_RUN = 12  # lines that are recognised as repeating together
 
 
-def find_omitted(lines: Sequence[ExcerptLine]) -> Iterator[ExcerptLine]:
+def select_shown(lines: Sequence[ExcerptLine], cited: Collection[Proof] | None = None) -> list[ExcerptLine]:
+    """Return the lines that are quoted.  If the `cited` lines are given, the routine details are only counted."""
+    omitted = {*_find_omitted(lines)}
+    if cited is not None:
+        omitted.update(line for line in lines if _is_routine_detail(line) and line.record.proof not in cited)
+    return [line for line in lines if line not in omitted] or [*lines]
+
+
+def _is_routine_detail(line: ExcerptLine) -> bool:
+    """Return whether a daemon of Pacemaker logged a line at a low level, and the line reports no result or trouble."""
+    if line.record.level not in DETAIL_LEVELS or not PACEMAKER.fullmatch(line.record.program):
+        return False
+    return not (line.is_trouble or compile_patterns("results").fullmatch(line.kind))
+
+
+def _find_omitted(lines: Sequence[ExcerptLine]) -> Iterator[ExcerptLine]:
     """Yield the explanations that `journalctl -x` adds and, in a long log of a service, the routine lines."""
     is_in_catalog = False
     for line in lines:

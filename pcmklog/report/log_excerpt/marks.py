@@ -1,12 +1,16 @@
-"""Mark the first failure of an excerpt, its consequences, the harmless lines and the most severe line."""
+"""Mark the first failure of an excerpt, its consequences, the harmless lines and the key line.
+
+A mark states a relation between lines, so it is set only if no other line can contradict it.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
+from math import inf
 
+from pcmklog.database.rows import coalesce
 from pcmklog.incidents.failures.agent_lines import is_of_agent
 from pcmklog.incidents.failures.reasons import classify_reason
-from pcmklog.incidents.findings.aftermath import find_aftermath
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.line_answers import ALARMING
 from pcmklog.incidents.open_lines import NEEDED_UNIT
@@ -14,12 +18,13 @@ from pcmklog.parsers.software.facts import UNKNOWN, find_software
 from pcmklog.report.log_excerpt.paste_facts import name_operation
 from pcmklog.report.log_excerpt.reading import ExcerptLine, compile_patterns
 from pcmklog.report.narrative.keys.types import LineMark
+from pcmklog.rules.engine.causes import list_ancestors
 from pcmklog.rules.engine.patterns import ERROR_LEVELS
 from pcmklog.rules.known.lines import resolve_proof
 from pcmklog.rules.known.matching import Proof
 from pcmklog.store import Store
 
-REPEATED_FAILURE = "resource.failure_recorded"
+REACTION_S = 10.0  # within which Pacemaker or systemd records a failure that a program has reported
 
 
 def mark_lines(
@@ -31,39 +36,56 @@ def mark_lines(
     """
     marks: dict[ExcerptLine, LineMark] = {line: "harmless" for line in lines if line.verdict == "harmless"}
     roots = {resolve_proof(store, proof) for report in reports for proof in report.root.evidence}
-    failures = [line for line in lines if line in unexplained or _shows_failure(line, roots)]
-    if not failures:
+    alarming = [line for line in lines if _may_report_failure(line, roots)]
+    if not alarming:
         return marks
-    first = next((line for line in failures if not _follows_failure(line)), failures[0])
-    causes = _list_cause_proofs(store, reports)
-    for line in _find_consequences(lines[lines.index(first) :], _list_effect_proofs(store, reports) - causes):
-        marks.setdefault(line, "consequence")
-    for line in failures:
-        if _follows_failure(line) and line.record.proof not in causes:
-            marks[line] = "consequence"
-    if _is_known_as_first(first, failures):
+    first = alarming[0]
+    is_failure = first in unexplained or _shows_failure(first, roots)
+    if is_failure and _dates_own_failure(first) and all(_is_known_as_later(line, first) for line in alarming[1:]):
         marks[first] = "first-failure"
+        effects = _list_effect_proofs(store, reports, first) - _list_cause_proofs(store, reports)
+        for line in _find_consequences(first, lines[lines.index(first) + 1 :], effects):
+            marks.setdefault(line, "consequence")
     return marks
 
 
-def _is_known_as_first(first: ExcerptLine, failures: Sequence[ExcerptLine]) -> bool:
-    """Return whether no other failure may be earlier.  The scheduler repeats old failures in no order of time."""
-    if first.kind != REPEATED_FAILURE:
-        return True
-    return all(line.message == first.message for line in failures if line.kind == REPEATED_FAILURE)
+def _may_report_failure(line: ExcerptLine, roots: Collection[Proof]) -> bool:
+    if line.verdict == "harmless" or line.is_apart or compile_patterns("usual_warnings").search(line.message):
+        return False
+    if _is_successful_fencing(line) or _is_step(line):
+        return False
+    return line.is_trouble or line.record.proof in roots
+
+
+def _dates_own_failure(line: ExcerptLine) -> bool:
+    """Return whether a line was logged when something failed, and is not about an earlier failure."""
+    if not line.is_logged or line.record.ts is None or _follows_failure(line) or _is_reminder(line):
+        return False
+    return compile_patterns("responses").fullmatch(line.kind) is None
+
+
+def _is_known_as_later(line: ExcerptLine, first: ExcerptLine) -> bool:
+    """Return whether the failure that a line reports cannot have preceded that of the `first` line."""
+    if line.record.ts is None or first.record.ts is None:
+        return False
+    if _is_reminder(line) and line.subject != first.subject:
+        return False
+    if line.record.node == first.record.node:
+        return line.record.ts >= first.record.ts
+    return line.record.ts > first.record.ts or bool(line.subject and line.subject == first.subject)
+
+
+def _is_reminder(line: ExcerptLine) -> bool:
+    return compile_patterns("reminders").fullmatch(line.kind) is not None
 
 
 def _shows_failure(line: ExcerptLine, roots: Collection[Proof]) -> bool:
-    """Return whether a line reports trouble of an incident.  In other text than a log, only the evidence does."""
-    if line.verdict == "harmless" or line.is_apart or compile_patterns("usual_warnings").search(line.message):
-        return False
-    if _is_successful_fencing(line):
-        return False
+    """Return whether an alarming line reports trouble of an incident."""
     if line.record.proof in roots:
-        return line.is_trouble or (line.event is not None and not _is_step(line))
+        return line.is_trouble or compile_patterns("plain_failures").fullmatch(line.kind) is not None
     if roots and line.record.level in ERROR_LEVELS:  # even if no incident explains it, no later failure is the first
         return True
-    return line.is_logged and line.is_trouble and line.verdict == "incident"
+    return line.is_trouble and line.verdict == "incident"
 
 
 def _follows_failure(line: ExcerptLine) -> bool:
@@ -81,21 +103,22 @@ def _is_step(line: ExcerptLine) -> bool:
     return compile_patterns("steps").fullmatch(line.kind) is not None
 
 
-def _find_consequences(lines: Sequence[ExcerptLine], effects: Collection[Proof]) -> Iterator[ExcerptLine]:
-    """Yield the `effects`, and the lines that record the failure of a resource or unit that was already in trouble."""
-    troubled: list[ExcerptLine] = []
-    for line in lines:
+def _find_consequences(
+    first: ExcerptLine, later: Sequence[ExcerptLine], effects: Collection[Proof]
+) -> Iterator[ExcerptLine]:
+    """Yield the cluster's responses among the `effects`, and the lines that record the `first` failure."""
+    for line in later:
         is_reaction = bool(line.subject) and compile_patterns("reactions").fullmatch(line.kind) is not None
-        is_effect = line.record.proof in effects and not _is_step(line)
-        if is_effect or (is_reaction and any(_is_same_failure(earlier, line) for earlier in troubled)):
+        is_effect = line.record.proof in effects and compile_patterns("effects").fullmatch(line.kind) is not None
+        if is_effect or (is_reaction and _is_same_failure(first, line)):
             yield line
-        if line.is_trouble and line.verdict != "harmless":
-            troubled.append(line)
 
 
 def _is_same_failure(earlier: ExcerptLine, reaction: ExcerptLine) -> bool:
     """Return whether two lines are about one resource or unit on one node.  An agent does not name its operation."""
     if earlier.event is None or reaction.event is None:
+        return False
+    if coalesce(reaction.record.ts, inf) - coalesce(earlier.record.ts, -inf) > REACTION_S:
         return False
     subject, task, node = name_operation(reaction.event)
     return name_operation(earlier.event) in ((subject, task, node), (subject, "", node))
@@ -105,12 +128,15 @@ def _list_cause_proofs(store: Store, reports: Sequence[IncidentReport]) -> set[P
     return {resolve_proof(store, proof) for report in reports for claim in report.cause for proof in claim.evidence}
 
 
-def _list_effect_proofs(store: Store, reports: Sequence[IncidentReport]) -> set[Proof]:
-    """Return the lines of the findings that another finding caused, and those that usually follow a finding."""
-    findings = [finding for report in reports for finding in report.findings]
-    caused = {proof for finding in findings if finding.caused_by for proof in finding.evidence}
-    original = {proof for finding in findings if not finding.caused_by for proof in finding.evidence}
-    return {*caused, *find_aftermath(store, findings)} - original
+def _list_effect_proofs(store: Store, reports: Sequence[IncidentReport], first: ExcerptLine) -> set[Proof]:
+    """Return the lines of the findings that follow from a finding which cites the `first` line."""
+    findings = {finding.id: finding for report in reports for finding in report.findings}
+    proofs = {key: {resolve_proof(store, proof) for proof in one.evidence} for key, one in findings.items()}
+    effects: set[Proof] = set()
+    for key, finding in findings.items():
+        if any(first.record.proof in proofs[origin.id] for origin in list_ancestors(finding, findings)):
+            effects |= proofs[key]
+    return effects
 
 
 def choose_gravest(store: Store, lines: Sequence[ExcerptLine], reports: Sequence[IncidentReport]) -> ExcerptLine | None:

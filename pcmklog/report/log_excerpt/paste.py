@@ -7,13 +7,12 @@ from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Mapping, Sequence
 
 from pcmklog.common import packaged
-from pcmklog.incidents.failures.agent_lines import is_of_agent
 from pcmklog.ingest.catalog.meanings import describe_line
-from pcmklog.ingest.files.excerpts import is_paste
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.report.agent_lines import describe_cause
 from pcmklog.report.data.collecting import request_all_logs
 from pcmklog.report.data.lines.applications import LineFilter
-from pcmklog.report.log_excerpt.folding import find_omitted, fold_repeats
+from pcmklog.report.log_excerpt.folding import fold_repeats, select_shown
 from pcmklog.report.log_excerpt.lines import ExcerptAnalysis, describe_answer
 from pcmklog.report.log_excerpt.marks import choose_gravest, mark_lines
 from pcmklog.report.log_excerpt.numbers import describe_numbers
@@ -21,15 +20,15 @@ from pcmklog.report.log_excerpt.outcome import Outcome, judge_excerpt
 from pcmklog.report.log_excerpt.paste_facts import list_status_statements, summarize_events, summarize_status
 from pcmklog.report.log_excerpt.paste_implications import describe_effect, list_implications
 from pcmklog.report.log_excerpt.reading import (
-    PACEMAKER,
     ExcerptLine,
     compile_patterns,
     read_excerpt_lines,
     sort_by_time,
 )
 from pcmklog.report.log_excerpt.ties import set_apart
-from pcmklog.report.narrative.keys.types import CollectionRequest, LineMark, Paste, PasteLine, PasteOutcome
+from pcmklog.report.narrative.keys.types import CollectionRequest, LineAccount, LineMark, Paste, PasteLine, PasteOutcome
 from pcmklog.rules.engine.patterns import ERROR_LEVELS
+from pcmklog.rules.known.lines import resolve_proof
 from pcmklog.state.placement.history import map_oversized_cibs
 from pcmklog.state.questions.answers import TRAIL_S
 from pcmklog.store import Store
@@ -39,11 +38,27 @@ MIN_PAUSE_S = 60.0
 LEAD_S = 3600.0  # before the first line, from which logs are requested
 
 
+def account_for_lines(store: Store, analysis: ExcerptAnalysis) -> LineAccount | None:
+    """Return the lines of a short input with their meanings and marks, but draw no conclusion from them."""
+    pasted = read_excerpt_lines(store, analysis.answers)
+    cited = {resolve_proof(store, proof) for finding in analysis.findings for proof in finding.evidence}
+    shown = select_shown(pasted, None if is_excerpt(store) else cited)
+    if not shown:
+        return None
+    lines = sort_by_time(shown)
+    set_apart(store, lines, analysis.reports)
+    gravest = choose_gravest(store, lines, analysis.reports) if analysis.reports else None
+    return {
+        "quoted": [*_build_rows(store, shown, mark_lines(store, lines, analysis.reports, ()), gravest, pasted)],
+        "left_out": len(pasted) - len(shown),
+        "collect": _request_logs(store, pasted),
+    }
+
+
 def explain_paste(store: Store, analysis: ExcerptAnalysis, may_quote: LineFilter) -> Paste | None:
-    """Return the account of an excerpt; None if the input was collected, or has nothing but configuration."""
-    pasted = read_excerpt_lines(store, analysis.answers) if is_paste(store) else []
-    omitted = {*find_omitted(pasted)}
-    shown = [line for line in pasted if line not in omitted] or pasted
+    """Return the account of an excerpt; None if it has nothing but configuration."""
+    pasted = read_excerpt_lines(store, analysis.answers)
+    shown = select_shown(pasted)
     if not shown:
         return None
     lines = sort_by_time(shown)
@@ -183,10 +198,8 @@ def _list_open_questions(lines: Sequence[ExcerptLine], *, has_status: bool) -> I
         yield from _list_open_ends(lines)
     if any(line.service for line in lines) and not any(line.event for line in lines):
         yield "what the cluster did"
-    programs = {line.service or line.record.program for line in lines} - {""}
-    if programs and all(PACEMAKER.fullmatch(program) or is_of_agent(program) for program in programs):
-        yield "what the system and the services logged"
-    if len({line.record.node for line in lines} - {None, NOBODY}) == 1:
+    nodes = {line.record.node for line in lines if line.is_logged}
+    if len(nodes) == 1 and nodes.isdisjoint({None, NOBODY}):
         yield "what other nodes logged"
     yield "what happened before them" if has_status else "what happened before and after them"
 

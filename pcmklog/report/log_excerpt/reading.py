@@ -117,10 +117,16 @@ def read_excerpt_lines(store: Store, answers: Sequence[LineAnswer]) -> list[Exce
         proof: Proof = event.id if event else places[0]
         record = records.get(proof) or Record(text, proof)
         message = event.text if event else next(filter(None, map(messages.get, places)), None)
-        line = _make_line(places[0], record._replace(ts=record.ts if has_own_time(text) else None), message, event)
+        line = _make_line(places[0], _drop_borrowed_time(record, text, event), message, event)
         line.answer = answered.get(proof)
         lines.append(line)
     return lines
+
+
+def _drop_borrowed_time(record: Record, text: str, event: Event | None) -> Record:
+    """Keep the time only of a line with a header.  In status output, a time is part of the text."""
+    has_header = event is not None or bool(record.program or record.level)
+    return record if has_header and has_own_time(text) else record._replace(ts=None)
 
 
 def _list_whole_lines(store: Store) -> Iterator[tuple[str, list[Line]]]:

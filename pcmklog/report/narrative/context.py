@@ -17,7 +17,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import carries
 from pcmklog.incidents.period import select_entries
 from pcmklog.incidents.shown_events import ShownEvents, list_shown_events
-from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.ingest.files.excerpts import is_excerpt, is_paste
 from pcmklog.model import Evidence, Finding
 from pcmklog.report.narrative.types import Violation
 from pcmklog.rules.advice.final_state import read_final_state
@@ -56,6 +56,11 @@ class IncidentContext:
     def is_excerpt(self) -> bool:
         """Whether the input is a few lines that somebody chose."""
         return is_excerpt(self.store)
+
+    @cached_property
+    def is_paste(self) -> bool:
+        """Whether those lines were copied into loose files, so that anything between them may be missing."""
+        return is_paste(self.store)
 
     @cached_property
     def logs_end(self) -> float | None:

@@ -7,8 +7,9 @@ from math import inf
 from typing import NamedTuple
 
 from pcmklog.database.internal_errors import contain_errors
+from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import concluded
-from pcmklog.incidents.claims.observed import Found, NodeEndState, NoPlace, RuleStates
+from pcmklog.incidents.claims.observed import Found, NodeEndState, NoPlace, RuleStates, ServiceDown
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.first_failure import is_restated
 from pcmklog.incidents.grades import is_symptom
@@ -24,7 +25,7 @@ from pcmklog.report.narrative.impact import name_condition, name_nodes_out
 from pcmklog.report.narrative.laws import Precedes, holds
 from pcmklog.report.narrative.lengths import measure_outage, spell_outage, spell_range
 from pcmklog.report.narrative.outages import list_failures
-from pcmklog.report.narrative.prose import be, capitalize, compose, shorten_reason, spell, unmarked
+from pcmklog.report.narrative.prose import be, capitalize, compose, make_clause, shorten_reason, spell, unmarked
 from pcmklog.report.narrative.types import WORDING, Prose, Span
 from pcmklog.rules.engine.causes import is_setting, load_graph
 from pcmklog.state.resources.tables import MOVES, Outage
@@ -91,7 +92,7 @@ def _choose_parts(case: IncidentContext) -> tuple[TitlePart, str, TitlePart]:
     effect = _name_effect(case, harm)
     if case.fenced and isinstance(case.cause, NoPlace) and (outage := _name_outage(case)):
         effect = TitlePart(outage)  # an obstacle in the CIB explains the outage, but never the fencing
-    cause = _name_cause(case, is_of_harm=effect.clause != findings.name_event(case.report.headline.finding))
+    cause = _name_cause(case, is_of_harm=effect.clause != _name_headline(case))
     is_obstacle = not harm.clause and _is_obstacle(case)
     if cause and not is_obstacle and holds(case, Precedes(_date_change(case), case.harm_ended)):
         word = "before" if _follows_fencing(case) else "because"
@@ -101,8 +102,21 @@ def _choose_parts(case: IncidentContext) -> tuple[TitlePart, str, TitlePart]:
     if harm.clause and _is_late_detection(case, failure):
         event = compose("`<resources>` failed on `<node>`", resources=failure.resources, node=failure.node or NOBODY)
         return effect, "after", TitlePart(event, (failure,))
+    return effect, *_name_failure(case, failure, effect, is_obstacle=is_obstacle)
+
+
+def _name_failure(
+    case: IncidentContext, failure: Finding, effect: TitlePart, *, is_obstacle: bool
+) -> tuple[str, TitlePart]:
+    """Return the conjunction and the first failure.  Pasted lines can show its order, but not that it was the cause."""
     event = findings.name_event(failure, has_node=not _is_named(failure.node, effect.clause))
-    return effect, "because" if _is_linked(case, failure) and not is_obstacle else "after", TitlePart(event, (failure,))
+    if not case.is_paste:
+        return "because" if _is_linked(case, failure) and not is_obstacle else "after", TitlePart(event, (failure,))
+    times = [coalesce(get_time_of_effect(finding), -inf) for finding in effect.findings]
+    is_earlier = all(coalesce(get_time_of_effect(failure), inf) <= at for at in times)
+    if is_earlier and findings.word_lesson(failure, "event"):
+        return "after", TitlePart(event, (failure,))
+    return "", NOTHING
 
 
 def _date_change(case: IncidentContext) -> float | None:
@@ -130,7 +144,15 @@ def _name_effect(case: IncidentContext, harm: TitlePart) -> TitlePart:
     if absence := _name_absence(case):
         return TitlePart(absence)
     headline = case.report.headline.finding
-    return TitlePart(findings.name_event(headline), (headline,))
+    return TitlePart(_name_headline(case), (headline,))
+
+
+def _name_headline(case: IncidentContext) -> Prose:
+    """Return the most severe finding.  The general clause of its rule can claim more than a pasted line shows."""
+    headline = case.report.headline.finding
+    if case.is_paste and not findings.word_lesson(headline, "event"):
+        return make_clause(findings.word_title(headline, has_time=False, has_quote=False))
+    return findings.name_event(headline)
 
 
 def _is_obstacle(case: IncidentContext) -> bool:
@@ -198,17 +220,11 @@ def _follows_moves(case: IncidentContext, fault: Finding) -> bool:
 
 def _name_outage(case: IncidentContext, *, has_extent: bool = True) -> Prose:
     claims = [claim for claim in case.main_outages if not claim.outage.is_partial and claim.outage.sign != "silence"]
-    lasting = [claim for claim in claims if case.is_still_down(claim.outage)]
-    names = [*dict.fromkeys(claim.outage.resource for claim in lasting or claims)]
-    if not names:
+    if lasting := [claim for claim in claims if case.is_still_down(claim.outage)]:
+        return _name_lasting_outage(lasting)
+    if case.is_paste or not claims:  # pasted lines show that an operation failed, but not when a service was down
         return []
-    if lasting:
-        state = "are down" if names[1:] else "is down"
-        if all(claim.outage.role == "promoted" for claim in lasting):
-            state = f"{'have' if names[1:] else 'has'} no promoted instance"
-        elif all(claim.may_have_run for claim in lasting):
-            state = f"{'are' if names[1:] else 'is'} blocked and may be down"
-        return compose("`<names>` <state>", names=names, state=state)
+    names = [*dict.fromkeys(claim.outage.resource for claim in claims)]
     rows = [claim.outage for claim in claims]
     if any(row.ended is None for row in rows):
         what = "stopped running in the promoted role" if all(row.role == "promoted" for row in rows) else "went down"
@@ -217,6 +233,16 @@ def _name_outage(case: IncidentContext, *, has_extent: bool = True) -> Prose:
     condition = name_condition(main, is_plural=len(names) > 1)
     extent = _spell_extent(rows, names) if has_extent else ""
     return compose(f"`<names>` {condition} {extent}".rstrip(), names=names)
+
+
+def _name_lasting_outage(claims: Sequence[ServiceDown]) -> Prose:
+    names = [*dict.fromkeys(claim.outage.resource for claim in claims)]
+    state = "are down" if names[1:] else "is down"
+    if all(claim.outage.role == "promoted" for claim in claims):
+        state = f"{'have' if names[1:] else 'has'} no promoted instance"
+    elif all(claim.may_have_run for claim in claims):
+        state = f"{'are' if names[1:] else 'is'} blocked and may be down"
+    return compose("`<names>` <state>", names=names, state=state)
 
 
 def _spell_extent(rows: Sequence[Outage], names: Sequence[str]) -> str:

@@ -418,8 +418,14 @@ def _finding(store: Store, moments: list[list[Event]], known: dict[str, str], lo
         evidence=_list_evidence(group, fallen, moments[1:]),
         nodes=tuple(dict.fromkeys((*observers, *peers))),
         variant=variant,
-        extra={"peer": peers[0]} if variant else {},
+        extra=_name_silent_peer(peers[0], group[0], known) if variant else {},
     )
+
+
+def _name_silent_peer(peer: str, event: Event, known: dict[str, str]) -> dict[str, str]:
+    """Return the values for the sentences on a silent peer.  It has an ID there only if its name is not known."""
+    host = event.fields.get("host", "")
+    return {"peer": peer} if host in known else {"peer": peer, "peer id": host}
 
 
 def _list_observers(group: list[Event]) -> list[str]:

@@ -95,6 +95,8 @@ def mask_quoted_lines(store: Store, report: Section) -> Section:
     masked: Section = {**report["postmortem"]}
     if paste := masked.get("paste"):
         masked["paste"] = paste | {"quoted": [*map(mask_pasted, paste["quoted"])], "step": ""}
+    if account := masked.get("line_account"):
+        masked["line_account"] = account | {"quoted": [*map(mask_pasted, account["quoted"])]}
     for key in ("incidents", "other_incidents"):
         masked[key] = [*map(mask_incident, masked[key])]
     for key in ("lines", "not_covered"):

@@ -143,17 +143,22 @@ class PasteLine(TypedDict):
     is_apart: bool  # of a program without a known tie to the cluster or a service
 
 
-class Paste(TypedDict):
-    """The account of an excerpt.  Each line that is not empty is `quoted`, or counted in `left_out`."""
+class LineAccount(TypedDict):
+    """The lines of a short input.  Each line that is not empty is `quoted`, or counted in `left_out`."""
 
     quoted: list[PasteLine]
     left_out: int
+    collect: CollectionRequest | None  # the command that collects the logs of all nodes
+
+
+class Paste(LineAccount):
+    """The account of an excerpt, together with what follows from it."""
+
     outcome: PasteOutcome
     shows: list[str]  # its last events, as clauses
     status: list[str]  # what its status output says
     implies: list[str]  # what follows from its lines and its status together
     ask_for: list[str]  # what would settle that
-    collect: CollectionRequest | None  # the command that collects the logs of all nodes
     cannot_show: list[str]
     step: str  # for the gravest line, where there is no incident of the cluster
     service: str  # whose log file it quotes, such as "redis"; else empty
@@ -501,6 +506,7 @@ class Postmortem(TypedDict):
     reactions: NotRequired[list[Entry]]  # in no incident, and decided by a setting that may surprise
     lines: list[LineEntry]
     paste: NotRequired[Paste]
+    line_account: NotRequired[LineAccount]  # of a short input that has no `paste`; it does not affect the result
     known_problems: list[KnownProblemRow]
     notes: list[Note]
     configuration: str  # the traps in a few words
@@ -515,6 +521,11 @@ class Postmortem(TypedDict):
     statements: NotRequired[list[Statement]]  # only with notes
     noted: NotRequired[NotedParts]  # what notes say about the whole case
     automatic: NotRequired[dict[str, Any]]  # the keys that those notes replace, with the values of the rules
+
+
+def find_line_account(postmortem: Postmortem) -> LineAccount | None:
+    """Return the account of the lines of a short input; None for a longer one."""
+    return postmortem.get("paste") or postmortem.get("line_account")
 
 
 def list_stop_sections(postmortem: Postmortem) -> list[tuple[str, list[Entry]]]:

@@ -1,0 +1,93 @@
+"""Write the opening of the summary of a short input, which states only what the quoted lines show."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from pcmklog.report import facts, wording
+from pcmklog.report.blocks.model import (
+    Block,
+    Listing,
+    Piece,
+    Text,
+    end_sentence,
+    join_texts,
+    list_texts,
+    make_paragraphs,
+    make_part,
+    make_section,
+    plain,
+    spell_plainly,
+)
+from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.narrative import headings
+from pcmklog.report.narrative.keys.types import find_line_account
+from pcmklog.report.narrative.parts.account import Account
+from pcmklog.report.narrative.parts.environment import PRODUCTS, name_cluster
+from pcmklog.report.narrative.types import NOT_FOUND
+from pcmklog.words import listing
+
+
+def write_header(writer: Writer) -> list[Block]:
+    """Return the cluster and the versions that the input names, and the zone if times were converted."""
+    report = writer.report
+    if cluster := name_cluster(report):
+        cluster = [Piece(cluster[0].text.capitalize()), *cluster[1:]]
+    products = []
+    for product in PRODUCTS:
+        versions = {facts.get_section(node, "versions").get(product) for node in facts.list_members(report)}
+        if named := sorted(str(version) for version in versions if version):
+            products.append(f"{facts.format_product_name(product)} {listing(named)}")
+    subject = end_sentence(join_texts(cluster, plain(", ".join(products)), separator=", "))
+    return make_paragraphs(join_texts(subject, plain(_describe_conversion(writer))), tone="quiet")
+
+
+def _describe_conversion(writer: Writer) -> str:
+    if zones := wording.format_other_zones(writer.report):
+        return f"Times are given in {wording.get_zone_name()}, except in quoted lines. The nodes use {zones}."
+    return ""
+
+
+def write_time_remarks(writer: Writer) -> list[Block]:
+    """Return the assumed year if the logs span several days, because only then do our sentences have dates."""
+    remarks = [] if wording.find_single_date(writer.report) else [writer.postmortem["assumed"]]
+    wrong = next(filter(facts.is_clock_correction, writer.findings.values()), None)
+    if wrong and writer.postmortem["incidents"]:
+        remarks.append(f"{wrong['title']} Its log lines can show other times.")
+    return make_paragraphs(writer.mark(" ".join(filter(None, remarks))), tone="quiet")
+
+
+def write_failure(account: Account) -> list[Block]:
+    """Return the cause if it is established and otherwise what failed, and then what such a fault leads to."""
+    writer, narrative = account.writer, account.narrative
+    factors = map(writer.resolve, (*narrative["factors"], *narrative["settings"]))
+    blocks = make_paragraphs(_describe_failure(account), join_texts(*factors))
+    consequences = join_texts(*map(writer.resolve, narrative["consequences"]))
+    return [
+        *make_part(headings.CAUSE if account.is_established else headings.WHAT_HAPPENED, blocks),
+        *make_part(headings.IMPACT, make_paragraphs(consequences)),
+    ]
+
+
+def _describe_failure(account: Account) -> Text:
+    """Return the sentences of the part "Cause" that add to the title.  A line may show a cause that we do not know."""
+    redundant = (NOT_FOUND, spell_plainly(end_sentence(account.title)))
+    sentences = map(account.writer.resolve, account.narrative["cause_sentences"])
+    return join_texts(*(sentence for sentence in sentences if spell_plainly(sentence) not in redundant))
+
+
+def write_other_failures(accounts: Sequence[Account]) -> list[Block]:
+    """Return each further incident with its title, and with its cause if that is established."""
+    texts = []
+    for account in accounts:
+        title = end_sentence(join_texts(account.title, plain(f"(incident {account.incident['id']})")))
+        texts.append(join_texts(title, _describe_failure(account) if account.is_established else []))
+    return make_section(headings.OTHER_INCIDENTS, list_texts(texts))
+
+
+def write_other_evidence(account: Account) -> list[Block]:
+    """Return the evidence from files that the account of the lines does not list, such as a configuration."""
+    own = find_line_account(account.writer.postmortem)
+    listed = {row["evidence"]["file"] for row in own["quoted"]} if own else set()
+    lines = [line for line in account.list_evidence_lines() if (line.citation.line or {}).get("file") not in listed]
+    return make_section(headings.EVIDENCE, [Listing(lines)] if lines else [])
