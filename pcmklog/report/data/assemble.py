@@ -17,7 +17,7 @@ from pcmklog.incidents.findings import evidence
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.line_answers import LineAnswer, answer_lines
+from pcmklog.incidents.line_answers import answer_lines
 from pcmklog.incidents.open_lines import MAX_LISTED_TEXTS, OpenLine, find_open_lines
 from pcmklog.incidents.sequences.faults import SequenceFault, map_faults
 from pcmklog.incidents.verdict import write_verdict
@@ -63,7 +63,7 @@ from pcmklog.report.log_excerpt.lines import ExcerptAnalysis, list_known_problem
 from pcmklog.report.narrative.cluster import write_cluster_narrative
 from pcmklog.report.narrative.keys.build import FindLeads, add_planned_work, add_review_title, build_postmortem
 from pcmklog.report.narrative.keys.scope import list_log_limits
-from pcmklog.report.narrative.keys.types import Entry, Paste, Postmortem, Waterfall, WorkEntry, make_entry
+from pcmklog.report.narrative.keys.types import Entry, LineAccount, Paste, Postmortem, Waterfall, WorkEntry, make_entry
 from pcmklog.report.narrative.other_events import list_other_events
 from pcmklog.rule import Rule
 from pcmklog.rules.advice.final_state import read_final_state
@@ -183,14 +183,13 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         planned = [entry for own in stops for entry in describe_planned(own, may_quote)]
         build_waterfall = partial(_build_waterfall, store, readable, parts, faults)
         meanings = []
-        is_whole_input = not (parts or window)
-        if is_whole_input:
+        if not (parts or window):
             with contain_errors(store, "the explanation of single lines"):
                 meanings = answer_lines(store, findings, incidents, unexplained[:MAX_LISTED_TEXTS])
         works = _list_work(store, stops, may_quote)
         work = [entry for own in works for entry in own]
         analysis = ExcerptAnalysis(findings, incidents, meanings, unexplained)
-        paste = _explain_excerpt(store, analysis, may_quote) if is_whole_input else None
+        paste = None if parts or window else _explain_excerpt(store, analysis, may_quote)
         outcome = decide_result(
             result,
             work,
@@ -221,9 +220,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         add_diagnosed_faults(result["sequences"], findings, postmortem)
         add_planned_work(postmortem, work, verdict.next_step)
         postmortem["summary"][:0] = _describe_down(stores, incidents)
-        _add_meanings(postmortem, meanings, incidents, paste)
-        if is_whole_input:
-            _add_line_account(store, postmortem, analysis)
+        _add_meanings(postmortem, analysis, paste, _account_for_lines(store, analysis, parts, window))
         _add_omissions(store, readable, postmortem["not_covered"])
         postmortem |= {
             "incomplete": _summarize_missing_input(store, has_incidents=bool(incidents)),
@@ -334,9 +331,11 @@ def _list_all_services(store: Store, parts: Sequence[Cluster], incidents: Sequen
 
 
 def _add_meanings(
-    postmortem: Postmortem, answers: Sequence[LineAnswer], incidents: Sequence[IncidentReport], paste: Paste | None
+    postmortem: Postmortem, analysis: ExcerptAnalysis, paste: Paste | None, account: LineAccount | None
 ) -> None:
-    postmortem["known_problems"] = list_known_problems(answers, incidents)
+    postmortem["known_problems"] = list_known_problems(analysis.answers, analysis.reports)
+    if account:
+        postmortem["line_account"] = account
     if paste:
         postmortem["paste"] = paste
         if paste["service"] and not paste["status"] and not any(row["node"] for row in paste["quoted"]):
@@ -353,14 +352,16 @@ def _explain_excerpt(store: Store, analysis: ExcerptAnalysis, may_quote: LineFil
     return None
 
 
-def _add_line_account(store: Store, postmortem: Postmortem, analysis: ExcerptAnalysis) -> None:
-    """Add the account of a short input that is no pasted excerpt."""
+def _account_for_lines(
+    store: Store, analysis: ExcerptAnalysis, parts: Sequence[Cluster], window: Window | None
+) -> LineAccount | None:
+    """Return the account of a short input that is no pasted excerpt, unless only a part of it is analysed."""
     with contain_errors(store, "the account of the lines"):
-        if is_listed_in_full(store) and not is_paste(store):
+        if is_listed_in_full(store) and not (is_paste(store) or parts or window):
             from pcmklog.report.log_excerpt.paste import account_for_lines  # noqa: PLC0415 - only for short inputs
 
-            if account := account_for_lines(store, analysis):
-                postmortem["line_account"] = account
+            return account_for_lines(store, analysis)
+    return None
 
 
 def _summarize_missing_input(store: Store, *, has_incidents: bool) -> str:

@@ -7,7 +7,13 @@ from collections.abc import Iterator
 from pcmklog.report import facts
 from pcmklog.report.blocks.model import Block, Document, make_paragraphs
 from pcmklog.report.blocks.writer import Writer
-from pcmklog.report.log_excerpt.excerpt import has_account, select_new_notes, write_account, write_requests
+from pcmklog.report.log_excerpt.excerpt import (
+    has_account,
+    is_listed_excerpt,
+    select_new_notes,
+    write_account,
+    write_requests,
+)
 from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.keys.build import suggest_reading
 from pcmklog.report.narrative.keys.types import Note
@@ -67,7 +73,7 @@ def write_review(writer: Writer, *, is_complete: bool, has_requests: bool = True
         yield from _close_planned_work(writer)
     else:
         yield from _write_excerpt_steps(writer) if has_account(writer) else _write_scope_and_steps(writer)
-        yield from _write_closing(writer, has_requests=has_requests)
+        yield from _write_closing(writer, has_requests=has_requests, has_nodes=not has_account(writer))
         yield from background.mention_risks(writer)
 
 
@@ -79,7 +85,8 @@ def _write_observations(writer: Writer, *, is_complete: bool) -> Iterator[Block]
     """Yield what the logs show."""
     yield from background.write_notes(writer, headings.FINDINGS, _select_findings(writer))
     yield from write_account(writer)
-    yield from background.write_line_meanings(writer)
+    if is_complete or not is_listed_excerpt(writer):
+        yield from background.write_line_meanings(writer)
     yield from background.write_work(writer, writer.postmortem.get("planned_work", []), has_steps=is_complete)
     if is_complete or facts.is_excerpt(writer.report):
         yield from background.write_stops(writer)
@@ -91,7 +98,7 @@ def _write_observations(writer: Writer, *, is_complete: bool) -> Iterator[Block]
 
 def _write_short_timeline(writer: Writer) -> list[Block]:
     """Return the timeline, unless it would repeat the lines of an excerpt or fill the terminal."""
-    if "paste" in writer.postmortem and not writer.noted.get("events"):
+    if is_listed_excerpt(writer) and not writer.noted.get("events"):
         return []
     if len(writer.postmortem.get("other_events", ())) > MAX_ROWS_IN_SUMMARY:
         return guidance.refer_to_timeline(writer)
@@ -115,7 +122,7 @@ def _write_remarks_and_doubts(writer: Writer) -> list[Block]:
     return [*authored.write_remarks(writer, writer.noted), *proof.write_case_doubts(writer)]
 
 
-def _write_closing(writer: Writer, *, has_requests: bool) -> Iterator[Block]:
+def _write_closing(writer: Writer, *, has_requests: bool, has_nodes: bool = True) -> Iterator[Block]:
     yield from _write_remarks_and_doubts(writer)
     if has_requests:
         yield from write_requests(writer)
@@ -123,7 +130,7 @@ def _write_closing(writer: Writer, *, has_requests: bool) -> Iterator[Block]:
     if writer.reader == "engineer":
         minor = [note for note in writer.postmortem["notes"] if note["severity"] == "info"]
         yield from background.write_notes(writer, headings.ALSO_NOTED, select_new_notes(writer, minor))
-        yield from nodes.write_node_remarks(writer)
+        yield from nodes.write_node_remarks(writer) if has_nodes else ()
 
 
 def _close_planned_work(writer: Writer) -> Iterator[Block]:

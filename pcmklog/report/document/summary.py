@@ -94,10 +94,11 @@ def _write_short_input(writer: Writer, accounts: Sequence[Account], *, details: 
     """Yield only what a few lines can show.  They cannot show an outage, a final state or a remaining risk."""
     first, *others = accounts
     yield from short_input.write_failure(first)
+    yield from short_input.quote_key_line(writer)
     yield from proof.write_doubts(first)
     yield from short_input.write_other_failures(others)
     if not (details or excerpt.is_pasted(writer)):
-        yield from proof.write_timeline(first)
+        yield from short_input.write_timeline(first)
         yield from proof.write_other_events(writer)
     yield from short_input.write_other_evidence(first)
     yield from excerpt.write_account(writer)
@@ -198,7 +199,7 @@ def _write_background(writer: Writer, accounts: Sequence[Account], *, details: b
     work = postmortem.get("planned_work", [])
     yield from background.write_work(writer, work if details else background.select_irregular(work))
     yield from () if accounts[0].narrative["began_with_failback"] else background.write_responses(writer)
-    if not (excerpt.has_account(writer) and facts.is_excerpt(report)):
+    if not excerpt.is_listed_excerpt(writer):
         yield from background.write_line_meanings(writer)
     has_open_cause = not all(account.is_established for account in accounts)
     is_needed = details or lacks.lacks_logs(report) or has_open_cause

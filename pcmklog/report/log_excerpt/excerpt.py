@@ -19,7 +19,7 @@ from pcmklog.report.blocks.model import (
 )
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.log_excerpt import paste_wording
-from pcmklog.report.narrative.keys.types import LineAccount, Note, find_line_account
+from pcmklog.report.narrative.keys.types import LineAccount, Note, PasteLine, find_line_account
 from pcmklog.report.narrative.lengths import spell_duration
 from pcmklog.report.notes.authored import is_replaced
 from pcmklog.report.quotations import describe_command_zone
@@ -43,6 +43,11 @@ def is_pasted(writer: Writer) -> bool:
 def has_account(writer: Writer) -> bool:
     """Return whether the summary accounts for every line of the input."""
     return find_line_account(writer.postmortem) is not None
+
+
+def is_listed_excerpt(writer: Writer) -> bool:
+    """Return whether the account has so few lines that it replaces the timeline and the list of warnings."""
+    return has_account(writer) and facts.is_excerpt(writer.report)
 
 
 def write_short_log(writer: Writer) -> list[Block]:
@@ -106,7 +111,9 @@ def select_new_notes(writer: Writer, notes: Sequence[Note]) -> list[Note]:
     paste = writer.postmortem.get("paste")
     if paste is None:
         return [*notes]
-    failures = {facts.format_location(row["evidence"]) for row in paste["quoted"] if row["mark"] == "first-failure"}
+    failures = {facts.format_location(row["evidence"]) for row in paste["quoted"] if _is_prominent(row)}
+    if paste["outcome"]["kind"] in ("none", "harmless"):
+        failures = set()
 
     def is_stated(note: Note) -> bool:
         finding = writer.findings.get(note["finding"], {})
@@ -128,6 +135,10 @@ def _write_item(writer: Writer, text: str) -> Text:
     return end_sentence(writer.read_markup(facts.capitalize_sentence(text)))
 
 
+def _is_prominent(row: PasteLine) -> bool:
+    return row["is_gravest"] or row["mark"] == "first-failure"
+
+
 def _write_lines(writer: Writer, account: LineAccount) -> list[Block]:
     return make_section(paste_wording.format_title(account), make_list(_explain_lines(writer, account)))
 
@@ -146,5 +157,4 @@ def _explain_lines(writer: Writer, account: LineAccount) -> Iterator[list[Block]
         explained.add(row["meaning"])
         labels = plain(paste_wording.format_repeats(row)), plain(paste_wording.format_marks(row))
         quoted = join_texts([Piece(paste_wording.format_line(row), "quote")], *labels)
-        is_prominent = row["is_gravest"] or row["mark"] == "first-failure"
-        yield [*make_paragraphs(quoted, tone="strong" if is_prominent else ""), *make_paragraphs(meaning)]
+        yield [*make_paragraphs(quoted, tone="strong" if _is_prominent(row) else ""), *make_paragraphs(meaning)]

@@ -14,6 +14,7 @@ from pcmklog.incidents.failures.reasons import classify_reason
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.line_answers import ALARMING
 from pcmklog.incidents.open_lines import NEEDED_UNIT
+from pcmklog.ingest.files.cluster_talk import reports_trouble
 from pcmklog.parsers.software.facts import UNKNOWN, find_software
 from pcmklog.report.log_excerpt.paste_facts import name_operation
 from pcmklog.report.log_excerpt.reading import ExcerptLine, compile_patterns
@@ -41,7 +42,7 @@ def mark_lines(
         return marks
     first = alarming[0]
     is_failure = first in unexplained or _shows_failure(first, roots)
-    if is_failure and _dates_own_failure(first) and all(_is_known_as_later(line, first) for line in alarming[1:]):
+    if is_failure and _dates_own_failure(first) and _precedes_all_failures(first, lines, alarming[1:]):
         marks[first] = "first-failure"
         effects = _list_effect_proofs(store, reports, first) - _list_cause_proofs(store, reports)
         for line in _find_consequences(first, lines[lines.index(first) + 1 :], effects):
@@ -61,7 +62,21 @@ def _dates_own_failure(line: ExcerptLine) -> bool:
     """Return whether a line was logged when something failed, and is not about an earlier failure."""
     if not line.is_logged or line.record.ts is None or _follows_failure(line) or _is_reminder(line):
         return False
-    return compile_patterns("responses").fullmatch(line.kind) is None
+    if _is_response(line):
+        return False
+    is_error = line.record.level in ERROR_LEVELS or reports_trouble(line.message)  # a warning is not enough
+    return is_error or compile_patterns("plain_failures").fullmatch(line.kind) is not None
+
+
+def _is_response(line: ExcerptLine) -> bool:
+    return compile_patterns("responses").fullmatch(line.kind) is not None
+
+
+def _precedes_all_failures(first: ExcerptLine, lines: Sequence[ExcerptLine], others: Sequence[ExcerptLine]) -> bool:
+    """Return whether no earlier line responds to a failure, and the `others` report later ones."""
+    if any(map(_is_response, lines[: lines.index(first)])):
+        return False
+    return all(_is_known_as_later(line, first) for line in others)
 
 
 def _is_known_as_later(line: ExcerptLine, first: ExcerptLine) -> bool:
@@ -159,10 +174,17 @@ def choose_gravest(store: Store, lines: Sequence[ExcerptLine], reports: Sequence
 
 def _list_candidates(lines: Sequence[ExcerptLine]) -> list[ExcerptLine]:
     """Return the lines that may be the most severe one.  A success never outweighs the error of a fence agent."""
-    candidates = [line for line in lines if line.verdict != "harmless" and not line.is_apart]
+    candidates = [line for line in lines if line.verdict != "harmless" and not (line.is_apart or _is_context(line))]
     if any(line.kind == "fencing.agent_failed" for line in candidates):
         return [line for line in candidates if not _is_successful_fencing(line)]
     return candidates
+
+
+def _is_context(line: ExcerptLine) -> bool:
+    """Return whether a finding can cite a logged line only for its time, such as the last line before a crash."""
+    if not line.is_logged or line.is_trouble or line.of_agent is not None or line.verdict == "known":
+        return False
+    return line.event is None or _is_step(line)
 
 
 def _weigh_line(line: ExcerptLine, *, is_root: bool, is_of_failed_unit: bool) -> tuple[bool, ...]:

@@ -17,7 +17,7 @@ from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import carries
 from pcmklog.incidents.period import select_entries
 from pcmklog.incidents.shown_events import ShownEvents, list_shown_events
-from pcmklog.ingest.files.excerpts import is_excerpt, is_paste
+from pcmklog.ingest.files.excerpts import is_excerpt, is_paste, is_short_copy
 from pcmklog.model import Evidence, Finding
 from pcmklog.report.narrative.types import Violation
 from pcmklog.rules.advice.final_state import read_final_state
@@ -58,9 +58,9 @@ class IncidentContext:
         return is_excerpt(self.store)
 
     @cached_property
-    def is_paste(self) -> bool:
-        """Whether those lines were copied into loose files, so that anything between them may be missing."""
-        return is_paste(self.store)
+    def is_copied(self) -> bool:
+        """Whether the input is a short copy in loose files, so that any line may be missing."""
+        return is_paste(self.store) or is_short_copy(self.store)
 
     @cached_property
     def logs_end(self) -> float | None:

@@ -77,7 +77,7 @@ def _name_this_node(part: str | Span, *, is_first: bool) -> str | Span:
 
 def name_harm(case: IncidentContext) -> Prose:
     """Return the first half of the title without a duration, so that it also holds for repeats of the incident."""
-    return capitalize(_name_effect(case, _name_harm(case, has_extent=False)).clause)
+    return capitalize(_name_effect(case, _name_harm(case, has_extent=False), has_time=False).clause)
 
 
 def list_stated_findings(case: IncidentContext) -> list[Finding]:
@@ -110,7 +110,7 @@ def _name_failure(
 ) -> tuple[str, TitlePart]:
     """Return the conjunction and the first failure.  Pasted lines can show its order, but not that it was the cause."""
     event = findings.name_event(failure, has_node=not _is_named(failure.node, effect.clause))
-    if not case.is_paste:
+    if not case.is_copied:
         return "because" if _is_linked(case, failure) and not is_obstacle else "after", TitlePart(event, (failure,))
     times = [coalesce(get_time_of_effect(finding), -inf) for finding in effect.findings]
     is_earlier = all(coalesce(get_time_of_effect(failure), inf) <= at for at in times)
@@ -138,20 +138,20 @@ def _follows_fencing(case: IncidentContext) -> bool:
     return all(cause.at > (get_time_of_effect(fencing) or inf) + BRIEF_S for fencing in case.fencings)
 
 
-def _name_effect(case: IncidentContext, harm: TitlePart) -> TitlePart:
+def _name_effect(case: IncidentContext, harm: TitlePart, *, has_time: bool = True) -> TitlePart:
     if harm.clause:
         return harm
     if absence := _name_absence(case):
         return TitlePart(absence)
     headline = case.report.headline.finding
-    return TitlePart(_name_headline(case), (headline,))
+    return TitlePart(_name_headline(case, has_time=has_time), (headline,))
 
 
-def _name_headline(case: IncidentContext) -> Prose:
+def _name_headline(case: IncidentContext, *, has_time: bool = True) -> Prose:
     """Return the most severe finding.  The general clause of its rule can claim more than a pasted line shows."""
     headline = case.report.headline.finding
-    if case.is_paste and not findings.word_lesson(headline, "event"):
-        return make_clause(findings.word_title(headline, has_time=False, has_quote=False))
+    if case.is_copied and not findings.word_lesson(headline, "event"):
+        return make_clause(findings.word_title(headline, has_time=has_time, has_quote=False))
     return findings.name_event(headline)
 
 
@@ -222,7 +222,7 @@ def _name_outage(case: IncidentContext, *, has_extent: bool = True) -> Prose:
     claims = [claim for claim in case.main_outages if not claim.outage.is_partial and claim.outage.sign != "silence"]
     if lasting := [claim for claim in claims if case.is_still_down(claim.outage)]:
         return _name_lasting_outage(lasting)
-    if case.is_paste or not claims:  # pasted lines show that an operation failed, but not when a service was down
+    if case.is_copied or not claims:  # pasted lines show that an operation failed, but not when a service was down
         return []
     names = [*dict.fromkeys(claim.outage.resource for claim in claims)]
     rows = [claim.outage for claim in claims]

@@ -130,7 +130,7 @@ def fenced_self(store: Store) -> Iterator[Finding]:
         if not _told(groups, row.node, row.ts) and not _told(groups, row.node, row.boot):
             found = Finding(
                 row.node,
-                f"{row.node} was reset by its watchdog after {clock(row.ts)}: sbd had reported no liveness.",
+                f"{row.node} was apparently reset by its watchdog after {clock(row.ts)}: sbd had reported no liveness.",
                 at=row.ts,
                 until=row.boot,
                 evidence=(*row.events[:MAX_REPEATS], row.event),

@@ -164,7 +164,7 @@ def _shown(store: Store) -> Iterator[Finding]:
         if (one.host, one.name) in met or (other.host, other.name) in met:
             continue
         told.add(pair)
-        when = f" at {clock(one.taken)}" if one.taken is not None else ""
+        when = _describe_times(one.taken, other.taken)
         yield Finding(
             None,
             f"{one.host} and {other.host} each showed the other one as offline{when}, according to {one.tool}.",
@@ -208,3 +208,12 @@ def _sides(group: list[MemberLoss], nodes: tuple[str, ...]) -> list[list[str]]:
     for node in nodes:
         sides[frozenset(missed[node])].append(node)
     return sorted(sides.values(), key=lambda side: (-len(side), side))
+
+
+def _describe_times(first: float | None, second: float | None) -> str:
+    """Return when two status outputs were taken; empty if the first has no time."""
+    if first is None:
+        return ""
+    if second is None or clock(second) == clock(first):
+        return f" at {clock(first)}"
+    return f" at {clock(first)} and {clock(second)}"

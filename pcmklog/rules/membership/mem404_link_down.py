@@ -266,9 +266,9 @@ def _unplugged(store: Store, fallen: list[tuple[float, set[str | None]]]) -> Ite
 
 def _unusable(store: Store, known: dict[str, str]) -> Iterator[Finding]:
     """Links that are up and carry nothing, and hosts that no link reaches."""
-    for query, title in (
-        (UNSIZED, "knet on {node} found no usable packet size (MTU) for the link{to}"),
-        (UNLINKED, "All links{to} were down on {node}"),
+    for query, title, variant in (
+        (UNSIZED, "knet on {node} found no usable packet size (MTU) for the link{to}", "no-mtu"),
+        (UNLINKED, "All links{to} were down on {node}", ""),
     ):
         for row in store.rows(query):
             peers = [known.get(host, f"node {host}") for host in row.hosts or ()]
@@ -283,6 +283,7 @@ def _unusable(store: Store, known: dict[str, str]) -> Iterator[Finding]:
                 evidence=tuple(row.ids[:12]),
                 nodes=tuple(name for name in (row.node, *peers) if name),
                 severity="info" if usual else None,
+                variant=variant,
                 confidence=0.7,
             )
 

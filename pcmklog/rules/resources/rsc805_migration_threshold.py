@@ -28,6 +28,7 @@ from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rule import rule
 from pcmklog.rules.engine.limit import MAX_REPEATS
 from pcmklog.rules.engine.periods import Periods
+from pcmklog.state.attributes.history import read_history
 from pcmklog.state.disruptions import find_disruptions
 from pcmklog.state.fencing.requests import FencingRow, read_fencings
 from pcmklog.state.resources.failures import Failure, find_failures
@@ -36,6 +37,7 @@ from pcmklog.words import clock, listing
 
 REACTION_S = 120.0  # from a failure to the calculation that it causes
 SLACK_S = 2.0
+FAIL_COUNT = "fail-count-"
 
 
 @rule("RSC805", "migration-threshold", "warning", reads=("resource.banned", "transition.calculated"))
@@ -57,6 +59,10 @@ def migration_threshold(store: Store) -> Iterator[Finding]:
             title = f"{names} reached migration-threshold on {row.node} {_describe_time(row, own)}"
             cleared = f"the fencing at {clock(fencing.ended)} cleared the fail count"
             yield replace(finding, title=f"{title}, but {cleared}.", severity="info", variant="cleared")
+        elif _was_just_cleared(store, row):
+            title = f"The scheduler still kept {names} off {row.node} at {clock(row.first)}"
+            cleared = "although the fail count had just been cleared"
+            yield replace(finding, title=f"{title}, {cleared}.", severity="info", variant="outdated")
         elif old := _find_old_failure(row, own):
             title = f"{names} cannot run on {row.node}. The migration-threshold was reached {old.when}."
             yield replace(finding, title=title, at=None, until=None, variant="standing")
@@ -86,6 +92,24 @@ def _list_bans(store: Store) -> Iterator[Row]:
             resources=sorted({event.fields["rsc"] for event in events if "rsc" in event.fields}),
             events=[event.id for event in events],
         )
+
+
+def _was_just_cleared(store: Store, row: Row) -> bool:
+    """Return whether the scheduler only used fail counts that had been cleared a moment before."""
+    if row.first is None or not row.resources:
+        return False
+    changes = [_index_fail_counts(store).last(f"{row.node} {strip_instance(name)}", row.last) for name in row.resources]
+    return all(one is not None and one.is_cleared and row.last - SLACK_S <= one.ts <= row.first for one in changes)
+
+
+@once
+def _index_fail_counts(store: Store) -> TimeIndex:
+    rows = []
+    for change in read_history(store, f"{FAIL_COUNT}.*").changes:
+        if change.ts is not None:
+            place = f"{change.node} {change.name.removeprefix(FAIL_COUNT).partition('#')[0]}"
+            rows.append(make_row(id=len(rows), node=place, ts=change.ts, is_cleared=not change.value))
+    return TimeIndex(rows)
 
 
 def _is_fatal(store: Store, row: Row) -> bool:

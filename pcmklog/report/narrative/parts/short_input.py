@@ -24,8 +24,12 @@ from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.keys.types import find_line_account
 from pcmklog.report.narrative.parts.account import Account
 from pcmklog.report.narrative.parts.environment import PRODUCTS, name_cluster
+from pcmklog.report.narrative.parts.events import write_event_table
 from pcmklog.report.narrative.types import NOT_FOUND
 from pcmklog.words import listing
+
+FIRST_SCREEN_ROWS = 8
+MIN_EVENTS = 2  # a single one would repeat the title
 
 
 def write_header(writer: Writer) -> list[Block]:
@@ -49,10 +53,12 @@ def _describe_conversion(writer: Writer) -> str:
 
 
 def write_time_remarks(writer: Writer) -> list[Block]:
-    """Return the assumed year if the logs span several days, because only then do our sentences have dates."""
-    remarks = [] if wording.find_single_date(writer.report) else [writer.postmortem["assumed"]]
+    """Return the assumed year if our sentences can have dates, which they need only for events of several days."""
+    postmortem = writer.postmortem
+    has_events = bool(postmortem["incidents"] or postmortem["notes"] or postmortem.get("planned_work"))
+    remarks = [postmortem["assumed"]] if has_events and not wording.find_single_date(writer.report) else []
     wrong = next(filter(facts.is_clock_correction, writer.findings.values()), None)
-    if wrong and writer.postmortem["incidents"]:
+    if wrong and postmortem["incidents"]:
         remarks.append(f"{wrong['title']} Its log lines can show other times.")
     return make_paragraphs(writer.mark(" ".join(filter(None, remarks))), tone="quiet")
 
@@ -74,6 +80,22 @@ def _describe_failure(account: Account) -> Text:
     redundant = (NOT_FOUND, spell_plainly(end_sentence(account.title)))
     sentences = map(account.writer.resolve, account.narrative["cause_sentences"])
     return join_texts(*(sentence for sentence in sentences if spell_plainly(sentence) not in redundant))
+
+
+def quote_key_line(writer: Writer) -> list[Block]:
+    """Return the line that says most about the failure, unless it is among the first lines of the account."""
+    account = find_line_account(writer.postmortem)
+    rows = account["quoted"][FIRST_SCREEN_ROWS:] if account else []
+    lines = [row["evidence"] for row in rows if row["is_gravest"]]
+    return make_paragraphs(*(writer.cite([*plain("The key line is "), writer.quote_line(one)], [one]) for one in lines))
+
+
+def write_timeline(account: Account) -> list[Block]:
+    """Return the events that a line states, without those that are inferred or have an estimated time."""
+    events = [event for event in account.list_events() if not (event["is_estimate"] or event.get("is_inferred"))]
+    if len(events) < MIN_EVENTS:
+        return []
+    return make_section(headings.TIMELINE, [write_event_table(account.writer, events, account.incident["date"])])
 
 
 def write_other_failures(accounts: Sequence[Account]) -> list[Block]:
