@@ -32,7 +32,7 @@ PASTES = {
             "Operation start for db (ocf:heartbeat:mysql) returned: 'error' (1)\n >  stderr: ERROR: not up yet\n"
             " >  stderr: ocf-exit-reason:The tablespace is gone"
         ),
-        ['could not be started. Cause: The cause was not found. The error was "The tablespace is gone"'],
+        ['could not be started. What happened: The error was "The tablespace is gone"'],
     ),
     "a failed start with a zone": (
         (
@@ -77,7 +77,7 @@ PASTES = {
     ),
     "lines that say nothing known": (
         "08:00:01 n1 pacemaker-controld  [5] (muse)  notice: Lovely weather\n" * 3,
-        ["No result"],
+        ["cannot rule one out", "notice: Lovely weather"],
     ),
     "HANA without a role": (
         f"Node Attributes:\n  * Node: n1 (1):\n    * hana_p01_roles : 1:N:master1::worker:\n\n{FAILED_START}",

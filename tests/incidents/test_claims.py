@@ -157,7 +157,7 @@ def test_every_view_has_the_whole_quotations(log):
     done = examine([log])
     report = build_report(done, page=False)
     (incident,) = report["postmortem"]["incidents"]
-    assert incident["title"]["text"] == "shop went down because access was denied on n2."
+    assert incident["title"]["text"] == "shop failed to start on n2 because access was denied."
     assert [entry["quote"] for entry in (*incident["trigger"], *incident["cause"])] == [COMMAND, REASON]
     assert report["findings"][0]["quote"] == AWKWARD
     views = {fmt: read_view(report, fmt) for fmt in ("text", "postmortem", "md", "html")}

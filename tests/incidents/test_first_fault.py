@@ -109,7 +109,7 @@ def test_a_busy_mount_that_may_not_be_forced_has_a_cause(tmp_path, text):
 def test_a_result_that_gives_the_reason_is_quoted_with_its_check(tmp_path, result, reason):
     status = show_status("db\t(ocf::acme:store):\tStopped", failed=[fail_action("db_start_0", result, reason)])
     screen = read_screen(tell_paste(tmp_path, status))
-    assert result.split("'")[1] in screen.partition("Cause:")[2].partition("What to do")[0]
+    assert result.split("'")[1] in screen.partition("What happened:")[2].partition("What to do")[0]
     assert "--show-metadata ocf:acme:store" in screen
 
 

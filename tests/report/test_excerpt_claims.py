@@ -95,19 +95,19 @@ def test_the_lines_of_the_init_script_belong_to_the_cluster(examine):
 def test_an_excerpt_has_no_final_state(examine):
     report = examine(FENCED)
     assert "n2 was fenced" in summarize(report)
-    assert "State at the end" not in summarize(report)
+    assert "State at the end" not in render(report, "postmortem")
     assert report["postmortem"]["incidents"][0]["narrative"]["brief"]["outcome"] == "unknown"
 
 
 def test_status_output_shows_the_final_state_of_an_excerpt(examine):
     status = "[root@n1 ~]# crm_mon -1\nCurrent DC: n1 - partition with quorum\nOnline: [ n1 ]\nOFFLINE: [ n2 ]\n"
-    assert "State at the end" in summarize(examine(FENCED + status))
+    assert "State at the end" in render(examine(FENCED + status), "postmortem")
 
 
 def test_lines_of_knet_imply_corosync_3_and_no_configuration(examine):
-    summary = summarize(examine("[KNET  ] nsscrypto: Digest does not match\n"))
-    assert "Corosync 3.0.0 or later" in summary
-    assert "configuration in the bundle" not in summary
+    postmortem = render(examine("[KNET  ] nsscrypto: Digest does not match\n"), "postmortem")
+    assert "Corosync 3.0.0 or later" in postmortem
+    assert "configuration in the bundle" not in postmortem
 
 
 def test_a_service_of_rgmanager_is_not_recovered_by_pacemaker(examine):

@@ -7,6 +7,7 @@ import pytest
 from pcmklog.parsers.status import find_snapshots
 from pcmklog.report import render_bytes, use_report_zone
 from pcmklog.report.facts import format_cluster_stack
+from pcmklog.report.narrative.parts.environment import describe_software
 from pcmklog.report.text import summary
 from tests.rules.checks.cibs import cib, primitive
 from tests.support.documents import fold
@@ -95,7 +96,8 @@ def test_a_sound_status_stays_healthy(report_on, text):
 )
 def test_the_stack_and_release_are_those_of_the_status(report_on, stack, release, named, full_name):
     report = report_on(write_crm_mon(stack, release))
-    assert named in render(report)
+    assert named in f"{describe_software(report)}."
+    assert f"Pacemaker {release.partition('-')[0]}" in render(report)
     assert full_name in format_cluster_stack(report)
 
 

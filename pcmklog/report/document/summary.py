@@ -102,6 +102,7 @@ def _write_short_input(writer: Writer, accounts: Sequence[Account], *, details: 
         yield from proof.write_other_events(writer)
     yield from short_input.write_other_evidence(first)
     yield from excerpt.write_account(writer)
+    yield from _write_related(first, details=details)
     yield from write_actions(writer, [first], minor={other_incidents.name_by_id(own): own for own in others})
     yield from proof.write_ruled_out(first, has_ours=details)
 
@@ -147,7 +148,9 @@ def _write_proof(account: Account, *, has_timeline: bool) -> Iterator[Block]:
 
 
 def _write_related(account: Account, *, details: bool) -> list[Block]:
-    if not details:
+    if excerpt.has_account(account.writer) and not details:
+        return short_input.write_related(account)
+    if not (details or facts.is_excerpt(account.writer.report)):  # somebody chose each line of an excerpt
         return []
     return proof.write_related(account, account.incident["related"])
 

@@ -218,8 +218,12 @@ def _follows_moves(case: IncidentContext, fault: Finding) -> bool:
     return all(row.reason in MOVES and row.ended and row.began < (fault.at or 0.0) for row in rows)
 
 
+def _list_whole_outages(case: IncidentContext) -> list[ServiceDown]:
+    return [claim for claim in case.main_outages if not claim.outage.is_partial and claim.outage.sign != "silence"]
+
+
 def _name_outage(case: IncidentContext, *, has_extent: bool = True) -> Prose:
-    claims = [claim for claim in case.main_outages if not claim.outage.is_partial and claim.outage.sign != "silence"]
+    claims = _list_whole_outages(case)
     if lasting := [claim for claim in claims if case.is_still_down(claim.outage)]:
         return _name_lasting_outage(lasting)
     if case.is_copied or not claims:  # pasted lines show that an operation failed, but not when a service was down
@@ -279,7 +283,7 @@ def _name_cause(case: IncidentContext, *, is_of_harm: bool) -> Prose:
             return []
         is_the_harm = cause.finding in case.fencings and not findings.word_lesson(cause.finding, "because")
         return [] if is_the_harm else word_because(cause)
-    if is_of_harm or _name_outage(case) or explains_headline(report, cause):
+    if is_of_harm or _list_whole_outages(case) or explains_headline(report, cause):
         return unmarked(name_main_cause(report), list_names(cause))
     return []
 

@@ -143,7 +143,7 @@ def test_the_report_shows_what_the_wordings_tell(tmp_path):
     assert facts.get_versions(node)["pacemaker"] == "1.1.10-1.1.12, estimated from its messages"
     assert "1.1.10-1.1.12, estimated from its messages" in render(report, "html")
     assert "Pacemaker 1.1.10-1.1.12 (estimated) |" in render(report, "md")
-    assert "1.1.10-1.1.12 (estimated)" in render(report, "text")
+    assert "1.1.10-1.1.12 (estimated)" in render(report, "postmortem")
 
 
 @pytest.mark.slow

@@ -87,8 +87,9 @@ def test_times_without_any_zone_are_not_called_utc(tmp_path):
     line = "Nov  2 10:00:00 node1 corosync[1]:   [TOTEM ] A processor failed, forming new configuration.\n"
     (tmp_path / "messages").write_text(line)
     report = analyze([tmp_path])
-    assert "10:00:00 node time" in read_header(render(report, "text"))
-    assert "10:00:00 UTC" in read_header(render(analyze([tmp_path], given=Given(zones={"": "UTC"})), "text"))
+    assert "UTC" not in render(report, "text")
+    assert "Times are given as the nodes logged them" in render(report, "postmortem")
+    assert "Times are given in UTC" in render(analyze([tmp_path], given=Given(zones={"": "UTC"})), "text")
 
 
 TOKYO, LIMA = "Asia/Tokyo", "America/Lima"

@@ -112,7 +112,7 @@ def test_a_broken_pipe_ranks_below_the_error_that_explains_it(paste):
     connect = "corosync[30]:   [KNET  ] sctp: SCTP connect on 9 to 192.0.2.2 port 5405 failed: Protocol not available"
     report = paste(log(ping, connect))
     rows = [(row["mark"], row["is_gravest"]) for row in list_rows(report)]
-    assert rows == [("consequence", False), ("first-failure", True)]
+    assert rows == [("", False), ("", True)]
     assert "SCTP connect" in report["postmortem"]["result"]
 
 

@@ -208,7 +208,8 @@ def test_a_chain_of_restarts_is_traced_to_its_origin(paste):
 def test_lines_without_an_event_keep_their_zone_and_are_explained(paste):
     command = "sudo[5]: ann : PWD=/ ; USER=root ; COMMAND=/usr/bin/umount -l /srv"
     report = paste(log((0, command), (40, "sshd[8]: Server listening on :: port 22.")).replace("+00:00", "+02:00"))
-    assert "10:00:40 UTC" in render(report, "text")
+    assert report["postmortem"]["paste"]["quoted"][1]["at"].startswith("2026-06-02T10:00:40")
+    assert "The nodes use UTC+02:00." in read_summary(report)
     assert all(one["meaning"] for one in report["postmortem"]["paste"]["quoted"])
     assert "No result" not in report["postmortem"]["result"]
 
@@ -351,7 +352,7 @@ def test_a_start_that_is_not_configured_bars_all_nodes():
 def test_markdown_has_the_explained_paste_and_its_lines_stay_text(paste, view):
     report = paste(log((0, "seatd[8]: <b>seat</b> `7` @ann"), (1, RESULT.format("monitor", "not running"))))
     text, explained = render(report, view), report["postmortem"]["paste"]
-    assert "``seatd: <b>seat</b> `7` @ann``" in text
+    assert "+00:00 oak seatd[8]: <b>seat</b> `7` @ann``" in text
     parts = explained["quoted"][1]["meaning"], *explained["implies"], *explained["ask_for"], *explained["cannot_show"]
     assert [part for part in parts if fold(part).lower() not in fold(text).lower()] == []
 

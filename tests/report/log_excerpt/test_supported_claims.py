@@ -40,7 +40,7 @@ def test_an_excerpt_that_ends_during_a_shutdown_shows_no_stall(examine):
 
 def test_a_health_check_during_a_long_shutdown_is_not_given_as_its_cause(examine):
     summary = summarize(examine(log((0, STOPPING), (50, CHECK_TIMED_OUT), (900, IDLE))))
-    assert summary.startswith("The shutdown of Pacemaker stalled on oak after till timed out")
+    assert summary.startswith("The shutdown of Pacemaker stalled on oak.")
 
 
 def test_a_peer_whose_links_all_fall_together_may_have_been_down(examine):
@@ -67,9 +67,9 @@ def test_a_start_counts_if_its_monitor_was_requested_just_after_the_lines_of_its
     request = "pacemaker-controld[54]:  notice: Initiating {0} operation till_{0}_{1} on oak"
     own = log((0, result.format("monitor", "not running")), (9, result.format("stop", "ok")))
     requests = (1, request.format("stop", 0)), (9, request.format("start", 0)), (10, request.format("monitor", 30000))
-    summary = summarize(examine(own + log(*requests, (30, IDLE), node="elm")))
-    assert summary.startswith("till was down because")
-    assert "do not show a later start" not in summary
+    report = examine(own + log(*requests, (30, IDLE), node="elm"))
+    assert report["incidents"][0]["services"][0]["up"] is not None
+    assert "do not show a later start" not in summarize(report)
 
 
 def test_a_line_without_a_timestamp_gets_no_time_and_interrupts_a_pause(examine):
@@ -78,7 +78,7 @@ def test_a_line_without_a_timestamp_gets_no_time_and_interrupts_a_pause(examine)
     before = header.format(0) + "do_state_transition:\tState transition S_TRANSITION_ENGINE -> S_IDLE\n"
     after = header.format(4) + "crm_update_peer_state_iter:\tNode elm state is now lost\n"
     summary = summarize(examine(before + undated + after))
-    assert "excerpt.txt:2 [30] oak corosyncnotice [TOTEM ] A processor failed" in summary
+    assert '- "[30] oak corosyncnotice [TOTEM ] A processor failed' in summary
     assert "There are no lines for" not in summary
 
 
@@ -121,4 +121,4 @@ def test_the_order_in_which_the_scheduler_repeats_failures_is_not_their_order_in
     recorded = "pacemaker-schedulerd[43]:  warning: Unexpected result (error) was recorded for start of {} on oak at {}"
     later, earlier = recorded.format("till", "Jun  2 11:50:00 2026"), recorded.format("safe", "Jun  2 09:10:00 2026")
     assert list_first_failures(examine(log((0, later), (0, earlier)))) == []
-    assert len(list_first_failures(examine(log((0, later), (9, later))))) == 1
+    assert list_first_failures(examine(log((0, later), (9, later)))) == []

@@ -20,20 +20,22 @@ from pcmklog.report.blocks.model import (
     spell_plainly,
 )
 from pcmklog.report.blocks.writer import Writer
+from pcmklog.report.facts import Report
 from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.keys.types import find_line_account
+from pcmklog.report.narrative.parts import proof
 from pcmklog.report.narrative.parts.account import Account
-from pcmklog.report.narrative.parts.environment import PRODUCTS, name_cluster
+from pcmklog.report.narrative.parts.environment import PRODUCTS, describe_period, name_cluster
 from pcmklog.report.narrative.parts.events import write_event_table
 from pcmklog.report.narrative.types import NOT_FOUND
-from pcmklog.words import listing
+from pcmklog.words import NODE_TIME, listing
 
 FIRST_SCREEN_ROWS = 8
 MIN_EVENTS = 2  # a single one would repeat the title
 
 
 def write_header(writer: Writer) -> list[Block]:
-    """Return the cluster and the versions that the input names, and the zone if times were converted."""
+    """Return the cluster and the versions that the input names, and the time zone if it is known."""
     report = writer.report
     if cluster := name_cluster(report):
         cluster = [Piece(cluster[0].text.capitalize()), *cluster[1:]]
@@ -43,13 +45,17 @@ def write_header(writer: Writer) -> list[Block]:
         if named := sorted(str(version) for version in versions if version):
             products.append(f"{facts.format_product_name(product)} {listing(named)}")
     subject = end_sentence(join_texts(cluster, plain(", ".join(products)), separator=", "))
-    return make_paragraphs(join_texts(subject, plain(_describe_conversion(writer))), tone="quiet")
+    return make_paragraphs(join_texts(subject, plain(_describe_zone(report))), tone="quiet")
 
 
-def _describe_conversion(writer: Writer) -> str:
-    if zones := wording.format_other_zones(writer.report):
-        return f"Times are given in {wording.get_zone_name()}, except in quoted lines. The nodes use {zones}."
-    return ""
+def _describe_zone(report: Report) -> str:
+    """Return the zone of our own sentences; empty if the input has no time or names no zone."""
+    zone = wording.get_zone_name()
+    if zone == NODE_TIME.name or not describe_period(report):
+        return ""
+    sentence = f"Times are given in {zone}, except in quoted lines."
+    zones = wording.format_other_zones(report)
+    return f"{sentence} The nodes use {zones}." if zones else sentence
 
 
 def write_time_remarks(writer: Writer) -> list[Block]:
@@ -105,6 +111,13 @@ def write_other_failures(accounts: Sequence[Account]) -> list[Block]:
         title = end_sentence(join_texts(account.title, plain(f"(incident {account.incident['id']})")))
         texts.append(join_texts(title, _describe_failure(account) if account.is_established else []))
     return make_section(headings.OTHER_INCIDENTS, list_texts(texts))
+
+
+def write_related(account: Account) -> list[Block]:
+    """Return the other findings that are about a resource.  The account shows those of nodes line by line."""
+    findings = account.writer.findings
+    entries = [entry for entry in account.incident["related"] if findings.get(entry["finding"], {}).get("resources")]
+    return proof.write_related(account, entries)
 
 
 def write_other_evidence(account: Account) -> list[Block]:
