@@ -77,7 +77,7 @@ PASTES = {
     ),
     "lines that say nothing known": (
         "08:00:01 n1 pacemaker-controld  [5] (muse)  notice: Lovely weather\n" * 3,
-        ["cannot rule one out", "notice: Lovely weather"],
+        ["No result", "notice: Lovely weather"],
     ),
     "HANA without a role": (
         f"Node Attributes:\n  * Node: n1 (1):\n    * hana_p01_roles : 1:N:master1::worker:\n\n{FAILED_START}",

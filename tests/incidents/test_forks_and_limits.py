@@ -44,7 +44,7 @@ def test_a_unit_that_starts_with_a_series_of_kills_is_only_a_suspect(tmp_path):
     (tmp_path / "messages").write_text("".join(f"Jan  1 08:55:{line}\n" for line in lines))
     screen = render_screen(sample_report(tmp_path))
     assert "tidy.service was started" in cut_section(screen, "Not established")
-    assert screen.index("Not established") < screen.index("\nEvidence")
+    assert screen.index("Not established") < screen.index("\nThe lines")
 
 
 @pytest.mark.parametrize(

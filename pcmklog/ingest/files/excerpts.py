@@ -43,8 +43,9 @@ def is_short_copy(store: Store) -> bool:
 
 def is_listed_in_full(store: Store) -> bool:
     """Return whether the summary accounts for every line.  Files that a collector took from a host are not listed."""
-    has_only_node_directories = all(row.path.count("/") <= 1 for row in store.sources)
-    return is_short_copy(store) or is_paste(store) or (is_excerpt(store) and has_only_node_directories)
+    if is_short_copy(store) or is_paste(store):
+        return True
+    return is_excerpt(store) and all(row.role in ("log", "text") and row.path.count("/") <= 1 for row in store.sources)
 
 
 @once

@@ -110,8 +110,8 @@ def _decide_for_excerpt(report: Row, work: Sequence[Row], paste: Row) -> Result:
         return _mark_incomplete(report, result, is_all_clear=False)
     if warning := _name_excerpt_warning(report, paste, concern):
         return _mark_incomplete(report, Result(warning, "warned", "no-fault"), is_all_clear=False)
-    has_log_line = any(row["meaning"] or (row["node"] and row["at"]) for row in paste["quoted"])
-    if (obstacle := _name_obstacle(report)) and not has_log_line:
+    has_known_line = any(row["meaning"] for row in paste["quoted"])
+    if (obstacle := _name_obstacle(report)) and not has_known_line:
         return Result(f"No result: {obstacle}", "warned", "incomplete")
     text = HARMLESS if paste["outcome"]["kind"] == "harmless" else _name_absence(report)
     return _mark_incomplete(report, Result(text, _rate_findings(report), "no-fault"), is_all_clear=True)

@@ -91,9 +91,11 @@ def _close(writer: Writer, result: Text) -> list[Block]:
 
 
 def _write_short_input(writer: Writer, accounts: Sequence[Account], *, details: bool) -> Iterator[Block]:
-    """Yield only what a few lines can show.  They cannot show an outage, a final state or a remaining risk."""
+    """Yield only what a few lines can show.  Outages and remaining risks are left to the post-mortem."""
     first, *others = accounts
     yield from short_input.write_failure(first)
+    if short_input.shows_down_service(writer):
+        yield from answer.write_final_state(writer, answer.describe_final_state(writer, accounts))
     yield from short_input.quote_key_line(writer)
     yield from proof.write_doubts(first)
     yield from short_input.write_other_failures(others)

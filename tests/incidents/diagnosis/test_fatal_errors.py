@@ -56,7 +56,7 @@ BLAMED = re.compile("on n1 logged|ran into the error")  # how the summary quotes
 
 
 def read_cause(screen):
-    return re.search("Cause: (.*?) (?:Impact:|State at the end|Evidence )", screen)[1]
+    return re.search("Cause: (.*?) (?:Impact:|State at the end|Evidence |The lines )", screen)[1]
 
 
 @pytest.mark.parametrize("is_whole", [False, True])
@@ -86,7 +86,7 @@ def test_the_first_error_of_heartbeat_leads(tmp_path):
 01.0 heartbeat: [44]: ERROR: Heartbeat not started: configuration error.
 """
     screen = read_screen(tmp_path, lines)
-    assert re.search(r"Evidence \S+ \S+ heartbeat: ERROR: Client child command", screen)
+    assert re.search(r"ERROR: Client child command \S+ is not executable\" \[first failure", screen)
     assert "libexec" in screen
     assert "not known to pcmklog" not in screen
 

@@ -112,6 +112,13 @@ def test_a_silent_peer_has_its_own_step_and_its_id_is_no_name(examine):
     assert "whether node 2 was running" in summary
 
 
+def test_a_substituted_action_of_a_fence_agent_is_no_failure(examine):
+    line = "pacemaker-fenced[4]: info: Substituting action 'list' for requested operation 'monitor'"
+    report = examine(log(line))
+    assert report["verdict"]["status"] == "no-fault"
+    assert "No failure: the fence agent runs another action" in read_summary(report)
+
+
 def test_the_settings_of_sbd_alone_are_analysed(examine):
     report = examine("SBD_WATCHDOG_DEV=/dev/watchdog\nSBD_WATCHDOG_TIMEOUT=15\nSBD_PACEMAKER=yes\n", "sbd")
     assert report["verdict"]["status"] == "no-fault"

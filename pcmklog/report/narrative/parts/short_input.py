@@ -88,6 +88,12 @@ def _describe_failure(account: Account) -> Text:
     return join_texts(*(sentence for sentence in sentences if spell_plainly(sentence) not in redundant))
 
 
+def shows_down_service(writer: Writer) -> bool:
+    """Return whether a service is down at the end of an input that is long enough to show that."""
+    services = facts.get_rows(facts.get_section(writer.report, "present"), "services")
+    return not facts.is_excerpt(writer.report) and any(row["state"] in ("down", "unpromoted") for row in services)
+
+
 def quote_key_line(writer: Writer) -> list[Block]:
     """Return the line that says most about the failure, unless it is among the first lines of the account."""
     account = find_line_account(writer.postmortem)
