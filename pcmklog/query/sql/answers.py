@@ -86,6 +86,12 @@ class BundleSession(SqlSession):
         known = super().about()
         return {name: known.get(name, "") for name in views.load_view_scripts()}
 
+    def find_log_times(self) -> tuple[float, float] | None:
+        """Return the earliest and the latest time of the view `log` without filling it; None if it has no rows."""
+        from pcmklog.state.host.logs.all_lines import find_first_and_last_time  # noqa: PLC0415 - only for an export
+
+        return find_first_and_last_time(self._store)
+
     def _prepare(self, query: str) -> None:
         """Fills the views that the question names."""
         try:
@@ -198,8 +204,11 @@ class BundleSession(SqlSession):
                 cleaner = clean if kind == "VARCHAR" else partial(clean_json, clean=clean)
                 changed = list(self._find_changes(table, old, cleaner))
                 if changed:
+                    before, after = zip(*changed, strict=True)
+                    self._tables.register("batch", {"old": _texts(before), "new": _texts(after)})
                     self._tables.execute("create or replace temp table hidden (old varchar, new varchar)")
-                    self._tables.executemany("insert into hidden values (?, ?)", changed)
+                    self._tables.execute("insert into hidden from batch")
+                    self._tables.unregister("batch")
                     self._tables.execute(f'update {table} set "{column}" = {new} from hidden where {old} = old')
 
     def _find_changes(self, table: str, text: str, clean: Clean) -> Iterator[Sequence[str]]:
