@@ -16,14 +16,14 @@ from pcmklog.incidents.findings import evidence
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.incidents.incident_report import IncidentReport
-from pcmklog.incidents.line_answers import LineAnswer, answer_lines
+from pcmklog.incidents.line_answers import answer_lines
 from pcmklog.incidents.open_lines import MAX_LISTED_TEXTS, OpenLine, find_open_lines
 from pcmklog.incidents.sequences.faults import SequenceFault, map_faults
 from pcmklog.incidents.storm import select_abridged_findings
 from pcmklog.incidents.verdict import write_verdict
 from pcmklog.incidents.window import Window
 from pcmklog.ingest.catalog import Catalog
-from pcmklog.ingest.files.excerpts import is_excerpt
+from pcmklog.ingest.files.excerpts import is_excerpt, is_listed_in_full, is_paste
 from pcmklog.ingest.origins import find_origins
 from pcmklog.ingest.time import dates
 from pcmklog.ingest.time.assumptions import is_year_of_node_assumed
@@ -63,7 +63,7 @@ from pcmklog.report.log_excerpt.lines import ExcerptAnalysis, list_known_problem
 from pcmklog.report.narrative.cluster import write_cluster_narrative
 from pcmklog.report.narrative.keys.build import FindLeads, add_planned_work, add_review_title, build_postmortem
 from pcmklog.report.narrative.keys.scope import list_log_limits
-from pcmklog.report.narrative.keys.types import Entry, Paste, Postmortem, Waterfall, WorkEntry, make_entry
+from pcmklog.report.narrative.keys.types import Entry, LineAccount, Paste, Postmortem, Waterfall, WorkEntry, make_entry
 from pcmklog.report.narrative.other_events import list_other_events
 from pcmklog.rule import Rule
 from pcmklog.rules.advice.final_state import read_final_state
@@ -219,7 +219,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         add_diagnosed_faults(result["sequences"], findings, postmortem)
         add_planned_work(postmortem, work, verdict.next_step)
         postmortem["summary"][:0] = _describe_down(stores, incidents)
-        _add_meanings(postmortem, meanings, incidents, paste)
+        _add_meanings(postmortem, analysis, paste, _account_for_lines(store, analysis, parts, window))
         _add_omissions(store, readable, postmortem["not_covered"])
         postmortem |= {
             "incomplete": _summarize_missing_input(store, has_incidents=bool(incidents)),
@@ -343,9 +343,11 @@ def _list_all_services(store: Store, parts: Sequence[Cluster], incidents: Sequen
 
 
 def _add_meanings(
-    postmortem: Postmortem, answers: Sequence[LineAnswer], incidents: Sequence[IncidentReport], paste: Paste | None
+    postmortem: Postmortem, analysis: ExcerptAnalysis, paste: Paste | None, account: LineAccount | None
 ) -> None:
-    postmortem["known_problems"] = list_known_problems(answers, incidents)
+    postmortem["known_problems"] = list_known_problems(analysis.answers, analysis.reports)
+    if account:
+        postmortem["line_account"] = account
     if paste:
         postmortem["paste"] = paste
         if paste["service"] and not paste["status"] and not any(row["node"] for row in paste["quoted"]):
@@ -355,10 +357,22 @@ def _add_meanings(
 def _explain_excerpt(store: Store, analysis: ExcerptAnalysis, may_quote: LineFilter) -> Paste | None:
     """Return the account of an excerpt; None for other input."""
     with contain_errors(store, "the explanation of the paste"):
-        if is_excerpt(store):
+        if is_paste(store):
             from pcmklog.report.log_excerpt.paste import explain_paste  # noqa: PLC0415 - only for excerpts
 
             return explain_paste(store, analysis, may_quote)
+    return None
+
+
+def _account_for_lines(
+    store: Store, analysis: ExcerptAnalysis, parts: Sequence[Cluster], window: Window | None
+) -> LineAccount | None:
+    """Return the account of a short input that is no pasted excerpt, unless only a part of it is analysed."""
+    with contain_errors(store, "the account of the lines"):
+        if is_listed_in_full(store) and not (is_paste(store) or parts or window):
+            from pcmklog.report.log_excerpt.paste import account_for_lines  # noqa: PLC0415 - only for short inputs
+
+            return account_for_lines(store, analysis)
     return None
 
 

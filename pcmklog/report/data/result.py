@@ -13,7 +13,7 @@ from pcmklog.report.facts import Row, get_rows, get_section
 from pcmklog.state.status.commands import FailedCommand
 from pcmklog.words import count_failed_checks, list_first
 
-CLUSTER_FILES = ("corosync.conf", "cluster.conf", "cib.xml", "ha.cf")
+CLUSTER_FILES = ("corosync.conf", "cluster.conf", "cib.xml", "ha.cf", "pacemaker.env")
 BAD_STARTS = ("skipped-at-boot", "isolated-start")  # variants that are over, but may come again with the next boot
 MAX_NODES = 3
 MAX_QUOTED_CHARS = 200
