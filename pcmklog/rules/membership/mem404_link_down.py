@@ -266,9 +266,9 @@ def _unplugged(store: Store, fallen: list[tuple[float, set[str | None]]]) -> Ite
 
 def _unusable(store: Store, known: dict[str, str]) -> Iterator[Finding]:
     """Links that are up and carry nothing, and hosts that no link reaches."""
-    for query, title in (
-        (UNSIZED, "knet on {node} found no usable packet size (MTU) for the link{to}"),
-        (UNLINKED, "All links{to} were down on {node}"),
+    for query, title, variant in (
+        (UNSIZED, "knet on {node} found no usable packet size (MTU) for the link{to}", "no-mtu"),
+        (UNLINKED, "All links{to} were down on {node}", ""),
     ):
         for row in store.rows(query):
             peers = [known.get(host, f"node {host}") for host in row.hosts or ()]
@@ -283,6 +283,7 @@ def _unusable(store: Store, known: dict[str, str]) -> Iterator[Finding]:
                 evidence=tuple(row.ids[:12]),
                 nodes=tuple(name for name in (row.node, *peers) if name),
                 severity="info" if usual else None,
+                variant=variant,
                 confidence=0.7,
             )
 
@@ -418,8 +419,14 @@ def _finding(store: Store, moments: list[list[Event]], known: dict[str, str], lo
         evidence=_list_evidence(group, fallen, moments[1:]),
         nodes=tuple(dict.fromkeys((*observers, *peers))),
         variant=variant,
-        extra={"peer": peers[0]} if variant else {},
+        extra=_name_silent_peer(peers[0], group[0], known) if variant else {},
     )
+
+
+def _name_silent_peer(peer: str, event: Event, known: dict[str, str]) -> dict[str, str]:
+    """Return the values for the sentences on a silent peer.  It has an ID there only if its name is not known."""
+    host = event.fields.get("host", "")
+    return {"peer": peer} if host in known else {"peer": peer, "peer id": host}
 
 
 def _list_observers(group: list[Event]) -> list[str]:
