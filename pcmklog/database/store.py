@@ -49,6 +49,7 @@ Clock = tuple[int, float, int | None] | None  # a stamp as in the table raw_even
 NO_STAMP = (None, None, None)
 CHUNK_BATCH = 8192
 EVENT_BATCH = 20_000
+STREAMED_ROWS = 2048
 MAX_CACHED_ROWS, MAX_CACHED_QUERIES = 1000, 100
 IS_BULK = f"(role = 'text' and format is null and regexp_matches(path, '{BULK_PATH.pattern}'))"
 """The condition for the rows of `source` that are listed, shown and searched, but take no part in an analysis."""
@@ -64,6 +65,7 @@ class Store:
         """With `bare` there are no tables until a saved database supplies them, or `begin` creates them."""
         self._bare = bare
         self._memory = tuning.MemoryLimit()
+        self._is_large = False  # whether its queries use threads and much memory
         self._cache = TableCache()
         self._reader: SqlEventReader | None = None
         # A small insert costs more than its rows, so the rows of blocks are buffered.
@@ -164,6 +166,12 @@ class Store:
         """Set memory, threads and optimizers after loading."""
         (count,) = self._run("select count(*) from raw_event").fetchall()[0]
         tuning.tune_for_queries(self.connection, self._memory, count)
+        self._is_large = count > tuning.ROW_GROUP
+
+    def release_memory(self) -> None:
+        """Give back what finished queries have freed.  DuckDB keeps some 50 MB of that for a large bundle."""
+        if self._is_large:
+            self._memory.renew(self.connection)
 
     def limit_memory(self) -> None:
         """Lower the limit on memory to that for loading, until `tune_for_queries`."""
@@ -361,6 +369,15 @@ class Store:
             return []
         return self._fetch_rows(query.sql if isinstance(query, Query) else query, values)
 
+    def stream_rows(self, query: Query, *values: object) -> Iterator[Row]:
+        """Yield the `rows` of a query without holding them all.  No other statement may run before the last row."""
+        if not self._meets_requirements(query):
+            return
+        cursor = self._run(query.sql, values)
+        row_type = make_row_type(tuple(column[0] for column in cursor.description or ()))
+        while batch := cursor.fetchmany(STREAMED_ROWS):
+            yield from map(tuple.__new__, repeat(row_type), batch)
+
     def cached_rows(self, table: str, query: str | Query, *values: object) -> list[Row]:
         """Return the `rows` of a query that reads only one table; few are kept until that changes."""
         key = repr((query.sql if isinstance(query, Query) else query, values))
@@ -431,6 +448,10 @@ class Store:
         if not self._texts.has_source(source) and (row := self.find_source(source)) and BULK_PATH.search(row.path):
             self._texts.add_chunks(self._cache.get("chunk", "by source", self._group_chunks).get(source, ()))
         return self._texts.lines(self.frames, source, first, last)
+
+    def forget_text(self) -> None:
+        """Free the text that `raw_lines` has kept at hand, for a reader that goes through many files once."""
+        self._texts.forget_text()
 
     def is_binary_journal(self, source: int) -> bool:
         """Return whether the lines of a source were made from the entries of a binary journal."""
