@@ -286,6 +286,8 @@ KNOWN_LINE = "known-line"
 """The variant of a finding that says no more than that a known problem fits its line."""
 SAYS_WHY = "says why"
 """A finding has this key in `extra`, with an empty value, if its title gives a reason."""
+ONLY_REPORTED = "only reported"
+"""A finding has this key in `extra`, with an empty value, if the node that it calls fenced was seen running."""
 ONLY_QUOTED = "only-quoted"
 """The variant of a finding that quotes a line whose meaning is not known; its code only says where it is filed."""
 

@@ -7,6 +7,7 @@ from itertools import pairwise
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import group_rows, make_row
+from pcmklog.ingest.files.excerpts import is_paste, is_short_copy
 from pcmklog.model import Event
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.nodes.shutdowns import find_shutdown
@@ -99,7 +100,7 @@ def _list_outage(store: Store, outage: Outage, moves: TimeIndex, proofs: tuple[P
     details = Details(service=outage.service, resource=name)
     if proofs:
         down = date_beginning(Entry(outage.began, down_kind, outage.source, proofs, details), outage)
-        if down_kind == "service-down" and _is_only_request(outage):
+        if down_kind == "service-down" and _is_only_request(store, outage):
             down = down._replace(details=down.details._replace(operation="stop"))
         if down_kind == "service-down" and (planned := _find_move(store, outage, moves)):
             down = down._replace(
@@ -127,10 +128,14 @@ def date_beginning(entry: Entry, outage: Outage) -> Entry:
     return entry._replace(ts=outage.began, bounds=None if is_exact else Bounds(earliest, outage.latest))
 
 
-def _is_only_request(outage: Outage) -> bool:
-    """Return whether nothing but the request for a stop shows the beginning, and that stop did not succeed."""
+def _is_only_request(store: Store, outage: Outage) -> bool:
+    """Return whether nothing but the request for a stop shows the beginning, and that stop did not succeed.
+
+    Copied lines may omit when the service really ended, so there the result of the stop does not matter.
+    """
     first = outage.members[0]
-    return first.sign == "operation" and first.cause != "failed" and first.stopped is None and first.began_line is None
+    is_request = first.sign == "operation" and first.cause != "failed" and first.began_line is None
+    return is_request and (first.stopped is None or (is_short_copy(store) and not is_paste(store)))
 
 
 def _choose_kinds(outage: Outage) -> tuple[str, str]:

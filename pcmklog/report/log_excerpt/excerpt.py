@@ -32,7 +32,7 @@ def describe_events(writer: Writer) -> Text:
     paste = writer.postmortem.get("paste")
     if not (paste and paste["shows"]) or writer.postmortem["incidents"]:
         return []
-    return writer.mark(f"In these lines, {'; then '.join(paste['shows'])}.")
+    return writer.mark(f"In these lines, {'; '.join(paste['shows'])}.")
 
 
 def is_pasted(writer: Writer) -> bool:

@@ -14,6 +14,7 @@ from pcmklog.database.rows import coalesce
 from pcmklog.incidents.claims import AnyClaim, concluded, observed
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS, is_symptom
+from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.main_cause import has_several_harms, name_cause
 from pcmklog.model import Finding
 from pcmklog.report.narrative import findings
@@ -50,6 +51,8 @@ from pcmklog.words import NOBODY, listing
 
 MAX_CAUSES = 3
 NOT_SOUGHT = "This incident was not examined for its cause."
+AFTER_FENCING = "This fault came after the fencing, so it does not explain why a node was fenced."
+AFTER_FENCING_S = 5.0  # a fault that is logged sooner may have begun before the fencing
 SEPARATE_CAUSES = "There were separate causes."
 CHANGES = (*ACTS, concluded.EffectStands, concluded.ParameterChanged)
 """The claims whose time is when the cause came about.  Any other claim is dated by the line that revealed it."""
@@ -182,7 +185,16 @@ def write_cause(case: IncidentContext) -> Prose:
     causes = _list_worded_causes(case)
     opening: Prose = [SEPARATE_CAUSES] if causes[1:] and has_several_harms(case.report) else []
     acts = [word_cause(case, act) for act in _list_separate_acts(case)]
-    return join_sentences([opening, *acts, *(word_cause(case, claim) for claim in causes)])
+    closing: Prose = [AFTER_FENCING] if follows_fencing(case) else []
+    return join_sentences([opening, *acts, *(word_cause(case, claim) for claim in causes), closing])
+
+
+def follows_fencing(case: IncidentContext) -> bool:
+    """Return whether the only harm is a fencing operation, and the cause is a later fault of another node."""
+    cause = case.cause
+    if case.main_outages or not case.fencings or cause is None or cause.at is None or cause.node in case.fenced:
+        return False
+    return all(cause.at > (get_time_of_effect(fencing) or inf) + AFTER_FENCING_S for fencing in case.fencings)
 
 
 def _list_separate_acts(case: IncidentContext) -> list[AnyClaim]:

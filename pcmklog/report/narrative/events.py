@@ -278,7 +278,8 @@ def _is_inferred(case: IncidentContext, event: CitedEvent) -> bool:
     """Return whether an event is only concluded from its line, which is of another time or belongs to a file."""
     proof = event.proofs[0]
     if isinstance(event.subject, observed.Found):  # a line of a status output states its finding
-        return is_inferred(event.subject.finding) and isinstance(proof, int)
+        is_last_line = event.subject.finding.code in load_graph().node_losses  # which any program may have written
+        return is_inferred(event.subject.finding) and (isinstance(proof, int) or is_last_line)
     if isinstance(event.subject, RankedChange):
         return False
     if not isinstance(proof, int):

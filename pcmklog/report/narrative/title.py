@@ -16,9 +16,9 @@ from pcmklog.incidents.grades import is_symptom
 from pcmklog.incidents.headline import explains_headline, has_stayed_out, is_fault_in_move
 from pcmklog.incidents.impact import get_time_of_effect
 from pcmklog.incidents.main_cause import has_several_harms, name_main_cause
-from pcmklog.model import Finding
+from pcmklog.model import ONLY_REPORTED, Finding
 from pcmklog.report.narrative import findings
-from pcmklog.report.narrative.cause import CHANGES
+from pcmklog.report.narrative.cause import CHANGES, follows_fencing
 from pcmklog.report.narrative.claims import list_names, word_because
 from pcmklog.report.narrative.context import FENCING_RULES, IncidentContext
 from pcmklog.report.narrative.impact import name_condition, name_nodes_out
@@ -52,7 +52,9 @@ def write_title(case: IncidentContext) -> tuple[Prose, Prose]:
         return capitalize(effect), capitalize(effect)
     if not (case.fenced and case.main_outages):  # else the effect has two subjects
         reason = shorten_reason(effect, reason)
-    return capitalize(compose("<effect> <word> <reason>", effect=effect, word=word, reason=reason)), capitalize(effect)
+    comma = "," if ", according to " in spell(effect) else ""  # it closes the remark on the source
+    title = compose(f"<effect>{comma} <word> <reason>", effect=effect, word=word, reason=reason)
+    return capitalize(title), capitalize(effect)
 
 
 def write_plain_title(case: IncidentContext) -> str:
@@ -95,7 +97,7 @@ def _choose_parts(case: IncidentContext) -> tuple[TitlePart, str, TitlePart]:
     cause = _name_cause(case, is_of_harm=effect.clause != _name_headline(case))
     is_obstacle = not harm.clause and _is_obstacle(case)
     if cause and not is_obstacle and holds(case, Precedes(_date_change(case), case.harm_ended)):
-        word = "before" if _follows_fencing(case) else "because"
+        word = "before" if follows_fencing(case) else "because"
         return effect, word, TitlePart(cause, (case.cause.finding,) if isinstance(case.cause, Found) else ())
     if (failure := _find_failure(case, has_harm=bool(harm.clause))) is None:
         return effect, "", NOTHING
@@ -128,14 +130,6 @@ def _is_late_detection(case: IncidentContext, failure: Finding) -> bool:
     began = min((claim.outage.latest for claim in case.main_outages), default=None)
     is_check = failure.operation == "monitor" and bool(failure.resources)
     return is_check and not holds(case, Precedes(case.date_finding(failure), began))
-
-
-def _follows_fencing(case: IncidentContext) -> bool:
-    """Return whether the only harm is a fencing operation, and the cause is a later fault of another node."""
-    cause = case.cause
-    if case.main_outages or not case.fencings or cause is None or cause.at is None or cause.node in case.fenced:
-        return False
-    return all(cause.at > (get_time_of_effect(fencing) or inf) + BRIEF_S for fencing in case.fencings)
 
 
 def _name_effect(case: IncidentContext, harm: TitlePart, *, has_time: bool = True) -> TitlePart:
@@ -192,9 +186,15 @@ def _name_harm(case: IncidentContext, *, has_extent: bool = True) -> TitlePart:
     return _add_fencing(case, outage)
 
 
+def _name_fencing(case: IncidentContext) -> Prose:
+    is_doubtful = any(ONLY_REPORTED in finding.extra for finding in case.fencings)
+    template = "`<nodes>` <was> reported as fenced" if is_doubtful else "`<nodes>` <was> fenced"
+    return compose(template, nodes=case.fenced, was=be(case.fenced))
+
+
 def _add_fencing(case: IncidentContext, outage: Prose) -> TitlePart:
     """Return the fencing operation, the outage or both, whichever matters more."""
-    fencing = compose("`<nodes>` <was> fenced", nodes=case.fenced, was=be(case.fenced))
+    fencing = _name_fencing(case)
     rows = [claim.outage for claim in case.main_outages]
     is_brief = all(row.ended and (measure_outage(row)[1] or 0.0) < BRIEF_S for row in rows)
     had_to_move = case.report.root.code in load_graph().of_stops and all(row.ended for row in rows)

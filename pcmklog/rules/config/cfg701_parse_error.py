@@ -93,7 +93,7 @@ def parse_error(store: Store) -> Iterator[Finding]:
         finding = Finding(
             first.node,
             f"{product} rejected its configuration on {first.node} at {clock(first.ts)}: {_reason(first)}.",
-            extra={"product": product, "rejection": _reason(first)},
+            extra={"product": product} | _quote_rejection(first),
             at=first.ts,
             evidence=(*(event.id for event in group), *(row.id for row in echoes if row.id != first.id)),
             variant="unresolved" if HOST_NAME.fullmatch(first.fields.get("address", "")) else "",
@@ -148,6 +148,11 @@ def _attempts(store: Store) -> Iterator[list[Event]]:
 def _own(group: list[Event]) -> Iterator[list[Event]]:
     if not any(OTHERS.search(event.text) for event in group):
         yield group
+
+
+def _quote_rejection(event: Event) -> dict[str, str]:
+    """Return the error for the sentence that quotes it.  The meaning of an exit status is not a quotation."""
+    return {} if event.kind == "corosync.failed" else {"rejection": _reason(event)}
 
 
 def _reason(event: Event) -> str:

@@ -115,10 +115,7 @@ def _report(store: Store, unread: list[Row], keys: dict[str, Row]) -> Iterator[F
 def _describe_symptom(odd: str | None, unread: list[Row]) -> str:
     receivers = listing(row.node for row in unread if row.node and row.node != odd) or odd or "A node"
     source = f" from {odd}" if odd and receivers != odd else ""
-    count = times(sum(row.n for row in unread if not source or row.node != odd))
-    return (
-        f"{receivers} could not authenticate packets{source} and discarded them {count} since {clock(unread[0].began)}."
-    )
+    return f"{receivers} could not authenticate packets{source} at {clock(unread[0].began)} and discarded them."
 
 
 def _list_equal(store: Store, keys: dict[str, Row]) -> Iterator[str]:

@@ -96,7 +96,7 @@ def permission(store: Store) -> Iterator[Finding]:
         group.append(event)
     for group in groups:
         first, until = group[0], group[-1].ts
-        again = f" ({times(len(group))})" if len(group) > 1 else ""
+        again = _count_repeats(group)
         what = "denied a client access" if first.kind == "corosync.client_denied" else "was denied access"
         yield Finding(
             first.node,
@@ -105,6 +105,12 @@ def permission(store: Store) -> Iterator[Finding]:
             until=until if until != first.ts else None,
             evidence=tuple(event.id for event in group[:12]),
         )
+
+
+def _count_repeats(group: list[Event]) -> str:
+    """Return how often the first message of a group was logged, if it was logged more than once."""
+    count = sum((event.daemon, event.text) == (group[0].daemon, group[0].text) for event in group)
+    return f" ({times(count)})" if count > 1 else ""
 
 
 def _list_bystanders(store: Store) -> list[Event]:

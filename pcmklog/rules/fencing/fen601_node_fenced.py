@@ -27,7 +27,7 @@ from typing import NamedTuple
 from pcmklog.database.near import TimeIndex
 from pcmklog.detectors.status import facts_about, status_candidate, status_finding
 from pcmklog.ingest.files.excerpts import is_excerpt
-from pcmklog.model import Finding
+from pcmklog.model import ONLY_REPORTED, Finding
 from pcmklog.rule import rule
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
@@ -77,18 +77,38 @@ def node_fenced(store: Store) -> Iterator[Finding]:
         note = _special(store, episode)
         late = first.ts is not None and "from fenced node" in first.text  # what Proxmox HA does afterwards
         when = "before" if late else "at"
-        outcome = "was manually confirmed as fenced" if episode.is_confirmed else "was fenced"
+        is_doubtful = _is_only_reported(store, episode)
+        how = f"reported as {_how(episode)}" if is_doubtful else _how(episode)
         yield Finding(
             episode.target,
-            f"{episode.target} was {_how(episode)}{_by(episode)} {when} {clock(fenced)}{note.title}.",
+            f"{episode.target} was {how}{_by(episode)} {when} {clock(fenced)}{note.title}.",
             at=began if began is not None else fenced,
             until=fenced if began is not None and fenced is not None and fenced > began else None,
             evidence=(*episode.events[:MAX_COURSE_LINES], *note.events),
             explanation=note.explanation or _why(episode, began),
             advice=note.advice,
             variant=note.variant,
-            extra=({"reason": note.reason} if note.reason else {}) | ({} if late else {"outcome": outcome}),
+            extra=({"reason": note.reason} if note.reason else {})
+            | ({} if late else _name_outcome(episode, is_doubtful=is_doubtful)),
         )
+
+
+def _name_outcome(episode: FencingEpisode, *, is_doubtful: bool) -> dict[str, str]:
+    if is_doubtful:
+        return {"outcome": "was reported as fenced", ONLY_REPORTED: ""}
+    return {"outcome": "was manually confirmed as fenced" if episode.is_confirmed else "was fenced"}
+
+
+def _is_only_reported(store: Store, episode: FencingEpisode) -> bool:
+    """Return whether an excerpt shows the node running at its fencing, or running without quorum afterwards."""
+    fenced = episode.fenced
+    if fenced is None or episode.is_confirmed or not is_excerpt(store):
+        return False
+    notices = (event.ts for event in store.events("fencing.of_us") if event.node == episode.target)
+    if any(at is not None and abs(at - fenced) <= LATE_S for at in notices):
+        return True
+    outputs = (fact.taken for fact in facts_about(store, "quorum", "no") if fact.host == episode.target)
+    return any(at is not None and at > fenced for at in outputs)
 
 
 def _special(store: Store, episode: FencingEpisode) -> FencingRemark:

@@ -55,7 +55,7 @@ from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.failed_starts import find_failed_start
 from pcmklog.state.virtual_time import fill_in_times, get_real_time
 from pcmklog.store import Query, Row, Store, once
-from pcmklog.words import clock, duration, listing, times
+from pcmklog.words import clock, listing, times
 
 EPISODE = 15.0  # seconds from one failed link to the next within one episode
 FLAPPING = 3600.0  # seconds from one failure of a link to the next that are one fault
@@ -215,7 +215,7 @@ def _late_network(store: Store, moments: list[list[Event]]) -> Finding | None:
     return Finding(
         down.node,
         f"Corosync started on {down.node} at {clock(started.ts)} before its network interface was up; "
-        f"the interface came up {duration(up.ts - started.ts)} later.",
+        f"the interface came up at {clock(up.ts)}.",
         at=down.ts,
         until=up.ts,
         evidence=(down.id, up.id, started.id),
@@ -267,7 +267,7 @@ def _unplugged(store: Store, fallen: list[tuple[float, set[str | None]]]) -> Ite
 def _unusable(store: Store, known: dict[str, str]) -> Iterator[Finding]:
     """Links that are up and carry nothing, and hosts that no link reaches."""
     for query, title, variant in (
-        (UNSIZED, "knet on {node} found no usable packet size (MTU) for the link{to}", "no-mtu"),
+        (UNSIZED, "knet on {node} could not determine the packet size (MTU) for the link{to}", "no-mtu"),
         (UNLINKED, "All links{to} were down on {node}", ""),
     ):
         for row in store.rows(query):

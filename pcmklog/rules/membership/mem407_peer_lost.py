@@ -201,7 +201,9 @@ def _describe_loss(store: Store, group: list[MemberLoss], at: float | None) -> d
         return {}
     if was_never_seen(store, group[0].observer, group[0].peer, at):
         return {"outcome": "stayed out"}
-    return {"outcome": "dropped out", "manner": "without a clean shutdown"}
+    is_brief = max(loss.back for loss in group) - group[0].ts < 1
+    returned = " and rejoined within a second" if is_brief else ""
+    return {"outcome": "dropped out", "manner": f"without a clean shutdown{returned}"}
 
 
 def _as_in_shutdown(store: Store, peer: str, proofs: list[int], ts: float) -> bool:

@@ -131,7 +131,7 @@ def _only_clients(store: Store) -> Iterator[Finding]:
         yield Finding(
             row.node,
             f"Pacemaker on {row.node} lost its connection to Corosync at {clock(row.ts)}. "
-            "Corosync's own log is not in the bundle.",
+            "No message from Corosync on that node shows how it ended.",
             at=row.ts,
             evidence=tuple(row.events[:MAX_COURSE_LINES]),
             confidence=0.8 if row.daemons > 1 else 0.6,

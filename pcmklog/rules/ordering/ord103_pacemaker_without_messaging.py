@@ -188,6 +188,15 @@ def _describe_tries(tries: list[Event]) -> str:
     return f" after {count} tries" if count > 1 else ""
 
 
+def _describe_wait(group: list[Event], outcome: str) -> str:
+    """Return the title of a wait.  If all its lines were written when pacemakerd exited, they do not date the start."""
+    first, last = group[0], group[-1]
+    when = clock(first.ts or 0.0)
+    if first.ts == last.ts:
+        return f"Pacemaker on {first.node} {outcome} at {when}."
+    return f"Pacemaker on {first.node}, started at {when}, {outcome}."
+
+
 def _waited(store: Store, group: list[Event]) -> Finding | None:
     first, last = group[0], group[-1]
     node, begun, ended = first.node, first.ts or 0.0, last.ts or 0.0
@@ -211,7 +220,7 @@ def _waited(store: Store, group: list[Event]) -> Finding | None:
     more = _told(store, node, begun - 1, begun + 1)
     return Finding(
         node,
-        f"Pacemaker on {node}, started at {clock(begun)}, {outcome}.",
+        _describe_wait(group, outcome),
         at=begun,
         until=over if over > begun else None,
         evidence=tuple(dict.fromkeys((*(event.id for event in ends), *(event.id for event in group[:20]), *more))),

@@ -110,7 +110,7 @@ def _told(store: Store) -> Iterator[Finding]:
         if start is None or _between(stops.get(told.node, []), start.ts or 0.0, told.ts):
             continue
         asked = _requests(store).last(told.node, start.ts or 0.0)
-        why = f". The shutdown attribute from {clock(asked.ts)} was apparently still set" if asked else ""
+        why = f". The shutdown attribute written at {clock(asked.ts)} was apparently still set" if asked else ""
         yield Finding(
             told.node,
             f"The DC shut down Pacemaker on {told.node} at {clock(told.ts)}, just after its startup{why}.",

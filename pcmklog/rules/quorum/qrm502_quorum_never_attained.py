@@ -157,8 +157,9 @@ def _given(store: Store) -> Iterator[Finding]:
     for row in store.rows(GIVEN, LEAST):
         yield Finding(
             row.node,
-            f"{row.node} gained quorum at {clock(row.at)} with {row.votes} of {row.expected} votes. The option "
-            f"wait_for_all was cancelled manually after {duration(row.at - row.waiting)}.",
+            f"{row.node} gained quorum at {clock(row.at)} with {row.votes} of {row.expected} votes, after waiting "
+            f"for {duration(row.at - row.waiting)}. Somebody probably cancelled wait_for_all or lowered the "
+            "expected votes.",
             at=row.waiting,
             until=row.at,
             names_end=True,

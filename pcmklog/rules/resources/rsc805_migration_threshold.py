@@ -89,9 +89,20 @@ def _list_bans(store: Store) -> Iterator[Row]:
             node=node,
             first=min(times, default=None),
             last=max(times, default=None),
+            all_banned=_date_last_ban(events),
             resources=sorted({event.fields["rsc"] for event in events if "rsc" in event.fields}),
             events=[event.id for event in events],
         )
+
+
+def _date_last_ban(events: Sequence[Event]) -> float | None:
+    """Return the time by which each of the resources had been banned."""
+    firsts: dict[str, float] = {}
+    for event in events:
+        if event.ts is not None and "rsc" in event.fields:
+            name = strip_instance(event.fields["rsc"])
+            firsts[name] = min(event.ts, firsts.get(name, inf))
+    return max(firsts.values(), default=None)
 
 
 def _was_just_cleared(store: Store, row: Row) -> bool:
@@ -130,6 +141,8 @@ def _index_fatal_failures(store: Store) -> TimeIndex:
 
 def _describe_time(row: Row, failures: Sequence[Failure]) -> str:
     """Return when the threshold was reached; the scheduler repeats the line for as long as the failures count."""
+    if row.all_banned is not None and row.all_banned - row.first >= 1:
+        return f"at or before {clock(row.all_banned)}"
     logged = (one.ts or 0.0 for one in failures if not one.is_before_logs)
     is_new = row.first is None or any(abs(row.first - ts) <= REACTION_S for ts in logged)
     return f"{'at' if is_new else 'at or before'} {clock(row.first)}"

@@ -208,13 +208,19 @@ def _report_status(store: Store, told: set[str]) -> Iterator[Finding]:
             suspicion = "" if why else _describe_rejected(store, facts)
             yield Finding(
                 None,
-                f"{listing([*names[:NAMED], *more])} {was} not running on any node{when}{why}, "
+                f"{listing([*names[:NAMED], *more])} {was} {_name_stop(facts)}{when}{why}, "
                 f"according to {new[0].tool}{suspicion}.",
                 at=at,
                 evidence=tuple(fact.proof for fact in new),
                 extra={"resource": names[0]} | ({SAYS_WHY: ""} if is_reason else {}),
                 resources=tuple(names),
             )
+
+
+def _name_stop(facts: list[Stated]) -> str:
+    """Return what an output shows of a stopped resource.  A node that has not joined cannot see what its peers run."""
+    states = {fact.state for fact in facts if fact.subject == "node"}
+    return "shown as stopped" if states == {"offline"} and facts[0].tool != CIB_TOOL else "not running on any node"
 
 
 def _describe_obstacle(facts: list[Stated]) -> tuple[str, bool]:
@@ -227,6 +233,8 @@ def _describe_obstacle(facts: list[Stated]) -> tuple[str, bool]:
         return " because the partition had no quorum", True
     if ("warning", "maintenance mode", "on") in said:
         return " while the cluster was in maintenance mode", False
+    if nodes == {"offline"}:
+        return " because all nodes were shown as offline", True
     if nodes and not nodes & {"online", "unclean"}:
         return f" because no node could run resources ({listing(sorted(nodes))})", True
     return "", False

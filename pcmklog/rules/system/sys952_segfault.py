@@ -88,10 +88,11 @@ def _group_by_library(store: Store, crashes: Sequence[Event]) -> Iterator[tuple[
 
 def _describe_library(library: str, group: Sequence[Event]) -> Finding:
     first, programs = group[0], {_name_program(event) for event in group}
+    began, ended = clock(first.ts), clock(group[-1].ts)
+    when = f"at {began}" if began == ended else f"between {began} and {ended}"
     return Finding(
         first.node,
-        f"{len(programs)} programs crashed in {library} on {first.node} at {clock(first.ts)} "
-        f"({len(group)} segmentation faults).",
+        f"{len(programs)} programs crashed in {library} on {first.node} {when} ({len(group)} segmentation faults).",
         at=first.ts,
         until=group[-1].ts if group[-1].ts != first.ts else None,
         evidence=tuple(event.id for event in group[: 3 * MAX_REPEATS]),

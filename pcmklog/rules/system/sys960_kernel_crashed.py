@@ -93,7 +93,7 @@ def kernel_crashed(store: Store) -> Iterator[Finding]:
             severity="info" if placed.is_unrelated else None if panic else "error",
             variant="sysrq" if is_sysrq else "panic" if panic and _has_trace(store, panic) else "",
             advice=_advise(place, has_panicked=panic is not None) if bugs and not is_sysrq else "",
-            extra={"module": place.module} if place.module else {},
+            extra=_list_values(place.module, has_panicked=panic is not None),
         )
     for row in {row.node: row for row in store.rows(CUT)}.values():
         yield Finding(
@@ -125,6 +125,12 @@ def _has_trace(store: Store, panic: Event) -> bool:
     return any(
         "call trace:" in text.lower() for text in store.raw_lines(panic.source, panic.line, panic.line + TRACE_LINES)
     )
+
+
+def _list_values(module: str, *, has_panicked: bool) -> dict[str, str]:
+    """Return the values for the sentences of the rule.  Only an oops has an `error`, because the kernel survives it."""
+    values = {"module": module} if module else {}
+    return values if has_panicked else values | {"error": "an internal error (oops)"}
 
 
 def _count(bugs: list[Event]) -> int:

@@ -81,7 +81,7 @@ class MergedState:
         if not (is_called_dead and node):
             return fact
         if disabled := node.list_disabled(HA_UNITS):
-            reason = f"{listing(disabled)} {'is' if len(disabled) == 1 else 'are'} disabled"
+            reason = f"systemd shows that {listing(disabled)} {'is' if len(disabled) == 1 else 'are'} disabled"
             return fact._replace(subject="ha services", state="disabled", reason=reason)
         return fact._replace(subject="ha services", state="silent") if node.is_member(fact) else fact
 

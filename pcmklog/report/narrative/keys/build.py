@@ -294,7 +294,8 @@ def _choose_traps(failed: Sequence[Row]) -> tuple[list[str], int]:
 def _write_traps(texts: Sequence[str], left_out: int) -> Iterator[Entry]:
     yield from map(make_entry, texts)
     if left_out:
-        yield make_entry(f"The command pcmklog check lists {left_out} more.") | {"is_for_engineer": True}
+        problems = "problem" if left_out == 1 else "problems"
+        yield make_entry(f"The command pcmklog check lists {left_out} more {problems}.") | {"is_for_engineer": True}
 
 
 def _list_notes(report: Report) -> list[Note]:

@@ -115,8 +115,13 @@ def write_other_failures(accounts: Sequence[Account]) -> list[Block]:
     texts = []
     for account in accounts:
         title = end_sentence(join_texts(account.title, plain(f"(incident {account.incident['id']})")))
-        texts.append(join_texts(title, _describe_failure(account) if account.is_established else []))
+        texts.append(join_texts(title, _describe_failure(account) if account.is_established else _doubt(account)))
     return make_section(headings.OTHER_INCIDENTS, list_texts(texts))
+
+
+def _doubt(account: Account) -> Text:
+    """Return a caveat for an incident without a time, because incidents are grouped by their times."""
+    return [] if account.row.get("began") else plain("It has no time, so it may be part of the first incident.")
 
 
 def write_related(account: Account) -> list[Block]:
