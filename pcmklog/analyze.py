@@ -30,6 +30,7 @@ if TYPE_CHECKING:
     from pcmklog.query.show.types import Shown
     from pcmklog.query.sql import BundleSession
     from pcmklog.query.timeline import Timeline
+    from pcmklog.query.timeline.counts import LineCounts
     from pcmklog.query.timeline.rawlines import RawLine
     from pcmklog.query.transitions.select import Plan
     from pcmklog.query.whois import Profile
@@ -291,17 +292,26 @@ def lines(paths: Paths, wanted: Wanted, *, short_paths: bool = False, **options:
     from pcmklog.query.timeline import rawlines
 
     done = _open_or_examine(paths, options, wanted.list_words(), shows_findings=False)
-    found = rawlines.select_lines(done.store, done.findings, wanted, done.incidents)
     clean = _redactor_for(done, options)
+    found = rawlines.select_lines(done.store, done.findings, wanted, done.incidents, clean)
     if clean:
         found = rawlines.redact_lines(found, clean.texts)
     if short_paths:  # after redaction, which would not recognise a part of a name
-        from pcmklog.query.show.files import list_files
         from pcmklog.query.timeline.line_paths import shorten_paths
 
-        files = list_files(done.store, {}, clean.texts if clean else list)
-        found = shorten_paths(found, [file.shown for file in files])
+        found = shorten_paths(done.store, found, clean)
     return found
+
+
+def count_lines(paths: Paths, wanted: Wanted, length: float, **options: Unpack[Options]) -> LineCounts:
+    """Count the lines that `lines` would return, by node and in intervals of `length` seconds."""
+    from pcmklog.query.timeline import counts, rawlines
+
+    done = _open_or_examine(paths, options, wanted.list_words(), shows_findings=False)
+    clean = _redactor_for(done, options)
+    scope, wanted = rawlines.resolve_scope(done.store, done.findings, wanted, done.incidents)
+    batches = rawlines.find_lines(done.store, scope, wanted, clean, with_text=False)
+    return counts.count_batches(done.store, batches, length, clean.text if clean else str)
 
 
 def show(
@@ -351,12 +361,12 @@ def answers(paths: Paths, **options: Unpack[Options]) -> BundleSession:
     if on_read := options.get("on_read"):
         on_read(done.store)
     clean = _redactor_for(done, options)
-    mask = clean.texts if clean else None
+    mask, pseudonyms = clean.texts if clean else None, options.get("redact")
     if saved is None:
-        return BundleSession(done.store, mask, make_tables=partial(make_view_tables, done))
+        return BundleSession(done.store, mask, make_tables=partial(make_view_tables, done), pseudonyms=pseudonyms)
     is_reworded = options.get("display_tz") or options.get("cluster_shell")
     worded = partial(_examine_into_tables, paths, options) if is_reworded else None
-    return BundleSession(done.store, mask, worded)
+    return BundleSession(done.store, mask, worded, pseudonyms=pseudonyms)
 
 
 def _examine_into_tables(paths: Paths, options: Options) -> Store:
@@ -376,7 +386,7 @@ def case(paths: Paths, **options: Unpack[Options]) -> ExportSource:
     done = done.write_tables()
     clean = _redactor_for(done, options)
     return ExportSource(
-        BundleSession(done.store, clean.texts if clean else None),
+        BundleSession(done.store, clean.texts if clean else None, pseudonyms=options.get("redact")),
         partial(pipeline.assemble_report, done, clean, stories=False),
     )
 
