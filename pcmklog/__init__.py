@@ -2,6 +2,6 @@
 
 from pcmklog.database.processor import prepare_libraries
 
-__version__ = "0.9.0"
+__version__ = "0.10.0"
 
 prepare_libraries()

@@ -53,6 +53,7 @@ RELEASES = {
     "0.7.0": Release(STORED / "0.7.0", STORED / "0.2.0"),
     "0.8.0": Release(STORED / "0.8.0", STORED / "0.2.0"),
     "0.9.0": Release(STORED / "0.9.0", STORED / "0.2.0"),
+    "0.10.0": Release(STORED / "0.10.0", STORED / "0.2.0"),
 }
 WITH_FILES = [name for name, release in RELEASES.items() if release.files]
 

@@ -77,7 +77,7 @@ def test_notes_still_open_whole(run):
     check_notes(json.loads(run("analyze", BUNDLE, *options).stdout)["case_notes"])
 
 
-@pytest.mark.parametrize("release", ["0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0"])
+@pytest.mark.parametrize("release", ["0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"])
 def test_a_fleet_archive_still_has_its_notes(run, tmp_path, release):
     unpack_sample(STORED / release / "fleet.tar.gz", tmp_path)
     question = "select case_notes from bundles where case_notes is not null"

@@ -1,6 +1,6 @@
 """Compare the state that the logs give with what was so: `python -m tests.properties.state [BUNDLE...]`.
 
-Without a bundle it takes the samples, and all cases of PCMKLOG_CORPUS.  docs/reference/outages.md has the method.
+Without a bundle it takes the samples, and all cases of PCMKLOG_CORPUS.  docs/contribute/comparisons.md has the method.
 """
 
 import argparse

@@ -104,7 +104,7 @@ class _Placer:
         """Yield those windows in which lines can move, some at a time so that their chunks fit into memory."""
         since, until, sources = self._spans[group]
         begins, ends = numbers * WINDOW_S - BEFORE_S, (numbers + 1) * WINDOW_S + AFTER_S
-        firsts, stops = np.searchsorted(ends, since), np.searchsorted(begins, until, "right")
+        firsts, stops = np.asarray(np.searchsorted(ends, since)), np.asarray(np.searchsorted(begins, until, "right"))
         is_covered: dict[int, np.ndarray] = defaultdict(lambda: np.zeros(len(numbers), bool))
         for chunk in np.flatnonzero(firsts < stops):
             is_covered[sources[chunk]][firsts[chunk] : stops[chunk]] = True

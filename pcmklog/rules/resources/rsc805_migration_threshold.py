@@ -104,7 +104,7 @@ def _was_just_cleared(store: Store, row: Row) -> bool:
 
 @once
 def _index_fail_counts(store: Store) -> TimeIndex:
-    rows = []
+    rows: list[Row] = []
     for change in read_history(store, f"{FAIL_COUNT}.*").changes:
         if change.ts is not None:
             place = f"{change.node} {change.name.removeprefix(FAIL_COUNT).partition('#')[0]}"

@@ -107,7 +107,9 @@ def test_a_weak_match_is_listed_only_on_request(archive, run):
     assert "--most" in usual
 
 
-@pytest.mark.parametrize("release", ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0"])
+@pytest.mark.parametrize(
+    "release", ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0", "0.10.0"]
+)
 def test_an_earlier_archive_takes_additions_and_keeps_its_rows(release, certificate, tmp_path):
     unpack_sample(STORED / release / "fleet.tar.gz", tmp_path)
     old = Archive(tmp_path / "fleet")
