@@ -169,7 +169,7 @@ FORMS: dict[str, Form] = {
     "incidents/since_success/subsystems.toml": Keys("harmless minor incidental deferred", subsystem=RECORD),
     "incidents/finding_roles.toml": Keys(
         "consequences milestones responses obstacles inferred implied coincidences daemon_ends unexplained "
-        "fencing_causes refusals lost_contact stayed_alone link_losses unusable_devices",
+        "fencing_causes refusals lost_contact stayed_alone link_losses unusable_devices dated_by_last_line",
         reactions=Names(Keys("links unless text needs_outage needs_fencing is_general")),
     ),
     "ingest/catalog/meanings.toml": Keys(subjects=WORDS, wordings=WORDS, kinds=Names(WORDS)),

@@ -80,6 +80,8 @@ def list_cause_sentences(case: IncidentContext) -> list[Prose]:
     opening: Prose = [SEPARATE_CAUSES] if is_several else []
     if isinstance(main, observed.ProgramLogged):  # the error alone hides that systemd was stopping other units
         opening = join_sentences([_describe_shutdown(case), opening])
+    if follows_fencing(case):
+        companions.append([AFTER_FENCING])
     fault = [opening, word_cause(case, main), _describe_mechanism(main), *companions]
     edits = [describe_edit(case, edit) for edit in list_cited_edits(case)]
     return drop_repeats([*describe_linked_changes(case), *edits, *_sort(before), *fault, *_sort(after)])
@@ -185,8 +187,7 @@ def write_cause(case: IncidentContext) -> Prose:
     causes = _list_worded_causes(case)
     opening: Prose = [SEPARATE_CAUSES] if causes[1:] and has_several_harms(case.report) else []
     acts = [word_cause(case, act) for act in _list_separate_acts(case)]
-    closing: Prose = [AFTER_FENCING] if follows_fencing(case) else []
-    return join_sentences([opening, *acts, *(word_cause(case, claim) for claim in causes), closing])
+    return join_sentences([opening, *acts, *(word_cause(case, claim) for claim in causes)])
 
 
 def follows_fencing(case: IncidentContext) -> bool:

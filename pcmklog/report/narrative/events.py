@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 from pcmklog.incidents.cited_events import SAME_ACT_S, CitedEvent, is_inferred
 from pcmklog.incidents.claims import concluded, observed
+from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.period import find_period, find_places
 from pcmklog.incidents.shown_events import ShownEntry
@@ -278,7 +279,7 @@ def _is_inferred(case: IncidentContext, event: CitedEvent) -> bool:
     """Return whether an event is only concluded from its line, which is of another time or belongs to a file."""
     proof = event.proofs[0]
     if isinstance(event.subject, observed.Found):  # a line of a status output states its finding
-        is_last_line = event.subject.finding.code in load_graph().node_losses  # which any program may have written
+        is_last_line = event.subject.finding.code in load_finding_roles()["dated_by_last_line"]
         return is_inferred(event.subject.finding) and (isinstance(proof, int) or is_last_line)
     if isinstance(event.subject, RankedChange):
         return False

@@ -35,6 +35,7 @@ from pcmklog.rules.engine.causes import load_graph
 from pcmklog.words import clock
 
 MAX_FAILURES, MAX_OF_DATA = 4, 2
+SHOWN_BY_OUTPUTS = "shown"  # the variant of a partition that only the status outputs of both sides show
 MAX_MESSAGES = 2  # of programs, among the contributing factors
 
 
@@ -125,10 +126,19 @@ def _describe_failure(case: IncidentContext, failure: Finding) -> Prose:
     if is_obstacle and (sentence := findings.word_lesson(failure, "cause")):
         return make_sentence(sentence)
     event, at = findings.word_lesson(failure, "event"), case.date_finding(failure)
+    if event and (times := _list_output_times(failure)):
+        return say("<event> between <first> and <last>", event=event, first=clock(times[0]), last=clock(times[1]))
     if event and at is not None:
         template = "<event> at or after <time>" if case.has_borrowed_time(failure) else "<event> at <time>"
         return say(template, event=event, time=clock(at))
     return make_sentence(event) or word_dated_title(case, failure)
+
+
+def _list_output_times(failure: Finding) -> list[float]:
+    """Return the first and the last time of a finding that compares outputs from different times; else nothing."""
+    if failure.variant != SHOWN_BY_OUTPUTS or failure.at is None or failure.until is None:
+        return []
+    return sorted((failure.at, failure.until)) if abs(failure.until - failure.at) >= 1 else []
 
 
 def word_dated_title(case: IncidentContext, failure: Finding) -> Prose:

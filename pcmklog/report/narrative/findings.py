@@ -84,13 +84,7 @@ def name_event(finding: Finding, *, has_node: bool = True) -> Prose:
 def word_timed(finding: Finding) -> Prose:
     """Return what happened as a clause with its time; nothing if the rule has no such clause."""
     clause, at = word_lesson(finding, "event"), get_time_of_effect(finding)
-    if not clause or at is None:
-        return clause
-    is_of_outputs = not any(isinstance(proof, int) for proof in finding.evidence)  # each has its own time
-    if is_of_outputs and finding.until is not None and abs(finding.until - at) >= 1:
-        first, last = sorted((at, finding.until))
-        return compose("<event> between <first> and <last>", event=clause, first=clock(first), last=clock(last))
-    return compose("<event> at <time>", event=clause, time=clock(at))
+    return compose("<event> at <time>", event=clause, time=clock(at)) if clause and at is not None else clause
 
 
 def word_event(finding: Finding) -> Prose:
