@@ -13,13 +13,13 @@ Nodes may not see each other (encryption, addresses), drop out of the cluster (t
 have quorum (votes). Corosync does not compare the files itself.
 
 ## What to do
-1. [changes: nodelist] Decide which version of the configuration file is correct, and undo any unintended edit.
-   Compare the files:
+1. [changes: nodelist] Compare the configuration file on all nodes:
    @hash-corosync-conf
+   If the files differ, decide which version of the file is correct, and undo any unintended edit.
    If only timeouts or `config_version` differ, copy the intended file to all nodes, unless it contains a node-specific
    `bindnetaddr`, `totem.nodeid` or `cman.nodename`:
    @copy-corosync-conf
-   @goal corosync-reloaded when='After such a copy'
+   @goal corosync-reloaded when='If you have copied the file to a node where Corosync is running'
 2. [reads] For an intended change of nodes or addresses, see `pcmklog explain change-nodelist`; for one of encryption,
    transport, cluster name or quorum, `pcmklog explain restart-all-nodes`.
 """

@@ -11,7 +11,7 @@ Everything that ran on the node was down until another node took it over. The fe
 data, and the node's last log lines may be missing.
 
 ## What to do
-1. [reads] Find out why <node> had to be fenced. The scheduler logs the reason:
+1. [reads] Find out why <node> had to be fenced. If the scheduler requested the fencing, it logged the reason:
    @search-detail-log pattern='will be fenced|Scheduling [Nn]ode .* for (STONITH|fencing)' on='the node that was the DC'
 2. [reads] Check the preceding minute for a lost token (MEM401), a stopped Corosync (ORD101) or a failed stop (RSC801).
 3. [reads] Check that the node has rejoined and is running its resources:
@@ -193,10 +193,24 @@ def _under_way(store: Store, episode: FencingEpisode) -> Iterator[Finding]:
         at=begun[0].ts,
         evidence=(*episode.events[:MAX_COURSE_LINES], *note.events),
         explanation=note.explanation,
-        advice=note.advice,
+        advice=note.advice or _advise_on_dlm_request(store, episode, begun[0].ts),
         confidence=0.7,
         variant=note.variant or "pending",
     )
+
+
+def _advise_on_dlm_request(store: Store, episode: FencingEpisode, at: float | None) -> str:
+    """Return the advice for a fencing operation that DLM requested and that the scheduler did not plan."""
+    if at is None or episode.select_lines(PLAN_KINDS):
+        return ""
+    nodes = dict.fromkeys(row.node or "" for row in episode.rows)
+    requests = _index_dlm_requests(store).between(nodes, at - ANSWER, at + ANSWER)
+    return get_advice("FEN601", "requested-by-dlm") if requests else ""
+
+
+@once
+def _index_dlm_requests(store: Store) -> TimeIndex:
+    return TimeIndex.with_undated(fill_in_node(store.events("dlm.fence_requested"), ""))
 
 
 def _last_request(episode: FencingEpisode) -> float | None:

@@ -10,8 +10,9 @@ Nothing that ran on the node may be started elsewhere until the node is known to
 although healthy nodes are there. With CMAN, DLM and GFS wait too.
 
 ## What to do
-1. [changes] Fix fencing for <node>. Correct the login, address, plug or permission problem that the fence agent
-   reported, or increase a timeout that is too short (`fencing-timeout`, or `stonith-timeout` before Pacemaker 3.0.2).
+1. [changes] Fix fencing for <node>. Look for the reason in the fencer's log messages. Correct any login, address, plug
+   or permission problem, or increase a timeout that is too short (`fencing-timeout`, or `stonith-timeout` before
+   Pacemaker 3.0.2).
 2. [reads] Check that the fence device responds, using its configured parameters:
    @query-fence-agent on='the node that tried it'
 3. [reads] If no device can fence <node>, see `pcmklog explain confirm-fencing`.

@@ -10,10 +10,9 @@ No resource is started or moved until the new membership has formed. A member th
 fenced, and its resources are recovered on another node.
 
 ## What to do
-1. [reads] Find out why the token timed out on the node that dropped out. Look for a crash, a pause of the host or a
-   network failure:
-   @show-links on='the node that dropped out'
-   @show-interface-counters on='the node that dropped out'
+1. [reads] Find out why the token timed out. Look for a crash, a paused host or a network failure:
+   @show-links on=each
+   @show-interface-counters on=each
 2. [changes] If all members came back and the hosts were only busy, raise `totem.token` in corosync.conf on all nodes
    above the length of the pause. If `consensus` or `SBD_DELAY_START` is set, increase that value too.
    @goal corosync-reloaded edits=totem.token when='If you have raised the timeout'

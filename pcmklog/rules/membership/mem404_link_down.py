@@ -16,7 +16,7 @@ continues, but the next failure may separate the nodes.
 1. [reads] Find out what took the link down, such as its interface, cable, switch port, a route or a firewall rule for
    its UDP port. Check which links are down:
    @show-links on=each
-2. [reads] Check the network between the nodes that lost each other: interfaces, cables, switch ports, bonds,
+2. [reads] Check the affected network path between the nodes: interfaces, cables, switch ports, bonds,
    routes and packet filters:
    @show-interface-counters on=each
    @show-interface on=each

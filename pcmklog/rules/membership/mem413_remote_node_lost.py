@@ -10,7 +10,7 @@ Services that ran on the node are recovered on another node once it has been fen
 down.
 
 ## What to do
-1. [reads] Check whether <node> was running at that time, and why it went down:
+1. [reads] Check whether <node> was running at that time. If it was not, find out why it went down:
    @list-boots
 2. [reads] Check the service on <node>:
    @show-service unit=pacemaker_remote

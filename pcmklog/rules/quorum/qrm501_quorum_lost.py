@@ -10,7 +10,7 @@ Without quorum Pacemaker stops the services on this node (by default, `no-quorum
 fences no other node. They are down until enough members are back.
 
 ## What to do
-1. [reads] Check which members are missing, why, and how many votes are needed:
+1. [reads] Check how many votes are needed, and which members or quorum devices are not voting:
    @show-quorum
 2. [reads] Find out why they are missing: a network partition (MEM402), a lost node (MEM407), a link (MEM404), or too
    many nodes shut down at once.

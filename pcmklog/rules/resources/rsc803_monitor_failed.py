@@ -13,7 +13,7 @@ The service was down or not usable until the cluster recovered it: stop and star
 monitors fail at once, suspect the node rather than the services.
 
 ## What to do
-1. [reads] Read what the service logged at that time, in its own log and in the system log:
+1. [reads] Read what the service logged before the failure was reported, in its own log and in the system log:
    @read-log
 2. If it is not clear why the check fails, run the check manually:
    @force-check

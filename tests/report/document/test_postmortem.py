@@ -61,7 +61,7 @@ def test_the_demo_has_impact_trigger_cause_fix_and_prevention():
     assert way_back.startswith("The quickest way to recover is to let shop return to web1")
     assert repair.startswith("First confirm that /etc/ssl/shop/shop-2027.pem is missing on web2")
     assert repair.index("Restore") < repair.index("`crm resource cleanup shop-web`")
-    assert incident["prevention"][0].startswith("Deploy the service's files to all nodes")
+    assert incident["prevention"][0].startswith("Make sure that every node has the files")
     assert "Not known" not in str(postmortem)
 
 

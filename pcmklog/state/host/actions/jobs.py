@@ -20,6 +20,7 @@ __all__ = ["JobRun", "read_job_runs"]
 MARGIN_S = 7200.0  # around the range, in which the begins and ends of its jobs are sought
 MARGIN_CHUNKS = 4  # of each file on either side
 ASSUMED_RUN_S = 600.0  # so long a job without a known end counts as running
+MIN_REPEAT_S = 5.0  # a unit that starts again sooner is a dependency of several other units
 CACHED_RANGES = 256
 TIMERS = Query(
     requires="unit.started | unit.stopped",
@@ -98,7 +99,9 @@ def list_unit_runs(changes: Sequence[UnitChange], timed: Container[str], *, has_
     """
     first, counts = changes[0], Counter(change.action for change in changes)
     kind: JobKind = "timer" if first.unit in timed or first.is_scheduled else "oneshot"
-    repeats = counts["starting"] > 1 and not has_booted and counts.keys() <= {"starting", "started", "deactivated"}
+    repeats = (
+        _starts_again_later(changes) and not has_booted and counts.keys() <= {"starting", "started", "deactivated"}
+    )
     is_oneshot = (counts["finished"] > 0 or repeats) and not counts["stopped"] and not first.is_base_system
     if not (kind == "timer" or is_oneshot) or first.unit.endswith((".timer", ".scope", ".slice")):
         return []
@@ -110,6 +113,11 @@ def list_unit_runs(changes: Sequence[UnitChange], timed: Container[str], *, has_
         elif runs and runs[-1].ended is None and change.action in ("started", "finished", "failed", "deactivated"):
             runs[-1] = runs[-1]._replace(ended=change.ts)
     return runs
+
+
+def _starts_again_later(changes: Sequence[UnitChange]) -> bool:
+    starts = [change.ts for change in changes if change.action == "starting"]
+    return bool(starts) and max(starts) - min(starts) >= MIN_REPEAT_S
 
 
 @once
