@@ -12,9 +12,9 @@ Feb  5 09:00:04 n1 corosync[68]:   [KNET  ] rx: host: 2 link: 1 is up
 """
 DLM_REQUEST = """\
 Feb  5 09:00:03 n1 dlm_controld[90]: 412 fence request 2 pid 95 startup time 1707123600 fence_all dlm_stonith
-Feb  5 09:00:03 n1 stonith-ng[81]:   notice: Client stonith-api.95.0a1b2c3d wants to fence (reboot) '2' with device '(any)'
+Feb  5 09:00:03 n1 stonith-ng[81]: notice: Client stonith-api.95.0a1b wants to fence (reboot) '2' with device '(any)'
 """
-TOKEN = "Feb  5 09:00:03 n1 corosync[68]:   [TOTEM ] A processor failed, forming new configuration.\n"
+RING_TIMEOUT = "Feb  5 09:00:03 n1 corosync[68]:   [TOTEM ] A processor failed, forming new configuration.\n"
 FAILED_FENCING = (
     "Feb  5 09:00:03 n1 stonith-ng[81]:    error: Operation reboot of n2 by n1 for crmd.85@n1.0a1b2c3d: Timer expired\n"
 )
@@ -33,7 +33,7 @@ Feb  5 09:00:03 n1 apache(web)[71]: ERROR: open(/srv/web/site.conf): No such fil
     [
         pytest.param(SPARE_LINK, "affected network path", "lost each other", id="spare link"),
         pytest.param(DLM_REQUEST, "why DLM requested the fencing", "scheduler", id="DLM request"),
-        pytest.param(TOKEN, "why the token timed out", "node that dropped out", id="token"),
+        pytest.param(RING_TIMEOUT, "why the token timed out", "node that dropped out", id="token"),
         pytest.param(FAILED_FENCING, "Fix fencing for n2", "fence agent reported", id="failed fencing"),
         pytest.param(DEPENDENCY, "/srv/web/site.conf", "next run", id="dependency"),
     ],
