@@ -10,7 +10,7 @@ Nothing that ran on the node may be started elsewhere until the node is known to
 although healthy nodes are there. With CMAN, DLM and GFS wait too.
 
 ## What to do
-1. [changes] Fix fencing for <node>. Look for the reason in the fencer's log messages. Correct any login, address, plug
+1. [changes] Fix fencing for <node>. First find out why the fencing operation failed. Correct any login, address, plug
    or permission problem, or increase a timeout that is too short (`fencing-timeout`, or `stonith-timeout` before
    Pacemaker 3.0.2).
 2. [reads] Check that the fence device responds, using its configured parameters:
