@@ -123,7 +123,7 @@ def split_moment(words: Sequence[str], *options: str | None, begin: int = 0) -> 
 
 def raise_no_match(names: Sequence[str]) -> NoReturn:
     """Raise the PcmklogError that says that nothing in the selection mentions the names."""
-    raise PcmklogError(f"Nothing there is about {' or '.join(names)}; `pcmklog whois` finds similar names.")
+    raise PcmklogError(f"The selection does not mention {' or '.join(names)}. `pcmklog whois` finds similar names.")
 
 
 def suggest_command(word: str) -> str:

@@ -2,7 +2,7 @@ create view causes as
 select incident, role, to_timestamp(ts) as time, node, text, reason, basis, file, line, grade
 from main.diagnosis order by n;
 
-comment on view causes is 'Why the gravest incidents happened, what was ruled out, and how to mend them';
+comment on view causes is 'Why the most severe incidents happened, what was ruled out, and how to fix them';
 comment on column causes.incident is 'The id of the incident';
 comment on column causes.role is 'trigger, cause, before (an earlier act that touched the cause), clue, worse, ruled out or fix';
 comment on column causes.time is 'When it was logged';

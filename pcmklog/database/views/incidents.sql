@@ -6,7 +6,7 @@ from main.incident;
 
 comment on view incidents is 'Findings that belong together in time and cause: the open ones first, then those with the greatest impact';
 comment on column incidents.id is 'i1, i2 ...';
-comment on column incidents.severity is 'That of its gravest finding';
+comment on column incidents.severity is 'The severity of its most severe finding';
 comment on column incidents.began is 'When it began';
 comment on column incidents.ended is 'When the last of it was over';
 comment on column incidents.seconds is 'How long it took';
