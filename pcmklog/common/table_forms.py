@@ -210,7 +210,7 @@ FORMS: dict[str, Form] = {
     ),
     "report/log_excerpt/paste.toml": Keys(
         "plain_kinds tied_lines deaths fence_agent_errors usual_warnings symptoms reactions steps shutdown_begins "
-        "shutdown_ends effects reminders plain_failures responses results",
+        "shutdown_ends effects reminders plain_failures responses results operation_ends context_output",
         sign=Keys("kind pattern min_lines"),
         shows=WORDS,
         open=Keys("begins ends text"),

@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+from datetime import datetime
+
+from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.ingest.time.years import SLACK_S, YEARLESS
+from pcmklog.parsers.timestamps.times import parse_time
 from pcmklog.store import Store, once
 
 ASSUMED_YEAR_PROOFS = ("mail", "near", "files")
@@ -13,6 +17,25 @@ def is_year_assumed(store: Store, ts: float) -> bool:
     """Return whether a time on the cluster's clock lies in logs without a proved year, and in no dated ones."""
     spans = [is_assumed for first, last, is_assumed in _list_spans(store) if first - SLACK_S <= ts <= last + SLACK_S]
     return bool(spans) and all(spans)
+
+
+@once
+def is_date_assumed(store: Store) -> bool:
+    """Return whether the lines of an excerpt have times of day, but none of them has a date."""
+    if not is_excerpt(store):
+        return False
+    logs = (row for row in store.sources if row.first_ts is not None and row.same_as is None)
+    lines = (text for row in logs for text in store.raw_lines(row.id, 1, row.lines))
+    times = [time for text in lines if (time := parse_time(text.encode(errors="replace")))]
+    return bool(times) and not any(time.month for time in times)
+
+
+def format_command_date(store: Store, ts: float | None, shown: datetime) -> str:
+    """Return the date that a node's clock has `shown`, with a placeholder for the part that is only assumed."""
+    if is_date_assumed(store):
+        return "<date>"
+    is_assumed = ts is not None and is_year_assumed(store, ts)
+    return f"{'<year>' if is_assumed else shown.year}-{shown:%m-%d}"
 
 
 def is_year_of_node_assumed(store: Store, node: str) -> bool | None:

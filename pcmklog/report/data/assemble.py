@@ -132,7 +132,9 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         is_answered=bool(incidents) and all(one.is_answered for one in incidents),
     )
     answers = (answer for case in doings["questions"] for answer in case["answers"])
-    asked = expand_requests(store, lacking, answers, [node["name"] for node in nodes])
+    asked = expand_requests(
+        store, lacking, answers, _select_affected([node["name"] for node in nodes], parts, incidents)
+    )
     faults = map_faults(list_sequences(store), findings)
     narratives = _map_narratives(_map_stores(store, parts), incidents)
     result: Section = {
@@ -262,6 +264,13 @@ def _reword_without_applications(
 
 def _map_stores(store: Store, parts: Sequence[Cluster]) -> dict[str | None, Store]:
     return {part.name: part.store for part in parts} or {None: store}
+
+
+def _select_affected(names: Sequence[str], parts: Sequence[Cluster], incidents: Sequence[IncidentReport]) -> list[str]:
+    """Return the nodes without those of the clusters that have no incident, unless no cluster has one."""
+    affected = {report.cluster for report in incidents}
+    spared = {node for part in parts if affected and part.name not in affected for node in part.nodes}
+    return [name for name in names if name not in spared]
 
 
 def _describe_down(stores: Sequence[Store], incidents: Sequence[IncidentReport]) -> list[Entry]:

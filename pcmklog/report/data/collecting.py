@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple
 
-from pcmklog.ingest.time.assumptions import are_zones_known, is_year_assumed
+from pcmklog.ingest.time.assumptions import are_zones_known, format_command_date, is_year_assumed
 from pcmklog.ingest.time.local_time import LocalTimes
 from pcmklog.rules.advice.arguments import is_valid
 from pcmklog.rules.advice.environment import Environment, detect_environment
@@ -119,5 +119,5 @@ def _format_node_times(store: Store, requests: Sequence[Request]) -> dict[tuple[
             shown[end, at] = f"$(date -d '{utc:%F %T} UTC' '+%F %T')"
         else:
             face = max(there) if is_apart and end == "until" else min(there)
-            shown[end, at] = f"{'<year>' if is_assumed else face.year}-{face:%m-%d %T}"
+            shown[end, at] = f"{format_command_date(store, at, face)} {face:%T}"
     return shown

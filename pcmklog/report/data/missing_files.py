@@ -22,6 +22,7 @@ from pcmklog.state.membership.tenures import is_outside_tenure
 from pcmklog.state.nodes.remote_hosts import map_remote_hosts
 from pcmklog.state.questions.answers import LEAD_S, TRAIL_S, CommandRequest, LogRequest, Request
 from pcmklog.state.sequences.coverage import find_coverage
+from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Query, Store
 from pcmklog.words import clock, day, listing, local, natural
 
@@ -149,7 +150,7 @@ def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[MissingInput]:
     ]
     if not times and (extent := find_coverage(store).find_extent()):
         times = [max(extent[0], extent[1] - WEEK), extent[1]]
-    span = (min(times) - LEAD_S, max(times) + TRAIL_S) if times else ()
+    span = _span_times(store, times)
     if missing := [name for name in mute if name not in quiet and name not in find_node_aliases(store)]:
         names = listing(f"node {name}" if name.isdigit() else name for name in missing)
         why = "what happened on these nodes is known only from the other nodes' logs"
@@ -159,6 +160,14 @@ def _nodes(store: Store, findings: Sequence[Finding]) -> Iterator[MissingInput]:
         yield MissingInput(
             "cluster logs", f"the cluster logs of {listing(quiet)}", why, LogRequest(tuple(quiet), *span)
         )
+
+
+def _span_times(store: Store, times: Sequence[float]) -> tuple[float, float] | tuple[()]:
+    """Return the period of the logs to request.  An excerpt without other times gets the week before its status."""
+    if times:
+        return min(times) - LEAD_S, max(times) + TRAIL_S
+    shown = [fact.at for fact in list_status_facts(store) if fact.at is not None] if is_excerpt(store) else []
+    return (max(shown) - WEEK, max(shown) + TRAIL_S) if shown else ()
 
 
 def _format_day(store: Store, ts: float) -> str:

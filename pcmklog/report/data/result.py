@@ -22,7 +22,7 @@ NO_KNOWN_FAULT = "No known fault found"
 NO_SERIOUS_FAULT = "No serious fault found"
 TOO_FEW_LINES = "These few lines show no known fault, and cannot rule one out"
 WITHOUT_LOGS = "This input shows no known fault, and cannot rule one out"
-HARMLESS = "The warnings and errors in these lines are harmless"
+HARMLESS = "The messages that look alarming in these lines are harmless"
 FAILURES = {
     "crash": "These lines show a crash with an unknown cause",
     "backtrace": "These lines show the backtrace of a process that crashed or hung for an unknown reason",

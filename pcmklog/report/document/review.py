@@ -125,8 +125,7 @@ def _write_remarks_and_doubts(writer: Writer) -> list[Block]:
 def _write_closing(writer: Writer, *, has_requests: bool, has_nodes: bool = True) -> Iterator[Block]:
     yield from _write_remarks_and_doubts(writer)
     if has_requests:
-        yield from write_requests(writer)
-        yield from background.write_needed(writer)
+        yield from write_requests(writer, background.list_needed(writer))
     if writer.reader == "engineer":
         minor = [note for note in writer.postmortem["notes"] if note["severity"] == "info"]
         yield from background.write_notes(writer, headings.ALSO_NOTED, select_new_notes(writer, minor))

@@ -18,7 +18,6 @@ from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.document import review
 from pcmklog.report.facts import Report
 from pcmklog.report.log_excerpt import excerpt
-from pcmklog.report.log_excerpt.paste_wording import asks_for_logs
 from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.keys.scope import list_log_limits
 from pcmklog.report.narrative.keys.types import make_entry
@@ -84,10 +83,10 @@ def build_summary(report: Report, *, details: bool = False) -> Document:
 
 def _close(writer: Writer, result: Text) -> list[Block]:
     """Return the end of the summary.  That of an excerpt is the command that collects what is missing."""
+    needed = background.list_needed(writer)
     if not excerpt.is_pasted(writer):
-        return [*excerpt.write_short_log(writer), *guidance.repeat_result(result)]
-    requests, needed = excerpt.write_requests(writer), background.write_needed(writer)
-    return [*requests, *needed] if asks_for_logs(writer.report) else [*needed, *requests]
+        return [*excerpt.write_short_log(writer, needed), *guidance.repeat_result(result)]
+    return excerpt.write_requests(writer, needed)
 
 
 def _write_short_input(writer: Writer, accounts: Sequence[Account], *, details: bool) -> Iterator[Block]:
@@ -208,7 +207,7 @@ def _write_background(writer: Writer, accounts: Sequence[Account], *, details: b
         yield from background.write_line_meanings(writer)
     has_open_cause = not all(account.is_established for account in accounts)
     is_needed = details or lacks.lacks_logs(report) or has_open_cause
-    if is_needed and not excerpt.is_pasted(writer):
+    if is_needed and not excerpt.ends_with_requests(writer):
         yield from background.write_needed(writer)
     gaps = {key for key, finding in writer.findings.items() if facts.is_log_gap(finding)}
     notes = [note for note in postmortem["notes"] if details or note["severity"] != "info" or note["finding"] in gaps]

@@ -19,6 +19,7 @@ from pcmklog.report.blocks.model import (
 )
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.log_excerpt import paste_wording
+from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.keys.types import LineAccount, Note, PasteLine, find_line_account
 from pcmklog.report.narrative.lengths import spell_duration
 from pcmklog.report.notes.authored import is_replaced
@@ -50,14 +51,23 @@ def is_listed_excerpt(writer: Writer) -> bool:
     return has_account(writer) and facts.is_excerpt(writer.report)
 
 
-def write_short_log(writer: Writer) -> list[Block]:
+def ends_with_requests(writer: Writer) -> bool:
+    """Return whether the summary ends with what to ask for, which then includes the data that is still needed."""
+    if is_pasted(writer):
+        return True
+    if not (has_account(writer) and writer.postmortem["incidents"]):
+        return False
+    return not (_is_concluded(writer) or paste_wording.asks_for_logs(writer.report))
+
+
+def write_short_log(writer: Writer, needed: Sequence[Block]) -> list[Block]:
     """Return the account of a short input that is no excerpt, and the command for more logs if none is given."""
     account = writer.postmortem.get("line_account")
     if account is None:
         return []
     blocks = _write_lines(writer, account)
-    if writer.postmortem["incidents"] and not (_is_concluded(writer) or paste_wording.asks_for_logs(writer.report)):
-        blocks += make_section(REQUESTS_HEADING, _write_collection(writer, account))
+    if ends_with_requests(writer):
+        blocks += make_section(REQUESTS_HEADING, [*needed, *_write_collection(writer, account)])
     return blocks
 
 
@@ -79,15 +89,15 @@ def write_account(writer: Writer) -> Iterator[Block]:
         yield from make_section("What these lines cannot show", list_texts(limits))
 
 
-def write_requests(writer: Writer) -> list[Block]:
-    """Return what to ask for, with the command that collects it unless the report has a more exact one."""
+def write_requests(writer: Writer, needed: Sequence[Block] = ()) -> list[Block]:
+    """Return one section with what to ask for and what is still `needed`.  It ends with the command for the logs."""
     paste = writer.postmortem.get("paste")
     if paste is None or _is_concluded(writer):
-        return []
+        return make_section(headings.STILL_NEEDED, [*needed])
     blocks = list_texts(_write_item(writer, text) for text in paste_wording.list_requests(writer.report, paste))
-    if not paste_wording.asks_for_logs(writer.report):
-        blocks += _write_collection(writer, paste)
-    return make_section(REQUESTS_HEADING, blocks)
+    if paste_wording.asks_for_logs(writer.report):
+        return make_section(REQUESTS_HEADING, [*blocks, *needed])
+    return make_section(REQUESTS_HEADING, [*needed, *blocks, *_write_collection(writer, paste)])
 
 
 def _write_collection(writer: Writer, account: LineAccount) -> list[Block]:
@@ -146,13 +156,14 @@ def _write_lines(writer: Writer, account: LineAccount) -> list[Block]:
 def _explain_lines(writer: Writer, account: LineAccount) -> Iterator[list[Block]]:
     explained = {""}
     has_several_files = len({row["evidence"]["file"] for row in account["quoted"]}) > 1
+    no_lines = "This file has no lines" if has_several_files else "There are no lines"
     file = None
     for row in account["quoted"]:
         if has_several_files and row["evidence"]["file"] != file:
             file = row["evidence"]["file"]
             yield make_paragraphs([Piece("From "), Piece(wording.flatten_text(file), "name"), Piece(":")], tone="quiet")
         elif row["pause_s"]:
-            yield make_paragraphs(plain(f"There are no lines for {spell_duration(row['pause_s'])}."), tone="quiet")
+            yield make_paragraphs(plain(f"{no_lines} for {spell_duration(row['pause_s'])}."), tone="quiet")
         meaning = [] if row["meaning"] in explained else writer.read_markup(row["meaning"])
         explained.add(row["meaning"])
         labels = plain(paste_wording.format_repeats(row)), plain(paste_wording.format_marks(row))

@@ -24,6 +24,9 @@ def select_shown(lines: Sequence[ExcerptLine], cited: Collection[Proof] | None =
     omitted = {*_find_omitted(lines)}
     if cited is not None:
         omitted.update(line for line in lines if _is_routine_detail(line) and line.record.proof not in cited)
+        last = next((line for line in reversed(lines) if line.record.ts is not None), None)
+        if last is not None:
+            omitted.discard(last)  # it shows how long the log continues
     return [line for line in lines if line not in omitted] or [*lines]
 
 

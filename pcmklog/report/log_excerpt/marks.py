@@ -168,7 +168,9 @@ def choose_gravest(store: Store, lines: Sequence[ExcerptLine], reports: Sequence
             *_weigh_line(line, is_root=line.record.proof in roots, is_of_failed_unit=line.owner in failed_units),
         )
 
-    gravest = max(_list_candidates(lines), key=weigh, default=None)
+    others = {report.incident.id for report in reports[1:]}
+    own = [line for line in lines if not (line.answer and line.answer.owner in others) or line.record.proof in causes]
+    gravest = max(_list_candidates(own), key=weigh, default=None)
     return gravest if gravest and any(weigh(gravest)) else None
 
 
@@ -181,8 +183,10 @@ def _list_candidates(lines: Sequence[ExcerptLine]) -> list[ExcerptLine]:
 
 
 def _is_context(line: ExcerptLine) -> bool:
-    """Return whether a finding can cite a logged line only for its time, such as the last line before a crash."""
-    if not line.is_logged or line.is_trouble or line.of_agent is not None or line.verdict == "known":
+    """Return whether a finding can cite a line only for context, such as the last line before a crash."""
+    if not line.is_logged:
+        return compile_patterns("context_output").search(line.message) is not None
+    if line.is_trouble or line.of_agent is not None or line.verdict == "known":
         return False
     return line.event is None or _is_step(line)
 

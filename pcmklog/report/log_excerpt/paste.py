@@ -17,7 +17,12 @@ from pcmklog.report.log_excerpt.lines import ExcerptAnalysis, describe_answer
 from pcmklog.report.log_excerpt.marks import choose_gravest, mark_lines
 from pcmklog.report.log_excerpt.numbers import describe_numbers
 from pcmklog.report.log_excerpt.outcome import Outcome, judge_excerpt
-from pcmklog.report.log_excerpt.paste_facts import list_status_statements, summarize_events, summarize_status
+from pcmklog.report.log_excerpt.paste_facts import (
+    list_status_statements,
+    name_operation,
+    summarize_events,
+    summarize_status,
+)
 from pcmklog.report.log_excerpt.paste_implications import describe_effect, list_implications
 from pcmklog.report.log_excerpt.reading import (
     ExcerptLine,
@@ -31,11 +36,14 @@ from pcmklog.rules.engine.patterns import ERROR_LEVELS
 from pcmklog.rules.known.lines import resolve_proof
 from pcmklog.state.placement.history import map_oversized_cibs
 from pcmklog.state.questions.answers import TRAIL_S
+from pcmklog.state.status.status_facts import list_status_facts
 from pcmklog.store import Store
 from pcmklog.words import NOBODY, format_iso
 
 MIN_PAUSE_S = 60.0
+UNFINISHED_STOP = "Pacemaker requested this stop. The input ends without a result for it."
 LEAD_S = 3600.0  # before the first line, from which logs are requested
+SAME_PERIOD_S = 31 * 86400.0  # from the key line, within which logs are requested
 
 
 def account_for_lines(store: Store, analysis: ExcerptAnalysis) -> LineAccount | None:
@@ -51,7 +59,7 @@ def account_for_lines(store: Store, analysis: ExcerptAnalysis) -> LineAccount | 
     return {
         "quoted": [*_build_rows(store, shown, mark_lines(store, lines, analysis.reports, ()), gravest, pasted)],
         "left_out": len(pasted) - len(shown),
-        "collect": _request_logs(store, pasted),
+        "collect": _request_logs(store, pasted, gravest),
     }
 
 
@@ -81,7 +89,7 @@ def explain_paste(store: Store, analysis: ExcerptAnalysis, may_quote: LineFilter
         "status": status,
         "implies": implies,
         "ask_for": requests,
-        "collect": _request_logs(store, pasted),
+        "collect": _request_logs(store, pasted, gravest),
         "cannot_show": [*_list_open_questions(lines, has_status=bool(status))],
         "step": _write_step(gravest) if is_service_alone or not analysis.reports else "",
         "service": service,
@@ -120,8 +128,20 @@ def _serialize_outcome(store: Store, outcome: Outcome, may_quote: LineFilter) ->
     return {"kind": outcome.kind, "quote": f"{program}: {line.message}" if program and is_named else line.message}
 
 
-def _request_logs(store: Store, lines: Sequence[ExcerptLine]) -> CollectionRequest | None:
+def _list_relevant_times(store: Store, lines: Sequence[ExcerptLine], gravest: ExcerptLine | None) -> list[float]:
+    """Return the times of the log lines, or else of the status output, except those of another period."""
     times = [line.record.ts for line in lines if line.record.ts is not None]
+    times = times or [fact.at for fact in list_status_facts(store) if fact.at is not None]
+    if not times:
+        return []
+    centre = max(times)
+    if gravest and gravest.record.ts is not None and gravest.kind != "clock.stepped":
+        centre = gravest.record.ts
+    return [at for at in times if abs(at - centre) <= SAME_PERIOD_S]
+
+
+def _request_logs(store: Store, lines: Sequence[ExcerptLine], gravest: ExcerptLine | None) -> CollectionRequest | None:
+    times = _list_relevant_times(store, lines, gravest)
     step = request_all_logs(store, min(times) - LEAD_S, max(times) + TRAIL_S) if times else request_all_logs(store)
     if step is None:
         return None
@@ -136,29 +156,54 @@ def _build_rows(
     pasted: Sequence[ExcerptLine],
 ) -> Iterator[PasteLine]:
     has_failure = "first-failure" in marks.values()
-    times = sorted(line.record.ts for line in pasted if line.record.ts is not None)
-    previous: float | None = None  # the time of the latest line so far, unless a line without a time followed
+    times = _map_times_by_file(pasted)
+    unfinished = _find_unfinished_stop(pasted)
+    previous: ExcerptLine | None = None
     for group in fold_repeats(lines):
         first, last = group[0], group[-1]
         group_marks = [marks.get(line, "") for line in group]
+        meaning = _describe(first, is_aside=has_failure or gravest is not None)
         yield {
             "evidence": store.evidences([first.place], first.record.node)[0][0]._asdict(),
             "node": None if first.record.node == NOBODY else first.record.node,
             "at": format_iso(first.record.ts),
             "until": format_iso(last.record.ts),
             "count": len(group),
-            "pause_s": _measure_pause(previous, first, times),
-            "meaning": _describe(first, is_aside=has_failure or gravest is not None),
+            "pause_s": _measure_pause(previous, first, times.get(first.place.source, [])),
+            "meaning": UNFINISHED_STOP if unfinished in group else meaning,
             "mark": "first-failure" if "first-failure" in group_marks else group_marks[0],
             "is_gravest": gravest in group,
             "is_apart": first.is_apart,
         }
-        until = last.record.ts
-        previous = None if until is None else max(until, previous or until)
+        previous = last
 
 
-def _measure_pause(since: float | None, line: ExcerptLine, times: Sequence[float]) -> int:
-    """Return the time without any line before this one; 0 if it is short, or if the clock was set."""
+def _map_times_by_file(lines: Sequence[ExcerptLine]) -> dict[int, list[float]]:
+    times: dict[int, list[float]] = {}
+    for line in lines:
+        if line.record.ts is not None:
+            times.setdefault(line.place.source, []).append(line.record.ts)
+    return {source: sorted(own) for source, own in times.items()}
+
+
+def _find_unfinished_stop(lines: Sequence[ExcerptLine]) -> ExcerptLine | None:
+    """Return the last request for an operation, if it is a local stop and no line has the result of a stop."""
+    request = next((line for line in reversed(lines) if line.kind == "resource.action_sent"), None)
+    if request is None or request.event is None:
+        return None
+    resource, task, node = name_operation(request.event)
+    if task != "stop" or node != request.record.node:
+        return None
+    results = (line.event for line in lines if compile_patterns("operation_ends").fullmatch(line.kind))
+    has_result = any(name_operation(event)[:2] == (resource, task) for event in results if event)
+    return None if has_result else request
+
+
+def _measure_pause(previous: ExcerptLine | None, line: ExcerptLine, times: Sequence[float]) -> int:
+    """Return the gap between two adjacent lines of a file; 0 if it is short, or if the clock was set."""
+    if previous is None or previous.place.source != line.place.source:
+        return 0
+    since = previous.record.ts
     if since is None or line.record.ts is None or line.kind == "clock.stepped":
         return 0
     if bisect_right(times, since) < bisect_left(times, line.record.ts):  # a line from that time is somewhere else
@@ -187,7 +232,7 @@ def _describe_service_line(line: ExcerptLine) -> str:
     if cause := describe_cause(agent):
         return cause
     if agent.meaning.means == "symptom" and (line.service or line.record.level in ERROR_LEVELS):
-        return "This line reports a failure, but not its reason."
+        return "The program reports a problem here. The underlying cause may be in other lines."
     if agent.meaning.means == "noise" and line.service:
         return "This line says nothing about a failure."
     return ""
@@ -205,7 +250,9 @@ def _list_open_questions(lines: Sequence[ExcerptLine], *, has_status: bool) -> I
 
 
 def _list_open_ends(lines: Sequence[ExcerptLine]) -> Iterator[str]:
+    is_order_known = len({line.place.source for line in lines if line.event and line.record.ts is None}) <= 1
     for entry in packaged.table(__package__, "paste.toml")["open"]:
         kinds = [line.kind for line in lines if re.fullmatch(f"{entry['begins']}|{entry['ends']}", line.kind)]
-        if kinds and re.fullmatch(entry["begins"], kinds[-1]):
+        last_kinds = kinds[-1:] if is_order_known else kinds
+        if kinds and all(re.fullmatch(entry["begins"], kind) for kind in last_kinds):
             yield entry["text"]

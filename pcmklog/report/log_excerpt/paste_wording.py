@@ -13,13 +13,13 @@ UNSET_ARGUMENTS = re.compile(r"(?: \w+=None\b)+")  # Ansible logs dozens, which 
 REQUEST = "the logs, the status and the configuration of all nodes"
 LOG_LACKS = ("logs", "cluster logs", "rotated logs", "common time")
 IMPLIES_HEADING = "What the lines imply"
-MARKS = {"first-failure": "first failure", "consequence": "consequence", "harmless": "harmless"}
+MARKS = {"first-failure": "first failure in these lines", "consequence": "consequence", "harmless": "harmless"}
 
 
 def format_title(account: LineAccount) -> str:
     """Return the heading of the quoted lines."""
     if account["left_out"]:
-        return f"The lines; {wording.format_count(account['left_out'], 'routine line')} left out"
+        return f"The lines; {wording.format_count(account['left_out'], 'other line')} left out"
     return "The lines"
 
 
@@ -28,7 +28,7 @@ def format_marks(row: PasteLine) -> str:
     labels = [MARKS[row["mark"]]] if row["mark"] else []
     if row["is_gravest"] and row["mark"] != "first-failure":
         labels.append("key line")
-    if row["is_apart"]:
+    if row["is_apart"] and row["at"]:  # a line without a time may be a heading
         labels.append("other program")
     return f"[{', '.join(labels)}]" if labels else ""
 
@@ -42,11 +42,12 @@ def format_line(row: PasteLine) -> str:
 
 
 def format_repeats(row: PasteLine) -> str:
-    """Return how often a line was logged, and within which period; empty if it was logged once."""
+    """Return how many lines are folded into this one, and their period.  Their processes and numbers may differ."""
     if row["count"] == 1:
         return ""
     seconds = round(abs(wording.measure_seconds(row["at"], row["until"]) or 0.0))
-    return f"({row['count']} times in {spell_duration(seconds)})" if seconds else f"({row['count']} times)"
+    others = wording.format_count(row["count"] - 1, "similar line")
+    return f"(and {others} in {spell_duration(seconds)})" if seconds else f"(and {others})"
 
 
 def list_requests(report: Report, paste: Paste) -> list[str]:

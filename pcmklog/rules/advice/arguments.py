@@ -14,7 +14,7 @@ from datetime import UTC, datetime
 from functools import cached_property
 from typing import NamedTuple
 
-from pcmklog.ingest.time.assumptions import is_year_assumed
+from pcmklog.ingest.time.assumptions import format_command_date
 from pcmklog.ingest.time.local_time import LocalTimes, make_zone
 from pcmklog.model import Event, Finding
 from pcmklog.parsers.resource_names import parse_operation_key
@@ -29,7 +29,7 @@ from pcmklog.words import NOBODY
 
 NAME = r"[\w/][\w./:-]*"
 PATH = r"/(?:[\w./:@+,=%~ ()'#-]|[^\x00-\xa0])*"
-TIME = r"(?:\d{4}|<year>)-\d\d-\d\d \d\d:\d\d:\d\d|\$\(date -d '[\w :-]+' '\+%F %T'\)"
+TIME = r"(?:(?:\d{4}|<year>)-\d\d-\d\d|<date>) \d\d:\d\d:\d\d|\$\(date -d '[\w :-]+' '\+%F %T'\)"
 SERVICE_TYPE = re.compile(r"^(?:service|vm):")  # rgmanager puts it before the name
 INSTANCE = re.compile(r":\d+$")
 GUEST = re.compile(r"(?:vm|ct):(\d+)")
@@ -147,8 +147,8 @@ class Arguments:
     def format_time(self, seconds: float) -> list[str]:
         """Return such a time as journalctl takes it, to the minute; a year that was guessed stays a placeholder."""
         moment = self.node_time(seconds)
-        guessed = (at := self._choose_time(seconds)) is not None and is_year_assumed(self.store, at)
-        return [f"{'<year>' if guessed else moment.year}-{moment:%m-%d %H:%M}:00"] if moment else []
+        at = self._choose_time(seconds)
+        return [f"{format_command_date(self.store, at, moment)} {moment:%H:%M}:00"] if moment else []
 
 
 def is_valid(name: str, value: str) -> bool:

@@ -263,7 +263,7 @@ def _quote_output(group: list[DeviceError]) -> Finding:
     lead, quote = f"On {first.node}, {first.what} wrote to stderr at {clock(first.ts)}", first.why.rstrip(".!")
     return Finding(
         first.node,
-        f"{lead}, which in itself is not a failure: {quote}.",
+        f"{lead}, which alone does not show whether the operation failed: {quote}.",
         at=first.ts,
         until=last.ts if last.ts != first.ts else None,
         evidence=tuple(one.event for one in group[:MAX_COURSE_LINES]),

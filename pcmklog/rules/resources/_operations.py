@@ -222,7 +222,7 @@ def quote_bare_output(store: Store, tasks: Collection[str]) -> Iterator[Finding]
         quote = _short(row.text)
         yield Finding(
             row.node,
-            f"{lead}, which in itself is not a failure: {quote}.",
+            f"{lead}, which alone does not show whether the operation failed: {quote}.",
             at=row.ts,
             evidence=tuple(event for event in (row.id, row.sent) if event is not None),
             explanation=ONLY_OUTPUT,

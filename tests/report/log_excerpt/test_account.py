@@ -97,7 +97,7 @@ def test_lines_without_a_header_keep_their_place_and_get_no_time(paste, view):
 def test_the_page_has_the_marks_and_the_lines_stay_text(tmp_path):
     (tmp_path / "paste.txt").write_text(log(FAILED_START) + "no signature <b>here</b>\n")
     page = render(analyze([tmp_path / "paste.txt"], jobs=1), "html")
-    assert "[first failure]" in page
+    assert "[first failure in these lines]" in page
     assert "no signature &lt;b&gt;here" in page
     assert "<b>here</b>" not in page
 

@@ -74,7 +74,7 @@ def test_a_longer_input_gets_an_account_and_keeps_its_timeline(examine):
     account, summary = report["postmortem"]["line_account"], read_summary(report)
     assert "paste" not in report["postmortem"]
     assert (account["left_out"], len(account["quoted"])) == (70, 5)
-    assert [text for text in (disk, "70 routine lines left out", "Timeline", "crm_report") if text not in summary] == []
+    assert [text for text in (disk, "70 other lines left out", "Timeline", "crm_report") if text not in summary] == []
 
 
 def test_the_account_of_a_longer_input_does_not_decide_its_result_and_can_hide_applications(examine):

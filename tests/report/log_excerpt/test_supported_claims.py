@@ -84,7 +84,7 @@ def test_a_line_without_a_timestamp_gets_no_time_and_interrupts_a_pause(examine)
 
 def test_a_line_that_was_pasted_further_down_interrupts_a_pause(examine):
     report = examine(log((0, IDLE), (100, STOPPING), (50, CHECK_TIMED_OUT), (170, IDLE)))
-    assert [row["pause_s"] for row in report["postmortem"]["paste"]["quoted"]] == [0, 0, 0, 70]
+    assert [row["pause_s"] for row in report["postmortem"]["paste"]["quoted"]] == [0, 0, 0, 0]
 
 
 def test_times_without_a_zone_are_not_called_utc(examine):

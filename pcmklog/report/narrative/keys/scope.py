@@ -118,8 +118,9 @@ def _describe_limits(report: Report) -> list[str]:
     if not (usual := list_usual_limits(report)):
         return []
     first, last = facts.get_section(report, "bundle")["span"]
+    known_date = first if describe_assumed_year(report) else None  # omitting the date avoids an assumed year
     short = [
-        f"The logs of {node['name']} cover only {wording.format_short_range(*span)}."
+        f"The logs of {node['name']} cover only {wording.format_short_range(span[0], span[1], known_date)}."
         for node in facts.get_rows(report, "nodes")
         if all(span := node.get("span") or [None])
         and max(
