@@ -168,10 +168,23 @@ def choose_gravest(store: Store, lines: Sequence[ExcerptLine], reports: Sequence
             *_weigh_line(line, is_root=line.record.proof in roots, is_of_failed_unit=line.owner in failed_units),
         )
 
-    others = {report.incident.id for report in reports[1:]}
-    own = [line for line in lines if not (line.answer and line.answer.owner in others) or line.record.proof in causes]
-    gravest = max(_list_candidates(own), key=weigh, default=None)
+    gravest = max(_list_candidates(_omit_other_incidents(lines, reports, causes)), key=weigh, default=None)
     return gravest if gravest and any(weigh(gravest)) else None
+
+
+def _omit_other_incidents(
+    lines: Sequence[ExcerptLine], reports: Sequence[IncidentReport], causes: Collection[Proof]
+) -> list[ExcerptLine]:
+    """Return the lines that can be about the first incident, which has the given `causes`."""
+    others = {report.incident.id for report in reports[1:]}
+    other_roots = {proof for report in reports[1:] for proof in report.root.evidence}
+
+    def is_of_other(line: ExcerptLine) -> bool:
+        if line.record.proof in other_roots:
+            return line.record.proof not in reports[0].root.evidence
+        return line.answer is not None and line.answer.owner in others and line.record.proof not in causes
+
+    return [line for line in lines if not is_of_other(line)]
 
 
 def _list_candidates(lines: Sequence[ExcerptLine]) -> list[ExcerptLine]:

@@ -9,7 +9,8 @@ pytestmark = pytest.mark.slow
 TIMED_OUT = "crmd[44]: error: Operation till_monitor_3000: Timed Out (node=oak, call=8, timeout=9000ms)"
 STOP = "crmd[44]: notice: Initiating stop operation till_stop_0 locally on oak"
 DETAIL = "crmd[44]: debug: Current load is 0.{}"
-TRACEBACK = "stonith-ng[41]: warning: fence_pdu[70] stderr: [ Traceback (most recent call last): ]"
+STDERR = "stonith-ng[41]: warning: fence_pdu[70] stderr: [ {} ]"
+TRACEBACK = "Traceback (most recent call last):", "socket.error: (110, 'Connection timed out')"
 LOST = "{}: crit: Lost connection to cluster layer, shutting down"
 UNDATED = "09:15:0{0} oak pacemaker-controld  [44] (throttle_check_thresholds)  notice: High CPU load detected: 7.{0}\n"
 FAILED = """\
@@ -25,7 +26,7 @@ def log(*lines):
 CASES = {
     "no date": ("".join(map(UNDATED.format, range(4))), '--from "<date> 08:15:00"', "<year>"),
     "dated status": (FAILED, '--from "2020-06-02 ', "7 days ago"),
-    "traceback": (log(TRACEBACK), "wrote to stderr", "not a failure"),
+    "traceback": (log(*map(STDERR.format, TRACEBACK)), "wrote to stderr", "not a failure"),
     "one list of requests": (log(TIMED_OUT), "What to ask for - The output of the agent", "Still needed"),
     "unfinished stop": (log(TIMED_OUT, STOP, *map(DETAIL.format, range(70))), "ends without a result", "is 0.68"),
     "last line": (log(TIMED_OUT, *map(DETAIL.format, range(70))), "load is 0.69", "ends without a result"),
