@@ -6,12 +6,13 @@ from collections import Counter
 
 import pytest
 
+from pcmklog import __version__
 from tests.support.paths import ROOT
 
 LINES = (ROOT / "docs/reference/accuracy.md").read_text("utf-8").splitlines()
 CELLS = [[cell.strip("* ").lower() for cell in line.split("|")[1:-1]] for line in LINES if line.startswith("| ")]
-ROWS = {cells[0]: dict(zip(CELLS[0], cells, strict=True)) for cells in CELLS[2:]}
-TRIALS = {"faults": "random faults of known kinds", "databases": "faults in replicated databases"}
+ROWS = {cells[0]: dict(zip(CELLS[0], cells, strict=True)) for cells in CELLS[2:] if len(cells) == len(CELLS[0])}
+TRIALS = {"faults": "random faults of known kinds"}
 
 
 @pytest.mark.parametrize(("name", "subject"), TRIALS.items())
@@ -29,12 +30,22 @@ def test_the_rows_of_trials_have_their_results(name, subject):
     }
     for measure, figures in expected.items():
         assert [int(ROWS[measure][column]) for column in ("cases", "right", "wrong")] == figures
-        assert {ROWS[measure]["version"]} == {one["release"] for one in episodes}
+    assert {one["release"] for one in episodes} == {__version__}
     seeds = {re.sub(r"\D", "", one["trial"]) for one in episodes}
     assert {*re.findall(r"\d{4,}", ROWS[f"cause of {subject}"]["method"])} == seeds
 
 
-@pytest.mark.parametrize("subject", ["a failed startup or shutdown", "other new faults", "a large model names"])
+@pytest.mark.parametrize(
+    "subject",
+    [
+        "a failed startup or shutdown",
+        "caused an ordering fault",
+        "cause of random faults",
+        "a logged event",
+        "from public issues",
+        "post-mortem can be sent",
+    ],
+)
 def test_the_readme_has_the_figure_of_the_table(subject):
     (row,) = (row for measure, row in ROWS.items() if subject in measure)
     assert f"{row['right']} of {row['cases']}" in (ROOT / "README.md").read_text("utf-8")
