@@ -10,6 +10,3 @@ update source set
 from source s left join node_zone z on z.node = s.node left join zone_end x on x.source = s.id
   left join clock c on c.node = s.node
 where s.id = source.id and s.first_local is not null;
-
--- A file may have its newest line first.
-update source set first_ts = last_ts, last_ts = first_ts where last_ts < first_ts;

@@ -123,6 +123,8 @@ def align_clocks(store: Store, given: Mapping[str, float] = MappingProxyType({})
     store.script("aligned")
     if models:
         store.script("shifted")
+    # A file may have its newest line first.  That shows only after the jumps of its clock have been corrected.
+    store.execute("update source set first_ts = last_ts, last_ts = first_ts where last_ts < first_ts")
     if store.one("select 1 from witness where rank > 1 limit 1"):
         store.script("within")
     fixed = sorted(clocks, key=lambda c: (c.node != reference, c.node not in given, -c.anchors, c.node))

@@ -106,3 +106,11 @@ def test_lines_that_are_no_events_follow_a_change_of_daylight_saving(tmp_path, s
     found = list(read_raw_lines(store, 0, 2e9))
     assert [line.ts % 86400 // 60 for line in found] == minutes
     assert [line.line for line in read_raw_lines(store, found[2].ts - 1, found[2].ts + 1)] == [3]
+
+
+def test_a_log_keeps_its_time_range_if_its_clock_was_set_back_to_before_its_first_line(tmp_path):
+    peer = log("a", [(at + 1000, ring(number)) for at, number in [(10, 5), (20, 9), (300, "d"), (320, 11)]])
+    before = [(1010, ring(5)), (1020, ring(9))]
+    after = [(670, BOOTED), (699, STARTED), (700, ring("d")), (720, ring(11))]
+    store = loaded(tmp_path, {"a/messages": "".join(peer), "b/messages": "".join(log("b", [*before, *after]))})
+    assert {(round(row.first_ts % 3600), round(row.last_ts % 3600)) for row in store.sources} == {(1010, 1320)}
