@@ -13,13 +13,14 @@ from dataclasses import dataclass, field, replace
 from functools import cache, partial
 from math import inf
 from operator import attrgetter
+from types import MappingProxyType
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents import joins
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.joins import BEFORE, FAR, NEAR, STANDING, find_begin, find_end, list_nodes
-from pcmklog.incidents.outage_owners import Owner, assign_outages, select_shut_down
+from pcmklog.incidents.outage_owners import Owner, add_timeout_outages, assign_outages, select_shut_down
 from pcmklog.incidents.stuck_nodes import find_lasting_faults
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import IS_OVER, LINK_TEST, SEVERITIES, Finding
@@ -35,6 +36,7 @@ from pcmklog.state.resources.blocked import list_barred
 from pcmklog.state.resources.occupancy import find_second_copies
 from pcmklog.state.resources.places import ServiceHistory, read_service_history
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages
+from pcmklog.state.resources.timeout_outages import map_timeout_outages
 from pcmklog.store import Store
 
 if TYPE_CHECKING:
@@ -108,6 +110,7 @@ class History(NamedTuple):
     barred: Sequence[Outage] = ()
     is_device: Callable[[str], bool] = lambda _resource: False  # for fencing
     connections: Sequence[Outage] = ()  # the outages of the connections to remote nodes
+    timeouts: Mapping[Outage, int] = MappingProxyType({})  # the outages after a start timeout, with its event
 
     def is_about_devices(self, finding: Finding) -> bool:
         """Return whether only fencing devices failed; a service that failed at the same time matters more."""
@@ -122,6 +125,7 @@ def find_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
     history = History(find_disruptions(store), outages, select_shut_down(store, outages), absences, ties, services)
     connections = [row for row in list_outages(store) if row.form == "connection"]
     history = history._replace(is_device=partial(is_fence_device, store), connections=connections)
+    history = history._replace(timeouts=map_timeout_outages(store, outages))
     of_stack = (one for one in findings if not one.code.startswith("SYS"))  # a stopped node may fill its disk, too
     lasting = {} if is_excerpt(store) else find_lasting_faults(store, of_stack)
     unreachable = [one.id for one in findings if one.code in causes.load_graph().unreachable]
@@ -160,6 +164,7 @@ def group_findings(findings: Sequence[Finding], history: History | None = None) 
     drafts.sort(key=lambda draft: draft.owner.began)
     owners = [draft.owner for draft in drafts]
     down = assign_outages(history.outages, owners, history.shut_down, history.barred, history.connections)
+    down = add_timeout_outages(down, owners, history.timeouts)
     incidents = [*_point_back([*map(_Draft.finish, drafts, down)], findings), *undated]
     of_devices = {one.id for one in findings if history.is_about_devices(one)}
     return order_incidents(sorted(incidents, key=lambda one: one.headline in of_devices), findings)
@@ -241,7 +246,10 @@ class _Draft:
                 span, names = (self._last, self.owner.over), map(strip_instance, fault.resources)
                 ends += (judge_restart(self._history.load_services(), name, span, node=fault.node).at for name in names)
         mended = [*map(self._date_end, self.owner.faults)]
-        return [*ends, *mended] if all(mended) else ends
+        if all(mended):
+            return [*ends, *mended]
+        # Services return at each turn of a restart loop, so their return does not show that the loop has ended.
+        return ends if self._history.timeouts.keys().isdisjoint(incident.outages) else [*ends, None]
 
     def _date_end(self, fault: Finding) -> float | None:
         """Return when a fault was over, if its rule or a line of its evidence shows that."""

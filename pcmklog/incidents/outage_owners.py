@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_left, bisect_right
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from math import inf
 from operator import attrgetter
 from typing import NamedTuple
@@ -82,6 +82,21 @@ def assign_outages(
     for row, place in sorted(granted, key=lambda one: (one[0].began, one[0].resource, one[0].role)):
         found[place].append(row)
     return [*map(tuple, found)]
+
+
+def add_timeout_outages(
+    assigned: Sequence[tuple[Outage, ...]], owners: Sequence[Owner], timeouts: Mapping[Outage, int]
+) -> list[tuple[Outage, ...]]:
+    """Give each outage that has no owner yet to the fault that cites its timeout; see `map_timeout_outages`."""
+    if not timeouts:
+        return [*assigned]
+    taken = {row for rows in assigned for row in rows}
+    places = {event: place for place, owner in enumerate(owners) for one in owner.faults for event in one.evidence}
+    found = [[*rows] for rows in assigned]
+    for row, event in timeouts.items():
+        if row not in taken and event in places:
+            found[places[event]].append(row)
+    return [tuple(sorted(rows, key=attrgetter("began", "resource", "role"))) for rows in found]
 
 
 class _Assignment:

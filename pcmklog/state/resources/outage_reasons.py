@@ -52,9 +52,14 @@ def find_return_before(store: Store, node: str | None, at: float) -> Absence | N
     return ended
 
 
+def was_changed_manually(store: Store, at: float) -> bool:
+    """Return whether somebody changed the configuration just before a move began."""
+    return has_time_between(list_manual_change_times(store), at - CHANGE_S, at + SLACK_S)
+
+
 def was_asked_for(store: Store, node: str, since: float, until: float) -> bool:
     """Return whether a manual change came with a move away from a node, or whether that node left the cluster."""
-    if has_time_between(list_manual_change_times(store), since - CHANGE_S, since + SLACK_S):
+    if was_changed_manually(store, since):
         return True
     departures = (absence.left for absence in read_absences(store) if absence.node == node)
     return any(since - SLACK_S <= left <= until + JOIN_S for left in departures)
