@@ -126,6 +126,7 @@ def make_finding(number, code, second, title):
 
 def make_narrative(title, fenced):
     prose = {"title": [title], "impact": ["shop was down"], "downtime": ["shop (40 seconds)"], "cause": ["It hung."]}
+    prose["cause_sentences"] = [["The cause was not found."], ["It hung."]]
     return prose | {"fenced": fenced, "is_established": False, "violations": [], "brief": {"cause_heading": []}}
 
 
@@ -478,6 +479,25 @@ def test_a_format_that_differs_from_the_json_is_false(trial, name, old):
     formats = trial.write_formats()
     formats[name] = formats[name].replace(old, re.sub(r"^\S+", "7", old))
     assert {topic for _, topic in trial.find(Verdict.FALSE, Output(trial.report, **formats))} == {Topic.FORMATS}
+
+
+@pytest.mark.parametrize(
+    ("cause", "is_false"),
+    [
+        ("It hung. A hung node is silent. It was reset.", False),
+        ("It hung. A disk was full. It was reset.", True),
+        ("It hung. A hung node is silent.", True),
+        ("It was reset. A hung node is silent. It hung.", True),
+    ],
+)
+def test_only_sentences_of_the_json_may_interrupt_the_cause_in_the_summary(trial, cause, is_false):
+    narrative = trial.section["narrative"]
+    narrative["cause"] = ["It hung. It was reset."]
+    narrative["cause_sentences"] = [["It hung."], ["A hung node is silent."], ["It was reset."]]
+    formats = trial.write_formats()
+    formats["screen"] = formats["screen"].replace("It hung.", cause)
+    formats["postmortem"] = formats["postmortem"].replace("It hung.", "It hung. It was reset.")
+    assert bool(trial.find(Verdict.FALSE, Output(trial.report, **formats))) == is_false
 
 
 def test_a_summary_without_incidents_has_the_result_of_the_json(trial):
