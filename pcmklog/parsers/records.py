@@ -246,6 +246,9 @@ class Finder:
         found = NO_COLON.match(text, time.end)
         if found is None or ANCHOR.match(text, time.end + 1):  # the time of who passed the line on
             return None
+        rest = text[time.end :].lstrip(b" \t")
+        if (detailed := self.exact(rest)) and detailed.groupdict().get("func"):  # the function is not the message
+            return self._under(time.text(self.today), detailed, rest)
         program, number = found["prog"] or found["prog2"], found["pid"] or found["pid2"]
         family = daemons.get_family(program.decode("utf-8", "replace"))
         if not family or (family == "system" and not number):

@@ -27,6 +27,14 @@ APART = re.compile(
 CONTROL = re.compile(rb"[\x00-\x08\x0e-\x1f\xf8-\xff]")  # the last are in no UTF-8
 ENDED = re.compile(rb"[.!?]$")
 SENTENCE = re.compile(rb"[A-Z][a-z]*,? [a-z]")
+TIME_OF_DAY = re.compile(rb"\[?\d\d:\d\d:\d\d(?:[.,]\d+)?\]?[ \t]")
+ADDED_DATE = re.compile(rb"\d{4}-\d\d-\d\dT")  # `respelled.py` may have put it before the time of a record
+
+
+def is_next_timed_line(record: bytes, text: bytes) -> bool:
+    """Return whether a line begins with a time but no date, like the record above it, and so is a record too."""
+    date = ADDED_DATE.match(record)
+    return bool(TIME_OF_DAY.match(text) and TIME_OF_DAY.match(record, date.end() if date else 0))
 
 
 def has_remnants(lines: Sequence[bytes]) -> bool:
@@ -53,7 +61,7 @@ def _find_remnants(lines: Sequence[bytes], joined: Sequence[bytes]) -> Iterator[
     for number, text in enumerate(lines):
         if not text.strip():
             continue
-        if number in records:
+        if number in records or (record is not None and is_next_timed_line(lines[record], text)):
             record = number
         elif record is not None and joined[number].strip():
             gap, is_broken = number - above - 1, above > record

@@ -14,7 +14,7 @@ import re
 from collections.abc import Callable, Iterator, Sequence
 from itertools import dropwhile, pairwise
 
-from pcmklog.parsers.pasted.remnants import has_remnants, join_remnants
+from pcmklog.parsers.pasted.remnants import has_remnants, is_next_timed_line, join_remnants
 from pcmklog.parsers.prechecks import USUAL_STAMP
 from pcmklog.parsers.records import ANY_DAY, Finder
 from pcmklog.parsers.sampling import HEAD, has_cluster_hint
@@ -186,11 +186,14 @@ def _begins_record(text: bytes, finder: Finder) -> bool:
 
 def _mark_beginnings(lines: Sequence[bytes], finder: Finder) -> list[bool]:
     """Tell for each line whether it begins a record; the rest of half a header does not."""
-    pairs = pairwise([b"", *lines])
-    return [
-        _begins_record(text, finder) and (USUAL_STAMP.match(text) is not None or not _is_lone_header(above))
-        for above, text in pairs
-    ]
+    marks, record = [], b""
+    for above, text in pairwise([b"", *lines]):
+        has_header = _begins_record(text, finder) and (USUAL_STAMP.match(text) or not _is_lone_header(above))
+        begins = bool(has_header) or is_next_timed_line(record, text)
+        marks.append(begins)
+        if begins:
+            record = text
+    return marks
 
 
 def _parse_program(text: bytes) -> bytes:
@@ -260,7 +263,7 @@ def _join_flowed(lines: list[bytes]) -> list[bytes]:
     texts = [text.rstrip(b"\r") for text in lines]
     first: int | None = None
     for number, text in enumerate(texts):
-        if _begins_record(text, finder):
+        if _begins_record(text, finder) or (first is not None and is_next_timed_line(texts[first], text)):
             first = number
         elif first is not None and text.strip() and texts[first].endswith(b" "):
             texts[first], texts[number] = texts[first] + text, b""
