@@ -72,3 +72,11 @@ def test_a_private_mode_from_ansible_explains_a_denial_only_under_etc(tmp_path, 
 def test_the_full_file_system_is_named_by_the_folder_in_the_error(tmp_path):
     failed = operate(1000, "start", "error", 'widgetd[700]: fatal: cannot write "/srv/run/a": No space left on device')
     assert "the file system that holds /srv/run," in tell(tmp_path, *WORKED, *failed).steps
+
+
+def test_a_retransmit_list_does_not_prove_that_messages_were_lost(tmp_path):
+    line = "Nov 12 08:15:{0:02} oak corosync[40]:   [TOTEM ] Retransmit List: a{0}\n"
+    (log := tmp_path / "messages").write_text("".join(map(line.format, range(9))))
+    report = analyze_briefly([log], jobs=1)
+    assert "were lost or delayed" in report["findings"][0]["title"]
+    assert "lost messages" not in report["incidents"][0]["title"]

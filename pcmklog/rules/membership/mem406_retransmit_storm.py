@@ -5,7 +5,7 @@ Eight or more `Retransmit List` lines on one node within a minute, or `FAILED TO
 under load or when another node starts; a burst within seconds of its return is only information.
 
 ## Why it matters
-The network between the nodes loses packets. Each node logs what any of them has missed, so the one that logs it need
+Packets between the nodes are lost or delayed. Each node logs what any of them has missed, so the one that logs it need
 not be the one with the fault. If it gets worse, the token times out or the node drops out of the
 cluster.
 
@@ -68,8 +68,8 @@ def retransmit_storm(store: Store) -> Iterator[Finding]:
                 node,
                 f"{node} no longer received messages from the other members at {clock(last)} (FAILED TO RECEIVE)."
                 if deaf
-                else f"Corosync messages were lost and requested again {times(said)}{within}, according to {node} at "
-                f"{clock(first)}.",
+                else f"Corosync messages were lost or delayed, and were requested again {times(said)}{within}, "
+                f"according to {node} at {clock(first)}.",
                 at=first,
                 until=last,
                 names_end=bool(deaf),
