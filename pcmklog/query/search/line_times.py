@@ -15,6 +15,7 @@ from zoneinfo import ZoneInfo
 
 import numpy as np
 
+from pcmklog.common.arrays import sort_distinct
 from pcmklog.ingest.files.blocks import cut_texts
 from pcmklog.ingest.time.line_order import MAX_CLOCK_END, LoggedLines, find_coarse_lines
 from pcmklog.ingest.time.node_clock import MIN_PRECISE_OFFSET_S, MIN_WHOLE_OFFSET_S, NodeClock, get_own_clock
@@ -156,7 +157,7 @@ class TimeReader:
         log = self._index.services[selection.chunk.source]
         file, (node,) = self._index.file_numbers[log.source.id], self._index.number_nodes([log.source.node])
         wanted = selection.indices + (selection.chunk.first_line - 1)
-        for page in np.unique(wanted // PAGE_LINES).tolist():
+        for page in sort_distinct(wanted // PAGE_LINES).tolist():
             if not (rows := log.read_timed_text(self._store, page)):
                 continue
             indices, times, texts = zip(*rows, strict=True)

@@ -10,6 +10,7 @@ from typing import Any
 import hyperscan
 import numpy as np
 
+from pcmklog.common.arrays import sort_distinct
 from pcmklog.ingest.scanner.headers import HeadParser
 from pcmklog.parsers import formats
 from pcmklog.parsers.journal.quoting import quote_entry
@@ -82,7 +83,7 @@ class Sieve:
             found = self._find_by_header(matcher, block) if need.is_in_header else self._find_in_text(matcher, block)
             if (numbers := need.exempt_lines.get(chunk.source)) is not None:
                 begin, end = np.searchsorted(numbers, (chunk.first_line, chunk.first_line + chunk.lines))
-                found = np.union1d(found, numbers[begin:end] - chunk.first_line)
+                found = sort_distinct(found, numbers[begin:end] - chunk.first_line)
             admitted = found if admitted is None else np.intersect1d(admitted, found, assume_unique=True)
             if not len(admitted):
                 break
@@ -93,7 +94,7 @@ class Sieve:
         if not len(encoded):
             return found
         decoded = "".join(decode_audit_fields(line.decode(errors="replace")) for line in block.cut_lines(encoded))
-        return np.union1d(found, encoded[matcher.find_lines(LineBlock(decoded.encode()))[0]])
+        return sort_distinct(found, encoded[matcher.find_lines(LineBlock(decoded.encode()))[0]])
 
     def _find_by_header(self, matcher: LineMatcher, block: LineBlock) -> np.ndarray:
         """Return the lines with a match, and the lines without a header below a match or at the top of the chunk."""
@@ -110,7 +111,7 @@ class Sieve:
                 if has_header(text, starts[index], ends[index]):
                     break
                 continued.append(index)
-        return np.union1d(found, continued) if continued else found
+        return sort_distinct(found, continued) if continued else found
 
 
 def _compile_need(need: Need) -> LineMatcher:
@@ -122,4 +123,4 @@ def _compile_need(need: Need) -> LineMatcher:
 
 
 def _drop_repeats(indices: np.ndarray) -> np.ndarray:
-    return np.unique(indices) if len(indices) > 1 else indices
+    return sort_distinct(indices) if len(indices) > 1 else indices

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 import numpy as np
 
+from pcmklog.common.arrays import sort_distinct
 from pcmklog.ingest.time.raw_lines import RawLine
 from pcmklog.model import PcmklogError
 from pcmklog.query.search.found_lines import Batch, get_log_index
@@ -51,7 +52,7 @@ def count_batches(store: Store, batches: Iterable[Batch], length: float, rename:
     """Count the lines of a search without making an object of each; `rename` gives the name that a node is shown by."""
     found: Counter[tuple[float, str]] = Counter()
     for lines, _ in batches:
-        numbers = np.unique(lines.node)
+        numbers = sort_distinct(lines.node)
         for number, node in zip(numbers, get_log_index(store).name_nodes(numbers), strict=True):
             name = rename(node) if node else "-"
             starts, counts = np.unique(lines.ts[lines.node == number] // length * length, return_counts=True)

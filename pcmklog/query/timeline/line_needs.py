@@ -11,6 +11,7 @@ from duckdb import ColumnExpression as Column
 from duckdb import ConstantExpression as Constant
 from duckdb import Expression
 
+from pcmklog.common.arrays import sort_distinct
 from pcmklog.ingest.time.shared_logs import map_hosts_to_nodes
 from pcmklog.parsers import formats, lead
 from pcmklog.query.search.found_lines import get_log_index
@@ -112,4 +113,4 @@ def _require_severity(store: Store, severity: int) -> Need | None:
 def _find_events(store: Store, condition: Expression) -> dict[int, np.ndarray]:
     """Return the sorted numbers of the lines whose events satisfy a condition, by source."""
     rows = store.connection.sql(EVENTS).filter(condition).aggregate("source, list(line)", "source").fetchall()
-    return {source: np.unique(lines) for source, lines in rows}
+    return {source: sort_distinct(lines) for source, lines in rows}

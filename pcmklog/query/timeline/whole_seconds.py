@@ -13,6 +13,7 @@ from typing import NamedTuple
 
 import numpy as np
 
+from pcmklog.common.arrays import sort_distinct
 from pcmklog.ingest.shapes.records import split_known_header
 from pcmklog.ingest.time.line_order import LoggedLines, find_earliest_times, place_lines
 from pcmklog.ingest.time.raw_lines import find_chunks
@@ -89,9 +90,9 @@ class _Placer:
         turns = np.where(is_service, LAST_TURN, found.is_coarse)
         lines = found._replace(ts=found.ts.copy(), is_coarse=found.is_coarse.copy(), turn=turns)
         is_open, groups = found.is_coarse & ~is_service, self._index.groups[found.file]
-        for group in np.unique(groups[is_open]).tolist():
+        for group in sort_distinct(groups[is_open]).tolist():
             rows = np.flatnonzero(is_open & (groups == group))
-            for windows in self._list_windows(group, np.unique(found.ts[rows] // WINDOW_S)):
+            for windows in self._list_windows(group, sort_distinct(found.ts[rows] // WINDOW_S)):
                 placed = self._place_windows(windows)
                 _, ours, theirs = np.intersect1d(
                     found.compute_ids()[rows], placed.compute_ids(), assume_unique=True, return_indices=True

@@ -20,7 +20,7 @@ from pcmklog.report.blocks.model import (
     spell_plainly,
 )
 from pcmklog.report.blocks.writer import Writer
-from pcmklog.report.facts import Report
+from pcmklog.report.facts import Report, Row
 from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.keys.types import find_line_account
 from pcmklog.report.narrative.parts import proof
@@ -28,6 +28,7 @@ from pcmklog.report.narrative.parts.account import Account
 from pcmklog.report.narrative.parts.environment import PRODUCTS, describe_period, name_cluster
 from pcmklog.report.narrative.parts.events import write_event_table
 from pcmklog.report.narrative.types import NOT_FOUND
+from pcmklog.state.resources.tables import NO_SERVICES
 from pcmklog.words import NODE_TIME, listing
 
 FIRST_SCREEN_ROWS = 8
@@ -74,7 +75,7 @@ def write_failure(account: Account) -> list[Block]:
     writer, narrative = account.writer, account.narrative
     factors = map(writer.resolve, (*narrative["factors"], *narrative["settings"]))
     blocks = make_paragraphs(_describe_failure(account), join_texts(*factors))
-    consequences = join_texts(*map(writer.resolve, narrative["consequences"]))
+    consequences = join_texts(_describe_missing_starts(writer), *map(writer.resolve, narrative["consequences"]))
     return [
         *make_part(headings.CAUSE if account.is_established else headings.WHAT_HAPPENED, blocks),
         *make_part(headings.IMPACT, make_paragraphs(consequences)),
@@ -86,6 +87,20 @@ def _describe_failure(account: Account) -> Text:
     redundant = (NOT_FOUND, spell_plainly(end_sentence(account.title)))
     sentences = map(account.writer.resolve, account.narrative["cause_sentences"])
     return join_texts(*(sentence for sentence in sentences if spell_plainly(sentence) not in redundant))
+
+
+def _describe_missing_starts(writer: Writer) -> Text:
+    """Return which resources stopped running without a later start, unless the summary has the final state."""
+    names = [row["resource"] for row in facts.get_rows(writer.report, "services") if _has_no_later_start(row)]
+    if not names or shows_down_service(writer):
+        return []
+    return writer.mark(f"pcmklog found no later start of {listing(names)} in these lines.")
+
+
+def _has_no_later_start(service: Row) -> bool:
+    has_open_outage = any(outage["down"] and not outage["up"] for outage in service["outages"])
+    runs_nowhere = service["nodes"] == [] and not service["may_run"]
+    return has_open_outage and runs_nowhere and service["form"] not in NO_SERVICES
 
 
 def shows_down_service(writer: Writer) -> bool:
