@@ -514,7 +514,7 @@ def test_the_readers_understand_the_real_formats(tmp_path):
         for later, name in ((0, "shop"), (3000, "cache"))
         for at, action, result in steps
     ]
-    log += [(3300 + at, f"ash cron[9]: job {at} has ended") for at in range(60)]  # more than an excerpt
+    log += [(3300, f"ash cron[9]: job {number} has ended") for number in range(500)]  # more than an excerpt
     report = analyze([logs.bundle(tmp_path, {"ash/messages": logs.text(log)})])
     summary = read_summary(render(report, "text"))
     assert {name: {*shown} for name, shown in summary.items()} == {

@@ -90,11 +90,16 @@ def _describe_failure(account: Account) -> Text:
 
 
 def _describe_missing_starts(writer: Writer) -> Text:
-    """Return which resources stopped running without a later start, unless the summary has the final state."""
-    names = [row["resource"] for row in facts.get_rows(writer.report, "services") if _has_no_later_start(row)]
-    if not names or shows_down_service(writer):
+    """Return which resources have no later start or promotion, unless the summary has the final state."""
+    if shows_down_service(writer):
         return []
-    return writer.mark(f"pcmklog found no later start of {listing(names)} in these lines.")
+    sentences = []
+    if stopped := [row["resource"] for row in facts.get_rows(writer.report, "services") if _has_no_later_start(row)]:
+        sentences.append(f"pcmklog found no later start of {listing(stopped)} in these lines.")
+    services = facts.get_rows(facts.get_section(writer.report, "present"), "services")
+    if demoted := [row["service"] for row in services if row["state"] == "unpromoted"]:
+        sentences.append(f"pcmklog found no later promotion of {listing(demoted)} in these lines.")
+    return writer.mark(" ".join(sentences))
 
 
 def _has_no_later_start(service: Row) -> bool:
