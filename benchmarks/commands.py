@@ -45,6 +45,7 @@ class Task(NamedTuple):
     instead: str = ""
     is_cold: bool = False
     runs_once: bool = False
+    is_new: bool = False
 
 
 class Version(NamedTuple):
@@ -97,6 +98,8 @@ def run_with_empty_output(measure: Callable[[], Usage]) -> Usage:
 def measure_task(task: Task, versions: Mapping[str, Version], rounds: int) -> None:
     """Print a row for the working tree, followed by a row with the ratios for each other way to do the task."""
     ways = {name: partial(run_task, task, version) for name, version in versions.items()}
+    if task.is_new:
+        ways = {"now": ways["now"]}
     if task.instead:
         ways["instead"] = partial(run, task.instead)
     runs: dict[str, list[Usage]] = {name: [] for name in ways}

@@ -37,7 +37,8 @@ def run(command: Sequence[str] | str) -> Usage:
         error = process.stderr.read()
         _, status, used = os.wait4(process.pid, 0)
         process.returncode = os.waitstatus_to_exitcode(status)
-    if process.returncode not in (0, 1):  # 1: the bundle has faults
+    has_crashed = b"Traceback" in error  # which also ends Python with the status 1
+    if has_crashed or process.returncode not in (0, 1):  # 1: the bundle has faults
         sys.exit(f"{command}: exit status {process.returncode}: {error.decode(errors='replace')[-500:]}")
     peak = used.ru_maxrss / (1 << 20 if sys.platform == "darwin" else 1 << 10)
     return Usage(used.ru_utime + used.ru_stime, time.monotonic() - began, peak)
