@@ -9,6 +9,7 @@ from __future__ import annotations
 from bisect import insort_left, insort_right
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
+from itertools import product
 from typing import NamedTuple
 
 from pcmklog.state.host.filters.rules import (
@@ -27,6 +28,7 @@ from pcmklog.state.host.filters.rules import (
     Rule,
     Table,
 )
+from pcmklog.state.host.filters.ufw import TABLE as UFW
 
 MAX_RULES = 200  # that may apply to one packet; with more, each further edit is in doubt
 KEEP_RULES_ONCE = ("firewalld", "ufw")
@@ -102,12 +104,18 @@ def _get_rank(entry: _Entry) -> int:
     return entry.rule.rank
 
 
+def _make_twin(rule: Rule) -> Rule:
+    """Return the copy that represents an inserted rule at the start of its chain, because its place is not known."""
+    return rule._replace(remarks=(*rule.remarks, ""))
+
+
 class _RuleSet:
     """The chains of a host, as far as they concern one packet."""
 
     def __init__(self, packet: Packet) -> None:
         self._packet = packet
         self._tables: dict[Table, dict[str, _Chain]] = {}
+        self._is_ufw_disabled = False
 
     @property
     def is_full(self) -> bool:
@@ -153,8 +161,10 @@ class _RuleSet:
     def apply(self, edit: Edit) -> None:
         """Make an edit, after `assume_hidden`."""
         if edit.table is None:
-            self._tables.clear()
+            self._forget_rules()
             return
+        if edit == Edit("remove", UFW):
+            self._is_ufw_disabled = True
         table = self._tables.setdefault(edit.table, {})
         names = [name for name in table if edit.chain in ("", name)]
         if edit.action == "declare" and not self.is_full:
@@ -162,7 +172,29 @@ class _RuleSet:
         for name in names if edit.action == "remove" else ():
             del table[name]
         for name in names if edit.action not in ("declare", "remove") else ():
-            self._edit_chain(table[name], edit)
+            if not self._meet_rivals(table[name], edit):
+                self._edit_chain(table[name], edit)
+
+    def _forget_rules(self) -> None:
+        """Forget all rules except those with which ufw allows packets, because ufw loads its saved rules again."""
+        saved = self._tables.get(UFW, {})
+        for chain in saved.values():
+            chain.entries = [entry for entry in chain.entries if entry.rule.verdict == ACCEPT]
+        self._tables = {UFW: saved}
+        self._is_ufw_disabled = False
+
+    def _meet_rivals(self, chain: _Chain, edit: Edit) -> bool:
+        """Return whether the chain has a rival of the edit's rule, and replace the rival if the edit appends."""
+        has_rival = False
+        for rival, (place, entry) in product(edit.rivals, enumerate(chain.entries)):
+            if entry.rule not in (rival, _make_twin(rival)):
+                continue
+            has_rival = True
+            if edit.action == "append" and entry.rule == rival:
+                chain.entries[place] = _Entry(edit.rule, is_sure=bool(self._test(edit.rule)))
+            elif edit.action == "append":
+                chain.entries[place] = _Entry(_make_twin(edit.rule), is_sure=False)
+        return has_rival
 
     @staticmethod
     def _declare(table: dict[str, _Chain], edit: Edit) -> None:
@@ -192,12 +224,12 @@ class _RuleSet:
             case "prepend":
                 insort_left(entries, _Entry(rule, is_sure), key=_get_rank)
             case "insert":  # it may be the first, and has had its turn by the end
-                first = _Entry(rule._replace(remarks=(*rule.remarks, "")), is_sure=False)
+                first = _Entry(_make_twin(rule), is_sure=False)
                 entries[:] = [first, *entries, _Entry(rule, is_sure)]
 
     @staticmethod
     def _delete(chain: _Chain, same: Sequence[_Entry], rule: Rule) -> None:
-        twins = [one for one in chain.entries if one.rule == rule._replace(remarks=(*rule.remarks, ""))]
+        twins = [one for one in chain.entries if one.rule == _make_twin(rule)]
         if len(same) > 1 and (twins or not same[0].is_sure):  # which of them is the first is not known
             for entry in same:
                 entry.is_sure = False
@@ -210,7 +242,9 @@ class _RuleSet:
     def find_drops(self) -> dict[_Drop, bool]:
         """Return the rules and policies that may drop the packet, each with whether it surely does."""
         drops: dict[_Drop, bool] = {}
-        for table in self._tables.values():
+        for name, table in self._tables.items():
+            if name == UFW and self._is_ufw_disabled:  # ufw only saves its rules
+                continue
             for chain in (one for one in table.values() if one.hook in (None, self._packet.direction)):
                 walk = _Walk(table)
                 returns = walk.follow(chain, is_sure=chain.hook is not None)

@@ -147,6 +147,8 @@ class Edit(NamedTuple):
     policy            make the verdict of `rule` the policy
     flush, remove     delete the rules; with `remove` also the chains and their policies
     load              replace everything by rules that no log shows
+
+    If the chain has one of the `rivals`, `append` puts the rule in its place, and `prepend` and `insert` do nothing.
     """
 
     action: Action
@@ -154,6 +156,7 @@ class Edit(NamedTuple):
     chain: str = ""
     rule: Rule = Rule(DROP)
     hook: str = CALLED
+    rivals: tuple[Rule, ...] = ()
 
     @property
     def may_shut_out(self) -> bool:
@@ -170,6 +173,8 @@ class Edit(NamedTuple):
             return True
         if self.action == earlier.action == "policy":
             return self.rule != earlier.rule
+        if self.action == "append" and earlier.action in ADDITIONS and earlier.rule in self.rivals:
+            return self.rule.verdict != earlier.rule.verdict
         actions = {self.action, earlier.action}
         return self.rule == earlier.rule and "delete" in actions and not actions.isdisjoint(ADDITIONS)
 
