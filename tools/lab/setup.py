@@ -35,6 +35,7 @@ class Setup:
     sos_plugins: Sequence[str] = ()  # in addition to the usual ones
     kind: Literal["container", "guest"] = "container"  # a guest has a kernel and disks of its own: see guest/
     memory_mb: int = 512  # of a guest
+    audit: bool = False  # whether a guest's kernel audits, which slows each system call
 
     def get_suite(self, node: str) -> str:
         return self.suite_of.get(node, self.suite)

@@ -45,6 +45,7 @@ class GuestCluster(Cluster):
         install_files(self.setup, self.nodes, [], self._work)
         for guest in self.guests:
             guest.memory_mb = self.setup.memory_mb
+            guest.audit = self.setup.audit
             install_system(guest)
 
     def install(self, path: str, text: str, mode: int = 0o644) -> None:

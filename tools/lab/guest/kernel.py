@@ -14,7 +14,7 @@ from tools.lab.node import COMMAND_TIMEOUT_S, REBOOTED, SWITCHED_OFF, wait_until
 # The kernel logs its arguments, so all paths in them are relative.
 ARGUMENTS = (
     *("uml_dir=.", "root=/dev/ubda", "con=null", "ssl=null", "con0=null,fd:1", "quiet", "printk.time=1"),
-    *("audit=0", "lsm=yama", "cgroup_disable=cpu", "net.ifnames=0"),
+    *("lsm=yama", "cgroup_disable=cpu", "net.ifnames=0"),
     "initcall_blacklist=harddog_miscdev_init",  # leaves /dev/watchdog to softdog
 )
 # A kernel that restarts from an interrupt hangs. So the lab acts on its last words, as the hardware would.
@@ -72,7 +72,8 @@ def format_disk(disk: Path, commands: str) -> None:
         "echo o > /proc/sysrq-trigger; sleep 5; exit\n"
     ).encode()
     script.write_bytes(text + b"\n" * (-len(text) % SECTOR_BYTES))
-    arguments = ["mem=128M", f"ubd0r={IMAGE}", f"ubd1={disk.name}", f"ubd2r={script.name}", "ro", "init=/bin/sh"]
+    disks = [f"ubd0r={IMAGE}", f"ubd1={disk.name}", f"ubd2r={script.name}"]
+    arguments = ["audit=0", "mem=128M", *disks, "ro", "init=/bin/sh"]
     process = start_kernel(build_command(0, [*arguments, "--", "/dev/ubdc"]), console)
     wait_until(lambda: process.poll() is not None, COMMAND_TIMEOUT_S)
     wait_until(lambda: find_end(read_if_there(console)), 5)

@@ -28,6 +28,7 @@ class Guest(Node):
         super().__init__(name, number, suite, work, cgroup, journal)
         self.boot_s = 5
         self.memory_mb = 512
+        self.audit = False
         self.system_disk = self.folder / "system.img"
         self.console = self.folder / "console"  # of all boots
         self.mailbox = agent.get_mailbox(work, name)
@@ -85,7 +86,8 @@ class Guest(Node):
     def _boot(self, wrapper: Sequence[str]) -> tuple[subprocess.Popen[bytes], int]:
         if not self.boots:
             self._assemble()
-        arguments = [f"mem={self.memory_mb}M", "hostfs=pdu", "rw", f"ubd0={self.system_disk.name}"]
+        arguments = [f"audit={self.audit:d}", f"mem={self.memory_mb}M"]
+        arguments += ["hostfs=pdu", "rw", f"ubd0={self.system_disk.name}"]
         arguments += [f"ubd{index}c={disk.name}" for index, disk in enumerate(self._disks, 1)]
         for link in self.links:
             self._switch_port(link, plugged=link not in self._unplugged)

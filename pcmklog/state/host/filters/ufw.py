@@ -21,7 +21,9 @@ COMMAND = compile_lazily(
 )
 SIMPLE = compile_lazily(r" (?P<dport>\d[\d,:]*)(?:/(?P<protocol>\w+))?")
 CLAUSE = compile_lazily(
-    r" proto (?P<protocol>\w+)| from (?P<saddr>\S+)(?: port (?P<sport>\S+))?| to (?P<daddr>\S+)(?: port (?P<dport>\S+))?"
+    r" proto (?P<protocol>\w+)"
+    r"| from (?P<saddr>\S+)(?: port (?P<sport>\S+))?"
+    r"| to (?P<daddr>\S+)(?: port (?P<dport>\S+))?"
 )
 
 
