@@ -27,6 +27,7 @@ from pcmklog.state.host.changes.change import HostChange
 from pcmklog.state.host.changes.records import find_records
 from pcmklog.state.host.changes.scripts import add_command
 from pcmklog.state.host.collected.accounts import read_account_ids
+from pcmklog.state.host.commands.effects import SHELLS
 from pcmklog.state.host.commands.logged import AUDIT_UNSET, FOLDER, SAME_COMMAND_S, decode_audit_value
 from pcmklog.state.host.logs.search import Hit
 from pcmklog.store import Store
@@ -39,9 +40,13 @@ OPERATION = compile_lazily(r"\bop=(.{1,200}?) \w+=")  # may have blanks
 ARGUMENT = compile_lazily(r"a(\d{1,9})(?:\[\d+\])?")
 PARTS = ("EXECVE", "CWD", "PATH", "PROCTITLE")
 WRITING_FLAGS = 0o3 | 0o100 | 0o1000  # O_WRONLY, O_RDWR, O_CREAT and O_TRUNC
+APPENDING_FLAG = 0o2000  # O_APPEND
 NAME_CHARS = 15  # of `comm`
+GREETING = "run-parts --lsbsysinit /etc/update-motd.d"  # of Debian's pam_motd
 
 Fields = Mapping[str, str]
+Process = tuple[int, str | None, str | None, str | None]
+"""A process, by the file with its records, its node, its session and its id."""
 
 
 @dataclass
@@ -56,15 +61,17 @@ class _Event:
     def get_text(self, kind: str, name: str) -> str:
         return decode_audit_value(self.parts.get(kind, [{}])[0].get(name, ""))
 
+    def get_process(self, name: str) -> Process:
+        """Return the process in the field `pid` or `ppid`."""
+        return self.hit.proof.source, self.hit.node, self.values.get("ses"), self.values.get(name)
+
 
 def read_audit(store: Store) -> Iterator[HostChange]:
     """Yield the changes; a command that both sudo and the kernel recorded comes once."""
     hits = find_records(store, Marker.AUDIT, WORDS, partial(_is_of_a_login, set()))
     names: dict[str | None, dict[str, str]] = {}
     by_sudo: dict[tuple[str | None, str], float] = {}
-    for event in _group_events(hits):
-        if (change := _parse_event(event)) is None:
-            continue
+    for event, change in _join_writes(_drop_greetings(_group_events(hits))):
         key = change.node, FOLDER.sub("", change.command or "").replace("'", "")
         if event.kind == "USER_CMD":
             by_sudo[key] = event.hit.ts
@@ -113,6 +120,39 @@ def _group_events(hits: Iterable[Hit]) -> list[_Event]:
     return events
 
 
+def _drop_greetings(events: Iterable[_Event]) -> Iterator[_Event]:
+    """Leave out the programs with which PAM composes the message of the day, which already have the login id."""
+    greeting: set[Process] = set()
+    for event in events:
+        is_first = "EXECVE" in event.parts and GREETING in " ".join(_list_arguments(event))
+        if is_first or event.get_process("ppid") in greeting:
+            greeting.add(event.get_process("pid"))
+        else:
+            yield event
+
+
+def _join_writes(events: Iterable[_Event]) -> list[tuple[_Event, HostChange]]:
+    """Return the events that changed something; a file that a program writes at once is a target of its command."""
+    changes: list[tuple[_Event, HostChange]] = []
+    places: dict[Process, int] = {}
+    for event in events:
+        if (change := _parse_event(event)) is None:
+            continue
+        process = event.get_process("pid")
+        is_write = event.kind == "SYSCALL" and "EXECVE" not in event.parts
+        if is_write and process in places:
+            start, command = changes[places[process]]
+            is_covered = not _is_redirection(event) or {*change.targets} <= {*command.targets}
+            if is_covered and abs(event.hit.ts - start.hit.ts) <= SAME_COMMAND_S:
+                targets = tuple(dict.fromkeys((*command.targets, *change.targets)))
+                changes[places[process]] = start, replace(command, targets=targets)
+                continue
+        if "EXECVE" in event.parts:
+            places[process] = len(changes)
+        changes.append((event, change))
+    return changes
+
+
 def _parse_event(event: _Event) -> HostChange | None:
     hit, values = event.hit, event.values
     if values.get("success") == "no" or values.get("res") == "failed":
@@ -128,7 +168,9 @@ def _parse_event(event: _Event) -> HostChange | None:
         return _describe_write(change, event)
     if event.kind not in _load_table()["types"].values() or not (operation := OPERATION.search(hit.text)):
         return None
-    account = decode_audit_value(values.get("acct") or values.get("ID", "")) or values.get("id", "")
+    account = decode_audit_value(values.get("acct") or values.get("ID", ""))
+    if not account or account.startswith("unknown("):  # auditd looks a new account up before it is saved
+        account = values.get("id", "")
     program = posixpath.basename(decode_audit_value(values.get("exe", "")))
     return replace(change, action=program, targets=(account,) if account else (), detail=f"{operation[1]} {account}")
 
@@ -147,10 +189,10 @@ def _list_arguments(event: _Event) -> list[str]:
 
 
 def _describe_write(change: HostChange, event: _Event) -> HostChange | None:
-    """Return the change if a system call wrote to a file.  Its `command` is the title of the process, 128 bytes."""
+    """Return the change if a system call wrote to a file."""
     values = event.values
-    call = _list_calls(values.get("arch", "")).get(values.get("syscall", ""))
-    if call is None or _opens_for_reading(call, values):
+    call, flags = _get_call(event), _read_flags(event)
+    if call is None or (flags is not None and not flags & WRITING_FLAGS):
         return None
     named = (
         decode_audit_value(path.get("name", "(null)"))
@@ -159,23 +201,41 @@ def _describe_write(change: HostChange, event: _Event) -> HostChange | None:
     )
     folder = event.get_text("CWD", "cwd")
     paths = dict.fromkeys(posixpath.normpath(posixpath.join(folder, name)) for name in named if name != "(null)")
-    title = event.get_text("PROCTITLE", "proctitle").rstrip("\0")
-    change = replace(
+    if not paths:
+        return None
+    return replace(
         change,
         action=decode_audit_value(values.get("comm", "")),
         targets=tuple(paths),
-        command=shlex.join(title.split("\0")) if title else None,
+        command=_name_writer(event, next(iter(paths))),
         folder=folder,
         detail=" ".join((call, *paths)),
     )
-    return change if paths else None
 
 
-def _opens_for_reading(call: str, values: Fields) -> bool:
+def _name_writer(event: _Event, path: str) -> str | None:
+    """Return the title of the process, which has at most 128 bytes; for a shell, the redirection that was typed."""
+    if _is_redirection(event):
+        operator = ">>" if (_read_flags(event) or 0) & APPENDING_FLAG else ">"
+        return f"... {operator} {shlex.quote(path)}"
+    title = event.get_text("PROCTITLE", "proctitle").rstrip("\0")
+    return shlex.join(title.split("\0")) if title else None
+
+
+def _is_redirection(event: _Event) -> bool:
+    return decode_audit_value(event.values.get("comm", "")) in SHELLS and _read_flags(event) is not None
+
+
+def _get_call(event: _Event) -> str | None:
+    return _list_calls(event.values.get("arch", "")).get(event.values.get("syscall", ""))
+
+
+def _read_flags(event: _Event) -> int | None:
+    """Return the flags with which a file was opened; None for another system call."""
     try:
-        return not int(values[_load_table()["flags"][call]], 16) & WRITING_FLAGS
+        return int(event.values[_load_table()["flags"][_get_call(event)]], 16)
     except (KeyError, ValueError):
-        return False
+        return None
 
 
 @cache

@@ -35,6 +35,7 @@ SAME_COMMAND_S = 1.5  # within which another file has the same command
 FOLDER = compile_lazily(r"^/\S*/")
 AUDIT = compile_lazily(r"type=USER_CMD .*?\bauid=(\S+).*?\bcmd=(\"[^\"]*\"|[0-9A-F]+)(?!.* res=failed)")
 AUDIT_UID = compile_lazily(r"\buid=(\S+)")
+AUDIT_NAMES = compile_lazily(r'UID="(?P<user>[^"(]+)" AUID="(?P<login>[^"(]+)"')  # with log_format = ENRICHED
 AUDIT_UNSET = ("4294967295", "-1", "unset")
 INVOKED = compile_lazily(r"Invoked: (.+)")
 CRMSH = compile_lazily(r"\bcrm\(live[^)]*\)([\w ]*)# *(\S.*)")
@@ -159,6 +160,8 @@ def _parse_command(hit: Hit) -> Command | None:
 
 def _find_audit_user(line: str, login_user: str) -> str:
     """Return who logged in; for a process without a login, such as one of cron or a unit, the user that it ran as."""
+    if names := AUDIT_NAMES.search(line):
+        return names["user" if login_user in AUDIT_UNSET else "login"]
     if login_user not in AUDIT_UNSET:
         return login_user
     return found[1] if (found := AUDIT_UID.search(line)) else ""
