@@ -199,10 +199,12 @@ def follows_fencing(case: IncidentContext) -> bool:
 
 
 def _list_separate_acts(case: IncidentContext) -> list[AnyClaim]:
-    """Return the command or change behind a cause, unless the sentence on the cause credits it."""
+    """Return the command or change behind a cause, unless the sentence on a cause credits it."""
     if isinstance(case.cause, (*ACTS, concluded.EffectStands)):
         return []
-    return list_acts(case)[:1]
+    changes = (claim for claim in _list_worded_causes(case) if isinstance(claim, concluded.EffectStands))
+    credited = [change.evidence for change in changes if _credit_change(case, change)]
+    return [act for act in list_acts(case)[:1] if act.evidence not in credited]
 
 
 def _describe_first_failure(case: IncidentContext) -> Prose:

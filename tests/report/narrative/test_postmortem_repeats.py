@@ -2,9 +2,13 @@
 
 import pytest
 
+from pcmklog.report import render
 from pcmklog.report.facts import format_releases
 from pcmklog.report.narrative.keys.build import suggest_reading
 from tests.rules.checks.cibs import cib, primitive
+from tests.support.documents import fold
+from tests.support.paths import SAMPLES
+from tests.support.reports import sample_report
 from tests.support.shop import (
     CIB,
     FAILED,
@@ -148,3 +152,10 @@ def test_the_advised_command_does_not_take_several_inputs_for_one(name, inputs, 
     }
     report["open_lines"] = [{"at": "2026-11-02T10:00:00.000Z"}]
     assert f"`pcmklog timeline {arguments} --around" in suggest_reading(report)
+
+
+@pytest.mark.slow
+def test_a_command_is_quoted_once_if_its_change_is_not_the_main_cause():
+    report = sample_report(SAMPLES / "lab/network/ufw_denies_gateway/maps-logs.tar.xz")
+    cause = fold(render(report, "text")).partition("Cause:")[2].partition("Impact:")[0]
+    assert cause.count("ufw deny out to 10.20.0.0/29") == 1
