@@ -21,7 +21,7 @@ NAMES = (
     # qb_log_blackbox_write_to_file: Corosync's /var/lib/corosync/fdata*, Pacemaker's blackbox/<daemon>-<pid>.<n>.
     (re.compile(r"(?:^|[/!])(?:fdata[\w.:-]*|blackbox/[^/!]+)$"), "flight recorder"),
     (re.compile(r"(?:^|[/!])(?:[wb]tmp|lastlog|faillog)(?:[.-]\d+)?$"), "logins"),
-    (re.compile(r"(?:^|[/!])sa/sa\d+$"), "sar data"),
+    (re.compile(r"(?:^|[/!])(?:sa|sysstat)/sa\d+$"), "sar data"),
 )
 SYSTEM_PATH = re.compile(r"(?:^|[/!])(?:usr/(?:share|lib\w*|src)|(?<!var/)lib(?:64)?|s?bin|alternatives|proc|sys|dev)/")
 KERNEL_PATH = re.compile(r"(?:^|[/!])(?:proc|sys)/")

@@ -7,9 +7,10 @@ from collections.abc import Iterable
 from functools import lru_cache
 
 # Pacemaker's mark for no output, lines without a word, the warning of `su` for an account that has no home, and the
-# report that all output of a command was empty.
+# report that all output of a command was empty.  The nginx agent reports each `include` pattern that matches no file.
 NOISE = (
     r"^-- empty --$|^[-=*#_. ]*$|cannot change directory to /nonexistent\b|warning: setlocale: "
+    r"|^ls: cannot access \x27/etc/nginx/[\w./-]*\*[\w.]*\x27: No such file"
     r"|^(?:[^\x27]*\b(?:stderr|stdout|output)(?: [a-z ]+ \x27[^\x27]*\x27)?(?: is| was)?:? \x27\x27)+\W*$"
 )
 # Scripts look for files that need not exist, and go on; a carriage return at the end of their lines stops none.
