@@ -15,6 +15,7 @@ from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.report.narrative.types import Prose, Violation
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.limit import MAX_EVIDENCE
+from pcmklog.state.host.commands.logged import decode_audit_commands
 from pcmklog.state.resources.tables import Outage
 from pcmklog.timeline.build import read_timeline
 from pcmklog.timeline.entry import Entry, Proof, load_kinds
@@ -115,7 +116,7 @@ class Quotes(NamedTuple):
         if self.text.endswith(("…", "...")):  # the last word may be cut
             missing -= set(WORD.findall(self.text.lower())[-1:])
         for text in _read_lines(case, self.proofs):
-            lowered = text.lower()
+            lowered = decode_audit_commands(text).lower()
             missing = {word for word in missing if word not in lowered}
             if not missing:
                 return True

@@ -36,6 +36,7 @@ FOLDER = compile_lazily(r"^/\S*/")
 AUDIT = compile_lazily(r"type=USER_CMD .*?\bauid=(\S+).*?\bcmd=(\"[^\"]*\"|[0-9A-F]+)(?!.* res=failed)")
 AUDIT_UID = compile_lazily(r"\buid=(\S+)")
 AUDIT_NAMES = compile_lazily(r'UID="(?P<user>[^"(]+)" AUID="(?P<login>[^"(]+)"')  # with log_format = ENRICHED
+AUDIT_ENCODED = compile_lazily(r"\b(?:cmd|cwd|name|proctitle|a\d+(?:\[\d+\])?)=([0-9A-F]+)\b")
 AUDIT_UNSET = ("4294967295", "-1", "unset")
 INVOKED = compile_lazily(r"Invoked: (.+)")
 CRMSH = compile_lazily(r"\bcrm\(live[^)]*\)([\w ]*)# *(\S.*)")
@@ -165,6 +166,15 @@ def _find_audit_user(line: str, login_user: str) -> str:
     if login_user not in AUDIT_UNSET:
         return login_user
     return found[1] if (found := AUDIT_UID.search(line)) else ""
+
+
+def decode_audit_commands(line: str) -> str:
+    """Return a line, followed by the commands, arguments and paths that audit wrote in hexadecimal in it.
+
+    >>> decode_audit_commands("cmd=6C73202F res=success")
+    'cmd=6C73202F res=success ls /'
+    """
+    return " ".join((line, *(decode_audit_value(value) for value in AUDIT_ENCODED.findall(line))))
 
 
 def decode_audit_value(value: str) -> str:
