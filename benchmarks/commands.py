@@ -1,7 +1,8 @@
 """python -m benchmarks.commands DIRECTORY: every command, beside an earlier commit and what a user would do instead.
 
 DIRECTORY contains the tar archives of one bundle.  The tasks in `commands.toml` use the command line, Python and the
-server.  The versions and the alternative run in turns, so use an idle machine.  Each row gives the medians of the rounds.
+server.  The versions and the alternative run in turns, so use an idle machine.
+Each row gives the medians of the rounds.
 """
 
 from __future__ import annotations

@@ -8,6 +8,7 @@ Hyperscan is imported on first use, so that a wheel can be built without it.
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Iterable, Sequence
 from itertools import pairwise
 from threading import Lock
@@ -60,6 +61,19 @@ def compile_expression(expression: bytes) -> Automaton:
     database = hyperscan.Database(mode=hyperscan.HS_MODE_BLOCK)
     database.compile(expressions=[expression], ids=[0], flags=[hyperscan.HS_FLAG_CASELESS])
     return Automaton([database], [b""])
+
+
+def compile_prefilter(patterns: Sequence[re.Pattern[bytes]]) -> Automaton:
+    """Compile a filter that reports, once for each pattern, that the pattern may match."""
+    import hyperscan
+
+    # Hyperscan lacks possessive repeats, and a greedy one matches at least the same texts.
+    expressions = [pattern.pattern.replace(b"}+", b"}") for pattern in patterns]
+    common = hyperscan.HS_FLAG_PREFILTER | hyperscan.HS_FLAG_SINGLEMATCH | hyperscan.HS_FLAG_MULTILINE
+    flags = [common | hyperscan.HS_FLAG_CASELESS if pattern.flags & re.IGNORECASE else common for pattern in patterns]
+    database = hyperscan.Database(mode=hyperscan.HS_MODE_BLOCK)
+    database.compile(expressions=expressions, ids=[*range(len(patterns))], flags=flags)
+    return Automaton([database], [b""] * len(patterns))
 
 
 def name_engine() -> tuple[str, str]:

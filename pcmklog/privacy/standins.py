@@ -13,8 +13,10 @@ import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
+from functools import cache
 from pathlib import Path
 
+from pcmklog.common.pattern_group import PatternGroup
 from pcmklog.common.write_errors import describe_error
 from pcmklog.database import atomic_write
 from pcmklog.model import PcmklogError
@@ -128,10 +130,15 @@ class StandIns:
 
 def find_standin_words(text: bytes) -> set[str]:
     """Return the words of a text that have the form of a stand-in, such as the kernel's `host1`."""
-    low = text.lower()
-    patterns = (rf"{kind}(?<![a-z0-9]{kind})[1-9]\d{{0,5}}(?:\.example)?(?![a-z0-9])" for kind in NAMED)
-    words = {word.decode() for pattern in patterns for word in set(re.findall(pattern.encode(), low))}
+    words = {word.decode() for _, word in group_standin_forms().find_distinct(text.lower())}
     return words | {word.removesuffix(".example") for word in words}
+
+
+@cache
+def group_standin_forms() -> PatternGroup[str]:
+    """Return the patterns of the words that look like a stand-in, by kind."""
+    forms = {kind: rf"{kind}(?<![a-z0-9]{kind})[1-9]\d{{0,5}}(?:\.example)?(?![a-z0-9])" for kind in NAMED}
+    return PatternGroup((kind, re.compile(form.encode())) for kind, form in forms.items())
 
 
 def load(path: Path | None) -> StandIns:

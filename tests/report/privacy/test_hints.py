@@ -8,19 +8,29 @@ from re import _parser as parser
 import pytest
 
 from pcmklog.analyze import examine
+from pcmklog.common import pattern_group
+from pcmklog.privacy import standins
 from pcmklog.privacy.standins import StandIns
 from pcmklog.report.privacy import redaction
-from pcmklog.report.privacy.identity import hints, parameters
+from pcmklog.report.privacy.identity import free_text, hints, names, parameters
 from pcmklog.report.privacy.identity.free_text import DOTTED
 
 HINTED = {name: value for name, value in vars(redaction).items() if isinstance(value, hints.HintedPattern)}
+GROUPS = {
+    "names": names.NAME_PATTERNS,
+    "node ids": names.NODE_ID_PATTERNS,
+    "places": free_text.group_places(),
+    "pseudonyms": standins.group_standin_forms(),
+}
 CATEGORIES = {
     codes.CATEGORY_DIGIT: b"0123456789",
     codes.CATEGORY_WORD: b"abfxzAFZ019_",
+    codes.CATEGORY_NOT_WORD: b" \"':=",
     codes.CATEGORY_SPACE: b" \t\n\r",
     codes.CATEGORY_NOT_SPACE: b"a1=\"'-",
 }
 SEPARATORS = (b"\n", b"\n", b"\nplain words\n", b" ", b" ", b"", b"\r\n", b".", b":", b"-", b"@", b"=", b"\xff", b"\0")
+ENDINGS = (b"", b"\n", b"\r\n", b" ", b":", b";", b"\0")
 SAMPLES = (
     b"10:20:30", b"version 10.1.2.3", b"10.1.2.3", b"ii  tool 10.1.2.3 amd64", b"fe80::1", b"2001:db8:1:2:3:4:5:6",
     b"mail7.Corp.ACME.de", b"web8.acme.de.old", b"web9.other.de", b"sequence id 1a.10.1.2.3",
@@ -55,7 +65,7 @@ def generate_item(code, value, rand, groups):  # noqa: PLR0911 - one for each ki
         least, most = value[0], min(value[1], 70)
         times = rand.choice((least, most, rand.randint(least, min(most, least + 4))))
         return b"".join(generate(value[2], rand, groups) for _ in range(times))
-    assert code in (codes.ASSERT, codes.ASSERT_NOT), code
+    assert code in (codes.ASSERT, codes.ASSERT_NOT, codes.AT), code
     return b""
 
 
@@ -115,6 +125,22 @@ def test_a_block_is_redacted_as_without_hints(seed, store, monkeypatch):
     assert all(known[kind] for kind in ("mail", "serial", "host", "address", "address6", "mac"))
 
 
+@pytest.mark.parametrize("name", GROUPS)
+def test_the_filter_of_a_group_skips_no_pattern_that_matches(name, monkeypatch):
+    monkeypatch.setattr(pattern_group, "MIN_FILTERED_BYTES", 0)
+    rand = random.Random(name)
+    patterns = [pattern for _, pattern in GROUPS[name].labelled]
+    group = pattern_group.PatternGroup(enumerate(patterns))
+    matched = set()
+    for pattern in patterns:
+        for text in generate_texts(pattern, rand, 150):
+            line = rand.choice((b"", b" ", b"a", b"\n", b"\xff ")) + text + rand.choice(ENDINGS)
+            expected = {(number, found) for number, other in enumerate(patterns) for found in other.findall(line)}
+            assert set(group.find_distinct(line)) == expected, line
+            matched.update(number for number, _ in expected)
+    assert [pattern for number, pattern in enumerate(patterns) if number not in matched] == []
+
+
 def test_a_version_stays_after_the_same_numbers_were_replaced_as_an_address(store):
     lines = redaction.Redaction(store, StandIns()).lines(b"from 10.1.2.3\nii  tool 10.1.2.3 amd64\nto 10.1.2.3\n")
     assert lines == b"from 192.0.2.1\nii  tool 10.1.2.3 amd64\nto 192.0.2.1\n"
@@ -123,8 +149,8 @@ def test_a_version_stays_after_the_same_numbers_were_replaced_as_an_address(stor
 def test_no_assignment_is_lost_with_the_lines_that_have_no_equals_sign():
     rand = random.Random(1)
     values = (b"a", b'"b c', b"'d", b'\\"e', b"[f g]", b"[h", b"i]", b"\\", b"", b"j=k")
-    names = generate_texts(re.compile(rb"[a-z]{1,4}=?"), rand, 2000)
-    block = join_randomly([name + rand.choice(values) for name in names], rand)
+    keys = generate_texts(re.compile(rb"[a-z]{1,4}=?"), rand, 2000)
+    block = join_randomly([key + rand.choice(values) for key in keys], rand)
     expected = {
         (name.decode(), b"".join(value).decode("utf-8", "replace"))
         for name, *value in parameters.ASSIGNMENT.findall(block)

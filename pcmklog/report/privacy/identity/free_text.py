@@ -8,6 +8,7 @@ from functools import cache
 from typing import Any
 
 from pcmklog.common import automata, packaged
+from pcmklog.common.pattern_group import PatternGroup
 from pcmklog.report.privacy.identity.ordinary import is_known_term
 
 PLACEHOLDERS = {"<name>": r"([A-Za-z][\w.-]{2,252}+)", "<words>": r"^(?: [^\s;|&]{1,200}+){0,20}?"}
@@ -103,13 +104,28 @@ def _find_dotted_names(text: bytes) -> set[tuple[bytes, bytes]]:
 
 def _find_in_places(text: bytes) -> Iterator[tuple[str, bytes, bool]]:
     """Yield the kind and the text of what stands in each place, and whether nothing but a name can stand there."""
-    table = _load_table()
-    groups = [(table["certain"], text, True), (table["likely"], text, False)]
-    groups += ((entry, _select_arguments(text, entry["programs"]), True) for entry in table["command"])
-    for group, part, is_certain in groups:
-        for kind in ("host", "user") if part else ():
-            for pattern in group.get(kind, ()):
-                yield from ((kind, found, is_certain) for found in set(_compile_place(pattern).findall(part)))
+    for (kind, is_certain), found in group_places().find_distinct(text):
+        yield kind, found, is_certain
+    for entry in _load_table()["command"]:
+        arguments = _select_arguments(text, entry["programs"])
+        if not arguments:
+            continue
+        for kind, pattern in _list_places(entry):
+            yield from ((kind, found, True) for found in set(pattern.findall(arguments)))
+
+
+@cache
+def group_places() -> PatternGroup[tuple[str, bool]]:
+    """Return the places that any line can have, each with its kind and whether it is certain."""
+    return PatternGroup(
+        ((kind, section == "certain"), pattern)
+        for section in ("certain", "likely")
+        for kind, pattern in _list_places(_load_table()[section])
+    )
+
+
+def _list_places(section: dict[str, Any]) -> list[tuple[str, re.Pattern[bytes]]]:
+    return [(kind, _compile_place(pattern)) for kind in ("host", "user") for pattern in section.get(kind, ())]
 
 
 def _select_arguments(text: bytes, programs: str) -> bytes:

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from pcmklog.bundle import kinds
+from pcmklog.common.pattern_group import PatternGroup
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.ingest.identity.nodes import COMMON
@@ -128,6 +129,12 @@ NODE_IDS = tuple(
         rb"(?:Members\[\d+\]|joined|left|host):((?: \d{8,10}\b)+)",
     )
 )
+NAME_PATTERNS = PatternGroup(
+    (kind, pattern)
+    for kind, patterns in (("user", USERS), ("cluster", LOGGED_CLUSTERS), ("id", IDENTIFIERS))
+    for pattern in patterns
+)
+NODE_ID_PATTERNS = PatternGroup(("node id", pattern) for pattern in NODE_IDS)
 PLAUSIBLE = re.compile(r"(?=.*[^\W\d_])[\w][\w.:@+-]*", re.ASCII)
 ADDRESS = re.compile(r"[\d.]+|[0-9a-f:]*:[0-9a-f:]*")
 INSTANCE = re.compile(r":\d+$")
@@ -169,7 +176,7 @@ def collect_names(store: Store) -> IdentifyingNames:
         for parameter in find_parameters(text):
             for kind, name in extract_names(*parameter):
                 values[kind].add(name)
-        node_ids.update(int(one) for pattern in NODE_IDS for ids in {*pattern.findall(text)} for one in ids.split())
+        node_ids.update(int(one) for _, ids in NODE_ID_PATTERNS.find_distinct(text) for one in ids.split())
     for row in store.rows(PARAMETERS):
         for kind, name in extract_names(row.name, row.value):
             values[kind].add(name)
@@ -212,8 +219,8 @@ def _find_names(text: bytes, *, is_log: bool) -> Iterator[tuple[str, str]]:
         for groups in {match.groups(b"") for match in pattern.finditer(text)}:
             for name in b" ".join(groups).decode("utf-8", "replace").split():
                 yield kind, INSTANCE.sub("", name).rstrip(".")
-    for kind, patterns in (("user", USERS), ("cluster", LOGGED_CLUSTERS), ("id", IDENTIFIERS)):
-        yield from ((kind, name.decode().rstrip(".")) for pattern in patterns for name in set(pattern.findall(text)))
+    for kind, found in NAME_PATTERNS.find_distinct(text):
+        yield kind, found.decode().rstrip(".")
 
 
 def _split_domains(hosts: set[str], domains: set[str]) -> set[str]:
