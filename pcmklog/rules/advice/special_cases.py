@@ -101,7 +101,8 @@ def find_replaced_primary(goal: Goal, state: FinalState) -> CopySet | None:
     """Return the copies of a pgsql resource whose only doubtful copy is the fenced former primary of a goal."""
     differing = [hazard.copies for hazard in state.select("copies")]
     copies = differing[0] if len(differing) == 1 else None
-    if copies is None or state.placement is None:
+    fences_only_storage = bool(state.unfencers)  # which can leave the former primary running
+    if copies is None or state.placement is None or fences_only_storage:
         return None
     if goal.get(REPLACES) == FAILURE_CLEARED:
         has_rejoined = goal.node in state.fenced and state.nodes.get(goal.node) == "member"

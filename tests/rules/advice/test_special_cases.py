@@ -21,6 +21,7 @@ pytestmark = pytest.mark.slow
 
 RESTORE = Goal("node-restarted", ("gamma",), values=(("restored", "file"), ("source", "alpha")))
 START_NODE3, START_BETA = Goal("node-runs", ("node3",)), Goal("node-runs", ("beta",))
+CLEAR_DATABASE = Goal("failure-cleared", values=(("resource", "ledger-db"),))
 
 
 def find_sample(name):
@@ -80,6 +81,8 @@ def test_the_plan_leads_to_a_running_node(name, commands):
         ("pgsql-primary-fenced", START_BETA, {"fenced": ()}),
         ("pgsql-primary-fenced", START_BETA, {"placement": None}),
         ("pgsql-primary-fenced", START_BETA, {"nodes": {"alpha": "no pacemaker", "beta": "down"}}),
+        ("pgsql-primary-fenced", START_BETA, {"unfencers": {"scsi"}}),
+        ("pgsql-start-refused", CLEAR_DATABASE, {"unfencers": {"scsi"}}),
     ],
 )
 def test_one_more_circumstance_withholds_a_special_case(name, goal, change):
