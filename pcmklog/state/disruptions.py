@@ -299,7 +299,9 @@ def _list_node_harms(store: Store) -> Iterator[tuple[str, Harm]]:
 
 def _list_daemon_harms(store: Store) -> Iterator[tuple[str, Harm]]:
     """Yield the times in which a node lacked a daemon.  Of a next run whose start is not logged, no delay is known."""
-    gone = TimeIndex(make_row(id=0, node=one.node, ts=_find_handling(one)) for one in read_absences(store))
+    gone = TimeIndex(
+        make_row(id=0, node=one.node, ts=_find_handling(one), rejoined=one.rejoined) for one in read_absences(store)
+    )
     fatal = TimeIndex(store.events("child.fatal"))
     for runs in group_rows(read_runs(store), "node", "role").values():
         for run, later in zip_longest(runs, runs[1:]):
@@ -313,6 +315,8 @@ def _list_daemon_harms(store: Store) -> Iterator[tuple[str, Harm]]:
                 continue
             again = coalesce(later.began, later.ready, run.ended) if later else inf
             ended = min(again, left.ts if left else inf) if run.role in ESSENTIAL_ROLES else run.ended
+            if has_given_up and has_stayed and left and left.rejoined is None:
+                ended = again  # Stopping Corosync afterwards does not repair the node.
             yield run.node, Harm(run.ended, run.ended, run.ended, max(ended, run.ended))
 
 

@@ -12,6 +12,7 @@ from tests.incidents.diagnosis.scenes import (
 )
 from tests.support.diagnosis import line
 from tests.support.logs import bundle
+from tests.support.paths import RULE_SAMPLES
 from tests.support.reports import analyze_briefly
 
 pytestmark = pytest.mark.slow
@@ -30,6 +31,23 @@ def test_a_second_fatal_start_belongs_to_the_finding(tmp_path):
     fatal = "pacemakerd[{}]:  warning: Shutting cluster down because pacemaker-attrd[{}] had fatal failure"
     (finding,) = find(tmp_path, "FRK210", line(100, fatal.format(93, 97)), line(117, fatal.format(193, 197)))
     assert "10:01:57" in finding["until"]
+
+
+@pytest.mark.parametrize(
+    ("message", "ending"),
+    [
+        ("Pacemaker child process crmd no longer wishes to be respawned. Shutting ourselves down.", "shut down."),
+        ("Child process crmd no longer wishes to be respawned", "it was not restarted."),
+    ],
+)
+def test_only_one_wording_of_an_inhibited_respawn_shuts_pacemaker_down(tmp_path, message, ending):
+    (finding,) = find(tmp_path, "FRK210", line(100, f"pacemakerd[93]:  warning: {message}"))
+    assert finding["title"].endswith(ending)
+
+
+def test_stopping_corosync_after_a_fatal_exit_is_no_recovery():
+    (incident,) = analyze_briefly([RULE_SAMPLES / "FRK210/bad"], jobs=1)["incidents"]
+    assert incident["recovered"] is None
 
 
 @pytest.mark.parametrize(("second", "severity"), [(300, "info"), (400, "warning")])

@@ -36,6 +36,7 @@ from pcmklog.words import clock, listing
 EPISODE, SAME_START_S = 30.0, 2.0
 PROPERTY = re.compile(r"\b\w+-watchdog-timeout\b")
 PARENT = ("child.fatal", "child.respawn_inhibited", "sbd.watchdog_refused")
+SHUTDOWNS = ("child.fatal", "sbd.watchdog_refused")  # Pacemaker stops on the node after these messages.
 
 
 @rule(
@@ -64,9 +65,7 @@ def _finding(node: str, group: list[Event]) -> Iterator[Finding]:
     proofs = [*told, *exits]
     names = [event.fields.get("child") or event.daemon for event in sorted(proofs, key=lambda e: (e.ts or 0.0, e.id))]
     first, last = (pick(event.ts or 0.0 for event in proofs) for pick in (min, max))
-    down = any(
-        event.kind == "sbd.watchdog_refused" or (event.daemon == "pacemakerd" and "hut" in event.text) for event in told
-    )
+    down = any(event.kind in SHUTDOWNS for event in told)
     after = "Pacemaker shut down" if down else "it was not restarted"
     why = next((event.text for event in told if event.kind == "sbd.watchdog_refused"), "")
     quote = why.removeprefix("Shutting down: ")
