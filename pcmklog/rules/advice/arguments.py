@@ -329,7 +329,7 @@ TYPES: Mapping[str, ArgumentType] = {
     "word": ArgumentType(r'[\w ./:=,;@%#"-]+', is_quoted=True),
     "pattern": ArgumentType(r"[^'`\n]+"),  # stands between single quotes
     "files": ArgumentType(r"/[\w./*-]*(?: /[\w./*-]*)*"),
-    "value": ArgumentType(r"[\w/][\w./:@%-]*"),
+    "value": ArgumentType(r"[\w/][\w./:@%,-]*"),
     "unit": ArgumentType(r"[\w/][\w./:@-]*|\w[\w.:\\-]*\.mount", is_quoted=True),  # a dash in a path is \x2d
 }
 """Arguments by the name of their placeholder; any other takes a plain name, from the `extra` of the finding."""

@@ -118,3 +118,9 @@ def test_a_timeout_is_not_blamed_if_the_failure_has_said_why(tmp_path):
     resources = make_shop("mysql", {}, ops='<op id="shop-start" name="start" interval="0" timeout="10s"/>')
     told = tell(tmp_path, *operate(2000, "start", "Timed Out after 10s", lasts=10), full, resources=resources)
     assert "recommend" not in str(told)
+
+
+def test_a_renamed_parameter_keeps_a_value_with_commas(tmp_path):
+    resources = make_shop("Filesystem", {"device": "/a", "directory": "/b", "fstype": "none", "optons": "bind,ro"})
+    told = tell(tmp_path, *operate(2000, "start", "not configured"), resources=resources)
+    assert "--set-parameter options --parameter-value bind,ro" in told.steps
