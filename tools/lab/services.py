@@ -184,3 +184,17 @@ def delay_start(node: Node, unit_name: str, seconds: int) -> None:
     """Make the next starts of a service slow."""
     text = f"[Service]\nExecStartPre=+/bin/sleep {seconds}\n"  # "+": a unit may allow only its own programs
     node.write(f"/etc/systemd/system/{unit_name}.service.d/slow.conf", text)
+
+
+def delay_postgres_start(cluster: Cluster, data: str, slow_node: Node, seconds: int) -> None:
+    """Make PostgreSQL wait silently for the passphrase of its TLS key whenever it starts on one node."""
+    for node in cluster.nodes:
+        delay = seconds if node is slow_node else 0
+        node.write("/usr/local/bin/fetch-passphrase", f"#!/bin/sh\nsleep {delay}\necho example\n", executable=True)
+    first = cluster.nodes[0]
+    first.run(
+        "runuser -u postgres -- openssl req -x509 -newkey rsa:2048 -subj /CN=database -passout pass:example"
+        f" -keyout {data}/server.key -out {data}/server.crt"
+    )
+    settings = "ssl = on\nssl_passphrase_command = '/usr/local/bin/fetch-passphrase'\n"
+    first.write(f"{data}/postgresql.conf", settings, append=True)
