@@ -16,6 +16,9 @@ from pcmklog.state.host.commands.effects import list_script_effects
 from pcmklog.state.host.commands.mounts import parse_mount
 from pcmklog.state.host.commands.substitutions import parse_substitution
 from tests.incidents.diagnosis.scenes import make_activity
+from tests.support.paths import SAMPLES
+from tests.support.reports import sample_report
+from tools.score.runner import render_output
 
 
 def read_script(script, folder="/"):
@@ -165,3 +168,10 @@ def test_an_added_line_becomes_a_comment_only_where_it_stands_once(tmp_path, nam
     (path := tmp_path / name).write_text(text)
     run_script(f"sed -i '{write_comment_script(name, 'wokers 1.5;', [text.splitlines()])}' {name}", tmp_path)
     assert path.read_text() == (after or text)
+
+
+@pytest.mark.slow
+def test_the_holder_of_a_port_is_checked_before_it_is_stopped():
+    report = sample_report(SAMPLES / "lab/service_start/port_taken_by_test_listener/docs-logs.tar.xz")
+    screen = " ".join(render_output(report).screen.split())
+    assert screen.index("ss -ltunp 'sport = :80'") < screen.index("stop port-test")
