@@ -9,7 +9,7 @@ TRUTH = Truth(
     " 40 seconds on db2, but the logs do not show why.",
     fix="Raise the start timeout of stock-db to 120 seconds, and clean up the resource.",
     cause_texts=["10 s"],
-    fix_texts=["timeout=120", "timeout 120"],
+    fix_texts=['timeout="120s"', "timeout=120"],
     deciding_lines=["stock-db_start_0"],
     false_texts=["was fenced", "PostgreSQL crashed"],
 )
