@@ -31,6 +31,7 @@ PARTS = {
     "link": ("\tstatus:\n\t\tnodeid:          2:\tdisconnected", ("link", "", "down")),
     "links": ("nodeid: 2 reachable\n   LINK: 1 udp (192.0.2.1->192.0.2.2) enabled mtu: 0", ("link", "1", "down")),
     "left": ("runtime.totem.pg.mrp.srp.members.2.status (str) = left", ("node", "node 2", "offline")),
+    "left Corosync 3": ("runtime.members.2.status (str) = left", ("node", "node 2", "offline")),
     "knet": (
         "stats.knet.node2.link0.connected (u8) = 0\nstats.knet.node2.link0.enabled (u8) = 1",
         ("link", "0", "down"),

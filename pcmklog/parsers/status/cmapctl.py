@@ -1,5 +1,6 @@
 """Members and links in the runtime settings of Corosync: `corosync-cmapctl`, and `corosync-objctl` of Corosync 1.
 
+    runtime.members.2.status (str) = left
     runtime.totem.pg.mrp.srp.members.2.status (str) = left
     runtime.totem.pg.mrp.srp.members.2.status=left
     stats.knet.node2.link0.connected (u8) = 0
@@ -16,11 +17,10 @@ from pcmklog.parsers.status._snapshot import Snapshot, TextLine
 
 TOOL = "corosync-cmapctl"
 HOLDS = ()
-BEGINS = re.compile(
-    r"[ \t]*(?:runtime\.totem\.pg\.mrp\.srp\.members\.\d+\.\w+|stats\.knet\.node\d+\.link\d+\.\w+)\b.*="
-)
+MEMBERS = r"runtime\.(?:totem\.pg\.mrp\.srp\.)?members"  # Corosync 3 has the shorter prefix
+BEGINS = re.compile(rf"[ \t]*(?:{MEMBERS}\.\d+\.\w+|stats\.knet\.node\d+\.link\d+\.\w+)\b.*=")
 SETTING = re.compile(r"\s*(?P<key>[\w.]+)(?: \(\w+\))? ?= ?(?P<value>.*?)\s*$")
-STATUS = re.compile(r"runtime\.totem\.pg\.mrp\.srp\.members\.(?P<node>\d+)\.status$")
+STATUS = re.compile(rf"{MEMBERS}\.(?P<node>\d+)\.status$")
 CONNECTED = re.compile(r"stats\.knet\.node(?P<node>\d+)\.link(?P<link>\d+)\.connected$")
 NODE = re.compile(r"nodelist\.node\.(?P<place>\d+)\.nodeid$")
 
