@@ -152,6 +152,16 @@ def test_no_setting_is_named_for_what_a_lost_node_forces():
     assert PlanJudge(placement, planned).decide(planned[1]) is None
 
 
+@pytest.mark.needs("crm_simulate")
+def test_a_weak_preference_is_not_blamed_for_the_move_of_a_member_to_its_group():
+    prefers_a = '<rsc_location id="home" rsc="shop" node="a" score="50"/>'
+    xml = complete(wrap("group", "shop", DB, WEB), prefers_a, node("a", RUNS) + node("b", WEB_RUNS))
+    planned = simulate(SIMULATOR, xml)
+    (move,) = (each for each in planned if each.kind == "move")
+    assert (move.resource, move.target) == ("web", "a")
+    assert judge_case(Case("", xml, move, planned), SIMULATOR)[1] is None
+
+
 def test_on_fail_is_not_blamed_for_the_recovery_after_a_failed_probe():
     placement = place(DB, ban("db", "b"), on_a(history("db", "monitor=1")))
     recovery = Reaction("recover", node="a", resource="db", target="a")

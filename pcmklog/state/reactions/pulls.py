@@ -137,6 +137,8 @@ class Pulls:
         top = [*self.cib.ancestors(self.cib.resources[move.resource])][-1]
         units = self.cib.units(top.id)
         ties = [*self._list_followed(units, move), *self._list_followers(units, move)]
+        if top.kind == "group" and self._joins_its_group(units, move):
+            return [*dict.fromkeys(ties)]  # the group draws the member, whatever its own scores are
         found = [*dict.fromkeys((*ties, *self._list_preferences(units, move), *self._list_health(move)))]
         stickiness = self.settings.read_meta(move.resource, "resource-stickiness")
         if stickiness is None or stickiness.equals(str(INFINITY)):
@@ -148,6 +150,11 @@ class Pulls:
         # No stickiness outweighs a mandatory tie; but without any, nothing would keep the resource in its place.
         is_forced = any(map(_is_mandatory, found)) and parse_score(stickiness.value) > 0
         return found if is_forced else [*found, *change_option(stickiness, str(INFINITY), strategy)]
+
+    def _joins_its_group(self, members: Sequence[str], move: Reaction) -> bool:
+        """Return whether another member of the group is already running on the target of a move."""
+        others = (self.placement.resources.get(name) for name in members if name != move.resource)
+        return any(other and move.target in other.running_on for other in others)
 
     def _list_health(self, move: Reaction) -> list[Factor]:
         """Return the health strategy, if the nodes of a move differ in their health."""
