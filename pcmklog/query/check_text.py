@@ -203,5 +203,6 @@ class _Writer(AnswerWriter):
             skipped.setdefault(check["not_checked"], []).append(check["name"])
         reasons = (f"pcmklog skipped {listing(names)} because {reason}" for reason, names in skipped.items())
         yield from make_section("Not checked", list_texts(end_sentence(self.read_markup(text)) for text in reasons))
-        passed = (end_sentence(self.read_markup(check["holds"])) for check in self._by_status["passed"])
+        without_remarks = (check for check in self._by_status["passed"] if not check["remarks"])
+        passed = (end_sentence(self.read_markup(check["holds"])) for check in without_remarks)
         yield from make_section("Passed", list_texts(passed))

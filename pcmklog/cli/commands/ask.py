@@ -209,7 +209,7 @@ def _choose_command(context: typer.Context, model: ModelOptions, bundles: Sequen
     origin = source.name if source else ""
     if origin == "DEFAULT_MAP" and (settings.is_in_current_folder(file) or is_input(file, bundles)):
         raise PcmklogError(
-            f"The command in {file} was not run, because that file is in the current folder or the bundle."
+            f"The command in {file} was not run, because that file is in the current directory or the bundle."
         )
     return ModelCommand(model.command, model.timeout, is_typed=origin == "COMMANDLINE")
 

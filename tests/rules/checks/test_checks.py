@@ -151,6 +151,7 @@ def test_a_start_delay_that_only_some_machines_need_is_a_remark(tmp_path, delay,
     (remark,) = by_status(answer, "passed")["sbd-start-delay"]["remarks"]
     assert said in remark["text"]
     assert f"- {remark['text'].removesuffix('.')}" in cut_section(render_text(answer, 200), "Remark: sbd-start-delay")
+    assert "SBD_DELAY_START" not in cut_section(render_text(answer, 200), "Passed")
 
 
 def test_a_database_is_counted_by_its_roles_and_its_barred_copy_is_backed_up_first(tmp_path):
