@@ -1,4 +1,4 @@
-# `make demo` and `make test` do all the set-up themselves; python3 (3.11 or newer) with venv is all they need.
+# `make demo` and `make test` do all the set-up themselves; they only need Python 3.15 with venv.
 
 PYTHON ?= python3
 # The bundle that `make demo` analyses; any other is given as `make demo BUNDLE=/path/to/bundle.tar.bz2`.
@@ -30,6 +30,8 @@ ALLOCATORS := $(if $(JEMALLOC),LD_PRELOAD=$(JEMALLOC) MALLOC_CONF=dirty_decay_ms
 PYTEST := $(ALLOCATORS) $(BIN)/python -m pytest --numprocesses auto --dist loadscope --no-loadscope-reorder -rfEs
 
 LOWEST := .venv-lowest
+# The last Python for which DuckDB 1 has a build.
+LOWEST_PYTHON ?= python3.14
 # Runs a program as on a processor without AVX2 and SSE4.2, where that can be emulated.
 OLD_CPU := $(if $(and $(filter x86_64,$(shell uname -m)),$(shell command -v qemu-x86_64)),qemu-x86_64 -cpu kvm64)
 # OPENBLAS_CORETYPE makes NumPy use the instructions of the processor that it names, also under emulation.
@@ -37,7 +39,7 @@ ifdef OPENBLAS_CORETYPE
 OLD_CPU := echo "OPENBLAS_CORETYPE is set: only DuckDB is tried on an old processor." && \
     $(OLD_CPU) $(LOWEST)/bin/python -c 'import duckdb; duckdb.sql("select 1").fetchall()' || exit 2;
 endif
-OFFLINE_TOOLS := 'conda-pack>=0.9' 'pyelftools>=0.31'
+OFFLINE_TOOLS := 'conda-pack>=0.9' 'pyelftools>=0.33'
 
 .PHONY: lint-scripts demo test test-all lowest lint lint-code lint-types lint-rest format score lab trial golden gallery docs offline clean
 
@@ -52,8 +54,8 @@ test: .venv/.dev  ## the tests that open no store and start no process, the gold
 test-all: .venv/.all  ## all tests, including the analyses, the commands, the corpus, variations, large inputs, the browser
 	$(PYTEST)
 
-lowest: .venv/.dev  ## the lowest versions of all dependencies, DuckDB 1 among them, give the same reports
-	@$(PYTHON) -m venv --without-pip --clear $(LOWEST)
+lowest: .venv/.dev  ## the lowest versions of Python and all dependencies, DuckDB 1 among them, give the same reports
+	@$(LOWEST_PYTHON) -m venv --without-pip --clear $(LOWEST)
 	@$(BIN)/uv pip install --quiet --python $(LOWEST)/bin/python --resolution lowest-direct .
 	@for bundle in $(filter-out $(SAMPLE),$(SAMPLES)); do \
 	    $(LOWEST)/bin/pcmklog analyze $$bundle --quiet --format json --output $(LOWEST)/out || test $$? -eq 1 || exit 2; \
@@ -128,7 +130,7 @@ clean:  ## remove what the other targets made
 	rm -rf .venv dist $(LOWEST) $(OUT) .pytest_cache .mypy_cache .ruff_cache .import_linter_cache .hypothesis
 
 $(BIN)/python:
-	@$(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 11))' || { echo "pcmklog needs Python 3.11 or newer; make PYTHON=..." >&2; exit 2; }
+	@$(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 14))' || { echo "pcmklog needs Python 3.14 or newer; make PYTHON=..." >&2; exit 2; }
 	@echo "Setting up .venv, which takes up to a minute the first time ..."
 	@$(PYTHON) -m venv .venv
 
@@ -143,5 +145,5 @@ $(BIN)/python:
 	@touch .venv/.installed $@
 
 .venv/.all: .venv/.dev
-	@$(call install,--no-deps 'timesketch>=20260101') # a server, of which a slow test needs what checks an upload
+	@$(call install,--no-deps 'timesketch>=20261014') # a server, of which a slow test needs what checks an upload
 	@touch $@

@@ -20,7 +20,7 @@ def interrupted(error: Exception) -> bool:
     """Return whether an exception is a library's way of reporting a signal, such as Ctrl-C.
 
     DuckDB says so of a query; hyperscan puts the exception of the signal's handler into the text of its own.
-    Python 3.11 makes it the cause of a RuntimeError while a class is created.
+    Other extension modules make it the cause of their own exception.
     """
     if isinstance(error.__cause__, KeyboardInterrupt):
         return True

@@ -32,12 +32,21 @@ jobs:
     env:
       LANG: C.UTF-8
     steps:
-      - name: Install git and Python
+      - name: Install git
         run: |
           apt-get update -qq
-          apt-get install -y -qq --no-install-recommends ca-certificates git python3
+          apt-get install -y -qq --no-install-recommends ca-certificates git
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+      - uses: actions/setup-python@v6
+        with:
+          # The last version is the default.  `make lowest` uses the first.
+          python-version: |
+            3.14
+            3.15
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
       - run: .ci/run ${{ matrix.part }}

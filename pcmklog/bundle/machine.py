@@ -146,7 +146,7 @@ def run_status_commands(unreadable: Unreadable) -> Iterator[Entry]:
             continue
         try:
             done = subprocess.run(command, capture_output=True, stdin=subprocess.DEVNULL, timeout=PATIENCE, check=False)  # noqa: S603 - ours
-        except (OSError, subprocess.TimeoutExpired):
+        except OSError, subprocess.TimeoutExpired:
             continue
         if said := done.stdout:
             yield Entry(name, "file", partial(_stream, said), len(said), time.time())

@@ -110,6 +110,6 @@ def main() -> None:
         status = print_error(str(error))
     except typer.TyperException as error:
         status = print_error(format_usage_error(error))
-    except (typer.Abort, KeyboardInterrupt):
+    except typer.Abort, KeyboardInterrupt:
         status = get_signal_exit_status()
     sys.exit(status)

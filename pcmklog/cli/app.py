@@ -47,7 +47,7 @@ class HandledKeyboardInterrupt(KeyboardInterrupt):
     """SIGINT or SIGTERM has arrived.
 
     After a plain KeyboardInterrupt in `exec`, even a caught one, `python -m` ends by SIGINT whatever the exit status
-    (CPython 3.11, `run_eval_code_obj`).  Where DuckDB wraps the error, `interrupted` knows it by the end of this name.
+    (see `Py_RunMain` in CPython).  Where DuckDB wraps the error, `interrupted` knows it by the end of this name.
     """
 
 

@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any
 
 import typer
 from typer.core import TyperCommand, TyperGroup
 
 from pcmklog.cli.brief import GROUPS, BriefHelpMixin
-
-AnyCommand = TypeVar("AnyCommand", bound=Callable[..., Any])
 
 
 class BriefCommand(BriefHelpMixin, TyperCommand):
@@ -36,6 +34,8 @@ class ProgramGroup(BriefGroup):
 class BriefTyper(typer.Typer):
     """A typer application whose commands have a short help."""
 
-    def command(self, name: str | None = None, **options: Any) -> Callable[[AnyCommand], AnyCommand]:
+    def command[AnyCommand: Callable[..., Any]](
+        self, name: str | None = None, **options: Any
+    ) -> Callable[[AnyCommand], AnyCommand]:
         """Declare the decorated function as a command."""
         return super().command(name, cls=BriefCommand, **options)

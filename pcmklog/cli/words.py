@@ -6,14 +6,13 @@ import re
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from pathlib import Path
-from typing import Any, NoReturn, TypeVar
+from typing import Any, NoReturn
 
 from pcmklog.cli.options import IncidentRangeOptions, TimeRangeOptions
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import PcmklogError
 from pcmklog.query.incident_names import INCIDENT_ID, choose_moment
 
-Range = TypeVar("Range", bound=TimeRangeOptions)
 TIMES = {"around": "around", "at": "around", "since": "since", "from": "since", "until": "until", "to": "until"}
 TIMES |= {"within": "within"}
 """Words with a time behind them, and the options that they stand for."""
@@ -68,11 +67,11 @@ def split_arguments(words: Sequence[str | Path], names: re.Pattern[str] | None =
 def _is_there(word: str) -> bool:
     try:
         return word == "-" or Path(word).exists()
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return False
 
 
-def parse_arguments(
+def parse_arguments[Range: TimeRangeOptions](
     words: Sequence[str | Path], chosen: Range, *, takes_names: bool = False
 ) -> tuple[list[Path], Range, list[str]]:
     """Parse positional arguments into bundle paths, options with times such as `around f1`, and names.

@@ -51,7 +51,7 @@ def compile_automaton(
         database = hyperscan.Database(mode=hyperscan.HS_MODE_BLOCK)
         database.compile(expressions=words[part], ids=numbers[part], flags=flags[part], literal=not has_nul)
         databases.append(database)
-    return Automaton(databases, [*map(bytes.removeprefix, literals, prefixes), *[b""] * len(caseless)])
+    return Automaton(databases, [*map(bytes.removeprefix, literals, prefixes, strict=False), *[b""] * len(caseless)])
 
 
 def compile_expression(expression: bytes) -> Automaton:

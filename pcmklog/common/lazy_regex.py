@@ -36,7 +36,7 @@ class LazyPattern:
         return value
 
 
-def compile_lazily(pattern: AnyStr, flags: int = 0) -> re.Pattern[AnyStr]:
+def compile_lazily[AnyStr: (bytes, str)](pattern: AnyStr, flags: int = 0) -> re.Pattern[AnyStr]:
     r"""Return what `re.compile` would, but compile it when it is first used.
 
     >>> compile_lazily(r"\d+").findall("1 of 20")

@@ -9,15 +9,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 from functools import cached_property
-from typing import Generic, TypeVar
 
 from pcmklog.common import automata
 
 MIN_FILTERED_BYTES = 5_000_000  # less text is searched in less time than it takes to compile the filter
-Label = TypeVar("Label")
 
 
-class PatternGroup(Generic[Label]):
+class PatternGroup[Label]:
     """Regular expressions with at most one capturing group, each with a label that says what it finds."""
 
     def __init__(self, labelled: Iterable[tuple[Label, re.Pattern[bytes]]]) -> None:

@@ -8,11 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Mapping
 from functools import cache
-from typing import Any, NamedTuple, TypeVar, cast
+from typing import Any, NamedTuple, cast
 
 from pcmklog.model import PcmklogError
 
-Record = TypeVar("Record")
 KEY_IS_IGNORED = "pcmklog ignores the unknown key."
 
 
@@ -60,7 +59,7 @@ def warn_once(text: str) -> None:
 # ---------------------------------------------------------------------- records
 
 
-def read_record(record: type[Record], entry: Mapping[str, Any], where: str, /, **given: Any) -> Record:
+def read_record[Record](record: type[Record], entry: Mapping[str, Any], where: str, /, **given: Any) -> Record:
     """Return an entry as a named tuple or dataclass; raise PcmklogError for an unknown or missing key.
 
     `given` has the fields that are not keys, such as the name of the entry.  A key that is a keyword of Python goes to
@@ -80,7 +79,7 @@ def read_record(record: type[Record], entry: Mapping[str, Any], where: str, /, *
         raise
 
 
-def read_records(record: type[Record], table: Mapping[str, Any], key: str, file: str) -> list[Record]:
+def read_records[Record](record: type[Record], table: Mapping[str, Any], key: str, file: str) -> list[Record]:
     """Return the entries of the array `[[key]]` as records."""
     return [read_record(record, entry, f"{file}, [[{key}]] {number}") for number, entry in enumerate(table[key], 1)]
 

@@ -4,14 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import wraps
-from typing import TypeVar
 
 from pcmklog.database.store import Store
 
-Answer = TypeVar("Answer")
 
-
-def once(ask: Callable[[Store], Answer]) -> Callable[[Store], Answer]:
+def once[Answer](ask: Callable[[Store], Answer]) -> Callable[[Store], Answer]:
     """Call a function once for each store.  The store holds the result, which may therefore refer to it."""
 
     @wraps(ask)
@@ -24,7 +21,7 @@ def once(ask: Callable[[Store], Answer]) -> Callable[[Store], Answer]:
     return answer
 
 
-def once_per_bundle(ask: Callable[[Store], Answer]) -> Callable[[Store], Answer]:
+def once_per_bundle[Answer](ask: Callable[[Store], Answer]) -> Callable[[Store], Answer]:
     """Like `once`, and the cache of analyses keeps the result for later commands.
 
     It must be a plain value that can be pickled and is never changed, and the function must not change the store.

@@ -52,7 +52,7 @@ def has_v3_features() -> bool:
     """
     try:
         find_leaf = ctypes.CDLL(None)["__x86_get_cpuid_feature_leaf"]  # behind CPU_FEATURE_ACTIVE, <sys/platform/x86.h>
-    except (AttributeError, OSError):
+    except AttributeError, OSError:
         return V3_FEATURES.keys() <= _read_cpu_flags()
     find_leaf.restype = ctypes.POINTER(FeatureLeaf)
     return all(find_leaf(leaf).contents.active[register] >> bit & 1 for leaf, register, bit in V3_FEATURES.values())

@@ -36,7 +36,7 @@ class Results:
 
     def pop(self, name: str, default: Any) -> Any:
         """Return a value and forget it, so that it is not handed on."""
-        value = self[name] if name in self else default  # noqa: SIM401 - `get` computes
+        value = self[name] if name in self else default
         self._values.pop(name, None)
         self._pickled.pop(name, None)
         return value
@@ -68,7 +68,7 @@ def pickle_value(value: object, shared: Mapping[int, str] | None = None) -> byte
     stream = io.BytesIO()
     try:
         (_SharingPickler(stream, shared) if shared else _RowPickler(stream)).dump(value)
-    except (pickle.PicklingError, TypeError, AttributeError, RecursionError):
+    except pickle.PicklingError, TypeError, AttributeError, RecursionError:
         return None
     return stream.getvalue()
 

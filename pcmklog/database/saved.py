@@ -86,7 +86,7 @@ def is_saved_database(path: Path) -> bool:
             return False
         with path.open("rb") as file:
             return file.read(12)[8:] == b"DUCK"
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return False
 
 

@@ -313,7 +313,7 @@ class Store:
     def _meets_comment(self, names: Sequence[str]) -> bool:
         try:
             return self.has(*names)
-        except (duckdb.CatalogException, duckdb.ParserException):  # a word that is no table: an ordinary comment
+        except duckdb.CatalogException, duckdb.ParserException:  # a word that is no table: an ordinary comment
             return True
 
     def table(self, name: str) -> tuple[Row, ...]:

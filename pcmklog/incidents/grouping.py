@@ -165,7 +165,7 @@ def group_findings(findings: Sequence[Finding], history: History | None = None) 
     owners = [draft.owner for draft in drafts]
     down = assign_outages(history.outages, owners, history.shut_down, history.barred, history.connections)
     down = add_timeout_outages(down, owners, history.timeouts)
-    incidents = [*_point_back([*map(_Draft.finish, drafts, down)], findings), *undated]
+    incidents = [*_point_back([*map(_Draft.finish, drafts, down, strict=False)], findings), *undated]
     of_devices = {one.id for one in findings if history.is_about_devices(one)}
     return order_incidents(sorted(incidents, key=lambda one: one.headline in of_devices), findings)
 

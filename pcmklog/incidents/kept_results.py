@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from pcmklog.database.internal_errors import list_failed_parts
 from pcmklog.database.results import pickle_value, unpickle_value
@@ -14,8 +14,6 @@ from pcmklog.store import Store
 if TYPE_CHECKING:
     from pcmklog.incidents.grouping import Incident
 
-Value = TypeVar("Value")
-
 
 def is_cached_analysis(store: Store, findings: Sequence[Finding], incidents: Sequence[Incident]) -> bool:
     """Return whether these are the findings and incidents in the cache, before any baseline or time range."""
@@ -23,7 +21,7 @@ def is_cached_analysis(store: Store, findings: Sequence[Finding], incidents: Seq
     return FINDINGS in results and findings is results[FINDINGS] and incidents is results[INCIDENTS]
 
 
-def load_or_compute(
+def load_or_compute[Value](
     store: Store, name: str, compute: Callable[[], Value], shared: Mapping[str, object] | None = None
 ) -> Value:
     """Return the result that the store has under a name, or else compute it and keep a copy.

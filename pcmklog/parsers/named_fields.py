@@ -62,7 +62,7 @@ def _parse_record(line: str) -> dict[str, Any]:
         return _parse_csvlog(line)
     try:
         return dict(json.loads(line)) if line.startswith("{") else {}
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return {}
 
 

@@ -4,11 +4,10 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from pcmklog.report.narrative.keys.types import ShortPath
 
-File = TypeVar("File")
 SEPARATOR = re.compile(r"[/!]")
 GAP = "..."  # stands for some folders
 
@@ -28,7 +27,7 @@ def split_path(path: str) -> list[str]:
     return [part for part in SEPARATOR.split(path) if part not in ("", ".")]
 
 
-def match_paths(
+def match_paths[File](
     files: Sequence[File], wanted: list[str], locate: Callable[[File], tuple[str, str | None]]
 ) -> list[File]:
     """Return the files with this whole path, else with this end of it, else with a node and the end of a path.

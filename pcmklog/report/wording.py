@@ -34,7 +34,7 @@ def parse_utc_time(iso: str | None) -> datetime | None:
     try:
         at = datetime.fromisoformat(iso or "")
         return at.replace(tzinfo=UTC) if at.tzinfo is None else at.astimezone(UTC)
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return None
 
 

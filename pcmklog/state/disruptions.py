@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise, zip_longest
 from math import inf
 from operator import attrgetter
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import coalesce, group_rows, make_row, sort_rows
@@ -35,7 +35,6 @@ from pcmklog.state.sequences.failed_starts import find_failed_start
 from pcmklog.state.sequences.units import name_service
 from pcmklog.store import Store, once
 
-Item = TypeVar("Item")
 RELAPSE_S = 10.0  # a harm so soon after a recovery shows that it was none
 HEALTHY_S = 20.0  # a fault that comes back sooner after a recovery is the same
 STANDING_OUTAGE_S, STANDING_ABSENCE_S = 86400.0, 1800.0  # after so long, a harm that lasts is the normal state
@@ -201,7 +200,7 @@ class Disruptions:
         first = bisect_left(self._harms, since, key=attrgetter("began"))
         return self._harms[first : bisect_right(self._harms, until, key=attrgetter("began"))]
 
-    def split_repeats(
+    def split_repeats[Item](
         self, series: Sequence[Item], get_time: Callable[[Item], float | None], lasted_s: float = 0.0
     ) -> list[list[Item]]:
         """Split the repeats of one fault, in order of time, where the cluster had been whole again for `lasted_s`."""

@@ -39,14 +39,6 @@ def test_nothing_is_unfinished():
     assert holding("|".join(rf"\b{re.escape(word)}\b" for word in UNFINISHED), code) == []
 
 
-def test_no_group_of_an_expression_is_repeated_possessively():
-    """Before 3.11.5, as on Debian 12, Python matches these wrongly (cpython issue 106052): use an atomic group."""
-    source = {
-        name: text for name, text in TEXTS.items() if name.startswith("pcmklog/") and name.endswith(("py", "toml"))
-    }
-    assert holding(r"(?:(?<!\\)\)|\{[A-Z_]+\})(?:[*+?]|\{+[\d,]+\}+)\+", source) == []
-
-
 def test_no_test_module_imports_another():
     assert holding(r"(?m)^\s*(?:from|import) tests\b.*[. ]test_\w+") == []
 

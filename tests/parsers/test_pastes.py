@@ -32,7 +32,7 @@ def aligned(lines):
     """`column -t`: two blanks behind each word, and more where the column is wider."""
     cells = [line.split() for line in lines]
     widths = [max(map(len, column)) for column in zip_longest(*cells, fillvalue="")]
-    return "\n".join("  ".join(map(str.ljust, row, widths)).rstrip() for row in cells)
+    return "\n".join("  ".join(map(str.ljust, row, widths, strict=False)).rstrip() for row in cells)
 
 
 def panes(lines, count=2, border=BORDER):

@@ -198,7 +198,7 @@ def test_an_access_control_list_for_one_user_does_not_open_the_report_to_the_gro
     entries = [(1, 6, -1), (2, 4, 4321), (4, 0, -1), (16, 4, -1), (32, 0, -1)]  # owner, user, group, mask, others
     try:
         os.setxattr(log, ACL_ATTRIBUTE, struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *one) for one in entries))
-    except (OSError, AttributeError):
+    except OSError, AttributeError:
         pytest.skip("this file system has no access control lists")
     write(tmp_path / "out", "new", inputs=[log])
     assert (get_mode(log), get_mode(tmp_path / "out")) == (0o640, 0o600)

@@ -2,7 +2,6 @@
 
 import os
 import shutil
-import tarfile
 from pathlib import Path
 
 from pcmklog.rules import NO_FAMILIES
@@ -24,5 +23,5 @@ def list_rule_files(pattern):
 
 
 def unpack_sample(archive: Path, folder: Path) -> None:
-    """Unpack an archive of this repository; Python has filters for that since 3.11.4."""
-    shutil.unpack_archive(archive, folder, **({"filter": "data"} if hasattr(tarfile, "data_filter") else {}))
+    """Unpack an archive of this repository."""
+    shutil.unpack_archive(archive, folder, filter="data")

@@ -29,7 +29,8 @@ from tools.offline.symbols import find_unmet_needs
 HERE = Path(__file__).parent
 ROOT = HERE.parent.parent
 SAMPLE = ROOT / "sample_logs/bundles/corosync3-killed-and-fenced.tar.gz"
-PYTHON = "3.11"
+PYTHON = "3.14"
+"""The last version for which DuckDB 1 has a build.  The archive needs that DuckDB on old processors."""
 PIP = (sys.executable, "-m", "pip", "--quiet", "--disable-pip-version-check")
 GLIBC = (2, 28)
 """That of RHEL 8."""

@@ -25,7 +25,7 @@ def score_answers(options: argparse.Namespace) -> int:
     with ThreadPoolExecutor(options.jobs) as pool:
         checks, missed = zip(*pool.map(_judge_answers, cases), strict=True)
     names, totals = [case.name for case in cases], answers.merge_checks(checks)
-    print(*map(answers.format_case, names, checks), format_totals(totals), sep="\n")
+    print(*map(answers.format_case, names, checks, strict=False), format_totals(totals), sep="\n")
     if options.update_misses:
         changes = misses.update_misses(options.folders[0], dict(zip(names, missed, strict=True)))
         print("\n".join(changes) or "No miss was added or removed.")

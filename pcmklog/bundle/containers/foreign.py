@@ -34,7 +34,7 @@ def load_libarchive() -> Any:
     logging.getLogger("libarchive").addHandler(logging.NullHandler())  # it writes its warnings to the terminal else
     try:
         return importlib.import_module("libarchive")
-    except (ImportError, OSError, AttributeError, TypeError):
+    except ImportError, OSError, AttributeError, TypeError:
         return None
 
 

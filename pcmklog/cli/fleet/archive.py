@@ -103,7 +103,7 @@ class Archive:
             form, parts = said["format"], tuple(ArchivePart(name, count) for name, count in said["parts"])
         except FileNotFoundError:
             raise PcmklogError(f"{self.folder} is no archive; `pcmklog fleet add` makes one.") from None
-        except (ValueError, KeyError, TypeError):
+        except ValueError, KeyError, TypeError:
             raise PcmklogError(f"{self.folder / LIST} is damaged: it does not list the parts of the archive.") from None
         if form > FORMAT:
             raise PcmklogError(f"{self.folder} was written by a later release of pcmklog (format {form}).")
@@ -189,7 +189,7 @@ class Archive:
                 try:
                     with open_database() as database:
                         database.execute(f"select max(hash(columns(*))) from read_parquet({_quoted(file)})").fetchall()
-                except (duckdb.Error, UnicodeDecodeError):
+                except duckdb.Error, UnicodeDecodeError:
                     if part not in self._listed():
                         raise PcmklogError(f"{self.folder} was changed by another run: repeat the command.") from None
                     raise PcmklogError(

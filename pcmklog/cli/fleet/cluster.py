@@ -9,14 +9,13 @@ from contextlib import ExitStack, contextmanager, suppress
 from itertools import islice
 from queue import Empty, SimpleQueue
 from time import monotonic
-from typing import Any, TypeVar
+from typing import Any
 
 from distributed import Client, Future, LocalCluster
 from distributed.scheduler import KilledWorker
 
 from pcmklog.model import PcmklogError
 
-Result = TypeVar("Result")
 Arguments = tuple[Any, ...]
 LOOPBACK = "127.0.0.1"
 MAX_SUBMITTED = 500  # calls that Dask knows of at a time
@@ -54,7 +53,7 @@ def connect(scheduler: str | None, jobs: int | None, timeout: float) -> Iterator
                 client.close(timeout=min(timeout, CONNECT_TIMEOUT_S))
 
 
-def run_all(
+def run_all[Result](
     client: Client, function: Callable[..., Result], calls: Iterator[Arguments], timeout: float
 ) -> Iterator[tuple[Arguments, Result | None]]:
     """Yield the arguments and the result of each call as it completes; None if it killed its worker on every try.

@@ -77,7 +77,7 @@ def _is_tar(files: fsspec.AbstractFileSystem, path: str) -> bool:
     try:
         with files.open(path) as stream:
             return tarfile.is_tarfile(stream)
-    except (OSError, EOFError):
+    except OSError, EOFError:
         return False
 
 

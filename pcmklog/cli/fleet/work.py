@@ -179,7 +179,7 @@ def add_bundles(
 
 def _analyze_sources(
     sources: Sequence[BundleSource], known: Known, options: AddOptions
-) -> Generator[tuple[BundleSource, BundleResult], None, None]:
+) -> Generator[tuple[BundleSource, BundleResult]]:
     """Yield each bundle with its result; for a single one, starting Dask would cost more than the analysis."""
     if len(sources) == 1 and not options.scheduler:
         yield sources[0], analyze_source(sources[0], known[sources[0].size], options)

@@ -92,7 +92,7 @@ class _Worker:
             try:
                 await readable.wait()
                 self._last = Answer(*self._pipe.recv())
-            except (EOFError, OSError):
+            except EOFError, OSError:
                 self._last = Answer("fatal", "The analysis was killed or crashed; start the server again.")
             finally:
                 loop.remove_reader(self._pipe)

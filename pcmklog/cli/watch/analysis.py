@@ -18,7 +18,7 @@ from contextlib import suppress
 from multiprocessing.connection import Connection
 from pathlib import Path
 from time import time
-from typing import Any, Generic, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from pcmklog import analyze, pipeline
 from pcmklog.analyze import Examined, Options
@@ -39,7 +39,6 @@ from pcmklog.report.narrative.types import WORDING
 from pcmklog.words import format_iso, listing, natural, shown_in
 
 Details = dict[str, Any]
-Result = TypeVar("Result")
 NICE = 10  # at least: the daemons of the cluster come first
 MAX_EVIDENCE = 3  # log lines of an incident
 EXPECTED = frozenset({"MEM408", "ORD104", "ORD108", "QRM502"})  # something did not happen, and may do so yet
@@ -87,7 +86,7 @@ class LogExcerpt(NamedTuple):
     text: bytes
 
 
-class AnalysisOutcome(NamedTuple, Generic[Result]):
+class AnalysisOutcome[Result](NamedTuple):
     """The results of an analysis, and its parts that have raised."""
 
     results: list[Result]
@@ -108,7 +107,7 @@ def detect_incidents(
     return run_analysis(lambda: _analyze_logs(logs, options, root=root))
 
 
-def run_analysis(analysis: Callable[[], Result]) -> Result:
+def run_analysis[Result](analysis: Callable[[], Result]) -> Result:
     """Run an analysis, in a forked process where that is possible, and return its results."""
     if not can_fork() or count_threads() > 1:
         return analysis()

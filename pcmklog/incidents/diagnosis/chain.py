@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.incidents.claims.base import Claim
@@ -35,7 +35,6 @@ from pcmklog.rules.engine.detect import RULE
 from pcmklog.state.history.changes import read_change_history
 
 Move = Callable[[Case, Any], Link | None]
-Result = TypeVar("Result")
 
 MOVES: Mapping[type[Question], Sequence[Move]] = {
     questions.WhyFound: (
@@ -134,7 +133,7 @@ def _judge_source(source: Callable[[Any], Iterable[Suspect | Link]], about: obje
     return [one if isinstance(one, Link) else link_suspect(one) for one in source(about)]
 
 
-def try_step(case: Case, step: Callable[..., Result], *arguments: object, name: str = "") -> Result | None:
+def try_step[Result](case: Case, step: Callable[..., Result], *arguments: object, name: str = "") -> Result | None:
     """Return what a move or a source finds.  One that fails loses only that, and leaves a note in the report."""
     found = None
     with contain_errors(case.store, f"{RULE}diagnosis ({name.rpartition('.')[2] or step.__name__})"):

@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from math import inf
-from typing import ParamSpec, TypeVar
 
 from pcmklog.incidents.assessment import Chains, drop_guesses, order_claims
 from pcmklog.incidents.claims import AnyClaim
@@ -67,8 +66,6 @@ from pcmklog.state.nodes.absences import list_loss_times
 from pcmklog.state.nodes.ends.traces import has_left_nothing
 from pcmklog.store import Store
 
-Arguments = ParamSpec("Arguments")
-Item = TypeVar("Item")
 MACHINE_EVENTS = ("power", "cloud")
 """Kinds of activities that bear on any failure of their node."""
 MAX_MACHINE_EVENTS = 2
@@ -164,7 +161,7 @@ def diagnose_incident(
     )
 
 
-def _try_listing(
+def _try_listing[**Arguments, Item](
     case: Case, function: Callable[Arguments, Iterable[Item]], *arguments: Arguments.args, **options: Arguments.kwargs
 ) -> tuple[Item, ...]:
     """Return what a function adds to a diagnosis; nothing if it fails."""

@@ -246,7 +246,7 @@ class _Reader:
         columns: dict[str, Iterable[object]] = {
             "id": numbers, "path": (member.path for member in members), "bytes": sizes, "lines": lines,
             "first_line": (member.first_line for member in members), "mtime": (member.mtime for member in members),
-            "digest": digests, "same_as": map(self._find_original, numbers, digests, sizes),
+            "digest": digests, "same_as": map(self._find_original, numbers, digests, sizes, strict=False),
         }  # fmt: skip
         for name, value in TEXT_ROW.items():
             self.rows[name].extend(columns.get(name) or repeat(value, len(texts)))

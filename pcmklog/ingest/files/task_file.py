@@ -8,15 +8,13 @@ import shutil
 import tempfile
 from collections.abc import Callable
 from functools import partial
-from typing import Generic, TypeVar
 
-Task = TypeVar("Task")
 SLOT_BYTES = 1 << 23
 """The distance between two tasks in the file.  The part of a slot that was never written takes no disk space."""
 SHARE_OF_FREE_SPACE = 0.25  # the text of the bundle and the tables need the same directory
 
 
-class TaskFile(Generic[Task]):
+class TaskFile[Task]:
     """A file without a name that has `capacity` slots, which are reused.  Creating it may raise OSError."""
 
     def __init__(self, max_tasks: int) -> None:

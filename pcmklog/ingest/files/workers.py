@@ -16,15 +16,13 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from mmap import mmap
 from pathlib import Path
-from typing import TYPE_CHECKING, Generic, TypeVar
+from typing import TYPE_CHECKING
 
 from pcmklog.ingest.files.task_file import TaskFile
 
 if TYPE_CHECKING:
     from multiprocessing.connection import Connection
 
-Task = TypeVar("Task")
-Result = TypeVar("Result")
 MAX_WAITING_RESULTS = 16  # results that wait for an earlier one
 TASKS_PER_WORKER = 3  # tasks that a process has: enough for the time in which this one does a slow task, or stores rows
 SLOT_BYTES = 1 << 22  # bytes of memory for a task, and then for what became of it
@@ -50,7 +48,7 @@ def count_threads() -> int:
         return threading.active_count()
 
 
-class _Job(Generic[Task, Result]):
+class _Job[Task, Result]:
     """A task, what became of it, who takes that, and what is to be done afterwards."""
 
     def __init__(self, task: Task, take: Callable[[Result], None]) -> None:
@@ -106,7 +104,7 @@ class _Channel:
         return place, pickle.loads(data or self._slots[place])  # noqa: S301 - a process of ours made it
 
 
-class _Worker(Generic[Task, Result]):
+class _Worker[Task, Result]:
     """Another process, and what it was given, in that order."""
 
     def __init__(self, line: _Channel) -> None:
@@ -149,7 +147,7 @@ class _Worker(Generic[Task, Result]):
         self._line.pipe.close()
 
 
-class Workers(Generic[Task, Result]):
+class Workers[Task, Result]:
     """This process and `count - 1` more that do `work`; those end with `close` or with this process."""
 
     def __init__(self, work: Callable[[Task], Result], count: int) -> None:

@@ -10,7 +10,7 @@ import re
 from calendar import monthrange
 from collections.abc import Iterable, Iterator
 from functools import lru_cache
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 import numpy as np
 
@@ -36,8 +36,6 @@ DIGIT_COLUMNS = [4, 5, 7, 8, 10, 11, 13, 14]  # columns of the numbers of `Nov 0
 DIGIT_VALUES_S = np.array([10 * DAY_S, DAY_S, 36000, 3600, 600, 60, 10, 1])
 TIMESTAMP_BYTES = 17  # bytes of a timestamp
 SHORT_FRACTION_BYTES, MAX_FRACTION_BYTES = 10, 17  # bytes behind the seconds of the two usual timestamps
-Key = TypeVar("Key")
-Value = TypeVar("Value")
 HOSTED_SUBSYSTEMS = ("pcmk", "CMAN")  # whose messages Corosync logs for others
 UNNAMED = "-"  # the program of a record in a table that has no column for it
 NO_TIMESTAMP, BSD, ISO = 0, 1, 2
@@ -278,7 +276,7 @@ class _HeadCache:
         return _cache_value(self._whole, spelling, (head, pid))
 
 
-def _cache_value(known: dict[Key, Value], key: Key, value: Value) -> Value:
+def _cache_value[Key, Value](known: dict[Key, Value], key: Key, value: Value) -> Value:
     if len(known) >= MAX_CACHED_HEADS:
         known.clear()
     known[key] = value

@@ -62,5 +62,5 @@ def make_zone(name: str | None, east: float) -> tzinfo:
     """Return the zone of a name; without one that this machine knows, that of an offset from UTC."""
     try:
         return ZoneInfo(name) if name else timezone(timedelta(seconds=round(east)))
-    except (ValueError, OSError, KeyError):
+    except ValueError, OSError, KeyError:
         return timezone(timedelta(seconds=round(east)))

@@ -9,7 +9,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator
 from itertools import combinations, islice, pairwise, product
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.cib.expressions import Context, evaluate_rule, expand_submatches
@@ -22,7 +22,6 @@ POSIX_CLASSES = {"[:digit:]": "0-9", "[:alpha:]": "A-Za-z", "[:alnum:]": "A-Za-z
 POSIX_CLASSES |= {"[:upper:]": "A-Z"}
 # Python's matcher backtracks: a repeated group, or many repeats in a row, can take it exponential time.
 RISKY_PATTERN = re.compile(r"\)[*+{]|(?:[*+{?].*?){6}|\[:|\[\[")
-Relation = TypeVar("Relation")
 
 
 class _Set(NamedTuple):
@@ -52,7 +51,7 @@ def read_constraints(cib: Cib) -> None:
                     _extend(cib.tickets, reader.read_ticket(element))
 
 
-def _extend(relations: list[Relation], more: Iterator[Relation]) -> None:
+def _extend[Relation](relations: list[Relation], more: Iterator[Relation]) -> None:
     relations.extend(islice(more, MAX_RELATIONS + 1 - len(relations)))
     if len(relations) > MAX_RELATIONS:
         raise PcmklogError(f"The constraints of the CIB relate more than {MAX_RELATIONS:,} pairs, the limit.")
@@ -105,7 +104,7 @@ class _Reader:
             text = text.replace(name, letters)
         try:
             pattern = None if RISKY_PATTERN.search(text) else re.compile(text.removeprefix("!"))
-        except (re.error, RecursionError):
+        except re.error, RecursionError:
             pattern = None
         if pattern is None:
             self.cib.undecided.add(element.id)

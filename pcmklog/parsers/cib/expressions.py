@@ -146,7 +146,7 @@ def _evaluate_date(expression: Element, now: float) -> bool | None:
     offsets = ZONE_OFFSETS_S if is_spec else (ZONE_OFFSETS_S[0], 0, ZONE_OFFSETS_S[-1])
     try:
         results = {_evaluate_date_in_zone(expression, now, offset) for offset in offsets}
-    except (ValueError, OverflowError, OSError):
+    except ValueError, OverflowError, OSError:
         return None
     return results.pop() if len(results) == 1 else None
 

@@ -193,7 +193,7 @@ def _find_objects(text: bytes) -> list[Any]:
         try:
             value, at = decoder.raw_decode(source, at)
             found.append(value)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             at += 1
     return found
 

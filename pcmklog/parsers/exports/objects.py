@@ -67,7 +67,7 @@ def parse_json(text: bytes) -> Any:
     for form in (text, ARROW.sub(b'": ', text) if b'"=>' in text else b""):
         try:
             return json.loads(form.strip().rstrip(b","), strict=False)
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             continue
     return None
 

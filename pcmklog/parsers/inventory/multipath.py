@@ -82,5 +82,5 @@ def _holds_for(section: Section, name: str, listed: MultipathMap | None) -> bool
 def _fits(pattern: str, text: str) -> bool | None:
     try:
         return None if RISKY_PATTERN.search(pattern) else bool(re.search(pattern, text[:MAX_MODEL_LENGTH]))
-    except (re.error, RecursionError, OverflowError):
+    except re.error, RecursionError, OverflowError:
         return None

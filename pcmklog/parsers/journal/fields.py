@@ -79,7 +79,7 @@ def parse_json_record(text: bytes) -> Fields | None:
     """Parse the FIELDS of a JSON record; return None for invalid JSON, and no fields for a non-object."""
     try:
         data = json.loads(text)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
     if not isinstance(data, dict):
         return {}

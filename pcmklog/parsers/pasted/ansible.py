@@ -28,7 +28,7 @@ def apply(blocks: Iterator[bytes], _context: Context) -> Iterator[bytes]:
             continue
         try:
             document, end = decoder.raw_decode(text, found.end())
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             break
         if strings := find_log_strings(document):
             parts += [text[at : found.end()], "\n", "\n".join(strings)]

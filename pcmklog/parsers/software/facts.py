@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache, lru_cache
 from importlib.resources import files
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 
 from pcmklog.common import packaged
 from pcmklog.parsers.user_patterns import compile_pattern
@@ -158,11 +158,10 @@ class _Cache(Protocol):
     def cache_clear(self) -> None: ...
 
 
-Cached = TypeVar("Cached", bound=_Cache)
 _dependent_caches: list[_Cache] = []
 
 
-def clear_with_user_software(cached: Cached) -> Cached:
+def clear_with_user_software[Cached: _Cache](cached: Cached) -> Cached:
     """Have the cache of a function cleared whenever other files of a user are used."""
     _dependent_caches.append(cached)
     return cached

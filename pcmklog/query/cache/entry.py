@@ -51,7 +51,7 @@ def open_entry(path: Path) -> tuple[Store, Bundle] | None:
             with suppress(OSError):
                 os.utime(path)
             return store, Bundle(**manifest["bundle"])
-    except (OSError, ValueError, duckdb.Error):
+    except OSError, ValueError, duckdb.Error:
         pass
     remove_entry(path)
     return None

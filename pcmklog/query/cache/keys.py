@@ -50,7 +50,7 @@ def compute_bundle_key(paths: Sequence[Path], options: KeyOptions) -> str | None
                 return None
             digest.update(ascii(state).encode())
         return None if next(states, None) else digest.hexdigest()[:32]
-    except (OSError, ValueError, RuntimeError):  # the reader says what is wrong with the path
+    except OSError, ValueError, RuntimeError:  # the reader says what is wrong with the path
         return None
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
-from typing import TypeVar, cast
+from typing import cast
 
 from pcmklog.database.results import Results
 from pcmklog.incidents.findings.evidence import build_finding_rows
@@ -26,7 +26,6 @@ from pcmklog.words import shown_in
 
 MIN_HELPED_LINES = 10_000  # of a bundle; with fewer, a fork costs what it saves
 LINES, EVENTS = "lines of the page", "events of the page"  # their names among the results of a helper
-Value = TypeVar("Value")
 
 
 class PageData:
@@ -93,7 +92,7 @@ class PageData:
             yield
         store.results.move_pickled(name, self._prepared)
 
-    def _mask(self, value: Value) -> Value:
+    def _mask[Value](self, value: Value) -> Value:
         return cast("Value", self._clean(value)) if self._clean else value
 
     def _collect_lines(self, cited: Sequence[Place]) -> tuple[Section | None, Section | None]:

@@ -6,7 +6,7 @@ import os
 from collections import deque
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
-from typing import TypeVar
+from functools import cached_property
 
 import numpy as np
 
@@ -15,7 +15,6 @@ from pcmklog.ingest.files.blocks import find_line_bounds
 from pcmklog.store import Row, Store
 
 THREADS = min(os.cpu_count() or 1, 4)
-Result = TypeVar("Result")
 
 
 class LineBlock:
@@ -23,22 +22,22 @@ class LineBlock:
 
     def __init__(self, text: bytes) -> None:
         self.text = text
-        self._bounds: tuple[np.ndarray, np.ndarray] | None = None
 
-    def get_bounds(self) -> tuple[np.ndarray, np.ndarray]:
+    @cached_property
+    def bounds(self) -> tuple[np.ndarray, np.ndarray]:
         """Return the offsets at which the lines begin, and those of their line breaks."""
-        if self._bounds is None:  # before Python 3.12, `cached_property` would make the threads wait for each other
-            self._bounds = find_line_bounds(self.text)
-        return self._bounds
+        return find_line_bounds(self.text)
 
     def cut_lines(self, indices: np.ndarray) -> list[bytes]:
         """Return the lines with these indices, each with its line break."""
-        starts, ends = self.get_bounds()
+        starts, ends = self.bounds
         bounds = zip(starts[indices].tolist(), ends[indices].tolist(), strict=True)
         return [self.text[start : end + 1] for start, end in bounds]
 
 
-def map_chunks(store: Store, chunks: Sequence[Row], work: Callable[[Row, LineBlock], Result]) -> Iterator[Result]:
+def map_chunks[Result](
+    store: Store, chunks: Sequence[Row], work: Callable[[Row, LineBlock], Result]
+) -> Iterator[Result]:
     """Yield the result of `work` for each chunk, in order.  It may run in a thread, so it must not use `store`."""
 
     def read_frames(batch: Sequence[Row]) -> list[tuple[Row, bytes]]:

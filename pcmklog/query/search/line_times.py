@@ -111,7 +111,7 @@ class TimeReader:
             return False
         # Such a small offset is corrected only if some line of the chunk has a fraction of a second.
         if MIN_PRECISE_OFFSET_S <= abs(clock.offset_s) < MIN_WHOLE_OFFSET_S:
-            return bool((classify_stamps(block.text, *block.get_bounds()) == WHOLE_SECONDS).all())
+            return bool((classify_stamps(block.text, *block.bounds) == WHOLE_SECONDS).all())
         return True
 
     def _read_whole(self, selection: Selection, is_wanted: TimeTest) -> FoundLines:

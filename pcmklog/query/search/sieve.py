@@ -49,7 +49,7 @@ class LineMatcher:
             found[group].append(end - 1)
 
         self._database.scan(block.text, match_event_handler=add_match, scratch=self._thread.scratch)
-        return [_drop_repeats(np.searchsorted(block.get_bounds()[1], ends)) if ends else NO_LINES for ends in found]
+        return [_drop_repeats(np.searchsorted(block.bounds[1], ends)) if ends else NO_LINES for ends in found]
 
 
 class Sieve:
@@ -104,7 +104,7 @@ class Sieve:
         (found,) = matcher.find_lines(block)
         if not len(found) and has_header(text, 0, text.find(b"\n")):
             return found
-        starts, ends = block.get_bounds()
+        starts, ends = block.bounds
         continued = []
         for above, stop in zip([-1, *found.tolist()], [*found.tolist(), len(ends)], strict=True):
             for index in range(above + 1, stop):

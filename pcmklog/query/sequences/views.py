@@ -64,7 +64,7 @@ def _align(rows: Sequence[Cells]) -> list[str]:
     """Return a line for each row; a column that has only its head is left out."""
     columns = [wording.flatten_texts(column) for column in zip(*rows, strict=True) if any(column[1:])]
     widths = [max(map(measure_width, column)) for column in columns]
-    return ["  ".join(map(pad_to_width, row, widths)).rstrip() for row in zip(*columns, strict=True)]
+    return ["  ".join(map(pad_to_width, row, widths, strict=False)).rstrip() for row in zip(*columns, strict=True)]
 
 
 def _wrap(text: str, width: int) -> list[str]:

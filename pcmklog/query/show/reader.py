@@ -93,7 +93,7 @@ class FileReader:
                 continue
             above = self.store.quote_lines(file.source.id, max(begin - MAX_VALUE_LINES, 1), begin - 1)
             values = find_values_below([*above, *lines])[len(above) :]
-            shown = [*map(hide_values_in_line, self._masker.texts(lines), values)]
+            shown = [*map(hide_values_in_line, self._masker.texts(lines), values, strict=False)]
             if SHELL_HISTORY.search(file.source.path):
                 shown = [HIDDEN if may_be_password(line) else text for line, text in zip(lines, shown, strict=True)]
             if PROCESSES.search(file.source.path):

@@ -25,7 +25,7 @@ def infer_time_bounds(opened: duckdb.DuckDBPyConnection, tree: Node, table: str 
             for node in list_nodes(tree):
                 if node.get("type") == "SELECT_NODE" and node["where_clause"] and (found := _sides(node, table)):
                     return _evaluated(opened, tree, node, *found)
-    except (duckdb.Error, KeyError, TypeError):  # a condition that only the whole question can judge
+    except duckdb.Error, KeyError, TypeError:  # a condition that only the whole question can judge
         return ALL
     return ALL
 

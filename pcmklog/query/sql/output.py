@@ -82,7 +82,7 @@ def _table(answer: QueryResult, width: int | None) -> Iterator[str]:
         if narrow:
             yield "".join(_record(number + n, heads, row) for n, row in enumerate(some, 1))
         else:
-            texts = [tuple(map(shorten_to_width, row, widths)) for row in some] if width else some
+            texts = [tuple(map(shorten_to_width, row, widths, strict=False)) for row in some] if width else some
             shortened = shortened or texts != some
             yield _lines(texts, widths, right)
         number += len(some)

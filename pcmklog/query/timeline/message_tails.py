@@ -32,7 +32,7 @@ class MessageTails:
 
     def match_lines(self, block: LineBlock) -> np.ndarray:
         """Return for each line of a block whether it may have one of the messages."""
-        _, line_ends = block.get_bounds()
+        _, line_ends = block.bounds
         data = np.frombuffer(bytes(WIDTH + 1) + block.text, np.uint8)
         ends = np.concatenate((line_ends, np.flatnonzero(data == ord("|")) - (WIDTH + len(" |"))))
         last_bytes = data[ends + WIDTH]

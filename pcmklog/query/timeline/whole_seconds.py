@@ -182,7 +182,7 @@ def _number_windows(times: np.ndarray) -> np.ndarray:
 
 
 def _classify_lines(chunk: Row, block: LineBlock) -> _Neighbours:
-    return _Neighbours(chunk, block, classify_stamps(block.text, *block.get_bounds()) == FRACTIONS)
+    return _Neighbours(chunk, block, classify_stamps(block.text, *block.bounds) == FRACTIONS)
 
 
 def _number_values(values: Sequence[object]) -> np.ndarray:

@@ -34,7 +34,7 @@ def simulate_scores(store: Store, source: int | None) -> tuple[Score, ...]:
                 [program, "--show-scores", "--xml-file", str(given)],
                 capture_output=True, check=False, timeout=PATIENCE, env={**os.environ, "CIB_shadow_dir": folder},
             )  # fmt: skip
-        except (OSError, subprocess.TimeoutExpired):
+        except OSError, subprocess.TimeoutExpired:
             return ()
     return parse_scores(done.stdout.decode("utf-8", "replace"))
 

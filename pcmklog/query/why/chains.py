@@ -27,7 +27,7 @@ def format_time(ts: float | None, zone: Zone) -> str | None:
     """Return a time in ISO 8601; None if it is not known or is no possible time."""
     try:
         return None if ts is None else local(ts, zone).isoformat(timespec="seconds")
-    except (ValueError, OverflowError, OSError):
+    except ValueError, OverflowError, OSError:
         return None
 
 

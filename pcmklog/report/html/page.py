@@ -12,7 +12,7 @@ import gc
 import hashlib
 from collections.abc import Callable, Hashable
 from functools import cache, partial
-from typing import Any, NamedTuple, TypeVar, cast
+from typing import Any, NamedTuple, cast
 
 from jinja2 import Environment
 from markupsafe import Markup
@@ -129,8 +129,6 @@ MOST_BYTES = 4_200_000
 MAX_PAGE_BYTES = 9_990_000
 """The lines and files get the rest of this."""
 
-Part = TypeVar("Part")
-
 
 class PageLimits(NamedTuple):
     """The maximum number of items of each kind in the HTML page; the JSON report has all of them.
@@ -164,7 +162,7 @@ class Fragments:
     def __init__(self) -> None:
         self._made: dict[Hashable, Any] = {}
 
-    def once(self, *key: Hashable, caller: Callable[[], Part]) -> Part:
+    def once[Part](self, *key: Hashable, caller: Callable[[], Part]) -> Part:
         """Return what `caller` returned when this key was first given."""
         if key not in self._made:
             self._made[key] = caller()

@@ -50,7 +50,9 @@ def list_case_events(writer: Writer) -> list[KeyedEvent]:
     added = (
         KeyedEvent(locate_event(event) if event["text"] else "", event) for event in writer.noted.get("events", ())
     )
-    return sorted((*map(KeyedEvent, list_event_keys(ours), ours), *added), key=lambda row: row.event["at"])
+    return sorted(
+        (*map(KeyedEvent, list_event_keys(ours), ours, strict=False), *added), key=lambda row: row.event["at"]
+    )
 
 
 def render_timeline(writer: Writer, keyed_events: Sequence[KeyedEvent], date: str) -> Markup:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from typing import TypeVar
 
 from pcmklog.model import Evidence
 from pcmklog.report.narrative.lengths import spell_duration
@@ -17,8 +16,6 @@ from pcmklog.words import NOBODY, PLACEHOLDER, format_iso
 
 OPTIONAL_PART = re.compile(r"\[([^]|]*)(?:\|([^]]*))?\]")
 MAX_ROWS = 400  # of one timeline in a report, after its repeats are folded; `pcmklog timeline` has no limit
-
-_Row = TypeVar("_Row")
 
 
 def word_entry(entry: Entry) -> Prose:
@@ -56,7 +53,7 @@ def _select_known(details: Details) -> dict[str, object]:
     return {name: [*value] if isinstance(value, tuple) else value for name, value in known.items()}
 
 
-def limit_rows(rows: Sequence[_Row]) -> Sequence[_Row]:
+def limit_rows[Row](rows: Sequence[Row]) -> Sequence[Row]:
     """Return the rows that a report holds.  Of very many, these are the first and the last ones."""
     return rows if len(rows) <= MAX_ROWS else [*rows[: MAX_ROWS // 2], *rows[-MAX_ROWS // 2 :]]
 

@@ -122,5 +122,5 @@ def _list_contents(root: Path) -> Iterator[Readers]:
 def _has_acl(path: Path | os.DirEntry[str]) -> bool:
     try:
         return ACL_ATTRIBUTE in os.listxattr(path)
-    except (OSError, AttributeError):  # Python has this function only on Linux
+    except OSError, AttributeError:  # Python has this function only on Linux
         return False

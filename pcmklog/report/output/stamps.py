@@ -62,7 +62,7 @@ def write_stamp(file: Path, stamp: Stamp) -> None:
     stored = f"{stamp.origin} {stamp.content}\n".encode()
     try:
         os.setxattr(file, ATTRIBUTE, stored)
-    except (OSError, AttributeError):  # Python has this function only on Linux
+    except OSError, AttributeError:  # Python has this function only on Linux
         with suppress(OSError):
             locate_stamp_file(file).write_bytes(stored)
 
@@ -72,7 +72,7 @@ def read_stamp(file: Path) -> Stamp | None:
     stored = b""
     try:
         stored = os.getxattr(file, ATTRIBUTE)
-    except (OSError, AttributeError):
+    except OSError, AttributeError:
         with suppress(OSError):
             if locate_stamp_file(file).is_file():
                 stored = locate_stamp_file(file).read_bytes()

@@ -64,7 +64,7 @@ def _ask_fontconfig(character: str) -> str:
     command = ["fc-match", "--format=%{file}", f"sans-serif:color=false:charset={ord(character):x}"]
     try:
         return subprocess.run(command, capture_output=True, text=True, timeout=FONTCONFIG_TIMEOUT_S, check=True).stdout  # noqa: S603 - a fixed command
-    except (OSError, ValueError, subprocess.SubprocessError):
+    except OSError, ValueError, subprocess.SubprocessError:
         return ""
 
 

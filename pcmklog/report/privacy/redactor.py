@@ -111,7 +111,7 @@ class Redactor:
             cleaned = [row if changed.isdisjoint(row.values()) else self(row) for row in told] if changed else told
         else:
             cleaned = self.texts(told) if kinds == {str} else [self(value) for value in told]
-        return told if all(map(is_, cleaned, told)) else cleaned
+        return told if all(map(is_, cleaned, told, strict=False)) else cleaned
 
     def _find_changed_values(self, rows: list[dict[Any, Any]]) -> set[str] | None:
         """Return the values with a secret in flat rows, such as those of the files; None if each row needs a look."""

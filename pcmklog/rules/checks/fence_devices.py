@@ -213,7 +213,7 @@ class Topology:
             target = target.replace(name, letters)
         try:
             return None if RISKY_PATTERN.search(target) else bool(re.search(target, node))
-        except (re.error, RecursionError):
+        except re.error, RecursionError:
             return None
 
 

@@ -6,13 +6,12 @@ import re
 import string
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager
-from typing import Any, TypeVar
+from typing import Any
 
 from pcmklog.common.table_keys import refuse_unknown_keys
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.user_patterns import limit_pattern
 
-Value = TypeVar("Value")
 TYPE_NAMES = {
     str: "a string", bool: "true or false", int: "an integer", float: "a number", list: "a list", dict: "a table",
 }  # fmt: skip
@@ -33,7 +32,7 @@ class Section:
         """Return the error to raise for a problem in this table."""
         return PcmklogError(f"{self.where}: {problem}.")
 
-    def get(self, key: str, default: Value) -> Value:
+    def get[Value](self, key: str, default: Value) -> Value:
         """Return the value of a key, which must have the type of its default."""
         self.known_keys.add(key)
         value = self.data.get(key, default)

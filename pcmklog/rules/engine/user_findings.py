@@ -6,11 +6,10 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from functools import partial
 from operator import index
-from typing import Any, TypeVar
+from typing import Any
 
 from pcmklog.model import SEVERITIES, Finding, Line, Link, PcmklogError
 
-Value = TypeVar("Value")
 MIN_TIME, MAX_TIME = -1e10, 1e11  # the years 1653 and 5138; a time in milliseconds is later
 MAX_PID = 2**31 - 1
 DEFAULTS = Finding(None, "")
@@ -34,13 +33,13 @@ def check_finding(found: object) -> Finding:
     return replace(found, **values, caused_by=())  # a rule cannot know the ids, which the engine gives later
 
 
-def _require(kind: type[Value], value: object) -> Value:
+def _require[Value](kind: type[Value], value: object) -> Value:
     if not isinstance(value, kind):
         raise TypeError
     return value
 
 
-def _convert_each(convert: Callable[[Any], Value], values: Iterable[object]) -> tuple[Value, ...]:
+def _convert_each[Value](convert: Callable[[Any], Value], values: Iterable[object]) -> tuple[Value, ...]:
     if isinstance(values, str | bytes | Line):  # one value, without the comma that makes a tuple
         raise TypeError
     return tuple(convert(value) for value in values if value is not None)

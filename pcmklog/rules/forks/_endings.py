@@ -11,7 +11,6 @@ from bisect import bisect_left, bisect_right, insort
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from operator import itemgetter
-from typing import TypeVar
 
 from pcmklog.database.rows import group_rows, sort_rows
 from pcmklog.model import Event
@@ -23,7 +22,6 @@ from pcmklog.state.nodes.run_index import index_starts
 from pcmklog.state.sequences.daemon_run import read_runs
 from pcmklog.store import Store, once
 
-Item = TypeVar("Item")
 JOIN = 5.0  # seconds in which two tellers speak of one death
 ECHO = 3.0  # seconds after a death in which its parent says what it does about it
 NEXT = 2.0  # seconds from the end of one child to the stop of the next
@@ -201,14 +199,14 @@ def _add_silent(store: Store, found: Endings) -> None:
         found.ends.append(end)
 
 
-def split_series(store: Store, items: Iterable[tuple[float, Item]], gap: float) -> Iterator[list[Item]]:
+def split_series[Item](store: Store, items: Iterable[tuple[float, Item]], gap: float) -> Iterator[list[Item]]:
     """Yield what `group_episodes` does, with a new group wherever the cluster had recovered."""
     for series in group_episodes(((pair[0], pair) for pair in items), gap):
         for part in find_disruptions(store).split_repeats(series, itemgetter(0), HEALTHY_S):
             yield [item for _, item in part]
 
 
-def group_episodes(items: Iterable[tuple[float, Item]], gap: float) -> list[list[Item]]:
+def group_episodes[Item](items: Iterable[tuple[float, Item]], gap: float) -> list[list[Item]]:
     """Group items that are in order of time; in a group none is more than `gap` seconds after the last."""
     groups: list[list[Item]] = []
     last = float("-inf")

@@ -77,4 +77,4 @@ def is_within(path: str, folder: str) -> bool:
     (True, False, True)
     """
     parts, wanted = path.rstrip("/").split("/"), folder.rstrip("/").split("/")
-    return len(parts) >= len(wanted) and all(map(fnmatchcase, parts, wanted))
+    return len(parts) >= len(wanted) and all(map(fnmatchcase, parts, wanted, strict=False))

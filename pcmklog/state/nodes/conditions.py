@@ -4,13 +4,12 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
-from typing import Generic, Literal, NamedTuple, TypeVar
+from typing import Literal, NamedTuple
 
 from pcmklog.state.nodes.intervals import NO_VALUE
 
 Condition = Literal["quorate", "inquorate", "up", "down", "fencing", "fenced", "unknown"]
 """A node is `up` if it is a member or its Corosync runs, and the logs do not show whether it has quorum."""
-Time = TypeVar("Time", bound=float)  # seconds in the store, whole milliseconds in a picture
 MESSAGING_ASPECTS = ("daemon.messaging", "daemon.heartbeat")
 
 
@@ -22,15 +21,17 @@ class NodeView(NamedTuple):
     dc: str | None
 
 
-class ViewInterval(NamedTuple, Generic[Time]):
+class ViewInterval[Time: float](NamedTuple):
     """From when to when a node had one view."""
 
-    since: Time
+    since: Time  # seconds in the store, whole milliseconds in a picture
     until: Time
     view: NodeView
 
 
-def track_node_views(states: Iterable[tuple[str, str, str, Time, Time]]) -> dict[str, list[ViewInterval[Time]]]:
+def track_node_views[Time: float](
+    states: Iterable[tuple[str, str, str, Time, Time]],
+) -> dict[str, list[ViewInterval[Time]]]:
     """Return the views of each node in order of time, from the node, aspect, value, since and until of its states.
 
     The last interval has no length if a state begins with the last line.
@@ -41,7 +42,7 @@ def track_node_views(states: Iterable[tuple[str, str, str, Time, Time]]) -> dict
     return {node: [*_merge_aspects(own)] for node, own in by_node.items()}
 
 
-def _merge_aspects(states: list[tuple[Time, Time, str, str]]) -> Iterator[ViewInterval[Time]]:
+def _merge_aspects[Time: float](states: list[tuple[Time, Time, str, str]]) -> Iterator[ViewInterval[Time]]:
     edges = sorted({edge for since, until, _, _ in states for edge in (since, until)})
     pending = sorted(states, key=lambda state: state[:2])[::-1]
     latest: dict[str, tuple[Time, str]] = {}

@@ -79,7 +79,7 @@ def _is_in_network(store: Store, link: DeadLink, node: str, network: str) -> boo
     entry = next(entries, None) if node in link.nodes else None
     try:
         return bool(entry and ip_address(entry.addresses[int(link.link)]) in ip_network(network, strict=False))
-    except (ValueError, IndexError):
+    except ValueError, IndexError:
         return False
 
 

@@ -6,7 +6,7 @@ import tomllib
 from collections.abc import Mapping
 from dataclasses import dataclass, field, fields
 from pathlib import Path
-from typing import Any, TypeVar, get_origin
+from typing import Any, get_origin
 
 from tools.lab.machine import LabError
 
@@ -20,7 +20,6 @@ CHOICES = {
     "collector": ("tar", "sos", "crm_report", "crmsh"),
     "disk": ("", "ext4", "sbd"),
 }
-Record = TypeVar("Record", "Episode", "Fix", "Resource")
 
 
 @dataclass(frozen=True)
@@ -107,7 +106,7 @@ def fill_holes(content: Any, values: Mapping[str, str]) -> Any:
     return content
 
 
-def build_record(kind: type[Record], table: Any) -> Record:
+def build_record[Record: ("Episode", "Fix", "Resource")](kind: type[Record], table: Any) -> Record:
     """Return a record of a table, or raise ValueError if a key is unknown, missing or of the wrong type."""
     if not isinstance(table, dict):
         raise ValueError(f"each {kind.__name__.lower()} must be a table")  # noqa: TRY004 (it is the user's input)

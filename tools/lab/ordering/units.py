@@ -58,7 +58,7 @@ class SiteUnit(NamedTuple):
     def list_files(self) -> dict[str, str]:
         return {self.path: self.text, get_program(self.name): self.script}
 
-    def add_setting(self, line: str) -> "SiteUnit":
+    def add_setting(self, line: str) -> SiteUnit:
         """Return the unit with one more line in its section [Unit]."""
         return self._replace(text=self.text.replace("\n\n[Service]", f"\n{line}\n\n[Service]"))
 

@@ -29,11 +29,11 @@ class Step:
     swap: int = 0  # it can change places with the step that comes so much later
     alone: Sequence[str | Deed] = ()  # it can be taken on its first node only, with these commands
 
-    def allow(self, *, drop: bool = True, swap: int = 0) -> "Step":
+    def allow(self, *, drop: bool = True, swap: int = 0) -> Step:
         """Return the step, open to these mistakes."""
         return replace(self, drop=drop, swap=swap)
 
-    def allow_alone(self) -> "Step":
+    def allow_alone(self) -> Step:
         """Return the step, open to being taken on one node only."""
         return replace(self, alone=self.commands) if len(self.on) > 1 else self
 

@@ -21,13 +21,13 @@ class Span(NamedTuple):
     def has(self, at: float) -> bool:
         return self.since <= at < self.until
 
-    def overlaps(self, other: "Span") -> bool:
+    def overlaps(self, other: Span) -> bool:
         return self.since < other.until and other.since < self.until
 
-    def clip(self, other: "Span") -> "Span":
+    def clip(self, other: Span) -> Span:
         return Span(max(self.since, other.since), min(self.until, other.until))
 
-    def widen(self, seconds: float) -> "Span":
+    def widen(self, seconds: float) -> Span:
         return Span(self.since - seconds, self.until + seconds)
 
     def __str__(self) -> str:

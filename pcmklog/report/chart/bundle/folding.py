@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Sequence
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from pcmklog.report.chart.bundle.events import RowAddress
 from pcmklog.report.chart.content.tracks import Period, Track, label
 from pcmklog.timeline.entry import Entry
 from pcmklog.timeline.selection import FoldedEntry
 
-Item = TypeVar("Item")
 FIRST_STEP_S = 1.0
 
 
@@ -22,7 +21,7 @@ class Position(NamedTuple):
     ended: float
 
 
-def group_neighbours(items: Sequence[Item], locate: Callable[[Item], Position], most: int) -> list[list[Item]]:
+def group_neighbours[Item](items: Sequence[Item], locate: Callable[[Item], Position], most: int) -> list[list[Item]]:
     """Return at most `most` groups, or else one for each sort.  A group has the short items of one time step."""
     if len(items) <= most:
         return [[item] for item in items]

@@ -7,17 +7,15 @@ from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable
 from itertools import accumulate
 from math import inf
-from typing import Generic, NamedTuple, TypeVar
+from typing import NamedTuple
 
 from pcmklog.report.chart.content.tracks import Frame
 from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.record import SequenceRecord, list_sequences
 from pcmklog.store import Store, once
 
-Item = TypeVar("Item")
 
-
-class SpanIndex(Generic[Item]):
+class SpanIndex[Item]:
     """Items by a key and by the time range that they last."""
 
     def __init__(self, items: Iterable[Item], locate: Callable[[Item], tuple[Hashable, float, float]]) -> None:

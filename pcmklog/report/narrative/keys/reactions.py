@@ -45,7 +45,7 @@ def write_decisions(
 
 def write_settings(decision: Decision) -> list[DecidingSetting]:
     """Return the settings of a decision for JSON."""
-    return [*map(_write_setting, decision.settings, decision.origins)]
+    return [*map(_write_setting, decision.settings, decision.origins, strict=False)]
 
 
 def _write_setting(setting: Setting, origin: Origin | None) -> DecidingSetting:

@@ -188,7 +188,7 @@ class Account:
     def list_keyed_events(self) -> list[KeyedEvent]:
         """Return the same with the hidden entries and with our wording, for a reader who wants to edit it."""
         events = [] if "timeline" in self.noted.get("removed_parts", ()) else self.narrative["timeline"]
-        rows = [*map(KeyedEvent, list_event_keys(events), events)]
+        rows = [*map(KeyedEvent, list_event_keys(events), events, strict=False)]
         if self._drops_cause:
             rows = [row for row in rows if not row.event["is_cause"] or "noted_text" in row.event]
         added = select_added_events([row.event for row in rows], self.incident.get("noted_events", ()))

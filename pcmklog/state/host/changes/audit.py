@@ -234,7 +234,7 @@ def _read_flags(event: _Event) -> int | None:
     """Return the flags with which a file was opened; None for another system call."""
     try:
         return int(event.values[_load_table()["flags"][_get_call(event)]], 16)
-    except (KeyError, ValueError):
+    except KeyError, ValueError:
         return None
 
 

@@ -9,7 +9,7 @@ from collections.abc import Callable, Hashable, Iterable, Iterator
 from itertools import chain
 from math import inf
 from operator import attrgetter
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from pcmklog.ingest.shapes.records import split_known_header
 from pcmklog.model import Line
@@ -42,7 +42,6 @@ PROCESSES = CommandOutput.named(SYSSTATS, "ps")
 MOUNTS = CommandOutput.named(SYSSTATS, "mounts?")
 LISTENING = (b"istening on", b"istening at")
 MAX_LISTENING_CHUNKS = 4  # of each log
-Item = TypeVar("Item")
 
 
 class HostsEntry(NamedTuple):
@@ -98,14 +97,14 @@ def read_interfaces(store: Store, node: str) -> tuple[tuple[Interface, ...], tup
     )
 
 
-def _parse_outputs(
+def _parse_outputs[Item](
     store: Store, node: str, output: CommandOutput, parser: Callable[[Lines], Iterable[Item]]
 ) -> list[list[Item]]:
     return [[*parser(lines)] for lines in read_node_outputs(store, node, output)]
 
 
 def _read_outputs(store: Store, node: str) -> Inventory:
-    def parse(output: CommandOutput, parser: Callable[[Lines], Iterable[Item]]) -> list[list[Item]]:
+    def parse[Item](output: CommandOutput, parser: Callable[[Lines], Iterable[Item]]) -> list[list[Item]]:
         return _parse_outputs(store, node, output, parser)
 
     interfaces, addresses = read_interfaces(store, node)
@@ -140,7 +139,7 @@ def _find_announced_listeners(store: Store, node: str, until: float) -> Iterator
             yield Listener(*announced, header.program if header else program, hit.proof, hit.ts)
 
 
-def _drop_repeated(items: Iterable[Item], key: Callable[[Item], Hashable]) -> tuple[Item, ...] | None:
+def _drop_repeated[Item](items: Iterable[Item], key: Callable[[Item], Hashable]) -> tuple[Item, ...] | None:
     """Return the first item of each key; None if there are none."""
     first: dict[Hashable, Item] = {}
     for item in items:

@@ -43,7 +43,7 @@ def read_text(path: Path) -> str | None:
     raw = path.read_bytes()
     try:
         plain = UNPACKERS.get(path.suffix, bytes)(raw)
-    except (OSError, EOFError, ValueError, lzma.LZMAError, zlib.error):
+    except OSError, EOFError, ValueError, lzma.LZMAError, zlib.error:
         return None
     is_binary = b"\0" in plain.lstrip(b"\0").partition(b"\n")[0]  # a reset may leave zeros in a log
     return None if is_binary else plain.decode("utf-8", "surrogateescape")
