@@ -318,6 +318,18 @@ def full_stop(sentence: str) -> str:
     return bare if bare.endswith(("?", "!", "…")) else f"{bare}."
 
 
+def count_common_start(texts: Sequence[str]) -> int:
+    """Return the number of characters with which all texts begin.
+
+    >>> count_common_start(["node-a", "node-b", "node"]), count_common_start(["a", "b"])
+    (4, 0)
+    """
+    for position, characters in enumerate(zip(*texts, strict=False)):
+        if len(set(characters)) > 1:
+            return position
+    return min(map(len, texts), default=0)
+
+
 def shorten_at_character(text: str, limit: int) -> str:
     """Return at most `limit` characters of a message, with an ellipsis if it was cut."""
     return text if len(text) <= limit else f"{text[: limit - 1].rstrip()}…"

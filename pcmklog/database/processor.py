@@ -17,8 +17,8 @@ OLD_CPU_FOLDER = "lib/old-cpu"
 """Below the prefix of the offline archive's Python."""
 REFUSAL = (
     "This processor lacks AVX2 or another part of x86-64-v3, and the installed DuckDB, NumPy or hyperscan cannot run "
-    "on it: install pcmklog with `pipx install --force '.[old-cpu]'`, use its offline archive, or give a virtual "
-    "machine the processor model of its host."
+    "on it: install pcmklog with `pipx install --force --python python3.14 '.[old-cpu]'`, use its offline archive, "
+    "or give a virtual machine the processor model of its host."
 )
 EBX, ECX = 1, 2
 V3_FEATURES = {

@@ -6,11 +6,10 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from difflib import SequenceMatcher
-from os.path import commonprefix
 from typing import NamedTuple
 
 from pcmklog.report.wording import escape_controls
-from pcmklog.words import join_first
+from pcmklog.words import count_common_start, join_first
 from tools.compare_outputs.records import CAUSES, COMMANDS, JSON, STATUS, VIEWS, Record
 
 MAX_NAMES, MAX_LINES, WIDTH, CONTEXT = 5, 8, 200, 60
@@ -87,7 +86,7 @@ def write_group(group: Group, *, is_full: bool) -> Iterator[str]:
     """Yield the heading of a group, and its lines."""
     view, removed, added = group.example
     yield f"== {view}: {join_first(group.names, len(group.names) if is_full else MAX_NAMES)}"
-    shared = len(commonprefix([*removed, *added])) if removed and added else 0  # noqa: RUF071 - of texts
+    shared = count_common_start([*removed, *added]) if removed and added else 0
     for sign, lines in (("-", removed), ("+", added)):
         shown = lines if is_full else [_shorten_line(line, shared) for line in lines[:MAX_LINES]]
         yield from (f"{sign} {escape_controls(line)}" for line in shown)

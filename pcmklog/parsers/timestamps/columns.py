@@ -74,7 +74,8 @@ def _read_zones(block: np.ndarray, at: np.ndarray, ends: np.ndarray, default: fl
     digits = np.stack([c[1], c[2], *np.where(c[3] == ord(":"), c[4:6], c[3:5])])
     fits = ((c[0] == ord("+")) | (c[0] == ord("-"))) & ((digits >= ord("0")) & (digits <= ord("9"))).all(axis=0)
     east = (_read_number(digits[:2]) * 3600 + _read_number(digits[2:]) * 60) * np.where(c[0] == ord("-"), -1, 1)
-    return np.where(fits, east, np.where(c[0] == ord("Z"), 0.0, default))
+    offsets: np.ndarray = np.where(fits, east, np.where(c[0] == ord("Z"), 0.0, default))
+    return offsets
 
 
 def _read_bsd(c: np.ndarray, year: int, month: int) -> np.ndarray:

@@ -57,7 +57,8 @@ def classify_stamps(text: bytes, starts: np.ndarray, ends: np.ndarray) -> np.nda
     has_separator = (separator == ord(".")) | (separator == ord(",")) | (separator == colon)
     has_fraction = has_separator & (digit >= ord("0")) & (digit <= ord("9"))
     is_usual_stamp = (is_bsd | is_iso) & (ends - starts >= STAMP_BYTES)
-    return np.where(is_usual_stamp, np.where(has_fraction, FRACTIONS, WHOLE_SECONDS), OTHER_STAMP)
+    kinds: np.ndarray = np.where(is_usual_stamp, np.where(has_fraction, FRACTIONS, WHOLE_SECONDS), OTHER_STAMP)
+    return kinds
 
 
 class TimeReader:

@@ -187,7 +187,10 @@ def _quantile(values: Sequence[float] | Array, share: float) -> float:
 def _compute_weights(beside: Array) -> Array:
     """Return the less the further from its line, and next to none for what was logged late (Tukey's biweight)."""
     width = max(MIN_WIDTH_S, 4 * _quantile(beside, 0.5))
-    return np.asarray(np.square(1 - np.square(np.minimum(beside / width, 1))) + 1e-6)
+    share = np.minimum(beside / width, 1)
+    closeness = 1 - np.square(share)
+    weights: Array = np.square(closeness) + 1e-6
+    return weights
 
 
 def _list_observations(sync_points: SyncPoints, reference: str) -> list[Observation]:

@@ -5,10 +5,10 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Callable, Iterable
-from os.path import commonprefix
 
 from pcmklog.report.blocks.model import Piece, Text
 from pcmklog.report.chart.layout.measure import ELLIPSIS, MAX_CHARACTERS, Font, is_code, measure_text, shorten_text
+from pcmklog.words import count_common_start
 
 MIN_LENGTH = 8  # of a name within a longer text; below that, the end of the text is cut instead
 WORD = re.compile(r"[^\W_]+")
@@ -67,8 +67,8 @@ def _drop_domains(nodes: set[str]) -> dict[str, str]:
 def _rank_characters(name: str, others: Iterable[str]) -> list[int]:
     """Return the positions in a name by importance: where other names depart from it, and then what is nearby."""
     last = len(name) - 1
-    shared = (commonprefix([name, other]) for other in others if other != name)  # noqa: RUF071 - these are no paths
-    differences = {min(len(prefix), last) for prefix in shared if prefix}
+    shared = (count_common_start([name, other]) for other in others if other != name)
+    differences = {min(length, last) for length in shared if length}
     words = [range(*word.span()) for word in WORD.finditer(name)]
     word_of = {place: word for word in words for place in word}
 

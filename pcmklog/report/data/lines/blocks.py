@@ -105,7 +105,10 @@ def measure_distances(since: np.ndarray, until: np.ndarray, moments: np.ndarray)
     """
     padded = np.concatenate(([-1e300], moments, [1e300]))
     after = np.searchsorted(moments, since) + 1
-    return np.asarray(np.maximum(np.minimum(since - padded[after - 1], padded[after] - until), 0))
+    to_previous, to_next = since - padded[after - 1], padded[after] - until
+    to_nearest = np.minimum(to_previous, to_next)
+    distances: np.ndarray = np.maximum(to_nearest, 0)
+    return distances
 
 
 def strip_variables(text: bytes) -> bytes:

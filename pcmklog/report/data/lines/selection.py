@@ -272,20 +272,26 @@ def _choose(lines: LineMetrics, is_cited: np.ndarray, budget: tuple[int, int]) -
     """
     nearest = np.argsort(lines.distance, kind="stable")
     repeats = _count_earlier(lines.shape[nearest])
-    examples = nearest[repeats < EXAMPLES][np.argsort(repeats[repeats < EXAMPLES], kind="stable")]
+    is_example = repeats < EXAMPLES
+    order = np.argsort(repeats[is_example], kind="stable")
+    examples = nearest[is_example][order]
     examples = examples[np.argsort(_count_earlier(lines.program[examples]), kind="stable")]
-    preferred = _fit(
-        lines, np.concatenate([np.flatnonzero(is_cited), examples[~is_cited[examples]]]), MAX_LINES // 2, MAX_BYTES // 2
-    )
+    cited, uncited_examples = np.flatnonzero(is_cited), examples[~is_cited[examples]]
+    candidates = np.concatenate([cited, uncited_examples])
+    preferred = _fit(lines, candidates, MAX_LINES // 2, MAX_BYTES // 2)
     is_preferred = np.zeros(len(nearest), bool)
     is_preferred[preferred] = True
-    return _fit(lines, np.concatenate([preferred, nearest[~is_preferred[nearest]]]), *budget)
+    others = nearest[~is_preferred[nearest]]
+    wanted = np.concatenate([preferred, others])
+    return _fit(lines, wanted, *budget)
 
 
 def _fit(lines: LineMetrics, wanted: np.ndarray, count: int, size: int) -> np.ndarray:
     """Return as many of the wanted lines as a budget of lines and bytes holds."""
     wanted = wanted[:count]
-    return np.asarray(wanted[np.cumsum(np.minimum(lines.size[wanted], MAX_LINE_BYTES)) <= size])
+    sizes = np.minimum(lines.size[wanted], MAX_LINE_BYTES)
+    fits = np.cumsum(sizes) <= size
+    return np.asarray(wanted[fits])
 
 
 def _count_earlier(keys: np.ndarray) -> np.ndarray:

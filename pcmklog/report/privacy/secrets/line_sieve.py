@@ -60,7 +60,9 @@ def sieve_places(text: bytes, places: np.ndarray) -> np.ndarray:
         return places[:0]
     kept = np.zeros(len(lines), bool)
     kept[np.cumsum([*map(len, lines)]).searchsorted(found, "right")] = True
-    return np.asarray(places[kept[np.searchsorted(stops, places, "right")]])
+    line_numbers = np.searchsorted(stops, places, "right")
+    is_kept = kept[line_numbers]
+    return np.asarray(places[is_kept])
 
 
 def _find_needed_words(text: bytes) -> list[int]:

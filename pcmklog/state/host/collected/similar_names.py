@@ -9,6 +9,7 @@ from collections.abc import Iterable
 from pcmklog.state.host.boots.unit_states import map_unit_states
 from pcmklog.state.host.collected.node_files import map_node_files
 from pcmklog.store import Store
+from pcmklog.words import count_common_start
 
 UNIT_DIRECTORIES = ("/etc/systemd/system", "/usr/lib/systemd/system")
 BACKUP_SUFFIX = re.compile(r"\.(?:bak|old|orig|new|off|disabled|rpmnew|rpmsave|dpkg-(?:old|new|dist))$")
@@ -50,7 +51,7 @@ def _is_similar(name: str, other: str) -> bool:
 
 def _differs_by_one_typing_error(first: str, second: str) -> bool:
     """Return whether one character was added, omitted or replaced, or two adjacent characters were swapped."""
-    same = len(posixpath.commonprefix([first, second]))
+    same = count_common_start([first, second])
     left, right = first[same:], second[same:]
     is_swapped = left[:2] == right[:2][::-1] and left[2:] == right[2:]
     return is_swapped or left[1:] in (right, right[1:]) or left == right[1:]
