@@ -8,6 +8,7 @@ import os
 import pty
 import re
 import shlex
+import subprocess
 import sys
 import time
 
@@ -233,10 +234,10 @@ def test_questions_can_be_piped_in(run, kept):
 
 @pytest.mark.slow
 def test_the_prompt_helps_and_answers(kept):
-    pid, terminal = pty.fork()
-    if pid == 0:  # the process of the command
-        os.environ["TERM"] = "dumb"
-        os.execv(sys.executable, [sys.executable, "-m", "pcmklog", "sql", str(kept[0])])  # noqa: S606
+    terminal, device = pty.openpty()
+    command = [sys.executable, "-m", "pcmklog", "sql", str(kept[0])]
+    process = subprocess.Popen(command, stdin=device, stdout=device, stderr=device, env=os.environ | {"TERM": "dumb"})
+    os.close(device)
     said = b""
     for typed, awaited in (
         (b"", b"pcmklog> "),
@@ -250,7 +251,8 @@ def test_the_prompt_helps_and_answers(kept):
         while awaited not in said[begun:] and time.monotonic() < until:
             said += os.read(terminal, 4096)
         assert awaited in said[begun:]
-    assert os.waitpid(pid, 0)[1] == 0
+    assert process.wait(60) == 0
+    os.close(terminal)
 
 
 @pytest.mark.slow
