@@ -106,14 +106,12 @@ class _Header(tarfile.TarInfo):
     """
 
     @classmethod
-    def frombuf(cls, buf: bytes | bytearray, encoding: str, errors: str) -> Self:
-        if len(buf) < BLOCK:
-            raise tarfile.ReadError("there is no mark of its end")
+    def fromtarfile(cls, tar: tarfile.TarFile) -> Self:
         try:
-            return super().frombuf(buf, encoding, errors)
-        except tarfile.HeaderError as error:
-            if buf.count(0) == BLOCK:
-                raise
+            return super().fromtarfile(tar)
+        except (tarfile.EmptyHeaderError, tarfile.TruncatedHeaderError) as error:
+            raise tarfile.ReadError("there is no mark of its end") from error
+        except tarfile.InvalidHeaderError as error:
             raise tarfile.ReadError(f"{error} in a header") from error
 
 
