@@ -142,3 +142,11 @@ def test_a_configuration_with_only_warnings_is_not_invalid(tmp_path):
     for end, codes in (cases | {"": ["CFG710"], hint: ["CFG710"]}).items():
         (tmp_path / "paste.txt").write_text(f"# crm_verify -L\nConfiguration invalid{end}\n")
         assert [one["code"] for one in analyze_briefly([tmp_path / "paste.txt"])["findings"]] == codes, end
+
+
+@pytest.mark.parametrize("prefix", ["runtime.members", "runtime.totem.pg.mrp.srp.members"])
+def test_the_members_in_a_complete_dump_of_corosync_are_no_additional_nodes(prefix):
+    dump = ["nodelist.node.0.name (str) = birch", "nodelist.node.0.nodeid (u32) = 1"]
+    dump += [f"{prefix}.1.status (str) = joined", "totem.version (u32) = 2"]
+    facts = [fact for snapshot in status.find_snapshots(dump) for fact in snapshot.facts]
+    assert [fact for fact in facts if fact.name != "birch"] == []

@@ -38,9 +38,11 @@ def read(lines: Sequence[TextLine]) -> Snapshot | None:
         for key, value in values.items()
         if (place := NODE.match(key))
     }
+    # A complete dump has its list of nodes before this output.  A member's number would become an additional node.
+    is_end_of_dump = "totem.version" in values and not names
     for number, setting in settings:
         key, value = setting["key"], setting["value"]
-        if member := STATUS.match(key):
+        if (member := STATUS.match(key)) and not is_end_of_dump:
             name = names.get(member["node"]) or f"node {member['node']}"
             found.add(number, "node", name, "offline" if value == "left" else "online", said=value)
         elif link := CONNECTED.match(key):
