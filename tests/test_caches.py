@@ -120,10 +120,11 @@ def test_the_build_requires_each_library_that_precompiling_imports(installed):
     assert libraries <= {re.match(r"\w+", name)[0] for name in required}
 
 
-def test_the_first_run_of_a_wheel_parses_and_compiles_nothing(installed, home, run):
+def test_the_first_run_of_a_wheel_parses_nothing_and_compiles_only_the_matcher(installed, home, run):
+    """The matcher depends on the processor, so a wheel cannot contain it."""
     arguments = ("analyze", ROOT / "sample_logs/rules/FEN601/bad", "--format", "html", "-o", "-")
     first = run(*arguments, cwd=installed, env=os.environ | {"PYTHONDONTWRITEBYTECODE": "1"})
-    assert [*home.glob("*")] == []
+    assert [file.suffix for file in home.glob("*")] == [".automaton"]
     assert "<section" in first.stdout
     assert first.stdout == run(*arguments).stdout
 

@@ -191,7 +191,7 @@ def test_errors_that_nobody_explained_are_listed_in_every_view(run, tmp_path):
     for view, marks in (
         ((tmp_path / "one.html").read_text("utf-8"), "Another &lt;b&gt;peculiar"),
         ((tmp_path / "one.md").read_text("utf-8"), "`Another <b>peculiar</b> thing`"),
-        (shown.stdout, "cib: crit: Another <b>peculiar</b> thing"),
+        (shown.stdout, "cib[13]: crit: Another <b>peculiar</b> thing"),
     ):
         assert "These lines show a failure with an unknown cause" in view
         assert marks in view

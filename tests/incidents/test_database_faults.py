@@ -60,7 +60,7 @@ def test_a_time_range_may_begin_after_the_last_line_of_the_cluster(report_of):
 def test_the_overview_does_not_call_a_primary_that_cannot_write_unpromoted(report_of):
     early = (line.replace("10:08", "10:02") for line in NOT_SAVED)
     rows = report_of(add(QUIET, *early))["postmortem"]["overview"]
-    assert rows[0]["harm"] == "db could not complete writes"
+    assert rows[0]["harm"] == "The primary of db could not store its data on node1"
 
 
 def test_one_statement_that_found_no_space_is_no_outage(report_of):

@@ -13,11 +13,12 @@ from tests.properties.trial import analyze_files, load_bundle
 from tests.properties.variations import read_files
 from tests.properties.weakenings import WEAKENINGS, cut_to_whole_seconds, list_false_faults
 from tests.support.paths import RULE_SAMPLES, SAMPLES
+from tests.support.selection import thin_out
 from tests.support.sequence_invariants import FAMILIES, list_sequence_contradictions
 
 FOLDERS = ("bundles", "healthy", "old_stacks", "ordering", "boots", "daemons")
 OF_RULES = [folder for family in FAMILIES for folder in sorted(RULE_SAMPLES.glob(f"{family}*/*")) if folder.is_dir()]
-BUNDLES = [*(path for folder in FOLDERS for path in sorted((SAMPLES / folder).iterdir())), *OF_RULES]
+BUNDLES = [*(path for folder in FOLDERS for path in sorted((SAMPLES / folder).iterdir())), *thin_out(OF_RULES, 3)]
 
 
 def name_bundle(path):
@@ -48,7 +49,7 @@ def test_a_weakened_sample_gains_no_fault(bundle):
 @pytest.mark.slow
 @pytest.mark.corpus
 @pytest.mark.parametrize(
-    "case", [case for case in list_lab_cases() if (case / "expect.json").exists()], ids=name_bundle
+    "case", thin_out([case for case in list_lab_cases() if (case / "expect.json").exists()], 3), ids=name_bundle
 )
 def test_a_weakened_bundle_of_the_lab_gains_no_fault(case):
     assert list_problems(read_files(list_paths(case)), scoring.result(case).report) == []

@@ -78,6 +78,6 @@ def test_a_watch_has_one_line_for_the_failure_and_calls_it_no_cause(run):
     shown = run("watch", "-", input=log).stdout
     failure, *others = re.findall(r"(?m)^ +Cause: .*", shown)
     assert all("Cause: The cause was not found." in other for other in others)
-    assert "update, critical: n2 was fenced" in shown  # the title of the incident does not mention that
+    assert shown.count("critical: n2 was fenced") == 1
     assert failure.lstrip().startswith("Cause: The cause was not found. The stop of shop on n2 failed")
     assert "target is busy" in failure

@@ -138,13 +138,13 @@ def test_the_last_log_line_may_be_just_before_the_loss(tmp_path):
     assert "10:01:44 (its last log line)" in title
 
 
-def test_two_lines_about_one_discarded_packet_count_once(tmp_path):
+def test_repeated_lines_about_discarded_packets_are_one_finding(tmp_path):
     said = (
         "nsscrypto: Digest does not match. Check crypto key and configuration.",
         "rx: Unable to decrypt packet from 192.0.2.2:5405 (size 80)!",
     )
     lines = [log(at, "corosync[40]", f" [KNET  ] {one}") for at in (10, 20, 30) for one in said]
-    assert "3 times" in list_titles(tmp_path, {"node1/messages": text(lines)}, "CFG705")[0]
+    assert len(list_titles(tmp_path, {"node1/messages": text(lines)}, "CFG705")) == 1
 
 
 def test_a_boot_that_a_fencing_cut_short_is_no_return(tmp_path):

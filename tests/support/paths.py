@@ -23,5 +23,5 @@ def list_rule_files(pattern):
 
 
 def unpack_sample(archive: Path, folder: Path) -> None:
-    """Unpack an archive of this repository."""
-    shutil.unpack_archive(archive, folder, filter="data")
+    """Unpack an archive of this repository.  The default filter would refuse its absolute links."""
+    shutil.unpack_archive(archive, folder, filter="tar")
