@@ -8,6 +8,7 @@ import pytest
 
 from pcmklog.cli.commands.analyze import ReportFormat
 from tests.support.paths import ROOT
+from tests.support.selection import list_optional
 
 IMAGE_LINK = re.compile(rb"^!\[Chart: .+\n\n", re.MULTILINE)  # the post-mortem links to a picture only if there is one
 
@@ -17,7 +18,7 @@ IMAGE_LINK = re.compile(rb"^!\[Chart: .+\n\n", re.MULTILINE)  # the post-mortem 
     "words",
     [
         "ordering/late-database.tar.xz --incident i1 --redact",
-        "bundles/corosync3-healthy.tar.gz",
+        *list_optional("bundles/corosync3-healthy.tar.gz"),
     ],
 )
 def test_each_format_alone_is_the_same_as_among_all(run, tmp_path, words):

@@ -18,7 +18,7 @@ from tests.support.sequence_invariants import FAMILIES, list_sequence_contradict
 
 FOLDERS = ("bundles", "healthy", "old_stacks", "ordering", "boots", "daemons")
 OF_RULES = [folder for family in FAMILIES for folder in sorted(RULE_SAMPLES.glob(f"{family}*/*")) if folder.is_dir()]
-BUNDLES = [*(path for folder in FOLDERS for path in sorted((SAMPLES / folder).iterdir())), *thin_out(OF_RULES, 3)]
+BUNDLES = thin_out([*(path for folder in FOLDERS for path in sorted((SAMPLES / folder).iterdir())), *OF_RULES], 3)
 
 
 def name_bundle(path):
