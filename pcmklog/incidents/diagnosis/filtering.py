@@ -56,13 +56,22 @@ def find_cuts(harm: Harm, history: ChangeHistory) -> dict[Change, Cut]:
             [one for one in own if one.edits and is_on(one, node)] for own in (history.dated, history.undated)
         )
         boots = [ts for name, ts in history.boots if name == node]
-        runs = [[*own] for _, own in groupby(dated, lambda one: sum(ts <= one.ts for ts in boots))]  # noqa: B023
+        runs = _group_by_boot(dated, boots, harm.at)
         runs += ([*own] for _, own in groupby(undated, attrgetter("activity")))  # a history does not show the boots
         flows = [*_list_flows(harm, need, node)] if runs else []
         for cut in (cut for changes in runs for cut in _judge_run(changes, flows, need, harm.at)):
             known = cuts.setdefault(cut.hit.change, cut)
             cuts[cut.hit.change] = max(known, cut, key=lambda one: (one.hit.strength, one.end.at))
     return cuts
+
+
+def _group_by_boot(changes: Sequence[Change], boots: Sequence[float], failed_at: float) -> list[list[Change]]:
+    """Return the changes of each boot.  Saved rules from earlier boots count towards the boot with the failure."""
+    runs: dict[int, list[Change]] = {}
+    for change in changes:
+        at = max(change.ts, failed_at) if change.is_saved_filter else change.ts
+        runs.setdefault(sum(booted <= at for booted in boots), []).append(change)
+    return list(runs.values())
 
 
 def _judge_run(changes: Sequence[Change], flows: Sequence[_Flow], need: Need, at: float) -> Iterator[Cut]:

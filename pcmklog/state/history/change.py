@@ -56,6 +56,11 @@ class Change(NamedTuple):
         return (Edit("load"),) if self.kind in ("filtered", "unfiltered") else ()
 
     @property
+    def is_saved_filter(self) -> bool:
+        """Whether it changed firewall rules that the node loads again at each boot."""
+        return self.statement is not None and self.call.program == "ufw"
+
+    @property
     def ts(self) -> float:
         return self.activity.ts
 

@@ -177,6 +177,8 @@ def takes_rules_back(later: Change, change: Change) -> bool:
 
 
 def _is_transient(change: Change) -> bool:
+    if change.is_saved_filter:
+        return False
     is_in_memory = change.detail == "runtime" or change.target.startswith(("/run/", "/var/run/"))
     return is_in_memory or "boot" in list_undoing_kinds(change.kind)
 

@@ -63,6 +63,19 @@ def test_the_first_rule_that_matches_decides_until_the_next_boot():
     assert judge(LOST_LINK, run(100, OPEN), run(200, "iptables -F"), run(997, DROP_ALL))[2] == "cause"
 
 
+def test_the_rules_of_ufw_outlast_a_reboot():
+    boots = [("n2", 986)]
+    assert judge(LOST_LINK, run(985, DROP_ALL), boots=boots) == ["undone"]
+    assert judge(LOST_LINK, run(985, "ufw deny 5405/udp"), boots=boots) != ["undone"]
+    allowed_first = run(100, "ufw allow 5405/udp"), run(997, "ufw deny from 192.0.2.1")
+    assert judge(LOST_LINK, *allowed_first, boots=boots)[1] == "content"
+
+
+def test_a_rule_of_ufw_can_be_deleted_after_a_reboot():
+    commands = run(980, "ufw deny 5405/udp"), run(986, "ufw delete deny 5405/udp")
+    assert judge(LOST_LINK, *commands, boots=[("n2", 983)])[0] == "undone"
+
+
 @pytest.mark.parametrize("command", ["firewall-cmd --remove-service=high-availability", "ufw deny 5405"])
 def test_a_closed_port_is_only_a_suspect_for_a_link_of_knet_which_counts_as_established(command):
     assert judge(replace(LOST_LINK, is_answered=True), run(997, command)) == ["candidate"]
