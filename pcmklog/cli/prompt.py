@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import signal
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from textwrap import fill
@@ -26,6 +27,8 @@ WORDS = (
 
 def run_sql_prompt(known: SqlSession, fmt: str) -> None:
     """Read SQL queries at a prompt and print their results until the input ends."""
+    # `nohup` ignores this signal, and libedit would then keep reading from the closed terminal in a busy loop.
+    signal.signal(signal.SIGHUP, signal.SIG_DFL)
     _complete(known)
     write_stdout(HELLO)
     for question in _questions():

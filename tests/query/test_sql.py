@@ -8,6 +8,7 @@ import os
 import pty
 import re
 import shlex
+import signal
 import subprocess
 import sys
 import time
@@ -253,6 +254,23 @@ def test_the_prompt_helps_and_answers(kept):
         assert awaited in said[begun:]
     assert process.wait(60) == 0
     os.close(terminal)
+
+
+@pytest.mark.slow
+def test_the_prompt_ends_at_a_hangup_even_under_nohup(kept):
+    terminal, device = pty.openpty()
+    command = ["sh", "-c", 'trap "" HUP; exec "$@"', "sh", sys.executable, "-m", "pcmklog", "sql", str(kept[0])]
+    with subprocess.Popen(command, stdin=device, stdout=device, stderr=device) as process:
+        os.close(device)
+        said = b""
+        while b"pcmklog> " not in said:
+            said += os.read(terminal, 4096)
+        process.send_signal(signal.SIGHUP)
+        try:
+            assert process.wait(20) == -signal.SIGHUP
+        finally:
+            process.kill()
+            os.close(terminal)
 
 
 @pytest.mark.slow
