@@ -11,7 +11,6 @@ from typing import TYPE_CHECKING, cast
 from pcmklog import __version__
 from pcmklog.database.internal_errors import contain_errors
 from pcmklog.database.rows import group_rows
-from pcmklog.database.stamps import load_event_times
 from pcmklog.incidents.findings import evidence
 from pcmklog.incidents.findings.clusters import Cluster
 from pcmklog.incidents.findings.evidence import build_evidence_row
@@ -23,10 +22,8 @@ from pcmklog.incidents.storm import select_abridged_findings
 from pcmklog.incidents.verdict import write_verdict
 from pcmklog.incidents.window import Window
 from pcmklog.ingest.catalog import Catalog
-from pcmklog.ingest.files.excerpts import is_excerpt, is_listed_in_full, is_paste
+from pcmklog.ingest.files.excerpts import is_listed_in_full, is_paste
 from pcmklog.ingest.origins import find_origins
-from pcmklog.ingest.time import dates
-from pcmklog.ingest.time.assumptions import is_year_of_node_assumed
 from pcmklog.model import Bundle, Finding, Section
 from pcmklog.report import use_report_zone
 from pcmklog.report.data.advice import add_advice_left, keep_first_steps
@@ -35,7 +32,8 @@ from pcmklog.report.data.chart import build_chart_keys
 from pcmklog.report.data.checks import summarize_checks
 from pcmklog.report.data.clusters import judge_clusters, merge_cluster_sections
 from pcmklog.report.data.collecting import expand_requests
-from pcmklog.report.data.coverage import build_coverage_keys, describe_releases
+from pcmklog.report.data.coverage import build_coverage_keys
+from pcmklog.report.data.environment import describe_bundle, describe_cluster, describe_nodes
 from pcmklog.report.data.expected_messages import list_expected_messages
 from pcmklog.report.data.file_list import add_cited_sources, build_source_keys
 from pcmklog.report.data.impact import describe_impact
@@ -57,6 +55,7 @@ from pcmklog.report.data.settings_matrix import list_settings
 from pcmklog.report.data.snapshots import list_hana_secondaries, list_snapshots
 from pcmklog.report.data.span import build_span
 from pcmklog.report.data.types import Report
+from pcmklog.report.data.unchecked_rules import list_unchecked_rules
 from pcmklog.report.data.unnamed_node import reword_unnamed_node
 from pcmklog.report.data.verdict import complete_verdict, serialize_verdict
 from pcmklog.report.log_excerpt.lines import ExcerptAnalysis, list_known_problems, write_line_entries
@@ -70,25 +69,16 @@ from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.dropped import report_dropped
 from pcmklog.state.host.boots.boot_spans import list_boots
 from pcmklog.state.host.collected.collection import describe_omissions, map_omissions, summarize_omissions
-from pcmklog.state.host.logs.span import find_log_span
-from pcmklog.state.membership.missing_members import find_node_aliases
-from pcmklog.state.membership.tenures import date_additions, date_removals
-from pcmklog.state.nodes.misnamed import list_misnamed_runs
 from pcmklog.state.placement.history import summarize_oversized_cibs
-from pcmklog.state.renames import list_node_renames
 from pcmklog.state.resources.left_down import list_down_services
-from pcmklog.state.sequences.coverage import find_coverage
 from pcmklog.state.sequences.record import list_sequences
 from pcmklog.state.status.commands import find_failed_command
 from pcmklog.state.unexplained import list_left_down
-from pcmklog.store import Query, Row, Store
+from pcmklog.store import Store
 from pcmklog.words import IN_UTC, display_zone, format_iso, in_utc, listing, natural
 
 if TYPE_CHECKING:
     from pcmklog.report.narrative.plain import PlainNarrative
-
-OPTION = {"plugin-v0": 1, "plugin-v1": 2, "cman": 3, "corosync": 4}
-SPEAKERS = {"messaging": "Corosync or CMAN", "mcp": "pacemakerd", "": "the system"}
 
 
 def build_report_data(  # noqa: PLR0913 - all that was found
@@ -113,7 +103,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     `noted` are the headings under which an author has written.
     Without `application_lines`, the changes since the last success do not quote uncited lines of applications.
     """
-    missed = _not_checked(store, rules)
+    missed = list_unchecked_rules(store, rules)
     unexplained = find_open_lines(store, [*findings, *accepted, *(window.outside if window else ())], window)
     told, context = _describe_findings(store, findings, parts, incidents, missed)
     stores, until = [part.store for part in parts] or [store], window.until if window else inf
@@ -122,7 +112,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
     doings = merge_cluster_sections(parts, activities) if parts else build_activity_keys(store, findings)
     doings["settings"] = [row for own in stores for row in list_settings(own)]
     doings["services"] = _list_all_services(store, parts, incidents)
-    nodes = sorted((node for own in stores for node in _nodes(own)), key=lambda node: natural(node["name"]))
+    nodes = sorted((node for own in stores for node in describe_nodes(own)), key=lambda node: natural(node["name"]))
     of_hosts = () if parts else list_missing_host_data(store, incidents)
     lacking = list_missing_inputs(
         store,
@@ -142,8 +132,8 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         "generator": {"name": "pcmklog", "version": __version__},
         "display_timezone": IN_UTC.name if in_utc() else display_zone().name,
         "window": _window(window, nearest_titles or {}) if window else None,
-        "bundle": _bundle(store, bundle),
-        "cluster": _cluster(store, nodes) | ({"name": listing(part.name for part in parts)} if parts else {}),
+        "bundle": describe_bundle(store, bundle),
+        "cluster": describe_cluster(store, nodes) | ({"name": listing(part.name for part in parts)} if parts else {}),
         "clusters": [],
         "nodes": nodes,
         "sequences": build_sequence_rows(store, faults, told),
@@ -455,147 +445,3 @@ def _open_lines(store: Store, lines: Sequence[OpenLine]) -> list[Section]:
         }
         for line, proof in zip(lines, proofs, strict=True)
     ]
-
-
-def _bundle(store: Store, bundle: Bundle) -> Section:
-    total = store.one(
-        "select count(*) as files, sum(bytes)::bigint as bytes, sum(lines)::bigint as lines, "
-        "sum(parsed)::bigint as parsed, "
-        "sum(classified)::bigint as classified, min(first_ts) as first, max(last_ts) as last from source"
-    )
-    assert total is not None
-    return {
-        "name": bundle.name,
-        "kind": bundle.kind,
-        "inputs": bundle.inputs,
-        "files": total.files,
-        "bytes": total.bytes or 0,
-        "lines": total.lines or 0,
-        "parsed": total.parsed or 0,
-        "classified": total.classified or 0,
-        "is_excerpt": is_excerpt(store),
-        "span": [format_iso(end) for end in find_log_span(store, total.first, total.last)],
-    }
-
-
-def _cluster(store: Store, nodes: list[Section]) -> Section:
-    name = store.one(
-        Query(
-            "select value from setting where path in ('totem.cluster_name', 'cluster.name', 'property.cluster-name') "
-            "and file not like '% backup' "
-            "order by list_contains(?::varchar[], coalesce(node, '')), source, line limit 1",
-            requires="setting",
-        ),
-        [run.node for run in list_misnamed_runs(store)],  # their files may be the sample of a package
-    )
-    stacks = {node["stack"] for node in nodes if node["stack"]}
-    stack = stacks.pop() if len(stacks) == 1 else None
-    return {
-        "name": name.value if name else None,
-        "stack": stack,
-        "option": OPTION.get(stack or ""),
-        "members": [n["name"] for n in nodes],
-    }
-
-
-def _nodes(store: Store) -> list[Section]:
-    found = []
-    files = group_rows((row for row in store.sources if row.role in ("log", "config")), "node")
-    clocks, zones = ({row.node: row for row in store.table(name)} for name in ("clock", "node_zone"))
-    for node in sorted(store.table("node"), key=lambda row: natural(row.name)):
-        clock, zone, span = clocks.get(node.name), zones.get(node.name), find_coverage(store).find_extent(node.name)
-        found.append(
-            {
-                "name": node.name,
-                "nodeid": node.nodeid,
-                "addresses": list(node.addresses or []),
-                "stack": node.stack,
-                "plugin_ver": node.plugin_ver,
-                "versions": {
-                    "corosync": node.corosync,
-                    "cman": node.cman,
-                    "pacemaker": node.pacemaker,
-                    "feature_set": node.feature_set,
-                },
-                "releases": describe_releases(store, node.name),
-                "clock": {
-                    "reference": clock.reference if clock else None,
-                    "offset_s": clock.offset_s if clock and _is_known(clock) else None,
-                    "drift_ppm": clock.drift_ppm if clock else None,
-                    "timezone": _zone((zone.utc_offset if zone else 0.0) + (clock.zone_s if clock else 0.0))
-                    if zone or clock
-                    else None,
-                    "anchors": clock.anchors if clock else 0,
-                    "residual_ms": clock.residual_ms if clock else None,
-                    "error_s": clock.error_s if clock else None,
-                    "timezone_proof": _zone_proof(store, node.name, clock),
-                    "year_proof": dates.describe_year_proof(store, node.name),
-                    "year_assumed": is_year_of_node_assumed(store, node.name),
-                },
-                "span": [*map(format_iso, span)] if span else [None, None],
-                "files": sorted(row.path for row in files[node.name]),
-                **_describe_tenure(store, node.name),
-            }
-        )
-    return found
-
-
-def _describe_tenure(store: Store, node: str) -> Section:
-    """Return the keys that only a node has which was added, removed or renamed, or is another node's alias."""
-    keys = {
-        "added": format_iso(date_additions(store).get(node)),
-        "removed": format_iso(date_removals(store).get(node)),
-        "former_names": [rename.old for rename in list_node_renames(store) if rename.new == node],
-        "is_alias": node in find_node_aliases(store),
-    }
-    return {key: value for key, value in keys.items() if value}
-
-
-def _is_known(clock: Row) -> bool:
-    """Whether anything tells how far the clock was from the reference."""
-    return bool(clock.anchors or clock.given or clock.node == clock.reference)
-
-
-def _zone_proof(store: Store, node: str, clock: Row | None) -> str | None:
-    """What proves the zone: the node's own lines and files, else the moments that it shares with others."""
-    if clock is not None and clock.zone_s:
-        return f"proved by {clock.anchors} events that other nodes logged too"
-    return dates.describe_zone_proof(store, node)
-
-
-def _zone(seconds: float) -> str:
-    if not seconds:
-        return "UTC"
-    minutes = round(abs(seconds) / 60)
-    return f"UTC{'+' if seconds > 0 else '-'}{minutes // 60:02d}:{minutes % 60:02d}"
-
-
-def _not_checked(store: Store, rules: Sequence[Rule]) -> list[Section]:
-    """Rules that could find nothing, because nobody speaks who says what they read: in the bundle, or on one node."""
-    nodes = sorted(node.name for node in store.table("node") if node.has_logs)
-    speakers: dict[str, set[str]] = {}
-    for row in store.rows("select distinct kind, role from event"):
-        speakers.setdefault(row.kind, set()).add(row.role)
-    rows = []
-    for rule in rules:
-        roles = {role for kind in rule.reads for role in speakers.get(kind, ())}
-        if rule.reads and not roles:
-            rows.append(
-                {"code": rule.code, "node": None, "reason": "the bundle has none of the log lines that it needs"}
-            )
-        elif rule.reads:
-            reason = f"no log lines of {_speakers(roles)}"
-            rows += [
-                {"code": rule.code, "node": node, "reason": reason}
-                for node in nodes
-                if not roles.intersection(load_event_times(store)[node].roles)
-            ]
-    return rows
-
-
-def _speakers(roles: set[str]) -> str:
-    """Those who say what a rule reads; several daemons of Pacemaker are Pacemaker."""
-    of_pacemaker = sorted(roles - {"messaging", ""})
-    names = ["Pacemaker" if len(of_pacemaker) > 1 else SPEAKERS.get(role, f"the {role}") for role in of_pacemaker[:1]]
-    names += [SPEAKERS[role] for role in ("messaging", "") if role in roles]
-    return " or ".join(names)
