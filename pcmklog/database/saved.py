@@ -391,8 +391,16 @@ def record_clock_options(store: Store, given: Given) -> None:
     store.insert("given", {name: [row[n] for row in rows] for n, name in enumerate(("what", "node", "value"))})
 
 
+def read_clock_options(store: Store) -> Given:
+    """Return the clock options with which the store's tables were derived, including those of a saved database."""
+    return _parse_clock_options(store.table("given"))
+
+
 def _saved_clock_options(store: Store, tables: Mapping[str, Relation]) -> Given:
-    rows = store.rows(tables["given"].select) if "given" in tables else []
+    return _parse_clock_options(store.rows(tables["given"].select) if "given" in tables else [])
+
+
+def _parse_clock_options(rows: Sequence[Row]) -> Given:
     years = [int(row.value) for row in rows if row.what == "year"]
     zones = {row.node: row.value for row in rows if row.what == "zone"}
     return Given(max(years, default=None), zones, {row.node: float(row.value) for row in rows if row.what == "offset"})

@@ -9,10 +9,11 @@ CLUSTERS = (
     "select cluster as name, list(node order by node) as nodes from node_cluster group by cluster order by cluster"
 )
 # The rows of a central log by the host of each line; what belongs to nobody stays with the first cluster.
+# For a cached bundle or a saved database, `raw_event` is a view, which has no `rowid`.
 OWNED = """
 create temp table part_event as
-select r.rowid as row, r.source, r.host
-from main.raw_event r join main.source s on s.id = r.source
+select r.*
+from (select *, row_number() over () as position from main.raw_event) r join main.source s on s.id = r.source
 left join main.node_alias a on a.host = r.host
 left join main.node_cluster c on c.node = coalesce(a.node, s.node)
 where c.cluster = $1 or (c.cluster is null and $2)
@@ -27,10 +28,7 @@ left join (select source, mode(host) as host from part_event group by source) h 
 where h.source is not null or c.cluster = $1 or (c.cluster is null and $2 and s.role <> 'log')
 order by s.id
 """
-EVENTS = """
-insert into raw_event by name
-select r.* from main.raw_event r where r.rowid in (select row from part_event) order by r.rowid
-"""
+EVENTS = "insert into raw_event by name select * exclude (position) from part_event order by position"
 OTHERS = {
     "chunk": "select * from main.chunk where source in (select id from source)",
     "raw_shape": "select * from main.raw_shape where source in (select id from source)",

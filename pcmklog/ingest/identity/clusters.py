@@ -15,9 +15,11 @@ from pcmklog.store import Query, Store
 from pcmklog.words import natural
 
 # Members as one file or one status output lists them, with the node that it is of.
+# Clusters in separate networks can use the same addresses, so an address links only files with the same cluster name.
 LISTED = r"""
-select 'file ' || s.source as place, coalesce(a.node, s.value) as member
+select 'file ' || s.source as place, coalesce(a.node, concat_ws(' in ', s.value, c.value)) as member
 from setting s left join node_alias a on a.host = s.value
+left join setting c on c.source = s.source and c.path = 'totem.cluster_name' and ends_with(s.path, '_addr')
 where (s.file = 'corosync.conf' and regexp_matches(s.path, '^nodelist\.node\[\d+\]\.(name|ring\d_addr)$'))
    or (s.file = 'cluster.conf' and regexp_matches(s.path, 'clusternode\[\d+\]\.name$'))
    or (s.file = 'cib.xml' and regexp_matches(s.path, '^node\[\d+\]\.uname$'))

@@ -1,5 +1,7 @@
 """Several clusters in one folder or one central log: each is examined and told alone."""
 
+import json
+
 import pytest
 
 from pcmklog.analyze import analyze
@@ -7,10 +9,12 @@ from pcmklog.report.html import page
 from pcmklog.report.markdown import ticket
 from pcmklog.report.text import summary
 from tests.support.logs import bundle
+from tests.support.paths import SAMPLES
 from tests.support.reports import analyze_briefly
 
 pytestmark = pytest.mark.slow
 
+AS_JSON = "--format", "json", "--output", "-"
 CONF = """totem {{
     version: 2
     cluster_name: {name}
@@ -101,3 +105,29 @@ def test_one_cluster_is_not_split(tmp_path):
     files = {path: data for path, data in two_clusters().items() if path.startswith("wood")}
     files["other/messages"] = log("cedar", "07")  # nothing names it together with the others
     assert analyze_briefly([bundle(tmp_path / "b", files)])["clusters"] == []
+
+
+def test_clusters_in_separate_networks_may_use_the_same_addresses(tmp_path):
+    files = {path: text.replace("10.2.0", "10.1.0") for path, text in two_clusters().items()}
+    report = analyze_briefly([bundle(tmp_path / "b", files)])
+    assert {one["name"]: one["nodes"] for one in report["clusters"]} == {
+        "wood": ["ash", "beech"],
+        "iron": ["bolt", "nail"],
+    }
+
+
+def test_a_saved_database_gives_the_same_clusters_and_keeps_its_clock_options(tmp_path, run):
+    source, database = bundle(tmp_path / "b", two_clusters()), tmp_path / "two.db"
+    first = json.loads(run("analyze", source, "--year", "2019", "--database", database, *AS_JSON).stdout)
+    second = json.loads(run("analyze", database, *AS_JSON).stdout)
+    assert len(first["clusters"]) == 2
+    assert first["findings"][0]["at"].startswith("2019")
+    assert (second["clusters"], second["findings"]) == (first["clusters"], first["findings"])
+
+
+@pytest.mark.usefixtures("read_once")
+def test_a_cached_bundle_gives_the_same_clusters(run):
+    sources = [SAMPLES / "bundles" / name for name in ("corosync3-missing-certificate.tar.xz", "corosync3-healthy.tar.gz")]
+    first, second = (json.loads(run("analyze", *sources, *AS_JSON).stdout) for _ in range(2))
+    assert len(first["clusters"]) == 2
+    assert second["clusters"] == first["clusters"]
