@@ -6,7 +6,7 @@ told apart only if both have members that are named together, and nothing names 
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterable
 from os.path import commonpath
 from pathlib import PurePosixPath
@@ -52,6 +52,14 @@ join node_alias b on b.host = n.name
 where l.node is not null and l.node <> b.node
 order by all
 """
+# The members that each node's own lines report, whether or not the bundle has their logs.
+REPORTED = """
+select coalesce(a.node, s.node) as node, list(distinct coalesce(b.node, r.fields->>'node')) as members
+from raw_event r join source s on s.id = r.source
+left join node_alias a on a.host = r.host left join node_alias b on b.host = (r.fields->>'node')
+where r.kind = 'node.state' and (r.fields->>'node') <> ''
+group by all
+"""
 NAMES = """
 select coalesce(s.node, '') as node, value as name from setting s
 where path in ('totem.cluster_name', 'cluster.name', 'property.cluster-name') and value <> ''
@@ -65,7 +73,7 @@ def assign_clusters(store: Store) -> None:
     store.script("cluster")
     named = {row.node for row in (*store.table("node_alias"), *store.sources) if row.node is not None}
     nodes = sorted(sorted(named), key=natural)
-    if len(nodes) < 3:
+    if len(nodes) < 2:
         return
     groups = _Groups(nodes)
     places: dict[str, list[str]] = defaultdict(list)
@@ -77,15 +85,29 @@ def assign_clusters(store: Store) -> None:
         for row in store.rows(LOGGED):
             groups.join((row.node, row.other))
     found = groups.group(nodes)
-    strong = [group for group in found if len(group) > 1]
+    if len(found) < 2:
+        return
+    sole_nodes = _find_sole_logged_members(store)
+    strong = [group for group in found if len(group) > 1 or group[0] in sole_nodes]
     if len(strong) < 2:
         return
     for group in found:
-        if len(group) == 1:
+        if len(group) == 1 and group[0] not in sole_nodes:
             _find_nearest_cluster(store, group[0], strong).append(group[0])
     names = _name_clusters(store, strong)
     rows = [(node, name) for name, group in zip(names, strong, strict=True) for node in group]
     store.insert("node_cluster", {"node": [row[0] for row in rows], "cluster": [row[1] for row in rows]})
+
+
+def _find_sole_logged_members(store: Store) -> set[str]:
+    """Return the nodes that report a cluster of their own, of whose other members the bundle has no logs.
+
+    Such a node reports itself and at least one peer, and no other node reports any of them.
+    """
+    reported = {row.node: set(row.members) for row in store.rows(REPORTED)}
+    reporters = Counter(member for members in reported.values() for member in members)
+    complete = {node: members for node, members in reported.items() if node in members and len(members) > 1}
+    return {node for node, members in complete.items() if all(reporters[member] == 1 for member in members)}
 
 
 class _Groups:

@@ -127,7 +127,33 @@ def test_a_saved_database_gives_the_same_clusters_and_keeps_its_clock_options(tm
 
 @pytest.mark.usefixtures("read_once")
 def test_a_cached_bundle_gives_the_same_clusters(run):
-    sources = [SAMPLES / "bundles" / name for name in ("corosync3-missing-certificate.tar.xz", "corosync3-healthy.tar.gz")]
+    names = "corosync3-missing-certificate.tar.xz", "corosync3-healthy.tar.gz"
+    sources = [SAMPLES / "bundles" / name for name in names]
     first, second = (json.loads(run("analyze", *sources, *AS_JSON).stdout) for _ in range(2))
     assert len(first["clusters"]) == 2
     assert second["clusters"] == first["clusters"]
+
+
+def list_members(node, *members):
+    line = "Nov 22 07:00:0{} {} pacemaker-controld[85]:  notice: Node {} state is now member\n"
+    return log(node, "07") + "".join(line.format(4 + place, node, name) for place, name in enumerate(members))
+
+
+def test_one_log_of_each_cluster_is_enough_if_it_lists_the_members(tmp_path):
+    files = {"a/messages": list_members("ash", "ash", "beech"), "b/messages": list_members("bolt", "bolt", "nail")}
+    report = analyze_briefly([bundle(tmp_path / "b", files)])
+    assert sorted(one["nodes"][0] for one in report["clusters"]) == ["ash", "bolt"]
+
+
+@pytest.mark.parametrize(
+    ("of_ash", "of_bolt"),
+    [
+        (("ash", "beech"), ("bolt", "beech")),  # a member in common
+        (("ash", "beech"), ("nail",)),  # an incomplete list
+        (("ash",), ("bolt",)),  # each started alone
+        (("ash", "bolt"), ("bolt", "nail")),
+    ],
+)
+def test_two_logs_may_be_of_one_cluster(tmp_path, of_ash, of_bolt):
+    files = {"a/messages": list_members("ash", *of_ash), "b/messages": list_members("bolt", *of_bolt)}
+    assert analyze_briefly([bundle(tmp_path / "b", files)])["clusters"] == []
