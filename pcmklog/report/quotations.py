@@ -20,6 +20,7 @@ HOST_AND_PROGRAM = re.compile(
     r" +(?!(?i:error|fatal|warn|warning) )\w[\w.-]* (?P<program>kernel|[^\s\[:]+(?=\[))(?:\[\d+\])?: "
 )
 PID_AND_ROLE = re.compile(r"\[?|\d+:[A-Z] ")  # all that may stand before the timestamp of a message
+PROCESS_IDS = re.compile(r"^(?:\[(?:[\d-]+|pid [^]]+|core:\w+)\] )+")  # with which some programs begin a message
 BOOKKEEPING = re.compile(r'(?: (?:transition-key|transition-magic|call-id|queue-time|op-digest)="[^"]*")+')  # of a CIB
 DETAIL = re.compile(r" \| (?:[\w-]+=|graph action |action \d+$).*")  # what Pacemaker's detail log has for developers
 ROUTINE_LEVEL = re.compile(r"^([\w-]+: )(?:notice|info): ")
@@ -77,6 +78,15 @@ def format_quote(message: str) -> str:
     if own and PID_AND_ROLE.fullmatch(message[: own.start]):
         message = message[own.end :].lstrip("]: ") or message
     return wording.format_log_line(message)
+
+
+def strip_message_prefix(message: str) -> str:
+    """Return a message as a sentence quotes it, without its own timestamp and process IDs.
+
+    >>> strip_message_prefix("2026-01-02 03:04:05 UTC [1136] FATAL: timeout")
+    'FATAL: timeout'
+    """
+    return PROCESS_IDS.sub("", format_quote(PROCESS_IDS.sub("", message))) or message
 
 
 def describe_recorded_operation(line: str) -> str:

@@ -33,7 +33,8 @@ def group_sections(report: Report, sections: Sequence[Section], warn: Callable[[
     """Return one group for each incident, and one for each other heading."""
     main = _find_main_incident(report, sections)
     subjects = {resolve_heading(report, section.heading) for section in sections if is_reference(section.heading)}
-    if main and subjects and subjects <= {row["id"] for row in report["incidents"]}:
+    found_subjects = subjects - {None}  # a heading that refers to nothing affects only its own section
+    if main and subjects and found_subjects <= {row["id"] for row in report["incidents"]}:
         sections = _move_below_heading(report, sections, main)
     groups: dict[tuple[str | None, str], Section] = {}
     for section in sections:

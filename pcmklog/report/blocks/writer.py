@@ -29,13 +29,17 @@ from pcmklog.report.narrative.keys.types import NOTES, Entry, NotedParts, Postmo
 from pcmklog.report.narrative.types import Prose, Span
 from pcmklog.report.notes.restatements import EntryTraces
 from pcmklog.report.notes.withdrawal import trace_edited_entries
-from pcmklog.report.quotations import condense_line, describe_command_zone, format_quote, shorten_header
+from pcmklog.report.quotations import (
+    condense_line,
+    describe_command_zone,
+    shorten_header,
+    strip_message_prefix,
+)
 from pcmklog.words import COMMAND
 
 Reader = Literal["customer", "engineer"]
 """An engineer has the bundle and pcmklog, and so can use the ids of incidents and findings."""
 MAX_QUOTE = 300  # characters; the citation leads to the rest
-PROCESS_IDS = re.compile(r"^(?:\[(?:[\d-]+|pid [^]]+|core:\w+)\] )+")  # with which some programs begin a message
 
 
 def _make_quote(message: str) -> Piece:
@@ -112,7 +116,7 @@ class Writer:
 
     def quote(self, message: str) -> Piece:
         """Return a message without its own timestamp."""
-        return _make_quote(PROCESS_IDS.sub("", format_quote(PROCESS_IDS.sub("", message))) or message)
+        return _make_quote(strip_message_prefix(message))
 
     def quote_line(self, line: Row) -> Piece:
         """Return the program and the message of a line."""

@@ -15,7 +15,7 @@ from pcmklog.report.chart.types import Bar, Row
 from pcmklog.report.narrative.keys.types import Incident
 from pcmklog.report.narrative.types import EventLine, Prose, Span
 from pcmklog.report.notes.timeline_edits import list_own_events
-from pcmklog.report.quotations import format_message
+from pcmklog.report.quotations import format_message, strip_message_prefix
 
 MAX_WORDS = 8  # of a phrase, because another passage may shorten a long command or quotation
 SAME_MOMENT_MS = 1000
@@ -52,12 +52,13 @@ def trace_entry(event: EventLine) -> EntryTraces:
     """Return the traces of an entry in our own words."""
     spans = [part for part in event["text"] if not isinstance(part, str)]
     literals = [_spell([span]) for span in spans if span["kind"] in ("command", "quote") or _is_long_name(span["text"])]
+    literals += [strip_message_prefix(span["text"]) for span in spans if span["kind"] == "quote" and "line" not in span]
     phrases = (" ".join(_split_words(text)[:MAX_WORDS]) for text in (_spell(event["text"]), *literals))
     return EntryTraces(
         place=facts.format_location(event["line"]) if event["line"] else "",
         at_ms=wording.parse_epoch_ms(event["at"]) or 0,
         clock=wording.format_timestamp(event["at"])[11:19],
-        phrases=[*filter(None, phrases)],
+        phrases=[*dict.fromkeys(filter(None, phrases))],
     )
 
 

@@ -143,3 +143,18 @@ def test_another_line_of_the_same_event_is_a_key_too():
     rows = report["postmortem"]["incidents"][0]["narrative"]["timeline"]
     reworded = {row["noted_text"]: (row["node"], row["kind"]) for row in rows if "noted_text" in row}
     assert reworded == {f"It was {key}": event for key, event in meant.items()}
+
+
+CERTIFICATE = SAMPLES / "bundles/corosync3-missing-certificate.tar.xz"
+
+
+def test_a_hidden_message_with_its_own_timestamp_is_not_quoted_in_the_cause():
+    certificate = pipeline.explain(analyze.examine([CERTIFICATE]))
+    assert "BIO_new_file" in render(conclude(certificate, "Remark: none"), "postmortem")
+    assert "BIO_new_file" not in render(conclude(certificate, "Hide entry: web2/syslog:140"), "postmortem")
+
+
+def test_a_wrong_heading_leaves_the_fields_above_it_with_the_main_incident(done):
+    fields = "Cause: The database was late.\nFix: Start it earlier.\n"
+    expected, found = (render(conclude(done, notes), "postmortem") for notes in (fields, f"{fields}## i7\nRemark: x\n"))
+    assert found == expected
