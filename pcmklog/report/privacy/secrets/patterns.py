@@ -340,6 +340,7 @@ WAYS = (
     make_secret_pattern(
         "<word>", rf"(?!{TIMEOUT}){WORDS}{CLOSED}[=:]{UNLESS_EMPTY}(?!\S+{GOES_ON}|{SENTENCE})", exempt=_word
     ),
+    make_secret_pattern("token_", rf"(?<![a-z0-9])token_\w{{1,40}}{CLOSED}={UNLESS_EMPTY}", exempt=_is_not_random),
     make_secret_pattern(
         "auth", r"""(?:auth(?:entication)?["']?\s*=\s*|--auth\s+)["']?[\w.@-]+:""", exempt=is_harmless_value
     ),
