@@ -58,7 +58,7 @@ def _refuse_false_pass(done: Examined, answer: Section) -> None:
         if cluster["notes"] and (cluster["cib"] is None or store.settings("cib.xml", "listing.missing")):
             raise PcmklogError(f"The configuration cannot be checked. {' '.join(cluster['notes'][:MAX_NOTES])}")
     made = (check for cluster in answer["clusters"] for check in cluster["checks"] if check["question"] != "releases")
-    if not any(check["status"] in ("passed", "not applicable") for check in made):
+    if not any(check["status"] == "passed" for check in made):
         raise PcmklogError(
             f"There is nothing to check in {done.bundle.name}: it has no CIB, corosync.conf or `sbd dump`."
         )

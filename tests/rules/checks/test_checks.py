@@ -112,6 +112,12 @@ def test_a_bundle_without_configuration_is_refused(tmp_path):
         check(write(tmp_path, {"messages": log}))
 
 
+def test_the_settings_of_sbd_alone_do_not_pass_the_checks(tmp_path):
+    settings = "SBD_DEVICE=/dev/sdb\nSBD_WATCHDOG_DEV=/dev/watchdog\nSBD_WATCHDOG_TIMEOUT=5\nSBD_PACEMAKER=yes\n"
+    with pytest.raises(PcmklogError, match="nothing to check"):
+        check(write(tmp_path, {"sbd": f"{settings}SBD_STARTMODE=always\n"}))
+
+
 def test_two_nodes_without_two_node_lose_quorum_with_either(tmp_path):
     on_disk = cib(primitive("pdu", "stonith:fence_apc") + primitive("web"), top='dc-uuid="a"')
     answer = check(write(tmp_path, {"cib.xml": on_disk, "corosync.conf": corosync("a b")}))
