@@ -322,3 +322,20 @@ def test_a_node_is_not_called_a_member_while_it_is_being_fenced(analyze):
     is_back = re.compile("n1 has rejoined|both nodes are online", re.IGNORECASE).search
     assert is_back(read_postmortem(analyze(*LOST, *join(400, 13), nodes=("n2",))))
     assert not is_back(read_postmortem(analyze(*LOST, *join(400, 13), fence(980)[0], nodes=("n2",))))
+
+
+def time_out(at, task):
+    key = f"db_{task}_{20000 if task == 'monitor' else 0}"
+    return controller(at, "n1", f"Result of {task} operation for db on n1: Timed Out after 10s | call=7 key={key}")
+
+
+def test_a_service_whose_monitor_timed_out_may_have_served_until_it_was_stopped(analyze):
+    lines = time_out(100, "monitor"), *stop(101, "n1", "db", 20), result(130, "n1", "start", "db")
+    (row,) = get_service(analyze(*lines))["outages"]
+    assert row["down_latest"][11:19] == "10:02:01"
+
+
+def test_a_service_that_hangs_in_its_stop_too_was_down_when_its_monitor_timed_out(analyze):
+    request, _ = stop(101, "n1", "db")
+    (row,) = get_service(analyze(time_out(100, "monitor"), request, time_out(111, "stop")))["outages"]
+    assert row["down_latest"][11:19] == "10:01:40"

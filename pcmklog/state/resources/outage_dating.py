@@ -164,7 +164,10 @@ def _bound_hung_primaries(store: Store, services: Sequence[Course], config: Conf
 
 
 def _bound_failed_checks(store: Store, services: Sequence[Course], config: Config, lines: ServiceLines) -> None:
-    """Widen the outages that began with an error of a monitor: a service that the stop found may have served on."""
+    """Widen the outages that began with an error of a monitor, because the service may have run until its stop.
+
+    After a timeout, that is assumed even if no line shows that the stop found the service, unless the stop failed too.
+    """
     found = [
         (outage, service)
         for outage, service in _list_latest_first(services)
@@ -172,9 +175,13 @@ def _bound_failed_checks(store: Store, services: Sequence[Course], config: Confi
     ]
     operations = read_witnesses(store).operations if found else ()
     found_stopped = {row.event for row in operations if row.result == "not running"}
-    for outage, service in [pair for pair in found if pair[0].onset.event not in found_stopped][:MAX_SEARCHED]:
-        onset = outage.onset
-        if outage.stopped and (
-            effect := lines.find_stop(Period(service.name, outage.source, onset.latest, outage.stopped))
-        ):
-            outage.onset = onset._replace(latest=effect.ts)
+    timed_out = {row.event for row in operations if row.timed_out}
+    clean_stops = {(row.resource, row.node, row.ts) for row in operations if row.task == "stop" and row.ok}
+    for place, (outage, service) in enumerate(pair for pair in found if pair[0].onset.event not in found_stopped):
+        if outage.stopped is None:
+            continue
+        stop = Period(service.name, outage.source, outage.onset.latest, outage.stopped)
+        if place < MAX_SEARCHED and (effect := lines.find_stop(stop)):
+            outage.onset = outage.onset._replace(latest=effect.ts)
+        elif outage.onset.event in timed_out and (stop.resource, stop.node, stop.until) in clean_stops:
+            outage.onset = outage.onset._replace(latest=stop.until)
