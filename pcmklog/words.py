@@ -122,8 +122,8 @@ def in_utc() -> bool:
 
 
 def local(ts: float, zone: Zone | None = None) -> datetime:
-    """Convert a timestamp to `zone`, by default the bound one."""
-    return datetime.fromtimestamp(ts, (zone or display_zone()).rules)
+    """Convert a timestamp to `zone`, by default the bound one.  Like `format_iso`, it rounds to milliseconds."""
+    return datetime.fromtimestamp(round(ts, 3), (zone or display_zone()).rules)
 
 
 def clock(ts: float | None, zone: Zone | None = None) -> str:

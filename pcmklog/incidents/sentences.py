@@ -114,7 +114,7 @@ def capitalize_clause(clause: str) -> str:
     return (
         clause[0].upper() + clause[1:]
         if re.match(
-            r"(?:at|in|on|no|new|the|its|both|during|neither|another|fencing|maintenance(?= mode)"
+            r"(?:at|in|on|no|new|the|its|both|during|neither|another|fencing|constraint|maintenance(?= mode)"
             r"|an?(?! (?:was|is|has|had|could|did|and|ran)\b)) ",
             clause,
         )

@@ -173,3 +173,28 @@ def test_earlier_work_is_not_blamed_for_what_later_work_brings_with_it():
     assert "because the Corosync authkey was replaced on kyiv" in screen
     assert "corosync-cfgtool -R" not in screen
     assert re.search(r"Evidence kyiv/user.log:24 20:07:50 python3: ansible\S+ Invoked with \S+=corosync-keygen", screen)
+
+
+def test_a_standby_period_without_a_logged_end_gets_no_end_time():
+    report = sample_report(SAMPLES / "bundles/corosync3-missing-certificate.tar.xz")
+    (work,) = report["postmortem"]["planned_work"]
+    assert re.findall(r"\d\d:\d\d:\d\d", work["brief"]) == ["19:22:55"]
+
+
+def test_planned_work_and_the_impact_give_the_same_downtime():
+    report = sample_report(SAMPLES / "outages/reboot-under-shutdown-lock.tar.bz2")
+    screen = fold(render_screen(report))
+    assert re.findall(r"was down for (\d+) seconds", screen) == ["69", "69"]
+    assert "from 18:15:28 to 18:16:37" in screen
+
+
+def test_a_move_is_not_attributed_to_the_command_that_started_the_service():
+    screen = fold(render_screen(sample_report(SAMPLES / "settings/allow-unhealthy-nodes.tar.xz")))
+    assert "node-health-strategy" in screen
+    assert "followed a command" not in screen
+    assert "of its own accord" not in screen
+
+
+def test_maintenance_mode_is_dated_by_its_first_line_and_not_by_a_rejoining_node():
+    report = sample_report(SAMPLES / "replication/pgsql-takeover-by-hand.tar.xz")
+    assert [finding["at"][11:19] for finding in report["findings"] if finding["code"] == "MEM414"] == ["08:11:02"]

@@ -20,22 +20,23 @@ from pcmklog.incidents.work_sentences import describe_misstep, describe_procedur
 from pcmklog.model import Finding, Line
 from pcmklog.report.data.lines.applications import LEFT_OUT, LineFilter
 from pcmklog.report.narrative.keys.types import Entry, WorkEntry, WorkOutcome, make_entry
-from pcmklog.report.narrative.lengths import spell_duration, spell_range
+from pcmklog.report.narrative.lengths import spell_duration, spell_total
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.plan import Action, plan_actions
 from pcmklog.state.membership.missing_members import list_members_without_logs
 from pcmklog.state.nodes.unobserved import list_unobserved_periods
 from pcmklog.state.planned import list_interrupted
-from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, Work, WorkStep
+from pcmklog.state.procedures.model import MAINTENANCES, SETTLING_S, SLACK_S, Work, WorkStep
 from pcmklog.state.procedures.recognition import NEAR_S
 from pcmklog.state.procedures.work import list_work
 from pcmklog.state.resources.service_outages import merge_outages
 from pcmklog.state.resources.tables import Outage, group_by_service
 from pcmklog.state.sequences.coverage import Span
-from pcmklog.store import Row, Store
+from pcmklog.store import Store
 from pcmklog.words import clock, format_iso, full_stop, list_first, natural, times, told_on
 
 NO_CHOICE = ("maintenance", "standby", "reboot", "set-up", "restored")  # beside these, no maintenance mode was missing
+MODES = ("standby", *MAINTENANCES)
 NO_WORK = -1
 MAX_SERVICES = 3  # that are named in an entry
 MAX_TIMES = 3
@@ -121,9 +122,7 @@ def write_work_entry(store: Store, told: ToldWork, may_quote: LineFilter) -> Wor
     ended = max([work.ended, *filter(None, (row.ended for row in told.outages))])
     unobserved = _list_unobserved(store, work)
     with told_on(work.began):
-        first, last = clock(work.began), clock(ended)
-        period = f"At {first}" if first == last else f"From {first} to {last}"
-        opening = f"{period}, {describe_procedure(work) or 'planned work was done'}."
+        opening = f"{_describe_period(work, ended)}, {describe_procedure(work) or 'planned work was done'}."
         cost = [*_describe_halts(work), *_describe_cost(store, told)]
         text = " ".join((opening, *cost, *map(_describe_unobserved, unobserved), *_describe_outcome(told)))
         brief = " ".join((opening, *_describe_missteps(work)))
@@ -146,6 +145,16 @@ def write_work_entry(store: Store, told: ToldWork, may_quote: LineFilter) -> Wor
     if unobserved:
         entry["unobserved"] = [[format_iso(since) or "", format_iso(until) or ""] for since, until in unobserved]
     return entry
+
+
+def _describe_period(work: Work, ended: float) -> str:
+    """Return when the work was done.  A standby or maintenance mode that is still in force has no end time."""
+    first, last = clock(work.began), clock(ended)
+    if first == last:
+        return f"At {first}"
+    if any(mark.kind in MODES and mark.until == inf for mark in work.marks):
+        return f"Starting at {first}"
+    return f"From {first} to {last}"
 
 
 def _list_unobserved(store: Store, work: Work) -> list[Span]:
@@ -207,12 +216,9 @@ def _is_beside_outage(store: Store, work: Work) -> bool:
     return bool(down or work.select("all-stopped"))
 
 
-def _describe_downtime(rows: Sequence[Row]) -> str:
+def _describe_downtime(rows: Sequence[Outage]) -> str:
     name, state = rows[0].resource, "without a promoted instance" if rows[0].role == "promoted" else "down"
-    length = measure_downtime(rows)
-    total = spell_duration(length.seconds if length and length.seconds else 0.0)
-    if length and length.most is None:
-        total = spell_range(length.least, None) or "an unknown time"
+    total = spell_total(rows) or "an unknown time"
     if rows[1:]:
         return f"{name} was {state} {times(len(rows))}, for {total} in total"
     return f"{name} was {state} for {total}"

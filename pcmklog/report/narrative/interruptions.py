@@ -40,7 +40,7 @@ def describe_requests(entries: Sequence[Entry]) -> Iterator[Prose]:
     if fencings and all(_is_in_standby(entries, fencing) for fencing in fencings):
         nodes = [*{fencing.node or "" for fencing in fencings}]
         yield say("`<nodes>` <was> in standby mode at the time of the fencing", nodes=nodes, was=be(nodes))
-    if interruptions and name_review(entries):
+    if interruptions and name_review(entries) and all(_find_request(entries, entry) for entry in interruptions):
         yield ["The cluster did not fence or recover anything of its own accord."]
 
 
@@ -64,11 +64,21 @@ def _is_interruption(entry: Entry) -> bool:
 
 
 def _find_request(entries: Sequence[Entry], effect: Entry) -> Entry | None:
-    """Return the last act of administration shortly before an event.  A command is preferred to the change it made."""
+    """Return the last act of administration shortly before an event.  A command is preferred to the change it made.
+
+    An act from before the start of a service cannot have asked for the interruption of that service.
+    """
     before = [entries[place] for place in find_places(entries, effect.ts - REQUEST_S, effect.ts + 1)]
+    starts = [place for place, entry in enumerate(before) if _is_earlier_start(entry, effect)]
+    before = before[max(starts, default=0) :]
     acts = [entry for entry in before if load_kinds()[entry.kind].subject == "administration" and not entry.is_routine]
     requests = acts or [entry for entry in before if entry.kind == "fencing-requested"]
     return requests[-1] if requests else None
+
+
+def _is_earlier_start(entry: Entry, effect: Entry) -> bool:
+    is_start = entry.kind == "service-started" and entry.ts < effect.ts
+    return is_start and entry.details.service == effect.details.service
 
 
 def _is_in_standby(entries: Sequence[Entry], fencing: Entry) -> bool:

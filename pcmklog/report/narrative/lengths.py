@@ -48,7 +48,7 @@ def spell_range(least: float, most: float | None) -> str:
 
 def count_seconds(since: float, until: float) -> int:
     """Return the difference that a reader calculates from two printed times."""
-    return int(until) - int(since)
+    return int(round(until, 3)) - int(round(since, 3))
 
 
 def has_exact_begin(outage: Outage) -> bool:

@@ -32,14 +32,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from math import inf
 
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import SAYS_WHY, Finding
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.rule import rule
 from pcmklog.rules.engine.tables import get_advice
-from pcmklog.state.config.properties import find_change, is_on
+from pcmklog.state.config.properties import find_lasting_maintenance
 from pcmklog.state.divergence.missed_starts import list_missed_starts
 from pcmklog.state.membership.missing_members import find_node_aliases
 from pcmklog.state.nodes.left_out import LeftOut, find_left_out
@@ -188,8 +187,8 @@ def _report_unmanaged(store: Store, severity: str) -> Iterator[Finding]:
 
 def _report_maintenance(store: Store) -> Finding | None:
     """Return that the cluster is still in the maintenance mode that was set in its logs."""
-    change = find_change(store, "maintenance-mode", inf)
-    if change is None or not is_on(change) or change.ts == -inf or is_excerpt(store):
+    change = find_lasting_maintenance(store)
+    if change is None or is_excerpt(store):
         return None
     title = f"The cluster has been in maintenance mode since {clock(change.ts)}, so it recovers no resources."
     return Finding(

@@ -68,6 +68,16 @@ def find_maintenance(store: Store, ts: float) -> PropertyChange | None:
     return change if change and is_on(change) else None
 
 
+def find_lasting_maintenance(store: Store) -> PropertyChange | None:
+    """Return the logged change that began the maintenance mode in which the logs end.
+
+    A node that joins later logs the setting again, so the last change may only repeat it.
+    """
+    latest_first = takewhile(is_on, reversed(list_changes(store, "maintenance-mode")))
+    dated = [change for change in latest_first if change.ts > -inf]
+    return dated[-1] if dated else None
+
+
 def list_maintenance_times(store: Store) -> list[tuple[float, float | None]]:
     """Return the logged begin and end of each maintenance mode; the end is None if it lasts."""
     dated = (change for change in list_changes(store, "maintenance-mode") if change.ts > -inf)
