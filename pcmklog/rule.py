@@ -260,7 +260,8 @@ def chosen(known: Sequence[Rule], select: Sequence[str] = (), ignore: Sequence[s
 
 
 def _codes(known: Sequence[Rule], lists: Sequence[str]) -> tuple[str, ...]:
-    codes = tuple(code.strip().upper() for text in lists for code in text.split(",") if code.strip())
+    texts = [lists] if isinstance(lists, str) else lists
+    codes = tuple(code.strip().upper() for text in texts for code in text.split(",") if code.strip())
     for code in codes:
         if not any(rule.code.startswith(code) for rule in known):
             message = f"There is no rule {code} and no family of that name; `pcmklog rules list` lists them."

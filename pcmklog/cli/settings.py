@@ -116,7 +116,7 @@ def _check_common(names: Collection[str], app: Any) -> None:
     for name in names:
         if name in owners:
             raise ValueError(f"{name} is not for all commands: write it below a line [{owners[name]}]")
-    _check(names, [name for name, option, _ in every if option.name in SHARED], "")
+    _check(names, sorted({name for name, option, _ in every if option.name in SHARED}), "")
 
 
 def _check(names: Collection[str], known: Collection[str], place: str) -> None:

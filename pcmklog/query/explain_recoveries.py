@@ -16,8 +16,8 @@ from pcmklog.state.nodes.stacks import SYSV
 from pcmklog.words import fill_placeholders
 
 Row = tuple[str, str]
-NOT_PLAYED = "We have not played this guide on a cluster, and nothing here is checked against yours."
-PLAYED = "We have played this runbook in our lab. `pcmklog analyze` checks it against your cluster; this page does not."
+NOT_PLAYED = "We have not tested this guide on a cluster, and nothing here is checked against yours."
+PLAYED = "We tested this runbook in our lab. `pcmklog analyze` checks it against your cluster, but this page does not."
 SPELLING = "Unless a step says otherwise, the commands are for current releases with systemd."
 SYSV_SPELLING = "Unless a step says otherwise, the commands are for systems with init scripts."
 WAY_BACK = "The way back, only if you need to undo the change"

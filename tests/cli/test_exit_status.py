@@ -116,7 +116,7 @@ def test_a_fleet_archive_warns_of_a_cut_bundle_and_keeps_it(run, tmp_path):
     done = run("fleet", "add", write_cut_archive(tmp_path, "gzip.tar.gz"), "--into", tmp_path / "fleet")
     assert done.returncode == 1
     assert "could not be read completely" in done.stdout + done.stderr
-    assert "1 bundles added" in done.stdout
+    assert "1 bundle added" in done.stdout
 
 
 @pytest.mark.parametrize(

@@ -111,7 +111,7 @@ def test_the_cited_line_is_marked_and_terminal_codes_stay_text(examined):
 @pytest.mark.parametrize(
     ("place", "sentence"),
     [
-        ("messages:3", "fits several files: alpha1/var/log/messages, beta2/var/log/messages and gamma3/"),
+        ("messages:3", "matches several files: alpha1/var/log/messages, beta2/var/log/messages and gamma3/"),
         ("beta2/mesages", "no file beta2/mesages; the nearest names are beta2/var/log/messages, "),
         ("qqq", "no file qqq; `pcmklog show BUNDLE` lists"),
         ("", "no file without a name"),

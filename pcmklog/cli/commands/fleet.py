@@ -152,7 +152,8 @@ def _open_for_adding(into: Path, found: Sequence[BundleSource], notes: Path | No
 def _summarize_adding(into: Path, done: AddSummary, found: Sequence[BundleSource], others: Sequence[str]) -> str:
     from pcmklog.report.wording import escape_controls, flatten_text, format_count
 
-    lines = [f"{into}: {done.new} bundles added, {done.known} were there, {len(done.failures)} without a result."]
+    added = format_count(done.new, "bundle")
+    lines = [f"{into}: {added} added, {done.known} already there, {len(done.failures)} without a result."]
     lines += _list_some([flatten_text(f"{path}: {reason}") for path, reason in done.failures])
     if done.renewed:
         lines.append(f"Analysed again: {format_count(done.renewed, 'bundle')}.")

@@ -57,7 +57,7 @@ LINKED_CONFIGS = ("corosync.conf", "cluster.conf")
 MAX_LINKED_CONFIGS = 256  # more than a cluster has nodes; further ones are only listed as links
 BATCH_FILES = 200  # short files that go through each step together
 UNDECODED = (
-    "It has NUL bytes in its text, as UTF-32 and UTF-16 without a byte order mark do. Convert it to UTF-8 with `iconv`."
+    "It has NUL bytes in its text, as UTF-32 and UTF-16 without a byte order mark do. Convert it to UTF-8 with iconv."
 )
 GC_THRESHOLD = 100_000  # allocations between two collections; a block of lines may make 50,000
 NO_LOG = (

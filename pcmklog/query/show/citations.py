@@ -78,7 +78,7 @@ def raise_ambiguity(files: Sequence[StoredFile], name: str, matches: Sequence[St
     """Raise the PcmklogError that names the files that a name may mean."""
     names = [shorten_path(files, file) for file in matches[:MAX_CANDIDATES]]
     names += [""] * (len(matches) - len(names))
-    raise PcmklogError(f"{name} fits several files: {list_first(names, MAX_CANDIDATES)}.")
+    raise PcmklogError(f"{name} matches several files: {list_first(names, MAX_CANDIDATES)}.")
 
 
 def _match_files(files: Sequence[StoredFile], wanted: list[str]) -> list[StoredFile]:

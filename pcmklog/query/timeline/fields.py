@@ -105,7 +105,7 @@ def _matching(text: Expression, pattern: str) -> Expression:
         duckdb.execute("select regexp_matches('', ?)", [pattern])
     except duckdb.Error as error:
         reason = str(error).split(": ", 1)[-1]
-        raise PcmklogError(f"'{pattern}' is no regular expression ({reason})") from error
+        raise PcmklogError(f"'{pattern}' is not a valid regular expression ({reason})") from error
     return _true(Call("regexp_matches", text.cast("varchar"), Constant(pattern), Constant("i")))
 
 

@@ -35,7 +35,7 @@ def archive(tmp_path_factory, run):
     (folder / "cases" / "photos.zip").write_bytes(b"PK\5\6" + bytes(18))
     done = run("fleet", "add", folder / "cases", "--into", folder / "archive", "--customer", "<b>ACME</b>")
     assert done.returncode == 1, done.stderr
-    assert "3 bundles added, 0 were there, 1 without a result" in done.stdout
+    assert "3 bundles added, 0 already there, 1 without a result" in done.stdout
     assert "photos.zip: " in done.stdout
     assert "notes.txt" in done.stdout
     return folder / "archive"
@@ -50,7 +50,7 @@ def test_a_bundle_is_added_once_wherever_it_is(archive, run, tmp_path):
     copy = tmp_path / "other-name.tar.gz"
     copy.write_bytes((SAMPLES / FENCED).read_bytes())
     done = run("fleet", "add", archive.parent / "cases", copy, "--into", archive)
-    assert "0 bundles added, 5 were there, 0 without a result" in done.stdout, done.stderr
+    assert "0 bundles added, 5 already there, 0 without a result" in done.stdout, done.stderr
     assert told(archive, "select count(*) as n from bundles") == [{"n": 4}]
 
 

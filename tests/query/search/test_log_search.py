@@ -181,7 +181,7 @@ def test_a_pattern_can_match_the_start_of_the_line(written):
 
 @pytest.mark.parametrize("pattern", [r"(step) \1", "(?<=job )7", "job(?! 7)", "(job"])
 def test_a_pattern_that_re2_lacks_is_an_error(written, pattern):
-    with pytest.raises(PcmklogError, match="is no regular expression"):
+    with pytest.raises(PcmklogError, match="is not a valid regular expression"):
         rawlines.select_lines(written.store, [], Wanted(grep=[pattern]))
 
 
