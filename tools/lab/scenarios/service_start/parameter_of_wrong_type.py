@@ -1,0 +1,20 @@
+"""An integer parameter gets a word as its value, so the agent refuses to start."""
+
+from tools.lab import Cluster, Setup, Truth, services
+
+SETUP = Setup("gate", ["gate1", "gate2"])
+TRUTH = Truth(
+    question="The new address resource does not start on any node. Why?",
+    cause="gate-ip has arp_count=five, but IPaddr2 needs an integer.",
+    fix="Set arp_count to a number, and clean up gate-ip.",
+    cause_texts=["arp_count"],
+    fix_texts=["arp_count"],
+    deciding_lines=["Invalid OCF_RESKEY_arp_count"],
+    false_texts=["was fenced", "No faults found"],
+)
+
+
+def run(cluster: Cluster) -> None:
+    cluster.configure(services.address("gate-ip", 50).replace("nic=eth0", "nic=eth0 arp_count=five"))
+    cluster.wait_until_idle(then_s=30)
+    cluster.collect("tar")
