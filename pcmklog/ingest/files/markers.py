@@ -75,7 +75,7 @@ BESIDE_SECRETS = (
     "?key=", "&key=", "sid=", "session=", "ticket=", "?code=", "&code=", "jwt=", "samlre", "signature=", "@tcp(",
     "@unix(", '"auth" ', "proctitle", " argc=", " data=", "cookie=", "crypt(", "scram-sha", " cmd=", "%3d", "%22",
     "valkey-cli", "primaryauth", "args beginning with", ">>> '", "setuser", "user declaration", "pass[", "pw[", "pwd[",
-    "token[", "_key[", "pasw", "pssw",
+    "token[", "token_", "_key[", "pasw", "pssw",
     "dhhc-1:", "nvmetlskey-", "securitykey", "--security-", "sedutil-cli", "create s3 ", "alias set ", "load-key",
     "-pin ", "-pin=", "_pin=", "creds", "regcode", "-cookie", "keyctl ", "iscsistart", "mosquitto_", "-y hmac-",
     "%40", ":\\/\\/", "proxy=", 'key":', "_key: ", "_key = ", ".key=", ".key = ", "stdin=", "pgpass", "private key-",

@@ -2,14 +2,14 @@
 
 from tools.lab import Cluster, Setup, Truth, services
 
-SETUP = Setup("portal", ["portal1", "portal2"], sos_plugins=["firewalld", "firewall_tables"])
+SETUP = Setup("portal", ["portal1", "portal2"])
 TRUTH = Truth(
     question="The web server moved to portal2 and is started there, but no browser reaches it. Why?",
     cause="firewalld accepts the service http only on portal1, so portal2 rejects connections to port 80.",
     fix="Add the service http to the zone on portal2, and make it permanent on both nodes.",
     cause_texts=["port 80"],
     fix_texts=["--add-port=80", "--add-service=http"],
-    deciding_lines=["tcp dport 80 accept"],
+    deciding_lines=["high-availability http"],
     false_texts=["No faults found", "was fenced", "failed to start"],
 )
 
@@ -28,4 +28,6 @@ def run(cluster: Cluster) -> None:
     cluster.watch("portal-web", 50, 80)
     first.sudo("pcs node standby portal1")
     cluster.wait_until_idle(then_s=30)
-    cluster.collect("sos")
+    for node in cluster.nodes:  # sos has its plugin for firewalld only on Red Hat's systems
+        node.run("firewall-cmd --list-all-zones > /root/firewall-cmd_--list-all-zones")
+    cluster.collect("tar", also=["/root/firewall-cmd_--list-all-zones"])

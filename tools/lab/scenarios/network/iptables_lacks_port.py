@@ -1,8 +1,8 @@
-"""The iptables rules of one node do not open the service's port. Only the output in the sosreports shows the rules."""
+"""The iptables rules of one node do not open the service's port. Only the output of `iptables -vnxL` shows the rules."""
 
 from tools.lab import Cluster, Setup, Truth, services
 
-SETUP = Setup("basket", ["basket1", "basket2"], sos_plugins=["firewall_tables"])
+SETUP = Setup("basket", ["basket1", "basket2"])
 TRUTH = Truth(
     question="Since basket1 was put in standby mode, no client reaches Redis, but all resources are started. Why?",
     cause="The firewall of basket2 drops what it does not list, and unlike that of basket1 it lacks TCP port 6379.",
@@ -40,4 +40,6 @@ def run(cluster: Cluster) -> None:
     cluster.watch("basket-redis", 50, 6379)
     first.sudo("pcs node standby basket1")
     cluster.wait_until_idle(then_s=30)
-    cluster.collect("sos")
+    for node in cluster.nodes:  # sos omits this command if the kernel has the firewall built in
+        node.run("iptables -vnxL > /root/iptables_-vnxL")
+    cluster.collect("tar", also=["/root/iptables_-vnxL"])
