@@ -38,6 +38,6 @@ def run(cluster: Cluster) -> None:
     second.wait_until_joined()
     cluster.wait_until_idle(then_s=90)
     second.run(f"for log in {LOGS} /var/log/nginx/error.log; do : > $log; done")
-    first.sudo("pcs resource cleanup min-web")
+    second.sudo("pcs node attribute min2 rack=b4")
     cluster.wait_until_idle(then_s=20)
     cluster.collect("tar", first)

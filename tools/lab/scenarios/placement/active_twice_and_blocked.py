@@ -11,7 +11,7 @@ TRUTH = Truth(
     " Pacemaker leave it alone.",
     fix="Stop nginx on one node, and refresh form-web.",
     cause_texts=["multiple-active", "systemctl start nginx"],
-    fix_texts=["form-web", "nginx"],
+    fix_texts=["systemctl stop nginx", "refresh form-web"],
     deciding_lines=["systemctl start nginx"],
     false_texts=["was fenced", "No faults found"],
 )

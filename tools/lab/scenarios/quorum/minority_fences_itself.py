@@ -7,7 +7,7 @@ TRUTH = Truth(
     question="poll1 and poll2 lost their power. Why did poll3 restart too?",
     cause="poll3 lost quorum, and no-quorum-policy=fence made it fence the nodes of its own partition.",
     fix="Start the other nodes. Use no-quorum-policy=stop if a node without quorum should keep running.",
-    cause_texts=["no-quorum-policy", "quorum"],
+    cause_texts=["was fenced because", "fenced itself", "lost quorum, so"],
     fix_texts=["poll1", "no-quorum-policy"],
     deciding_lines=["cluster does not have quorum"],
     false_texts=["No faults found"],

@@ -1,6 +1,6 @@
 """An integer parameter gets a word as its value, so the agent refuses to start."""
 
-from tools.lab import Cluster, Setup, Truth, services
+from tools.lab import Cluster, Setup, Truth
 
 SETUP = Setup("gate", ["gate1", "gate2"])
 TRUTH = Truth(
@@ -15,6 +15,9 @@ TRUTH = Truth(
 
 
 def run(cluster: Cluster) -> None:
-    cluster.configure(services.address("gate-ip", 50).replace("nic=eth0", "nic=eth0 arp_count=five"))
-    cluster.wait_until_idle(then_s=30)
+    cluster.configure(
+        "primitive gate-ip ocf:heartbeat:IPaddr2 params ip=10.20.0.50 cidr_netmask=24 arp_count=five"
+        " op stop timeout=20s on-fail=block"  # the agent refuses to stop too, which would otherwise fence both nodes
+    )
+    cluster.wait_until_idle(then_s=30, longest_s=20)
     cluster.collect("tar")
