@@ -35,13 +35,15 @@ from pcmklog.model import Finding, Line
 from pcmklog.rule import rule
 from pcmklog.state.config import config_files
 from pcmklog.state.disruptions import HEALTHY_S, find_disruptions
+from pcmklog.state.membership.unreadable_packets import IS_NOT_OF_OTHER_VERSION
 from pcmklog.store import Query, Row, Store
 from pcmklog.words import clock, listing, times
 
-DISCARDS = """
+DISCARDS = f"""
 from event
 where kind in ('knet.decrypt_failed', 'knet.digest_invalid', 'totem.digest_invalid')
   and coalesce(try_cast(fields->>'size' as integer), 99) > 40   -- without salt and hash a packet of knet has 26
+  and {IS_NOT_OF_OTHER_VERSION}
 """
 SECONDS = Query(
     f"select distinct floor(ts) as ts {DISCARDS} and ts is not null order by 1",

@@ -13,6 +13,7 @@ from typing import NamedTuple
 from pcmklog.model import Event
 from pcmklog.state.config.changes import WORD
 from pcmklog.state.membership.isolation import find_isolation
+from pcmklog.state.membership.unreadable_packets import list_unreadable_packets
 from pcmklog.state.procedures.model import SETTLING_S, SLACK_S, WorkStep
 from pcmklog.state.procedures.witnesses.cib_history import load_cib_before
 from pcmklog.state.procedures.witnesses.commands import list_commands
@@ -28,7 +29,6 @@ from pcmklog.store import Store, once
 MAX_RELOADS = 50  # the latest are examined
 NEWCOMER_S = 30.0  # by which the first start of a new node follows the begin of the logs at least
 BY_COMMAND = ("cipher", "key", "token", "qdevice-added", "qdevice-removed")
-UNREADABLE = ("knet.decrypt_failed", "knet.digest_invalid", "totem.digest_invalid", "totem.crypto_differs")
 
 
 class Reload(NamedTuple):
@@ -68,7 +68,7 @@ def list_new_encryption(store: Store, reload: Reload) -> list[Event]:
     """
     if changed := reload.select("totem.crypto_changed"):
         return changed
-    first = next(store.events(*UNREADABLE), None)
+    first = next(iter(list_unreadable_packets(store)), None)
     done = {event.node for event in reload.select("totem.link_configured")}
     is_split = done and first and 0 <= (first.ts or inf) - reload.ts <= SLACK_S
     return [event for event in reload.requests if event.node not in done] if is_split else []
@@ -110,7 +110,7 @@ def _date_by_reload(step: WorkStep, reloads: Sequence[Reload]) -> WorkStep:
 def _infer_encryption(store: Store, edits: Sequence[WorkStep]) -> Iterator[WorkStep]:
     """Yield that an edit of unknown content was one of the encryption, if packets were unreadable only after it."""
     if [step.kind for step in edits] == ["edit"] and not store.has("totem.crypto_changed"):
-        first = next(store.events(*UNREADABLE), None)
+        first = next(iter(list_unreadable_packets(store)), None)
         if first and 0 <= (first.ts or inf) - edits[0].ts <= LOADING_S:
             yield WorkStep(edits[0].ts, "cipher", first.id)
 
@@ -120,7 +120,7 @@ def _infer_key(store: Store, node_steps: Sequence[WorkStep], edits: Sequence[Wor
 
     A reboot can change much else.
     """
-    first = next(store.events(*UNREADABLE), None) if store.has(*UNREADABLE) else None
+    first = next(iter(list_unreadable_packets(store)), None)
     if first is None or first.ts is None or edits or store.has("totem.crypto_changed"):
         return
     files = map_last_files(store)

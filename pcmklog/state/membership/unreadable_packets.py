@@ -1,0 +1,26 @@
+"""Select the packets that Corosync discarded because of their key or encryption.
+
+Corosync 2.4 also logs an invalid digest for each packet that it has just recognised as one of another version.  Such a
+line says nothing about the key.
+"""
+
+from __future__ import annotations
+
+from pcmklog.model import Event
+from pcmklog.store import Store, once
+
+KINDS = ("knet.decrypt_failed", "knet.digest_invalid", "totem.digest_invalid", "totem.crypto_differs")
+IS_NOT_OF_OTHER_VERSION = """not exists (
+  from event other, (values (0), (1)) as slack(seconds)
+  where other.kind = 'totem.version_differs' and other.node is not distinct from event.node
+    and coalesce(floor(other.ts) + slack.seconds, 0) = coalesce(floor(event.ts), 0)
+)"""
+"""An SQL condition on the table `event`."""
+
+
+@once
+def list_unreadable_packets(store: Store) -> list[Event]:
+    """Return the lines about such packets in order of time."""
+    if not store.has(*KINDS):
+        return []
+    return list(store.events_where(f"kind in {KINDS} and {IS_NOT_OF_OTHER_VERSION}"))
