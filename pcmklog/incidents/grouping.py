@@ -20,7 +20,13 @@ from pcmklog.incidents import joins
 from pcmklog.incidents.downtime import is_lasting
 from pcmklog.incidents.impact import get_impact
 from pcmklog.incidents.joins import BEFORE, FAR, NEAR, STANDING, find_begin, find_end, list_nodes
-from pcmklog.incidents.outage_owners import Owner, add_timeout_outages, assign_outages, select_shut_down
+from pcmklog.incidents.outage_owners import (
+    Owner,
+    add_colocation_stops,
+    add_timeout_outages,
+    assign_outages,
+    select_shut_down,
+)
 from pcmklog.incidents.stuck_nodes import find_lasting_faults
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.model import IS_OVER, LINK_TEST, SEVERITIES, Finding
@@ -33,6 +39,7 @@ from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.nodes.absences import Absence, list_absences
 from pcmklog.state.placement.history import find_input, load_cib
 from pcmklog.state.resources.blocked import list_barred
+from pcmklog.state.resources.dependent_stops import map_colocation_stops
 from pcmklog.state.resources.occupancy import find_second_copies
 from pcmklog.state.resources.places import ServiceHistory, read_service_history
 from pcmklog.state.resources.tables import NO_SERVICES, Outage, list_outages
@@ -111,6 +118,7 @@ class History(NamedTuple):
     is_device: Callable[[str], bool] = lambda _resource: False  # for fencing
     connections: Sequence[Outage] = ()  # the outages of the connections to remote nodes
     timeouts: Mapping[Outage, int] = MappingProxyType({})  # the outages after a start timeout, with its event
+    colocation_stops: Mapping[Outage, str] = MappingProxyType({})  # each with the resource that it depends on
 
     def is_about_devices(self, finding: Finding) -> bool:
         """Return whether only fencing devices failed; a service that failed at the same time matters more."""
@@ -125,7 +133,9 @@ def find_incidents(store: Store, findings: Sequence[Finding]) -> list[Incident]:
     history = History(find_disruptions(store), outages, select_shut_down(store, outages), absences, ties, services)
     connections = [row for row in list_outages(store) if row.form == "connection"]
     history = history._replace(is_device=partial(is_fence_device, store), connections=connections)
-    history = history._replace(timeouts=map_timeout_outages(store, outages))
+    history = history._replace(
+        timeouts=map_timeout_outages(store, outages), colocation_stops=map_colocation_stops(store, outages)
+    )
     of_stack = (one for one in findings if not one.code.startswith("SYS"))  # a stopped node may fill its disk, too
     lasting = {} if is_excerpt(store) else find_lasting_faults(store, of_stack)
     unreachable = [one.id for one in findings if one.code in causes.load_graph().unreachable]
@@ -165,6 +175,7 @@ def group_findings(findings: Sequence[Finding], history: History | None = None) 
     owners = [draft.owner for draft in drafts]
     down = assign_outages(history.outages, owners, history.shut_down, history.barred, history.connections)
     down = add_timeout_outages(down, owners, history.timeouts)
+    down = add_colocation_stops(down, owners, history.colocation_stops)
     incidents = [*_point_back([*map(_Draft.finish, drafts, down, strict=False)], findings), *undated]
     of_devices = {one.id for one in findings if history.is_about_devices(one)}
     return order_incidents(sorted(incidents, key=lambda one: one.headline in of_devices), findings)

@@ -99,6 +99,28 @@ def add_timeout_outages(
     return [tuple(sorted(rows, key=attrgetter("began", "resource", "role"))) for rows in found]
 
 
+def add_colocation_stops(
+    assigned: Sequence[tuple[Outage, ...]], owners: Sequence[Owner], primaries: Mapping[Outage, str]
+) -> list[tuple[Outage, ...]]:
+    """Give each outage that has no owner yet to a fault of its primary at that time; see `map_colocation_stops`."""
+    if not primaries:
+        return [*assigned]
+    taken = {row for rows in assigned for row in rows}
+    faults = TimeIndex(
+        make_row(id=place, node=strip_instance(name), ts=fault.at)
+        for place, owner in enumerate(owners)
+        for fault in owner.faults
+        if fault.severity in GRAVE
+        for name in fault.resources
+    )
+    found = [[*rows] for rows in assigned]
+    for row, primary in primaries.items():
+        requested = date_by_request(row).began
+        if row not in taken and (fault := faults.first(primary, requested - REACTION_S, requested + MOMENT_S)):
+            found[fault.id].append(row)
+    return [tuple(sorted(rows, key=attrgetter("began", "resource", "role"))) for rows in found]
+
+
 class _Assignment:
     def __init__(self, outages: Sequence[Outage], owners: Sequence[Owner]) -> None:
         self.granted: dict[Outage, int] = {}

@@ -13,11 +13,11 @@ from pcmklog.report.blocks.model import Piece
 from pcmklog.report.facts import Report
 from pcmklog.words import NOBODY
 
-TOKEN = compile_lazily(r'"[^"]*"|[\w/@*<][\w./@:=+*<>%-]*')
+TOKEN = compile_lazily(r'"[^"]*"|(?:#(?=[a-z]))?[\w/@*<][\w./@:=+*<>%-]*')
 """A quotation, which is never marked, or a word with the punctuation that names may contain."""
 OBVIOUS_NAME = compile_lazily(
     r"/[\w.*<-][^:]*"  # a path
-    r"|[\w.@:-]+=\S+"  # a setting with its value
+    r"|#?[\w.@:-]+=\S+"  # a setting or a node attribute with its value
     r"|(?:[A-Z][A-Za-z]+)="  # a setting of a systemd unit
     r"|(?:eth|bond|ens|eno)\d[\w.]*"  # a network interface
     r"|[\w@.-]+\.(?:service|target|mount|socket|timer|conf|xml|cf|lcrso|so[.\d]*)"

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 from pcmklog.common import packaged
 from pcmklog.incidents.claims.base import Claim
-from pcmklog.incidents.claims.concluded import Concluded
+from pcmklog.incidents.claims.concluded import Concluded, UnitStartedLate
 from pcmklog.incidents.diagnosis.catalogue import get_entry
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.sequences.faults import MAX_STARTUP_S, SequenceFault
@@ -43,6 +43,11 @@ class NeededUnit(NamedTuple):
     claim: Claim
     layer: str = ""
     is_holder: bool = False
+
+    @property
+    def was_never_started(self) -> bool:
+        """Whether the boot left the unit out, so that the time of the claim is not that of a start."""
+        return isinstance(self.claim, UnitStartedLate) and self.claim.how in ("dropped", "not started")
 
     def name_step(self, sequence: SequenceRecord) -> str:
         """Return its step in a sequence."""
@@ -202,7 +207,7 @@ class _ColumnBuilder:
             if own := [step for step in logged if step.unit in names]:
                 since = min((step.since for step in own if step.since is not None), default=None)
                 yield self._describe(own[-1]._replace(step=name, since=since))
-            elif is_failing and claim.at is not None and not need.is_holder:
+            elif is_failing and claim.at is not None and not (need.is_holder or need.was_never_started):
                 yield self._describe(HostStep(name, claim.at, next(iter(claim.evidence), None)))
 
     def _list_operations(self, sequence: SequenceRecord) -> Iterator[WaterfallStep]:

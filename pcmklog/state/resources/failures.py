@@ -329,10 +329,14 @@ def _find_specific_result(store: Store, rows: Sequence[ResourceOperation]) -> st
 
 
 def _reports_timeout(row: ResourceOperation) -> bool:
-    """Return whether a log message says that the operation timed out."""
+    """Return whether Pacemaker says that the operation timed out.
+
+    An agent's exit reason can mention a timeout of its own, such as that of a connection, although it ended in time.
+    """
     return (
         row.kind.endswith(".timed_out")
-        or "timed out" in f"{row.status} {row.reason}".lower()
+        or "timed out" in row.status
+        or row.reason.lower().startswith("timed out")
         or "did not complete" in row.reason
     )
 

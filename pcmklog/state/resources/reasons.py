@@ -226,6 +226,8 @@ def _find_unit_reasons(store: Store, failures: Sequence[tuple[float, str, str, s
     for n, (ts, node, rsc, task) in enumerate(failures):
         started = ours.between([node], ts - 3, ts) if task == "start" else []
         unit = started[0].text.partition(CONTROLLED)[2].rstrip(".") if len(started) == 1 else rsc
+        if rsc not in types and unit != rsc and unit in types.values():  # it is the unit of another resource
+            continue
         near = [row for row in by_node.get((node, types.get(rsc, unit)), []) if -10.0 <= row.ts - ts <= 2.0]
         if near:
             found[n] = FailureReason(shorten_message(near[0].text), tuple(row.id for row in near[:3]))

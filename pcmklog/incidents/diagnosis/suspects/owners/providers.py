@@ -115,9 +115,19 @@ def _choose_order(cib: Cib, error: Error, provider: str, *, is_remote: bool) -> 
         return make_remedy("keep-in-place", finding, {"first": provider})
     if is_ordered_after(cib, provider, error.resource):
         return make_remedy("reverse-order", finding, {"first": provider})
+    if group := _find_unordered_group(cib, provider, error.resource):
+        return make_remedy("order-group", finding, {"group": group, "first": provider, "then": error.resource})
     first, then = (name_in_constraint(cib, name) for name in (provider, error.resource))
     order = choose_promotion_order(cib, error.resource, provider) or ("order-start" if is_remote else "order-resources")
     return make_remedy(order, finding, {"first": first, "then": then})
+
+
+def _find_unordered_group(cib: Cib, first: str, then: str) -> str | None:
+    """Return the group that lists two resources in this order, but starts its members all at once."""
+    group = cib.resources.get(cib.resources[then].parent)
+    if group is None or group.kind != "group" or group.meta.flag("ordered", default=True):
+        return None
+    return group.id if first in group.children[: group.children.index(then)] else None
 
 
 def name_in_constraint(cib: Cib, name: str) -> str:

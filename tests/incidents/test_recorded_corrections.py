@@ -1,0 +1,59 @@
+"""Statements that were false on recordings of the lab, apart from the cause and the fix that the scorer checks."""
+
+import pytest
+
+from tests.support.documents import fold
+from tests.support.paths import SAMPLES
+from tests.support.reports import sample_report
+from tools.golden import render_screen
+
+pytestmark = pytest.mark.slow
+
+
+def analyze(case):
+    return sample_report(*(SAMPLES / "lab" / case).glob("*.tar.*"))
+
+
+def test_an_agent_that_reports_its_own_timeout_has_not_timed_out():
+    report = analyze("service_start/hosts_file_outdated")
+    assert {finding["code"] for finding in report["findings"]} == {"RSC802", "RSC805"}
+
+
+def test_the_error_of_a_unit_is_not_given_to_a_resource_that_fails_next_to_it():
+    report = analyze("service_start/three_services_three_errors")
+    (incident,) = report["postmortem"]["incidents"]
+    rows = [str(row["text"]) for row in incident["narrative"]["timeline"] if row.get("kind") == "operation-failed"]
+    assert [("edge-proxy" in row, "edge-stats" in row) for row in rows if "haproxy.service" in row] == [(True, False)]
+
+
+def test_a_unit_that_the_boot_never_started_has_no_time():
+    (incident,) = analyze("service_start/local_cache_not_enabled")["postmortem"]["incidents"]
+    waterfall, step = incident["waterfall"], "start of redis-server.service"
+    assert waterfall["broken"][0]["first"] == step
+    assert step not in [row["step"] for row in waterfall["failing"]["steps"]]
+
+
+def test_a_resource_that_stops_because_of_a_colocation_is_part_of_the_impact():
+    report = analyze("placement/active_twice_and_blocked")
+    (incident,) = report["postmortem"]["incidents"]
+    assert "form-ip" in str(incident["narrative"]["outages"])
+    assert "no service outage" not in fold(render_screen(report))
+
+
+def test_a_group_without_an_order_gets_its_order_back():
+    screen = fold(render_screen(analyze("placement/group_not_ordered")))
+    assert "put both resources in one group" not in screen
+    assert "--resource ev --meta" in screen
+
+
+def test_the_packets_of_another_corosync_version_do_not_suggest_another_key():
+    report = sample_report(SAMPLES / "daemons/corosync-2-beside-3.tar.xz")
+    screen = fold(render_screen(report))
+    assert "CFG705" not in {finding["code"] for finding in report["findings"]}
+    assert "key" not in [work["procedure"].rpartition("-")[2] for work in report["postmortem"]["planned_work"]]
+    assert "authkey" not in screen
+    assert "There is no rolling upgrade from Corosync 2.4.6 to 3.1.9" in screen
+
+
+def test_the_real_output_of_lsof_identifies_the_holder_of_a_port():
+    assert "nc (pid 119)" in sample_report(SAMPLES / "excerpts/port-held.log")["incidents"][0]["title"]
