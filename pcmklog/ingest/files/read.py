@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing, contextmanager
 from dataclasses import replace
 from functools import partial
+from hashlib import sha256
 from io import BytesIO
 from itertools import groupby, islice, repeat
 from typing import IO, TYPE_CHECKING, cast
@@ -56,6 +57,7 @@ MANY_UNKNOWN = 10  # lines, and a twentieth of the log
 LINKED_CONFIGS = ("corosync.conf", "cluster.conf")
 MAX_LINKED_CONFIGS = 256  # more than a cluster has nodes; further ones are only listed as links
 BATCH_FILES = 200  # short files that go through each step together
+COROSYNC_KEY = "corosync/authkey"
 UNDECODED = (
     "It has NUL bytes in its text, as UTF-32 and UTF-16 without a byte order mark do. Convert it to UTF-8 with iconv."
 )
@@ -296,6 +298,8 @@ class _Reader:
                 self._store_scheduler_input(source)
             case SourceKind.BINARY:
                 self._note_undecoded_log(source)
+                if source.path.endswith(COROSYNC_KEY):  # it is not stored, but the nodes' keys are compared
+                    summary.digest = sha256(source.head).hexdigest()
             case _:
                 self._store_text(source, kind, summary)
         self._list_source(source, kind, summary, listing, note)

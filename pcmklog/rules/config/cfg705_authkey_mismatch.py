@@ -80,13 +80,18 @@ CRYPTO = ("totem.crypto_cipher", "totem.crypto_hash", "totem.crypto_model")
 def authkey_mismatch(store: Store) -> Iterator[Finding]:
     """Report that the nodes' keys or `secauth` settings differ, in one finding for each time that they did."""
     keys: dict[str, Row] = {}
-    files = (row for row in store.sources if f"/{row.path}".endswith("/authkey"))
+    files = (row for row in store.sources if _is_corosync_key(row.path))
     for row in sort_rows((row for row in files if row.node is not None and row.digest), "node", "id"):
         keys.setdefault(row.node, row)
     series = find_disruptions(store).split_repeats([row.ts for row in store.rows(SECONDS)], float, HEALTHY_S)
     for since, until in pairwise((-inf, *(seconds[0] for seconds in series[1:]), inf)):
         # The files are those of the end, and say nothing about a mismatch that was mended before.
         yield from _report(store, store.rows(UNREAD, since, until), keys if until == inf else {})
+
+
+def _is_corosync_key(path: str) -> bool:
+    """Return whether a file is named like Corosync's key, and is not the key of Pacemaker Remote or booth."""
+    return f"/{path}".endswith("/authkey") and not path.endswith(("pacemaker/authkey", "booth/authkey"))
 
 
 def _report(store: Store, unread: list[Row], keys: dict[str, Row]) -> Iterator[Finding]:

@@ -35,6 +35,7 @@ from pcmklog.rules.versions._mixtures import (
     describe_period,
     read_mixtures,
 )
+from pcmklog.state.membership.unreadable_packets import list_unreadable_packets
 from pcmklog.state.releases.compatibility import shorten_release
 from pcmklog.state.releases.gates import Refusal, list_kinds, list_refusals, select_gates
 from pcmklog.store import Query, Row, Store
@@ -76,8 +77,9 @@ def corosync_version_differs(store: Store) -> Iterator[Finding]:
     yield from found
     if any(one.variant == "incompatible" for one in found):
         return
-    # Corosync 2 also logs an invalid digest for each rejected packet, and CFG705 lists the possible causes of that.
-    is_left_to_digests = store.has("totem.digest_invalid") and all(one.gate.is_ambiguous for one in rejected)
+    # If an invalid digest may be due to the key or the encryption, CFG705 lists the possible causes.
+    has_invalid_digest = any(event.kind == "totem.digest_invalid" for event in list_unreadable_packets(store))
+    is_left_to_digests = has_invalid_digest and all(one.gate.is_ambiguous for one in rejected)
     if rejected and not is_left_to_digests:
         yield _report_rejections(store, rejected)
 

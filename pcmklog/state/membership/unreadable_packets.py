@@ -1,7 +1,7 @@
 """Select the packets that Corosync discarded because of their key or encryption.
 
-Corosync 2.4 also logs an invalid digest for each packet that it has just recognised as one of another version.  Such a
-line says nothing about the key.
+Corosync 2.4 also logs an invalid digest for each packet that it has just rejected because of its format, such as a
+packet of Corosync 3.  Such a line says nothing about the key.
 """
 
 from __future__ import annotations

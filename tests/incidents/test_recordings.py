@@ -1,10 +1,11 @@
-"""Statements that were false on recordings of the lab, apart from the cause and the fix that the scorer checks."""
+"""What the reports state about recordings of the lab, apart from the cause and the fix that the scorer checks."""
 
 import pytest
 
 from tests.support.documents import fold
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
+from tests.support.shop import examine_shop
 from tools.golden import render_screen
 
 pytestmark = pytest.mark.slow
@@ -57,3 +58,19 @@ def test_the_packets_of_another_corosync_version_do_not_suggest_another_key():
 
 def test_the_real_output_of_lsof_identifies_the_holder_of_a_port():
     assert "nc (pid 119)" in sample_report(SAMPLES / "excerpts/port-held.log")["incidents"][0]["title"]
+
+
+def test_binary_key_files_are_compared():
+    report = analyze("startup/one_key_of_three_differs")
+    (finding,) = (finding for finding in report["findings"] if finding["code"] == "CFG705")
+    assert (finding["node"], finding["variant"]) == ("lib3", None)
+
+
+def test_the_key_of_pacemaker_remote_is_not_compared_with_that_of_corosync(tmp_path):
+    keys = {"n1/etc/corosync/authkey": bytes(range(256)), "n2/etc/pacemaker/authkey": "0f3a" * 32}
+    assert examine_shop(tmp_path, more=keys, select=["CFG705"]).findings == []
+
+
+def test_a_state_in_the_real_log_of_salt_is_the_cause():
+    screen = fold(render_screen(sample_report(SAMPLES / "outages/masked-by-salt.tar.xz")))
+    assert "the unit nginx was masked on menu2. Salt made this change" in screen
