@@ -285,7 +285,8 @@ def _find_incidents(done: Examined, saved_findings: list[Finding] | None, option
     if findings is None:  # the rules run again, so saved notes about their failures are void
         void = Query("delete from note where starts_with(path, ?) or code = ?", requires="note")
         store.execute(void, RULE, INTERNAL_ERROR)
-    if several := examine_clusters(store, done.checks, options["messages"], saved.read_clock_options(store)):
+    if cluster_stores.list_clusters(store):
+        several = examine_clusters(store, done.checks, options["messages"], saved.read_clock_options(store))
         return _group_clusters(done, several)
     if findings is None:
         findings = _find_linked(store, done.checks, step)
