@@ -109,7 +109,7 @@ def _build_reports(
 
 @once
 def _measure_bundle(store: Store) -> int:
-    return sum(row.bytes or 0 for row in store.sources)
+    return sum(row.bytes or 0 for row in store.sources if row.role != "binary")
 
 
 def explain_incident(

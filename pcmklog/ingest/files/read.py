@@ -295,8 +295,9 @@ class _Reader:
             case SourceKind.LOG | SourceKind.QUOTED_MESSAGES:
                 self._store_log(source, summary)
             case SourceKind.SCHEDULER_INPUT:
-                self._store_scheduler_input(source)
+                summary.bytes = self._store_scheduler_input(source)
             case SourceKind.BINARY:
+                summary.bytes = source.member.size or len(source.head)
                 self._note_undecoded_log(source)
                 if source.path.endswith(COROSYNC_KEY):  # it is not stored, but the nodes' keys are compared
                     summary.digest = sha256(source.head).hexdigest()
@@ -309,8 +310,6 @@ class _Reader:
         number, member = self.count, replace(source.member, stream=BytesIO(), file=None)
         name = _name_format(source, kind, source.pasted_config or source.file_config)
         cib_lines = source.cib.last + 1 - source.cib.first if source.cib else 0
-        if kind.role == "binary":
-            summary.bytes = member.size or len(source.head)
 
         def add() -> None:
             if kind is not SourceKind.LOG or summary.parsed < summary.lines or summary.layout:
@@ -350,12 +349,14 @@ class _Reader:
         if source.by_hand:
             self.scanner.call_after(note_late_config)
 
-    def _store_scheduler_input(self, source: Source) -> None:
+    def _store_scheduler_input(self, source: Source) -> int:
+        """Store the text of a scheduler input, and return its unpacked size."""
         self.store.add_settings(self.count, parse_root_attributes(source.head))
         summary = SourceSummary()
         for block in self.scanner.scan_scheduler_input(cast("IO[bytes]", source.stream), summary, cib.MAX_CIB_BYTES):
             self.scanner.call_after(partial(self._store_block, self.count, block))
         self.cibs.add_scheduler_input(source.path, cib.describe_limit() if summary.bytes > cib.MAX_CIB_BYTES else "")
+        return summary.bytes
 
     def _store_text(self, source: Source, kind: SourceKind, summary: SourceSummary) -> None:
         limit = MAX_CONFIG_BYTES if kind is SourceKind.CONFIG else MAX_TEXT_BYTES

@@ -32,7 +32,7 @@ FREE_TEXT = re.compile(
     rb"\s(?:value|description|exit-reason|cib-last-written|start|end|options|run-command|op-[a-z]+-(?:params|restart))=$"
 )
 MAX_TAG_LINES = 200
-MAX_LINES_BETWEEN = 200  # two tags of a document
+MAX_LINES_BETWEEN = 200  # lines of other text between two tags of a document; blank lines do not count
 FIXED_WIDTH_SHARE = 0.7  # of the broken lines; the others lost a blank at their end
 
 
@@ -62,6 +62,8 @@ def join_tags(lines: Sequence[bytes], before: bytes) -> list[bytes]:
     idle = 0
     for number, line in enumerate(joined):
         text = line.rstrip(b"\r")
+        if not text.strip():
+            continue
         idle = 0 if b"<" in text else idle + 1
         if idle > MAX_LINES_BETWEEN + MAX_TAG_LINES:
             break
@@ -85,14 +87,19 @@ def take_tags(lines: Sequence[bytes], before: bytes, root: bytes) -> Tags:
     whole = join_tags((before + text).split(b"\n"), before)
     whole[0] = whole[0][len(before) :]
     taken: list[bytes] = []
+    lines_without_tag = 0
     for number, line in enumerate(whole):
-        if number - len(taken) > MAX_LINES_BETWEEN:
+        if not line.strip():
+            continue
+        if lines_without_tag > MAX_LINES_BETWEEN:
             break
+        lines_without_tag += 1
         if number and STAMPED.match(_strip(prefix, line)):  # the console shows a log line in between
             continue
         tags, ending = _take_from_line(line.rstrip(b"\r"), b"</" + root)
         if tags or ending:
             taken += [*[b""] * (number - len(taken)), tags]
+            lines_without_tag = 0
         if ending:
             return Tags(b"\n".join(taken), len(taken), ending == "cut")
     return Tags(b"\n".join(taken), len(taken), is_cut=True)

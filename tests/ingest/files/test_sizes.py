@@ -1,5 +1,6 @@
 """A large input gives what a small one gives, or a note names the limit."""
 
+import bz2
 import json
 
 import pytest
@@ -179,3 +180,11 @@ def test_among_many_cut_lines_those_of_the_cluster_are_completed_and_no_others_t
     others = (f"Nov 02 10:15:01 node1 shop[77]: {'x' * len(cut)}"[: len(cut) - 6] + f"{n:04}>\n" for n in range(600))
     assert len(events(read_file(tmp_path, "".join(others) + cut))) == 1
     assert len(tried) < 10
+
+
+def test_a_large_scheduler_input_is_listed_with_its_unpacked_size(tmp_path):
+    text = b'<cib epoch="1">\n' + b"  <status/>\n" * 20_000 + b"</cib>\n"
+    (tmp_path / "pe-input-3.bz2").write_bytes(bz2.compress(text))
+    (tmp_path / "messages").write_bytes(LOG)
+    sizes = {row.path.rpartition("/")[2]: row.bytes for row in read_store(tmp_path).sources}
+    assert sizes["pe-input-3.bz2"] == len(text)

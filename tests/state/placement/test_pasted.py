@@ -60,6 +60,7 @@ FORMS = {
     "corosync.conf": lambda xml: f"{PROMPT}cibadmin -Q\n{xml}{PROMPT}cat /etc/corosync/corosync.conf\n{COROSYNC}",
     "log": lambda xml: f"{LOG}{xml}{LOG}",
     "console": lambda xml: xml.replace("<constraints>", f"{LOG}<constraints>"),
+    "long comment": lambda xml: xml.replace("<constraints>", "<!--" + "a former rule\n" * 500 + "--><constraints>"),
     "after a cut one": lambda xml: f"{xml[:500]}\n{PROMPT}cibadmin -Q\n{xml}",
 }
 
