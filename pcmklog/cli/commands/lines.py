@@ -50,7 +50,7 @@ def lines(  # noqa: PLR0913 - one parameter an option
     short_paths: Annotated[
         bool, typer.Option("--short-paths", help="Shorten each path to a name that `pcmklog show` accepts.")
     ] = False,
-    brief: Annotated[bool, typer.Option("--brief", help="Show up to 20 distinct messages in a compact form.")] = False,
+    brief: Annotated[bool, typer.Option("--brief", help="Show up to 20 messages in a compact form.")] = False,
     source: Annotated[bool, typer.Option("--source", help="Add the source code location of each line.")] = False,
     count: Annotated[
         str | None,

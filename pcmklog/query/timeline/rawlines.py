@@ -96,7 +96,7 @@ def resolve_line_times(
     """Return the user's time range with its open ends: lines may stand before the first event and behind the last."""
     if not (wanted.since or wanted.until or wanted.around or wanted.within):
         return -inf, inf
-    since, until = resolve_time_range(store, findings, wanted, incidents)
+    since, until = resolve_time_range(store, findings, wanted, incidents, of_all_lines=True)
     return since if wanted.since or wanted.around else -inf, until if wanted.until or wanted.around else inf
 
 

@@ -179,3 +179,17 @@ def test_lines_are_counted_by_node_and_time():
         ["…"],
         ["1970-01-01", "00:00:40", "1", "#" * 10],
     ]
+
+
+@pytest.mark.parametrize(
+    ("options", "count"), [(("--since", "begin"), 4), (("--until", "end"), 4), (("--since", "2026-11-03"), 1)]
+)
+def test_the_logs_begin_and_end_with_the_lines_of_any_program(run, tmp_path, options, count):
+    log = tmp_path / "messages"
+    log.write_text(
+        "2026-11-01T08:00:00Z node1 cron[1]: early job\n"
+        "2026-11-02T09:15:01Z node1 corosync[2]: [TOTEM ] A processor failed, forming new configuration.\n"
+        "2026-11-02T09:15:05Z node1 pacemaker-controld[3]: notice: Node node2 state is now lost\n"
+        "2026-11-03T10:00:00Z node1 cron[1]: late job\n"
+    )
+    assert run("lines", log, *options).stdout.count(" node1 messages:") == count
