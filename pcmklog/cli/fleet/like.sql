@@ -55,6 +55,7 @@ select distinct f.bundle, f.incident, 0.5 as share
 from findings f join incidents i on i.bundle = f.bundle and i.id = f.incident
 join incidents given on given.bundle = getvariable('bundle') and given.id = getvariable('incident') and given.headline = f.code
 where getvariable('error') <> '' and contains(f.title, getvariable('error')) and coalesce(
+  case when i.cause_rejected or given.cause_rejected then true end,
   class_of(i.reason, i.causes) = class_of(given.reason, given.causes),
   len(i.causes) = 0 or len(given.causes) = 0 or list_has_any(i.causes, given.causes),
   true

@@ -38,3 +38,20 @@ def test_of_equally_like_incidents_the_one_with_notes_is_shown(twice, noted, tmp
     found = find_similar_incidents(archive, given, "given")
     assert [(one.bundle, one.incident) for one in found] == [("b", noted), ("a", "i1")]
     assert "The disk was full." in format_similar_incidents(given, "i1", found, 100)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("notes", "is_shared"), [("", False), ("Rejected: The disk was not full.", True)])
+def test_a_different_cause_outweighs_the_same_error_unless_it_was_rejected(twice, tmp_path, notes, is_shared):
+    given = build_tables_and_report(twice)[0]
+    stored = build_tables_and_report(twice._replace(notes=parse_notes(f"## i1\n{notes}\n")))[0]
+    for tables, reason in ((given, "no permission"), (stored, "no space")):
+        for incident in tables["incidents"]:
+            incident["reason"] = reason
+        for finding in tables["findings"]:
+            finding["title"] = "the store refused to open its journal"
+    archive = Archive.made(tmp_path)
+    archive.add(add_bundle_id("stored", stored), "2026-12")
+    given = add_bundle_id("given", given)
+    (found,) = find_similar_incidents(archive, given, "given", error="the store refused to open its journal")
+    assert ("the error text" in found.common) == is_shared
