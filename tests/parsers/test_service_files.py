@@ -52,6 +52,17 @@ def test_a_file_has_its_source_and_fits_its_samples(name):
     check_entries(name, next(one for one in list_software() if one.name == name))
 
 
+def test_a_literal_wording_need_not_be_a_regular_expression():
+    data = {"agents": ["shopd"], "wordings": {"last_work": "Saving snapshot (final"}}
+    assert check_service(data, "shopd", is_of_user=True) == data
+
+
+def test_a_wording_that_captures_no_address_and_interface_is_left_out_with_a_warning(caplog):
+    data = {"agents": ["shopd"], "wordings": {"added": r"Added (\S+)"}}
+    assert check_service(data, "shopd", is_of_user=True)["wordings"] == {}
+    assert "two groups" in caplog.text
+
+
 def test_the_general_forms_fit_their_samples():
     for entry in read_reasons(""):
         with read_section(entry, entry["pattern"], thorough=True) as section:

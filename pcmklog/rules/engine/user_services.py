@@ -51,6 +51,8 @@ TABLES = {
         "io_failed",
     ),
 }
+LITERAL_WORDINGS = ("found_at_stop", "last_work")  # the other wordings are regular expressions
+ADDED_GROUPS = 2
 SHOWN = (
     "sync",
     "async",
@@ -89,7 +91,8 @@ def check_service(data: Mapping[str, Any], where: str, *, is_of_user: bool = Fal
         table.choice("provides", THINGS)
         table.regex("log_path")
         table.regexes("attributes", dict(zip(lists["attributes"], lists["attributes"], strict=True)))
-        table.regexes("wordings")
+        wordings = table.get("wordings", dict[str, Any]())
+        table.regexes("wordings", {key: text for key, text in wordings.items() if key not in LITERAL_WORDINGS})
         if not all(port.isascii() and port.isdecimal() for port in data.get("ports", ())):
             raise table.error("the keys of `ports` must be numbers")
         for key in ("configuration", "folders", "logs"):
@@ -120,6 +123,8 @@ def _drop_unusable(data: Mapping[str, Any], where: str, *, is_of_user: bool) -> 
     usable = deepcopy(dict(data))
     if not is_usable(usable.get("fencing", {}), "fencing", lambda table: table.choice("kind", FENCE_KINDS)):
         del usable["fencing"]
+    if not is_usable(usable.get("wordings", {}), "wordings", _check_added_address):
+        del usable["wordings"]["added"]
     replication = usable.get("replication", {})
     if not is_usable(replication, "replication", lambda table: table.regex("by_hand")):
         del replication["by_hand"]
@@ -129,6 +134,12 @@ def _drop_unusable(data: Mapping[str, Any], where: str, *, is_of_user: bool) -> 
         if not is_usable(sign, place, lambda table: (table.regex("attribute"), table.regex("value"))):
             replication["sign"].remove(sign)
     return usable
+
+
+def _check_added_address(wordings: Section) -> None:
+    pattern = wordings.get("added", "")
+    if pattern and re.compile(pattern).groups < ADDED_GROUPS:
+        raise wordings.error("`added` needs two groups, for the address and the interface")
 
 
 def _check_inner_tables(table: Section) -> None:
