@@ -57,5 +57,5 @@ def test_a_condition_continues_a_step_that_begins_with_a_passage(has_services, w
 def test_a_conditional_runbook_is_printed_without_the_marks_of_its_passages():
     first, *_ = sample_report(RULE_SAMPLES / "SYS964/bad")["postmortem"]["incidents"][0]["actions"]
     assert "If the node is meant to run, make sure that no unit" in first
-    assert "If node2 is off, power it on. The logs do not show" in first
+    assert "Power on node2 if necessary. The logs do not show" in first
     assert "[" not in first
