@@ -160,7 +160,7 @@ def select_reactions(findings: Sequence[Finding], decisions: set[str], *, has_ou
     codes = {one.id: one.code for one in findings}
     links = {f"{codes.get(cause)} {one.code}" for one in findings for cause in one.caused_by}
     links |= {*codes.values(), *(f"{one.code}:{one.variant}" for one in findings)}
-    links |= {f"{one.code}:{detail}" for one in findings for detail in (one.operation, one.daemon)}
+    links |= {f"{one.code}:{detail}" for one in findings for detail in (one.operation, one.daemon, *one.extra)}
     reactions = load_finding_roles()["reactions"]
     fitting = (one for one in reactions.values() if links.intersection(one["links"]))
     fitting = (one for one in fitting if has_outage or not one.get("needs_outage"))

@@ -41,6 +41,18 @@ def test_a_resource_that_stops_because_of_a_colocation_is_part_of_the_impact():
     assert "no service outage" not in fold(render_screen(report))
 
 
+def test_a_resource_that_is_blocked_on_two_nodes_gets_the_steps_that_release_it():
+    screen = fold(render_screen(analyze("placement/active_twice_and_blocked")))
+    assert "stops both copies" not in screen
+    assert "multiple-active=block" in screen
+    assert screen.index("stop the other one") < screen.index("crm_resource --refresh")
+
+
+def test_a_promotion_is_not_dated_by_the_fencing_before_it():
+    screen = fold(render_screen(sample_report(SAMPLES / "replication/pgsql-takeover-by-hand.tar.xz")))
+    assert "promoted with outdated data on db-frankfurt2 at 08:11:02" in screen
+
+
 def test_a_group_without_an_order_gets_its_order_back():
     screen = fold(render_screen(analyze("placement/group_not_ordered")))
     assert "put both resources in one group" not in screen

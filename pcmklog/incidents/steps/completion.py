@@ -23,6 +23,7 @@ from pcmklog.incidents.steps.action import (
 from pcmklog.incidents.steps.lasting_harms import (
     Harm,
     list_barriers,
+    list_blocked_copies,
     list_second_copies,
     list_stray_copies,
     list_ways_back,
@@ -51,6 +52,7 @@ def complete_actions(store: Store, report: IncidentReport, chosen: Sequence[Acti
         strays = [one._replace(restores=True) for one in strays]
     chosen = _drop_same_commands(chosen, ways_back)
     copies = _undo_harms(store, report, list_second_copies(store, report), chosen)
+    copies += _undo_harms(store, report, list_blocked_copies(store, report), chosen)
     actions = [*copies, *(one._replace(is_stopgap=True) for one in ways_back), *chosen, *strays]
     started = list_started(actions)
     if not any(one.step.has_guide and one.restores for one in actions):

@@ -73,6 +73,21 @@ def _choose_copy_checks(store: Store, services: Sequence[str]) -> list[str]:
     return [entry for entry in ("second-process", "second-mount", "second-address") if entry in entries or not members]
 
 
+def list_blocked_copies(store: Store, report: IncidentReport) -> Iterator[Harm]:
+    """Yield a step for each resource that still runs on several nodes, and that Pacemaker is told to leave alone."""
+    if not store.has("resource.active_twice") or (placement := _load_current_placement(store)) is None:
+        return
+    from pcmklog.state.reactions.settings import CibSettings  # noqa: PLC0415 - only a bundle with a CIB needs it
+
+    settings = CibSettings(placement.cib)
+    for name in _list_resources(report):
+        option = settings.read_meta(name, "multiple-active")
+        if option is None or option.value != "block" or placement.cib.resources[name].is_cloned:
+            continue
+        if name in placement.resources and len(nodes := placement.resources[name].running_on) > 1:
+            yield Harm(get_step("blocked-copies"), {"resource": name, "nodes": listing(nodes)})
+
+
 def has_replication_gap(store: Store, report: IncidentReport) -> bool:
     """Return whether the incident is about a replication that is still off."""
     if not store.has("drbd.connection"):

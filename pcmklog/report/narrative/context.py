@@ -102,7 +102,8 @@ class IncidentContext:
         if at is None or not self.has_timeline:
             return at
         rows = (shown.folded.entry for shown in self.shown_events.entries if finding in shown.findings)
-        return next((entry.ts for entry in rows if abs(entry.ts - at) <= SAME_EVENT_S), at)
+        own_rows = (entry for entry in rows if finding.node is None or entry.node in (None, finding.node))
+        return next((entry.ts for entry in own_rows if abs(entry.ts - at) <= SAME_EVENT_S), at)
 
     def has_borrowed_time(self, finding: Finding) -> bool:
         """Return whether the lines of a finding in an excerpt have no timestamp, and are dated by an earlier line."""

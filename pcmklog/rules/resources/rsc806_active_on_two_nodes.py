@@ -12,7 +12,8 @@ says so.
 
 ## Why it matters
 For a file system or a database this can destroy data; an address answers from two nodes. The scheduler then stops all
-copies and starts one (`multiple-active=stop_start`), so the service is interrupted as well.
+copies and starts one (`multiple-active=stop_start`), so the service is interrupted as well. With
+`multiple-active=block`, it leaves both copies running and waits for an administrator.
 
 ## What to do
 1. [reads] First check for file system damage, replication problems and duplicate IP addresses.
@@ -43,7 +44,8 @@ BRIEF = 15.0  # seconds in which a side that lost quorum stops its resources
 TOLD = Query(
     requires="resource.active_twice",
     sql="""
-select id, ts, node, fields->>'rsc' as rsc, text like '%might be active%' as maybe
+select id, ts, node, fields->>'rsc' as rsc, text like '%might be active%' as maybe,
+  text like '%waiting for an administrator%' as is_blocked
 from event
 where kind = 'resource.active_twice'
 order by ts nulls first, id
@@ -100,7 +102,10 @@ def active_on_two_nodes(store: Store) -> Iterator[Finding]:
             extra=_named(row.rsc for row in group if row.rsc),
             resources=tuple(dict.fromkeys(row.rsc for row in group if row.rsc)),
         )
-        yield _blame_outside_start(store, finding)
+        finding = _blame_outside_start(store, finding)
+        if blocked := listing(row.rsc for row in group if row.rsc and row.is_blocked):
+            finding = replace(finding, extra={**finding.extra, "blocked": blocked})
+        yield finding
 
 
 def _blame_outside_start(store: Store, finding: Finding) -> Finding:
