@@ -503,7 +503,12 @@ WAYS = (
     make_secret_pattern("ommysql ompgsql", r":om(?:my|pg)sql:(?:[^\s,]+,){3}"),
     make_secret_pattern("$user", r"^\$user\d+\$=", exempt=is_harmless_value),
     make_secret_pattern("sst_auth", r"""sst_auth["']?\s*:\s*["']?[\w.@-]+:"""),
-    make_secret_pattern("]:587 ]:465 ]:25", r"^\[[\w-]+(?:\.[\w-]+)+\]:\w+\s+[^\s:]+:", NO_QUOTES + r"(?P<bare>\S+)$"),
+    # A line of Postfix's sasl_passwd.  Its host has the name or the port of a mail server.
+    make_secret_pattern(
+        ":587 :465 ]:25 smtp mail. relay.",
+        r"^(?=\S*(?:\]:|:587\s|:465\s|smtp|mail\.|relay\.))\[?[\w-]+(?:\.[\w-]+)+\]?(?::\w+)?\s+[^\s:]+:",
+        NO_QUOTES + r"(?P<bare>(?!//)\S+)$",
+    ),
     make_secret_pattern(
         '"auth" "encrypt"', r"""["'](?:auth|encrypt)["']\s*:\s*""", QUOTED + "(?P<bare>)", is_unlike_password
     ),
