@@ -115,6 +115,7 @@ def capitalize_clause(clause: str) -> str:
         clause[0].upper() + clause[1:]
         if re.match(
             r"(?:at|in|on|no|new|the|its|both|during|neither|another|fencing|constraint|maintenance(?= mode)"
+            r"|(?:ordering|location|colocation)(?= constraint )|group(?= \S+ starts )|resources(?= must )"
             r"|an?(?! (?:was|is|has|had|could|did|and|ran)\b)) ",
             clause,
         )

@@ -104,7 +104,8 @@ def _describe_place(store: Store, name: str, place: Place, ts: float | None) -> 
         source = f", according to {place.tool}" if place.tool else since
         return {"state": "running", "summary": f"{when} {name} runs on {listing(place.nodes)}{source}."}
     if not place.may_run:
-        return {"state": "stopped", "summary": f"{when} {name} runs nowhere{since}."}
+        stopped = f", and has been down{since}" if since else ""
+        return {"state": "stopped", "summary": f"{when} {name} is not running on any node{stopped}."}
     if ts is None and name in find_requested_stops(store):
         stopped = f"{name} was stopped on request; these logs have no start of it{since}, and may lack one."
         return {"state": "unknown", "summary": stopped}

@@ -156,7 +156,7 @@ def _judge(placement: Placement, name: str, units: Sequence[str]) -> tuple[str, 
     failures = [reason for unit in units for reason in list_failures(placement, unit)]
     failed = [f"{each.id} has FAILED on {listing(each.failed_on)}." for each in states if each.failed]
     if blocked := [unit for unit in units if placement.is_blocked(unit)]:
-        who = name if len(blocked) == len(units) else f"Of {name}, {listing(blocked)}"
+        who = name if len(blocked) == len(units) else f"In {name}, {listing(blocked)}"
         active = _list_nodes(placement.resources[unit].running_on for unit in blocked if not failed)
         sentences = [
             *failed,

@@ -324,7 +324,7 @@ class _Finder:
             text = f"symmetric-cluster is false, and no location constraint allows {top.id}"
             if not any(self.cib.elements[name].tag == "rsc_location" for name in self.cib.undecided if name):
                 ids = self.cib.properties.ids("symmetric-cluster")
-                yield from self._strike_unnamed(resource, locations, ids, text, place=" there")
+                yield from self._strike_unnamed(resource, locations, ids, text, names_node=True)
 
     def _may_outweigh_location(self, resource: Resource, state: ResourceState, node: str) -> bool:
         has_health_scores = self.cib.properties.text("node-health-strategy") in ("progressive", "custom")
@@ -337,11 +337,11 @@ class _Finder:
         return any(each.scores.get(node, 0) > 0 or node in each.unknown for each in self.locations[resource.id])
 
     def _strike_unnamed(
-        self, resource: Resource, locations: list[Location], ids: tuple[str, ...], text: str, place: str = ""
+        self, resource: Resource, locations: list[Location], ids: tuple[str, ...], text: str, *, names_node: bool = False
     ) -> Iterator[Reason]:
         named = {node for each in locations for node in (*each.scores, *each.unknown)}
         for node in sorted(self.strikes.nodes - named) if named else [None]:
-            yield Reason("opt-in", resource.id, node, ids, text if node is None else text + place)
+            yield Reason("opt-in", resource.id, node, ids, f"{text} on {node}" if node and names_node else text)
 
     def _check_failures(self, resource: Resource, state: ResourceState) -> Iterator[Reason]:
         if (
