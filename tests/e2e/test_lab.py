@@ -19,8 +19,10 @@ pytestmark = pytest.mark.slow
 LAB = SAMPLES / "lab"
 CASES = find_cases([LAB])
 MISSES = load_misses(LAB)
-UNSEEN_OUTAGES = {"address_and_proxy_apart", "maintenance_left_on", "one_node_after_blackout"}
-"""The logs last have the service as started; the screen names the fault, but not that it is down."""
+UNSEEN_OUTAGES = {
+    "active_twice_and_blocked", "address_and_proxy_apart", "maintenance_left_on", "one_node_after_blackout",
+}  # fmt: skip
+"""The logs last have the service as started; the screen names the fault or its stopped address, but not the service."""
 
 
 @pytest.mark.needs("journalctl")

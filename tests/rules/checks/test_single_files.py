@@ -55,7 +55,8 @@ def test_cman_that_leaves_fencing_to_pacemaker_needs_the_cib(tmp_path):
 
 
 def test_the_settings_of_sbd_without_a_disk_are_read(tmp_path):
-    answer = check(write(tmp_path, {"sbd": "SBD_PACEMAKER=yes\nSBD_WATCHDOG_DEV=/dev/watchdog1\n"}))
+    sbd = "SBD_PACEMAKER=yes\nSBD_WATCHDOG_DEV=/dev/watchdog1\n"
+    answer = check(write(tmp_path, {"sbd": sbd, "corosync.conf": corosync("a b c")}))
     assert "sbd-msgwait" in by_status(answer, "not applicable")
     assert "watchdog-fencing-timeout" in by_status(answer, "not checked")
 

@@ -3,6 +3,7 @@
 from time import sleep
 
 from tools.lab import Cluster, Setup, Truth, services
+from tools.lab.trees import OPERATOR
 
 SETUP = Setup("radio", ["radio1", "radio2"])
 DROP_IN = "/etc/systemd/system/nginx.service.d/limits.conf"
@@ -26,7 +27,7 @@ def run(cluster: Cluster) -> None:
         "location radio-home radio 50: radio1",
     )
     cluster.watch("radio-web", 50, 80)
-    second.write("/home/ops/limits.conf", "[Service]\nLimitNOFILE=6\n")
+    second.write(f"/home/{OPERATOR}/limits.conf", "[Service]\nLimitNOFILE=6\n")
     second.sudo("mkdir -p /etc/systemd/system/nginx.service.d")
     second.sudo(f"cp limits.conf {DROP_IN}")
     second.sudo("systemctl daemon-reload")
