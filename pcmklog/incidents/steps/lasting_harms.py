@@ -75,7 +75,8 @@ def _choose_copy_checks(store: Store, services: Sequence[str]) -> list[str]:
 
 def list_blocked_copies(store: Store, report: IncidentReport) -> Iterator[Harm]:
     """Yield a step for each resource that still runs on several nodes, and that Pacemaker is told to leave alone."""
-    if not store.has("resource.active_twice") or (placement := _load_current_placement(store)) is None:
+    was_blocked = any("blocked" in finding.extra for finding in report.findings)
+    if not was_blocked or (placement := _load_current_placement(store)) is None:
         return
     from pcmklog.state.reactions.settings import CibSettings  # noqa: PLC0415 - only a bundle with a CIB needs it
 

@@ -337,7 +337,13 @@ class _Finder:
         return any(each.scores.get(node, 0) > 0 or node in each.unknown for each in self.locations[resource.id])
 
     def _strike_unnamed(
-        self, resource: Resource, locations: list[Location], ids: tuple[str, ...], text: str, *, names_node: bool = False
+        self,
+        resource: Resource,
+        locations: list[Location],
+        ids: tuple[str, ...],
+        text: str,
+        *,
+        names_node: bool = False,
     ) -> Iterator[Reason]:
         named = {node for each in locations for node in (*each.scores, *each.unknown)}
         for node in sorted(self.strikes.nodes - named) if named else [None]:
