@@ -87,25 +87,31 @@ def active_on_two_nodes(store: Store) -> Iterator[Finding]:
     yield from _proved(store, told)
     yield from _owned_twice(store)
     for n, group in certain.items():
-        first, last = group[0].ts, group[-1].ts
-        found = probes.get(n, [])
-        resources = listing(row.rsc for row in group if row.rsc) or "A resource"
-        nodes = tuple(dict.fromkeys(row.node for row in (*found, *group) if row.node))
-        verb = "were" if len({row.rsc for row in group if row.rsc}) > 1 else "was"
-        finding = Finding(
-            None,
-            f"{resources} {verb} active on two nodes at the same time, found at {clock(first)}.",
-            at=first,
-            until=last if last != first else None,
-            evidence=(*(row.id for row in group[:MAX_REPEATS]), *(row.id for row in found)),
-            nodes=nodes,
-            extra=_named(row.rsc for row in group if row.rsc),
-            resources=tuple(dict.fromkeys(row.rsc for row in group if row.rsc)),
-        )
-        finding = _blame_outside_start(store, finding)
-        if blocked := listing(row.rsc for row in group if row.rsc and row.is_blocked):
-            finding = replace(finding, extra={**finding.extra, "blocked": blocked})
-        yield finding
+        finding = _blame_outside_start(store, _report_group(group, probes.get(n, [])))
+        yield _mark_blocked(finding, group)
+
+
+def _report_group(group: list[Row], probes: list[Row]) -> Finding:
+    """Return the finding for what the schedulers said within one episode, with the probes that revealed it."""
+    first, last = group[0].ts, group[-1].ts
+    resources = tuple(dict.fromkeys(row.rsc for row in group if row.rsc))
+    verb = "were" if len(resources) > 1 else "was"
+    return Finding(
+        None,
+        f"{listing(resources) or 'A resource'} {verb} active on two nodes at the same time, found at {clock(first)}.",
+        at=first,
+        until=last if last != first else None,
+        evidence=(*(row.id for row in group[:MAX_REPEATS]), *(row.id for row in probes)),
+        nodes=tuple(dict.fromkeys(row.node for row in (*probes, *group) if row.node)),
+        extra=_named(resources),
+        resources=resources,
+    )
+
+
+def _mark_blocked(finding: Finding, group: list[Row]) -> Finding:
+    """Return the finding with the resources that the scheduler left to an administrator, if there are any."""
+    blocked = listing(row.rsc for row in group if row.rsc and row.is_blocked)
+    return replace(finding, extra={**finding.extra, "blocked": blocked}) if blocked else finding
 
 
 def _blame_outside_start(store: Store, finding: Finding) -> Finding:
