@@ -101,7 +101,11 @@ HOST_LABEL = compile_lazily(r"[\w-]{12,}")
 RECEIVER_NAME = compile_lazily(r"(?i)^recipient$|webhook|hook_?(?:url|uri|path|id)")
 HOOK_FOLDER = compile_lazily(r"(?i)/(?:\w*hooks?|ping|push|tokens?|keys?)/")
 """Whoever knows the address of such a receiver can post to it, so the address itself is the credential."""
-ROUTE_WORD = compile_lazily(r"[A-Za-z][a-z]*(?:[A-Z][a-z]{2,}|[_.-][a-z]+)*\d?")
+ROUTE_WORD = compile_lazily(
+    r"(?i)(?:(?:alert|api|channel|enqueue|event|hook|incident|incoming|integration|manager|message|notification|notify"
+    r"|publish|send|service|trigger|web|workflow)s?[_.-]?){1,4}\d?"
+)
+"""A usual part of a receiver's address.  Any other word may be the credential, as the topic of ntfy is."""
 HOST_SCHEMES = ("http", "https", "snmp", "smtp", "smtps", "tcp", "udp", "syslog", "amqp", "amqps", "mqtt", "file")
 """Other schemes of receivers, such as `slack://`, have a token in the place of the host."""
 WORD = compile_lazily(r"""[^\s"',;=(){}\[\]|]+(?:=+(?![^\s"',;]))?""")

@@ -63,6 +63,9 @@ recipient https://push.example.com/<blue_otter_93>?to=ops&k=<tulipmango>
 recipient https://bot.example.com/<bot123456789>:<tulipmango>/sendMessage
 recipient https://<x7k2m9q4w1z8>.hooks.example.net
 recipient slack://<tulipmango>/ops
+recipient slack://<T1JJ3T3L2>/<A1BRTD4JD>/<tiiajkdnlazkcoxrbh>/ops
+recipient https://push.example.com/notifications/<mysecrettopic>
+recipient https://push.example.com/<ops-alerts-prod>
 recipient <h7Qp2LxV9sKd4Tn1>@acme.example.com
 recipient https://mon01prod.example.com/api/v2/alerts
 repository ssh://deployment@git.example.com/shop
