@@ -166,10 +166,9 @@ def _describe_recurrence(case: IncidentContext) -> Prose:
 
 
 def _describe_missing_fix(report: IncidentReport, cause: AnyClaim) -> Prose:
-    if report.incident.is_open and not report.outages:
-        return ["No fix is logged, so the next start can fail in the same way."]
+    is_open_without_outage = report.incident.is_open and not report.outages
     is_setting_at_fault = isinstance(cause, Found) and is_setting(cause.finding) and cause.finding.at is None
-    if report.is_unrepaired or is_setting_at_fault:
+    if is_open_without_outage or report.is_unrepaired or is_setting_at_fault:
         return ["No fix is logged, so the same failure can happen again."]
     if any(action.step.effect != "reads" and not action.restores for action in report.plan.actions):
         return ["No fix was found in the logs, so the failure can recur until the steps below are taken."]

@@ -299,7 +299,7 @@ def _needs(store: Store) -> Iterator[FencingNeed]:
             row.ts, row.node, "went down" if row.with_node else "lost Corosync while Pacemaker was running", events
         )
     for row in store.rows(UNCLEAN):
-        why = "lost its controller unexpectedly" if row.kind == "fencing.not_matched" else "was declared unclean"
+        why = "left Pacemaker's membership unexpectedly" if row.kind == "fencing.not_matched" else "became unclean"
         yield FencingNeed(row.ts, row.node, why, (row.id,))
     unheeded = {(row.node, row.observer, round(row.ts)) for row in store.rows(UNHEEDED)}
     lost = list_unexpected_losses(store)  # without Corosync's lines they are no rows of `departure`
