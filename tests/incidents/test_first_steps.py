@@ -22,7 +22,7 @@ SCREENS = {
         "2. Back up both copies",
         "Mount a copy of the backup",
     ],
-    "storage/all_paths_lost": ["If scans1 is off", "multipath -ll", "Start the cluster"],
+    "storage/all_paths_lost": ["Power on scans1 if necessary", "multipath -ll", "Start the cluster"],
 }
 
 

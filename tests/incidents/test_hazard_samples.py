@@ -77,7 +77,7 @@ def test_an_unrelated_service_does_not_wait_for_the_backup_of_a_database():
             "does not control another machine.*stonith enable.*--refresh.*systemctl start",
             "Wait until",
         ),
-        ("rule-on-two-nodes", "on ash and elm.*iptables -D.*If fir is off", "Wait until"),
+        ("rule-on-two-nodes", "on ash and elm.*iptables -D.*Power on fir if necessary", "Wait until"),
         ("drbd-promoted-by-hand", "files1 is the primary.*Back up.*Restore the replication link", "drbdadm connect"),
         ("address-of-a-node", r"10\.20\.0\.12.*--set-parameter nic", "--cleanup"),
     ],
@@ -92,7 +92,7 @@ def test_a_like_rule_on_another_node_is_named_before_the_start(tmp_path):
     unpack_sample(RULE_SAMPLES.parent / "hazards/rule-on-two-nodes.tar.xz", tmp_path)
     (log,) = tmp_path.rglob("elm/var/log/auth.log")
     log.write_text(log.read_text().replace("-j DROP", "-p udp -j DROP"))
-    assert re.search("iptables -D.*was added on ash.*If fir is off", summarise(tmp_path))
+    assert re.search("iptables -D.*was added on ash.*Power on fir if necessary", summarise(tmp_path))
 
 
 @pytest.mark.parametrize(

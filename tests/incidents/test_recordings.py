@@ -45,7 +45,7 @@ def test_a_resource_that_is_blocked_on_two_nodes_gets_the_steps_that_release_it(
     screen = fold(render_screen(analyze("placement/active_twice_and_blocked")))
     assert "stops both copies" not in screen
     assert "multiple-active=block" in screen
-    assert screen.index("stop the other one") < screen.index("crm_resource --refresh")
+    assert screen.index("pcmklog explain unblock-resource") < screen.index("pcs node unstandby")
 
 
 def test_a_promotion_is_not_dated_by_the_fencing_before_it():

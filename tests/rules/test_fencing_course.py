@@ -163,7 +163,7 @@ def test_a_node_that_no_device_switched_on_is_left_off(tmp_path, preposition):
     (fenced,) = of(whole := report(tmp_path, level(preposition)), "FEN601")
     assert "could not be switched on again" in fenced["title"]
     assert "tart the cluster on node2" in fenced["advice"]
-    assert "If node2 is off" in str(whole["postmortem"]["incidents"][0]["actions"])
+    assert "Power on node2 if necessary" in str(whole["postmortem"]["incidents"][0]["actions"])
 
 
 @pytest.mark.slow

@@ -54,7 +54,7 @@ def read_steps(name):
     ("name", "commands"),
     [
         ("duplicate-node-id", ["scp -p", "systemctl stop", "cib.old", "systemctl start"]),
-        ("gfs2-crash", ["dlm_tool ls", "If node3 is off", "systemctl start"]),
+        ("gfs2-crash", ["dlm_tool ls", "Power on node3 if necessary", "systemctl start"]),
         ("pgsql-primary-fenced", ["pg_is_in_recovery", "pg_basebackup", "mv -T", "`rm ", "systemctl start", "cleanup"]),
         ("pgsql-start-refused", ["pg_is_in_recovery", "pg_basebackup", "mv -T", "`rm ", "cleanup"]),
     ],
