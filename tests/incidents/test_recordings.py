@@ -86,3 +86,15 @@ def test_the_key_of_pacemaker_remote_is_not_compared_with_that_of_corosync(tmp_p
 def test_a_state_in_the_real_log_of_salt_is_the_cause():
     screen = fold(render_screen(sample_report(SAMPLES / "outages/masked-by-salt.tar.xz")))
     assert "the unit nginx was masked on menu2. Salt made this change" in screen
+
+
+@pytest.mark.parametrize(
+    ("sample", "risk"),
+    [
+        ("replication/redis-partition*", "the same failure can happen again"),
+        ("corosync3-exec-failed*", "the next start"),
+    ],
+)
+def test_the_next_start_is_at_risk_after_a_failed_start_and_not_after_a_partition(sample, risk):
+    (bundle,) = SAMPLES.rglob(sample)
+    assert f"No fix is logged, so {risk}" in fold(render_screen(sample_report(bundle)))

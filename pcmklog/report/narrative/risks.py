@@ -9,6 +9,7 @@ from pcmklog.incidents.cited_events import find_linked_change
 from pcmklog.incidents.claims import AnyClaim, concluded
 from pcmklog.incidents.claims.observed import Found, NodeEndState
 from pcmklog.incidents.diagnosis.catalogue import get_entry
+from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import ACTS
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.leftovers import Leftover, lacks_services, list_leftovers, map_unready_nodes
@@ -167,6 +168,9 @@ def _describe_recurrence(case: IncidentContext) -> Prose:
 
 def _describe_missing_fix(report: IncidentReport, cause: AnyClaim) -> Prose:
     is_open_without_outage = report.incident.is_open and not report.outages
+    began_with_lost_contact = report.root.code in load_finding_roles()["lost_contact"]
+    if is_open_without_outage and not began_with_lost_contact:
+        return ["No fix is logged, so the next start can fail in the same way."]
     is_setting_at_fault = isinstance(cause, Found) and is_setting(cause.finding) and cause.finding.at is None
     if is_open_without_outage or report.is_unrepaired or is_setting_at_fault:
         return ["No fix is logged, so the same failure can happen again."]
