@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+import fcntl
 import os
 import stat
 import struct
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
 from pcmklog.model import PcmklogError
+from pcmklog.report.output import writer
 from pcmklog.report.output.readers import ACL_ATTRIBUTE
 from pcmklog.report.output.writer import OutputWriter
 
@@ -126,6 +129,21 @@ def test_simultaneous_runs_lose_no_file(tmp_path):
     with ThreadPoolExecutor(8) as pool:
         list(pool.map(lambda origin: write(tmp_path / "out", origin, origin), origins))
     assert sorted(read_all(tmp_path).values()) == origins
+
+
+def test_the_earlier_file_is_examined_only_after_the_other_run_has_finished(tmp_path, monkeypatch):
+    """The other run has moved a file aside, and publishes a private one while this run waits for the lock."""
+    other_run = os.open(tmp_path, os.O_RDONLY)
+    fcntl.flock(other_run, fcntl.LOCK_EX)
+
+    def finish_other_run(_seconds):
+        make_file(tmp_path / "out", 0o600)
+        os.close(other_run)
+
+    monkeypatch.setattr(writer, "time", SimpleNamespace(sleep=finish_other_run))
+    write(tmp_path / "out", "new")
+    assert read_all(tmp_path) == {"out": "new", "out.kept-1/out": "log"}
+    assert get_mode(tmp_path / "out") == 0o600
 
 
 @pytest.mark.parametrize(

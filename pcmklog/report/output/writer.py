@@ -71,11 +71,12 @@ class OutputWriter:
         for path, new in staged.items():
             if self.is_repeatable and self.origin and (content := contents[path]):
                 stamps.write_stamp(new, stamps.Stamp(self.origin, content))
-            if targets[path].exists():
-                readers.inherit_access(new, targets[path])
-            readers.restrict_access(new, allowed)
             targets[path].parent.mkdir(parents=True, exist_ok=True)
         with _lock_folder(folder):
+            for path, new in staged.items():
+                if targets[path].exists():
+                    readers.inherit_access(new, targets[path])
+                readers.restrict_access(new, allowed)
             reasons = {path: earlier.find_reason_to_keep(targets[path], self.origin, contents[path]) for path in staged}
             for path in companions:
                 if path not in staged and earlier.is_of_other_input(path, self.origin):
