@@ -138,6 +138,7 @@ class _Writer(AnswerWriter):
             yield from make_section(f"Failed: {names}", self._write_risks(check["traps"], check["otherwise"] or ""))
         for check in self._cluster["checks"]:
             yield from make_section(f"Remark: {check['name']}", self._write_risks(check["remarks"], ""))
+        yield from make_section("Open decisions", self.number_steps(self._cluster["closing_steps"]))
 
     def _write_risks(self, traps: Sequence[Row], consequence: str) -> list[Block]:
         shown, rest = traps[:MAX_LISTED], len(traps) - MAX_LISTED

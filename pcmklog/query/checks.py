@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from pcmklog.database.internal_errors import list_failed_parts
-from pcmklog.model import AdviceStep, PcmklogError
+from pcmklog.model import PcmklogError
 from pcmklog.query.answer_writer import render_blocks
 from pcmklog.query.changed_options import list_changed_options
 from pcmklog.query.check_text import write_checks
@@ -86,15 +86,15 @@ def _check_cluster(setup: Setup, name: str | None) -> Section:
             "has_status": setup.cib.has_status,
         }
     losses, results = simulate_losses(setup), [*run_checks(setup)]
-    warnings: list[AdviceStep] = []
-    checks = [_describe_result(store, result, warnings) for result in results]
+    hazard_actions: list[Action] = []
+    checks = [_describe_result(store, result, hazard_actions) for result in results]
     return {
         "name": name,
         "cib": cib,
         "notes": describe_omissions(store, setup.input),
         "checks": checks,
-        "precautions": [*dict.fromkeys(step.text for step in warnings)],
-        "closing_steps": [],
+        "precautions": [*dict.fromkeys(action.step.text for action in hazard_actions if not action.is_decision)],
+        "closing_steps": [*dict.fromkeys(action.step.text for action in hazard_actions if action.is_decision)],
         "roles": [*_describe_roles(setup)],
         "blocked": _describe_loss(losses[0])["stranded"] if losses else [],
         "failover": [_describe_loss(loss) for loss in losses[1:]],
@@ -113,8 +113,8 @@ def _write_time(ts: float | None) -> str | None:
     return None if ts is None else local(ts).isoformat(timespec="seconds")
 
 
-def _describe_result(store: Store, result: Result, warnings: list[AdviceStep]) -> Section:
-    """Return the result of a check, and add its steps to `advised`."""
+def _describe_result(store: Store, result: Result, hazard_actions: list[Action]) -> Section:
+    """Return the result of a check, and add the warnings and decisions that its fixes need to `hazard_actions`."""
     entry = result.entry
     return {
         "name": result.name,
@@ -125,12 +125,12 @@ def _describe_result(store: Store, result: Result, warnings: list[AdviceStep]) -
         "source": entry.get("source") or ", ".join(entry["codes"]),
         "not_checked": result.undecided or None,
         "told_by": result.told_by or None,
-        "traps": [_describe_trap(store, trap, entry, warnings) for trap in result.traps],
-        "remarks": [_describe_trap(store, trap, entry, warnings) for trap in result.remarks],
+        "traps": [_describe_trap(store, trap, entry, hazard_actions) for trap in result.traps],
+        "remarks": [_describe_trap(store, trap, entry, hazard_actions) for trap in result.remarks],
     }
 
 
-def _describe_trap(store: Store, trap: Trap, entry: Mapping[str, Any], warnings: list[AdviceStep]) -> Section:
+def _describe_trap(store: Store, trap: Trap, entry: Mapping[str, Any], hazard_actions: list[Action]) -> Section:
     template = entry.get("advice_for", {}).get(trap.cause) or entry.get("advice", "")
     step = find_first_safe_step(
         trap.steps or render_steps(f"1. {template}", detect_environment(store), trap.values.get)
@@ -138,8 +138,12 @@ def _describe_trap(store: Store, trap: Trap, entry: Mapping[str, Any], warnings:
     resources = tuple(filter(None, [trap.values.get("resource")]))
     actions = [Action(step, fault=next(iter(trap.findings), None), resources=resources)] if step else []
     plan = plan_actions(actions, read_final_state(store))
-    warnings += plan.select(Stage.HAZARD)
-    steps = plan.select(*{*Stage} - {Stage.HAZARD})
+    steps = []
+    for action in plan.actions:
+        if action.stage == Stage.HAZARD or action.is_decision:
+            hazard_actions.append(action)
+        else:
+            steps.append(action.step)
     proofs = (proof for line in trap.proofs[:MAX_PROOFS] for proof in store.evidence(line))
     change = find_origin(store, trap.ids) if trap.is_change else None
     return {

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Container, Iterable, Iterator, Sequence
 from enum import Enum, auto
+from functools import partial
 from itertools import chain, pairwise
 from math import inf
 from typing import NamedTuple
@@ -40,7 +41,7 @@ from pcmklog.rules.advice.runbook import (
     load_runbooks,
 )
 from pcmklog.rules.advice.table import load_commands
-from pcmklog.rules.advice.withheld_steps import write_withheld
+from pcmklog.rules.advice.withheld_steps import write_decisions, write_withheld
 from pcmklog.rules.engine.causes import load_graph
 from pcmklog.state.hazards import Hazard
 from pcmklog.state.nodes.roster import WITHOUT_COROSYNC
@@ -80,6 +81,7 @@ class Action(NamedTuple):
     is_preamble: bool = False  # it only leads up to the next step
     warning: str = ""  # if its step warns of a hazard, the same in one sentence
     refers_back: bool = False  # to the caution of the previous step
+    is_decision: bool = False  # it ends a hazard, and does not belong to any one repair
 
 
 class Plan(NamedTuple):
@@ -406,8 +408,9 @@ def _warn(hazards: Iterable[Hazard], state: FinalState, stage: Stage, *, restore
 
 
 def _close(withheld: Sequence[Ruling], warned: Sequence[Hazard], state: FinalState, *, restores: bool) -> list[Action]:
-    steps = write_withheld(withheld, warned, state)
-    return [Action(step, restores=restores, stage=Stage.GOAL, origin=("goal",)) for step in steps]
+    make_action = partial(Action, restores=restores, stage=Stage.GOAL, origin=("goal",))
+    decisions = [make_action(step, is_decision=True) for step in write_decisions(warned, state)]
+    return [*decisions, *map(make_action, write_withheld(withheld, state))]
 
 
 def _drop_passed(actions: Iterable[Action], state: FinalState) -> Iterator[Action]:

@@ -17,11 +17,17 @@ from pcmklog.state.hazards import Hazard
 from pcmklog.words import fill_placeholders
 
 
-def write_withheld(withheld: Sequence[Ruling], warned: Iterable[Hazard], state: FinalState) -> Iterator[AdviceStep]:
-    """Yield the decisions that end the hazards of which the plan has warned, and then a step for each withheld goal."""
-    decisions = [decision for hazard in warned if (decision := write_decision(hazard, state))]
-    for text in (*decisions, *(_write_goal(ruling, state) for ruling in _sort_by_waits(withheld, state))):
-        yield AdviceStep(text, effect="reads")
+def write_decisions(warned: Iterable[Hazard], state: FinalState) -> Iterator[AdviceStep]:
+    """Yield the decisions that end the hazards of which the plan has warned."""
+    for hazard in warned:
+        if decision := write_decision(hazard, state):
+            yield AdviceStep(decision, effect="reads")
+
+
+def write_withheld(withheld: Sequence[Ruling], state: FinalState) -> Iterator[AdviceStep]:
+    """Yield a step for each withheld goal."""
+    for ruling in _sort_by_waits(withheld, state):
+        yield AdviceStep(_write_goal(ruling, state), effect="reads")
 
 
 def _sort_by_waits(withheld: Sequence[Ruling], state: FinalState) -> Iterator[Ruling]:

@@ -115,7 +115,7 @@ def test_finished_work_on_a_running_service_does_not_count(tmp_path, more, expec
 def test_given_and_withheld_runbooks_quote_the_command(tmp_path, goal):
     state = replace(read_final_state(load_store(tmp_path, make_files(make_fs(), lines=[MOUNT]))), hazards=())
     (given,) = Recovery(state).rule_on(goal).steps
-    (withheld,) = write_withheld([Ruling(goal, until=["you have decided"])], (), state)
+    (withheld,) = write_withheld([Ruling(goal, until=["you have decided"])], state)
     assert list_keys(given.text) == list_keys(withheld.text) == ["mounted"]
     assert '"mount /dev/mapper/vg-web /mnt"' in given.text.splitlines()[0]
 

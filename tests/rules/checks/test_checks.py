@@ -10,6 +10,7 @@ from pcmklog.query.checks import render_json, render_text
 from tests.rules.checks.bundles import by_status, corosync, write
 from tests.rules.checks.cibs import MONITOR, ban, cib, online, pairs, primitive
 from tests.support.documents import cut_section, fold
+from tests.support.paths import SAMPLES
 
 DUMP = "==Dumping header on disk /dev/sdb\nTimeout (watchdog) : {}\nTimeout (msgwait)  : {}\n"
 ORDER = '<rsc_order id="dlm-first" first="dlm-clone" then="fs-clone"/>'
@@ -178,3 +179,13 @@ def test_a_database_is_counted_by_its_roles_and_its_barred_copy_is_backed_up_fir
     assert "--cleanup" not in trap["advice"]
     assert "explain rebuild-replica" in trap["advice"]
     assert any(step.startswith("Back up each copy.") for step in answer["clusters"][0]["precautions"])
+
+
+def test_the_decisions_about_a_hazard_are_not_part_of_an_unrelated_fix():
+    answer = check(SAMPLES / "hazards" / "fencing-fails.tar.xz")
+    (trap,) = by_status(answer, "failed")["parameters"]["traps"]
+    assert trap["advice"].endswith("`crm_resource --query-xml -r pdu`")
+    fencing, copies = answer["clusters"][0]["closing_steps"]
+    assert "explain confirm-fencing" in fencing
+    assert copies.startswith("Decide which copy of db to keep.")
+    assert "2. Decide which copy of db to keep." in cut_section(render_text(answer, 100), "Open decisions")
