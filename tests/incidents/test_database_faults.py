@@ -185,3 +185,13 @@ def test_an_old_error_that_the_scheduler_repeats_shows_nothing_of_a_copy(report_
 
 def test_a_primary_that_cannot_write_is_not_said_to_have_lost_its_role(report_of):
     assert "promoted instance" not in str(report_of(add(HEALTHY, *NOT_SAVED)))
+
+
+@pytest.mark.parametrize(
+    ("later", "expected"),
+    [((40,), [("10:08:00", "10:08:20")]), ((40, 42, 44), [("10:08:00", "10:08:20"), ("10:08:40", "10:08:44")])],
+)
+def test_later_errors_do_not_erase_a_series_of_failed_writes(report_of, later, expected):
+    error = '10:08:{:02} node1 postgres[5]: ERROR:  could not extend file "base/5/16": No space left on device'
+    report = report_of(add(HEALTHY, *map(error.format, (*range(0, 21, 2), *later)), LATER), PGSQL)
+    assert [(down, up) for _, down, up in list_outages(report)] == expected

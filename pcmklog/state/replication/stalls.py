@@ -66,11 +66,12 @@ def list_write_gaps(
     """
     for primary in (run for run in runs if run.role == "promoted"):
         for stall in _find_stalls(primary, signs):
-            first, until = stall.first.ts, _find_end(stall, end, SERIES_S if logs_recovery else FELT_S)
-            since = first if logs_recovery else _find_steady_errors(stall, signs)
-            if (coalesce(until, end) if logs_recovery else stall.last.ts) - since >= FELT_S:
-                onset = Onset(since, first, since, "write error", None, is_coarse=since % 1 == 0)
-                yield WriteGap(primary.node, onset, until)
+            if not logs_recovery:
+                yield from _list_steady_errors(stall, signs, end)
+                continue
+            since, until = stall.first.ts, _find_end(stall, end, SERIES_S)
+            if coalesce(until, end) - since >= FELT_S:
+                yield _make_gap(primary, since, since, until)
         yield from _list_waits(primary, [run for run in runs if run.node != primary.node], signs)
         yield from _list_last_wait(primary, signs)
 
@@ -86,11 +87,28 @@ def _find_stalls(primary: Run, signs: Sequence[CopySign]) -> list[Stall]:
     return stalls
 
 
-def _find_steady_errors(stall: Stall, signs: Sequence[CopySign]) -> float:
-    """Return from when on its errors came without a pause in which other writes may have succeeded."""
+
+
+def _list_steady_errors(stall: Stall, signs: Sequence[CopySign], end: float) -> Iterator[WriteGap]:
+    """Yield the times in which errors came without a pause in which other writes may have succeeded.
+
+    Single errors before such a series bound its beginning.
+    """
     own = (one.ts for one in signs if (one.shows, one.node) == ("stuck", stall.primary.node))
-    times = (ts for ts in own if stall.first.ts <= ts <= stall.last.ts)
-    return max((later for earlier, later in pairwise(times) if later - earlier > FELT_S), default=stall.first.ts)
+    times = [ts for ts in own if stall.first.ts <= ts <= stall.last.ts]
+    earliest = since = stall.first.ts
+    for ts, following in pairwise((*times, inf)):
+        if following - ts <= FELT_S:
+            continue
+        if ts - since >= FELT_S:
+            until = _find_end(stall, end, FELT_S) if following == inf else ts
+            yield _make_gap(stall.primary, earliest, since, until)
+            earliest = following
+        since = following
+
+
+def _make_gap(primary: Run, earliest: float, since: float, until: float | None) -> WriteGap:
+    return WriteGap(primary.node, Onset(since, earliest, since, "write error", None, is_coarse=since % 1 == 0), until)
 
 
 def _find_end(stall: Stall, end: float, repeat_s: float) -> float | None:
