@@ -139,3 +139,10 @@ def test_a_healthy_pair_is_said_to_be_ready():
     report = sample_report(SAMPLES / "good")
     assert not report["findings"]
     assert [(one["sid"], one["nodes"]) for one in report["hana_secondaries"]] == [("HA1", ["node2"])]
+
+
+@pytest.mark.slow
+def test_the_reason_for_a_missing_takeover_is_not_given_as_the_reason_for_the_failure():
+    title = sample_report(SAMPLES / "bad")["incidents"][0]["sentence"]
+    assert "failed a health check" in title
+    assert "because" not in title

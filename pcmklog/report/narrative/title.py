@@ -283,7 +283,8 @@ def _name_cause(case: IncidentContext, *, is_of_harm: bool) -> Prose:
             return []
         is_the_harm = cause.finding in case.fencings and not findings.word_lesson(cause.finding, "because")
         return [] if is_the_harm else word_because(cause)
-    if is_of_harm or _list_whole_outages(case) or explains_headline(report, cause):
+    explains_only_outage = report.diagnosis is not None and report.diagnosis.is_trigger
+    if is_of_harm or (_list_whole_outages(case) and not explains_only_outage) or explains_headline(report, cause):
         return unmarked(name_main_cause(report), list_names(cause))
     return []
 
