@@ -72,11 +72,12 @@ def _is_there(word: str) -> bool:
 
 
 def parse_arguments[Range: TimeRangeOptions](
-    words: Sequence[str | Path], chosen: Range, *, takes_names: bool = False
+    words: Sequence[str | Path], chosen: Range, *, takes_names: bool = False, takes_findings: bool = False
 ) -> tuple[list[Path], Range, list[str]]:
     """Parse positional arguments into bundle paths, options with times such as `around f1`, and names.
 
     For a command that `takes_names`, a bare `i1` stays among these: only the bundle shows whether it is a node.
+    For a command that `takes_findings`, a bare `f1` is a name too, and not the time of that finding.
     """
     bundles, rest = split_arguments(words, PATH_ON_NODE if takes_names else None)
     names: list[str] = []
@@ -87,7 +88,8 @@ def parse_arguments[Range: TimeRangeOptions](
             into = times.setdefault(option, [])
         elif into is not names or word.lower() not in NOUNS:
             into.append(word)
-    if names and AT.fullmatch(names[0]) and not times:
+    is_subject = takes_findings and bool(names) and names[0].lower().startswith("f")
+    if names and AT.fullmatch(names[0]) and not (times or is_subject):
         times["around"] = [names.pop(0)]
     for option, said in times.items():
         if not said:

@@ -201,3 +201,9 @@ def test_a_lab_case_that_is_three_weeks_old_keeps_its_proof_and_a_timeline_witho
 def test_a_unit_that_did_not_come_back_with_pacemaker_is_a_change():
     found = analyze.evidence([*(ROOT / "sample_logs/lab/quorum/qdevice_left_stopped").glob("*.tar*")], summary=False)
     assert any("corosync-qdevice.service, and did not start it again" in row["text"] for row in found["changed"][:5])
+
+
+def test_the_id_of_a_finding_selects_its_incident(run, database):
+    by_finding, by_incident = (run("evidence", database, name, "--no-summary").stdout for name in ("f1", "i1"))
+    assert by_finding == by_incident
+    assert run("evidence", database, "around", "f1", "--no-summary").stdout != by_incident

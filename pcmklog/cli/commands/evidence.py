@@ -54,7 +54,7 @@ def evidence(  # noqa: PLR0913 - one parameter an option
         from pcmklog.report import json_view
         from pcmklog.words import shown_in
 
-        bundles, window, names = parse_arguments(bundles, window)
+        bundles, window, names = parse_arguments(bundles, window, takes_findings=True)
         if len(names) > 1:
             raise PcmklogError("Name one finding or incident, such as f1 or i1.")
         if size is not None and size < text.SMALLEST:
