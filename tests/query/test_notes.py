@@ -12,7 +12,7 @@ from pcmklog.privacy.standins import StandIns
 from pcmklog.query.notes.citations import Quotation
 from pcmklog.query.notes.conclude import conclude_notes
 from pcmklog.query.notes.draft import write_draft, write_prompt
-from pcmklog.query.notes.parse import MAX_BYTES, parse_notes, read_notes
+from pcmklog.query.notes.parse import MAX_BYTES, MAX_FIELDS, parse_notes, read_notes
 from pcmklog.report import render
 from pcmklog.report.notes.anchors import resolve_heading, write_heading
 from pcmklog.report.privacy.identity.restore import restore_names
@@ -256,3 +256,16 @@ def test_a_cause_in_the_notes_has_no_all_clear_beside_it(notes, is_clear):
         shown = render(report, form)
         assert ("No faults found" in shown) == ("failed anyway" in shown) == is_clear
     assert ("No faults found" in render(report, "postmortem")) == is_clear
+
+
+@pytest.mark.parametrize("opening", [" <!-- a comment", "\n```\ncrm_mon -1"])
+def test_what_is_not_closed_ends_before_the_label_of_a_part(opening):
+    (section,) = parse_notes(f"Cause: x{opening}\nStill at risk: It can recur.\nOpen questions: Who?\nFix: y\n")
+    found = {field.label: field.text for field in section.fields}
+    assert (found["risks"], found["doubts"], found["fix"]) == ("It can recur.", "Who?", "y")
+
+
+def test_the_notes_may_have_exactly_as_many_entries_as_the_limit():
+    assert len(parse_notes("Remark: a\n" * MAX_FIELDS)[0].fields) == MAX_FIELDS
+    with pytest.raises(PcmklogError, match="more than 500 headings and entries"):
+        parse_notes("Remark: a\n" * (MAX_FIELDS + 1))

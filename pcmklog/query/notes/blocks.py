@@ -7,6 +7,7 @@ each line may begin a field, code may follow text without a gap, and a comment m
 from __future__ import annotations
 
 import re
+from collections.abc import Mapping
 from textwrap import dedent
 from typing import Literal, NamedTuple
 
@@ -75,10 +76,14 @@ def split_blocks(text: str) -> list[Block]:
 def is_boundary(line: str) -> bool:
     """Return whether a line ends even code: an incident's heading, or a label that is no lower-case key."""
     level, title = split_heading(line)
-    name = split_label(line)[0]
-    is_label = name in LABELS and name not in line.partition(":")[0] and not line.startswith("# ")
     is_edit = (slip := read_slip(line)) is not None and slip.is_certain and LABELS[slip.label] in TIMELINE_EDITS
-    return is_label or is_edit or bool(level and is_reference(title))
+    return _has_label(line, LABELS) or is_edit or bool(level and is_reference(title))
+
+
+def _has_label(line: str, labels: Mapping[str, str]) -> bool:
+    """Return whether a line begins with one of the labels, and is neither a lower-case key nor a comment of a script."""
+    name = split_label(line)[0]
+    return name in labels and name not in line.partition(":")[0] and not line.startswith("# ")
 
 
 class _Reader:
@@ -137,7 +142,11 @@ class _Reader:
         self._unclosed += 1
         if self._unclosed > MAX_UNCLOSED:
             raise PcmklogError(f"The notes have more than {MAX_UNCLOSED} comments and code blocks that are not closed.")
-        return next((own for own in range(line + 1, self._end) if is_boundary(self._get_text(own))), self._end)
+        for later in range(line + 1, self._end):
+            text = self._get_text(later)
+            if is_boundary(text) or _has_label(text, PART_LABELS):
+                return later
+        return self._end
 
     # ------------------------------------------------------------------ comments, and code that is marked
 

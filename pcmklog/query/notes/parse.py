@@ -95,7 +95,8 @@ def parse_notes(text: str) -> list[Section]:
             alike = [alike[0]._replace(kind="code", text="\n".join(block.text for block in alike))]
         for block in alike:
             parser.add_block(block)
-    if sum(len(section.fields) + 1 for section in parser.sections) > MAX_FIELDS:
+    headings = len(parser.sections) - 1  # the first section has none
+    if headings + sum(len(section.fields) for section in parser.sections) > MAX_FIELDS:
         raise PcmklogError(f"The notes have more than {MAX_FIELDS} headings and entries.")
     return parser.sections
 
