@@ -3,12 +3,14 @@
 import re
 import tomllib
 from functools import partial
+from pathlib import Path
 
 import pytest
 
 from pcmklog.incidents.diagnosis.meaning_steps import SIGNS
 from pcmklog.incidents.failures.agent_lines import read_meaning
 from pcmklog.incidents.failures.reasons import classify_reason
+from pcmklog.model import PcmklogError
 from pcmklog.parsers.software.facts import UNKNOWN, find_software, list_other_names, list_software, read_reasons
 from pcmklog.parsers.software.meanings import list_groups
 from pcmklog.rules.advice.arguments import TYPES
@@ -16,7 +18,7 @@ from pcmklog.rules.advice.environment import Environment
 from pcmklog.rules.advice.guard import list_marks
 from pcmklog.rules.advice.render import REFERENCE, render_steps
 from pcmklog.rules.engine.strict_toml import read_section
-from pcmklog.rules.engine.user_services import check_reason, check_service
+from pcmklog.rules.engine.user_services import check_reason, check_service, use_user_services
 from pcmklog.words import PLACEHOLDER
 from tests.support.paths import ROOT
 
@@ -83,3 +85,8 @@ def test_agents_that_share_entries_keep_their_own_programs(agent, program, forei
     assert read_meaning(find_software(agent), "'image' option is required").software == "container"
     assert find_software(program).name == agent
     assert list_other_names({agent}) & {program, foreign, "container"} == {program}
+
+
+def test_a_file_cannot_inherit_from_one_that_inherits_itself():
+    with pytest.raises(PcmklogError, match=r"shopd\.toml: galera inherits from mysql.*Name mysql instead"):
+        use_user_services([(Path("shopd.toml"), {"service": "galera"})])

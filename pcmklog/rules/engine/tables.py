@@ -165,6 +165,13 @@ class Impact(NamedTuple):
     blocks_recovery: bool = False
     merges_nodes: bool = False
 
+    def overridden(self, other: Impact) -> Impact:
+        """Return a user's impact if it has a text, and otherwise this one with the keys that the user has set."""
+        if other.text:
+            return other
+        changed = {key: value for key, value in other._asdict().items() if value != self._field_defaults[key]}
+        return self._replace(**changed)
+
 
 class Declaration(NamedTuple):
     """The `[rule]` section: name, severity and manual page of a rule that has no module."""
@@ -201,7 +208,7 @@ class RuleTable:
         """Return this table with the entries of a user's table, which come first."""
         return replace(
             self,
-            impact=other.impact if other.impact.text else self.impact,
+            impact=self.impact.overridden(other.impact),
             lines=(*other.lines, *self.lines),
             statuses=(*other.statuses, *self.statuses),
             variants={**self.variants, **other.variants},

@@ -78,7 +78,10 @@ def use_user_services(parsed: Iterable[tuple[Path, Mapping[str, Any]]]) -> None:
     roots = {one.name for one in files if not one.service}
     if lost := next((one for one in files if one.service and one.service not in roots), None):
         use_user_software(())
-        raise PcmklogError(f"The service file {lost.name}.toml: there is no file of a service {lost.service}.")
+        problem = f"there is no file of a service {lost.service}"
+        if base := next((one.service for one in files if one.name == lost.service), None):
+            problem = f"{lost.service} inherits from {base} and cannot be inherited from. Name {base} instead"
+        raise PcmklogError(f"The service file {lost.name}.toml: {problem}.")
 
 
 def check_service(data: Mapping[str, Any], where: str, *, is_of_user: bool = False) -> Mapping[str, Any]:

@@ -154,3 +154,10 @@ def test_a_wrong_declaration_is_refused_in_one_sentence(tmp_path, tables, proble
 def test_a_table_may_add_to_a_rule_that_a_later_file_declares(tmp_path):
     site = bundle(tmp_path, {"a.toml": LINE.replace("RSC803", "ZZZ001"), "b.toml": WHOLE_RULE})
     assert [len(known.table.lines) for known in rules([site]) if known.code == "ZZZ001"] == [2]
+
+
+def test_an_impact_without_a_text_changes_only_its_own_keys(tmp_path):
+    ours = packaged_tables()["RSC817"].impact
+    site = bundle(tmp_path, {"site.toml": 'code = "RSC817"\n[impact]\nrank = 1\nblocks_recovery = true\n'})
+    (impact,) = (known.table.impact for known in rules([site]) if known.code == "RSC817")
+    assert impact == ours._replace(rank=1, blocks_recovery=True)
