@@ -9,6 +9,7 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
+from pcmklog.common.decoding import decode_part
 from pcmklog.parsers import Layout, apply_layout, detect_layout
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.parsers.prechecks import USUAL_STAMP
@@ -40,7 +41,7 @@ def _join_status(lines: list[str]) -> list[str]:
     data = "\n".join(lines).encode(errors="replace")
     if len(data) > status.SMALL or not status.is_status(data):
         return lines
-    texts, joined = list(lines), status.unwrap_output(data).decode(errors="replace").split("\n")
+    texts, joined = list(lines), decode_part(status.unwrap_output(data)).split("\n")
     for number in {fact.line for one in status.find_snapshots(joined) for fact in one.facts}:
         if STAMPED.match(joined[number - 1].encode()) or not 0 < number <= len(lines):
             continue
@@ -59,7 +60,7 @@ def _join_records(raw: Sequence[str]) -> list[str]:
         return join_service_lines(raw)
     steps = Layout(layout.steps[: layout.names.index("wrapped") + 1])
     text = b"".join(text for _, text in apply_layout(steps, [data], strip_terminal_codes, Context()))
-    return text.decode(errors="replace").split("\n")
+    return decode_part(text).split("\n")
 
 
 def _list_whole_lines(raw: Sequence[str], joined: Sequence[str]) -> Iterator[WholeLine]:

@@ -35,7 +35,7 @@ from operator import attrgetter
 from pathlib import Path
 from typing import Any, NoReturn
 
-from pcmklog.common.decoding import read_text_file
+from pcmklog.common.decoding import decode_part, read_text_file
 from pcmklog.common.packaged import USER_TOML, check_table, derive_cached
 from pcmklog.common.table_keys import read_user_file, warn_once
 from pcmklog.model import PcmklogError
@@ -189,9 +189,7 @@ class Catalog:
                 continue
             if found := template.pattern.search(raw) if template.anywhere else template.pattern.match(raw):
                 holes = found.groupdict().items()
-                return template, {
-                    name: value.decode("utf-8", "replace").strip() for name, value in holes if value is not None
-                }
+                return template, {name: decode_part(value).strip() for name, value in holes if value is not None}
         return None
 
 

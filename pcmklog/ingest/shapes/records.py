@@ -6,6 +6,7 @@ import re
 from functools import lru_cache
 from typing import NamedTuple
 
+from pcmklog.common.decoding import decode_part
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers import Format, daemons, formats, lead
 from pcmklog.parsers.named_fields import split_fields
@@ -120,7 +121,7 @@ def split_message(line: bytes, header: re.Match[bytes], default_program: str) ->
     program = (groups.get("prog") or b"").decode(errors="replace") or default_program
     pid = groups.get("pid") or groups.get("pid2") or b""
     level = lead.LEVELS.get(groups.get("sev") or b"", "")
-    message, detail = line[header.end() :].decode(errors="replace"), ""
+    message, detail = decode_part(line[header.end() :]), ""
     if stated := LEVEL_AFTER_HEADER.match(message):
         level, message = _name_level(stated) or level, message[stated.end() :]
     if _is_pacemaker(program):

@@ -13,6 +13,7 @@ from typing import NamedTuple
 
 import numpy as np
 
+from pcmklog.common.decoding import decode_part
 from pcmklog.database.once import once_per_bundle
 from pcmklog.database.rawtext import decompress_frame, read_texts
 from pcmklog.database.rows import sort_rows
@@ -120,7 +121,7 @@ class ChunkLines:
             text = self.text.decode("ascii")
             decoded = [text[start:end] for start, end in places]
         else:
-            decoded = [self.text[start:end].decode("utf-8", "replace") for start, end in places]
+            decoded = [decode_part(self.text[start:end]) for start, end in places]
         texts = np.empty(count, object)
         texts[:] = [line.rstrip("\r") for line in decoded] if b"\r" in self.text else decoded
         return LineColumns(self.ts[indices], nodes, np.full(count, chunk.path, object), numbers, texts)

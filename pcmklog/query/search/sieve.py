@@ -11,6 +11,7 @@ import hyperscan
 import numpy as np
 
 from pcmklog.common.arrays import sort_distinct
+from pcmklog.common.decoding import decode_part
 from pcmklog.ingest.scanner.headers import HeadParser
 from pcmklog.parsers import formats
 from pcmklog.parsers.journal.quoting import quote_entry
@@ -77,7 +78,7 @@ class Sieve:
         """Return the indices of the admitted lines of a chunk in order, or None if the sieve does not apply to it."""
         matchers = [(need, matcher) for need, matcher in self._matchers if chunk.source not in need.exempt_sources]
         if matchers and chunk.source in self._journals:
-            block = LineBlock("\n".join(map(quote_entry, block.text.decode(errors="replace").split("\n"))).encode())
+            block = LineBlock("\n".join(map(quote_entry, decode_part(block.text).split("\n"))).encode())
         admitted = None
         for need, matcher in matchers:
             found = self._find_by_header(matcher, block) if need.is_in_header else self._find_in_text(matcher, block)
@@ -93,7 +94,7 @@ class Sieve:
         found, encoded = matcher.find_lines(block)
         if not len(encoded):
             return found
-        decoded = "".join(decode_audit_fields(line.decode(errors="replace")) for line in block.cut_lines(encoded))
+        decoded = "".join(decode_audit_fields(decode_part(line)) for line in block.cut_lines(encoded))
         return sort_distinct(found, encoded[matcher.find_lines(LineBlock(decoded.encode()))[0]])
 
     def _find_by_header(self, matcher: LineMatcher, block: LineBlock) -> np.ndarray:

@@ -97,7 +97,10 @@ def resolve_line_times(
     if not (wanted.since or wanted.until or wanted.around or wanted.within):
         return -inf, inf
     since, until = resolve_time_range(store, findings, wanted, incidents, of_all_lines=True)
-    return since if wanted.since or wanted.around else -inf, until if wanted.until or wanted.around else inf
+    # A log's first line need not be its earliest, so the words for the ends of the logs set no limit.
+    has_start = (wanted.since or "").lower() != "begin" and (wanted.since or wanted.around)
+    has_end = (wanted.until or "").lower() != "end" and (wanted.until or wanted.around)
+    return since if has_start else -inf, until if has_end else inf
 
 
 def drop_copies(lines: Iterable[RawLine]) -> Iterator[RawLine]:

@@ -11,6 +11,7 @@ from itertools import filterfalse, groupby, islice
 from typing import TYPE_CHECKING
 
 from pcmklog.bundle.limits import format_size
+from pcmklog.common.decoding import decode_part
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.markers import Marker
@@ -93,9 +94,7 @@ def _find_snapshots(store: Store, source: Row, chunks: list[Row]) -> Iterator[Sn
         if not source.large and len(text) > status.SMALL and _has_only_records(text, source.format):
             continue
         if status.is_status(text):
-            yield from status.find_snapshots(
-                status.unwrap_output(text).decode("utf-8", "replace").split("\n"), run[0].first_line
-            )
+            yield from status.find_snapshots(decode_part(status.unwrap_output(text)).split("\n"), run[0].first_line)
         if not source.large and len(text) > status.SMALL and (line := _find_unrepaired_status(text)):
             what = "seems to have status output that was wrapped or quoted"
             store.execute(NOTE, "", source.path, describe_skipped(line, what, format_size(status.SMALL)))
@@ -121,7 +120,7 @@ def _find_unrepaired_status(text: bytes) -> int:
     if forms[0] == forms[1]:
         return 0
     repaired, as_is = (
-        {fact.line for one in status.find_snapshots(form.decode("utf-8", "replace").split("\n")) for fact in one.facts}
+        {fact.line for one in status.find_snapshots(decode_part(form).split("\n")) for fact in one.facts}
         for form in forms
     )
     gained = repaired - as_is

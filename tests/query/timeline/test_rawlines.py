@@ -6,10 +6,14 @@ import os
 
 import pytest
 
-from pcmklog.analyze import analyze, load
+from pcmklog.analyze import analyze, lines, load
+from pcmklog.pipeline import examine
+from pcmklog.privacy.standins import StandIns
 from pcmklog.query.timeline import rawlines
 from pcmklog.query.timeline.counts import count_lines, render_histogram
+from pcmklog.report.privacy.redaction import Redaction
 from pcmklog.store import Store
+from pcmklog.timeline import Wanted
 from tests.support.logs import bundle, loaded
 from tests.support.paths import ROOT
 from tests.support.reports import examine_once
@@ -193,3 +197,22 @@ def test_the_logs_begin_and_end_with_the_lines_of_any_program(run, tmp_path, opt
         "2026-11-03T10:00:00Z node1 cron[1]: late job\n"
     )
     assert run("lines", log, *options).stdout.count(" node1 messages:") == count
+
+
+def test_a_line_in_windows_1252_is_shown_with_its_characters(tmp_path):
+    log = f"Nov  2 10:00:00 node1 corosync[7]:   {BANNER}\nNov  2 10:00:01 node1 shop[8]: Größe über 5 €\n"
+    (tmp_path / "messages").write_bytes(log.encode("cp1252"))
+    assert [*lines([tmp_path], Wanted())][-1].text.endswith("Größe über 5 €")
+
+
+def test_a_secret_in_windows_1252_is_hidden_wherever_it_appears(tmp_path):
+    said = (f"corosync[7]:   {BANNER}", "shop[8]: password=Größe2031x", "shop[8]: tried Größe2031x twice")
+    (tmp_path / "messages").write_bytes("".join(f"Nov  2 10:00:00 node1 {text}\n" for text in said).encode("cp1252"))
+    assert not any("2031x" in line.text for line in lines([tmp_path], Wanted()))
+    copy = Redaction(examine([tmp_path], jobs=1).store, StandIns()).lines((tmp_path / "messages").read_bytes())
+    assert b"2031x" not in copy
+
+
+def test_the_beginning_of_the_logs_is_their_earliest_line():
+    sample = [ROOT / "sample_logs/lab/service_start/unit_left_masked/webproxy-report.tar.gz"]
+    assert next(lines(sample, Wanted(since="begin"))) == next(lines(sample, Wanted()))

@@ -12,7 +12,10 @@ STRONG = 8  # characters from which a value counts in the middle of a word too
 MANY = 20_000  # values from which on the long ones are looked up by a word, because an automaton takes 1 kB for each
 LONG = 16
 WORD = re.compile(r"[a-z0-9]{8,}")
-UNCASED = re.compile("[\ud800-\udfff\u0130]")  # surrogates have no UTF-8, and the small form of U+0130 is longer
+WINDOWS_1252 = bytes(range(0x80, 0x100)).decode("cp1252", "ignore")
+UNCASED = re.compile(f"[\ud800-\udfff\u0130{WINDOWS_1252}]")
+"""Characters that are compared as one.  A redacted copy keeps a byte of Windows-1252 as a surrogate, whereas other
+output has its character.  The small form of U+0130 is longer than the capital."""
 
 
 def fold_case(text: str) -> str:

@@ -7,6 +7,7 @@ from functools import cached_property
 
 import numpy as np
 
+from pcmklog.common.decoding import decode_part
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.ingest.files.markers import (
@@ -195,4 +196,4 @@ def _read_command(text: bytes, end: int) -> str:
 
 
 def _decode(text: bytes) -> str:
-    return text.decode("utf-8", "replace")
+    return decode_part(text)

@@ -32,6 +32,7 @@ from itertools import islice
 
 import numpy as np
 
+from pcmklog.common.decoding import decode_part
 from pcmklog.ingest.files.markers import NEW_EDITS, OLD_EDITS, Marker, find_offsets
 from pcmklog.ingest.time.raw_lines import ChunkLines, read_marked_parts
 from pcmklog.model import Line
@@ -143,7 +144,7 @@ class _Reader:
             if found is None:
                 continue
             known = len(self.now.edits) if self.now else 0
-            text = line[found.start() :].decode("utf-8", "replace").rstrip()
+            text = decode_part(line[found.start() :]).rstrip()
             proof = Line(lines.chunk.source, lines.chunk.first_line + index)
             if done := DONE.match(text):
                 yield from self.done(done, lines.chunk.node, proof)

@@ -10,6 +10,7 @@ from math import inf
 
 import numpy as np
 
+from pcmklog.common.decoding import decode_part
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.ingest.files.blocks import find_line_bounds
@@ -93,13 +94,13 @@ def _cut_records(text: bytes, words: Sequence[bytes], is_wanted: Callable[[str],
     starts, ends = find_line_bounds(text)
     records = {}
     for index in sorted({*ends.searchsorted(find_marks(words, text)).tolist()}):
-        record = text[starts.item(index) : ends.item(index)].decode(errors="replace").rstrip("\r")
+        record = decode_part(text[starts.item(index) : ends.item(index)]).rstrip("\r")
         if " - " in record[:MAX_HEADER]:
             record = _respell_header(record)
         if not is_wanted(record):
             continue
         if not record[:1].isspace() and (further := INDENTED_LINES.match(text, ends.item(index))):
-            record = "\n".join([record, *map(str.strip, further[0].decode(errors="replace").split("\n")[1:])])
+            record = "\n".join([record, *map(str.strip, decode_part(further[0]).split("\n")[1:])])
         records[index] = ESCAPED_CONTROL.sub(lambda found: chr(int(found[0][1:], 8)), record)
     return records
 
@@ -112,7 +113,7 @@ def _respell_header(record: str) -> str:
         return record
     pid = header.groupdict().get("pid") or b""
     tag = header["prog"] + (b"[%s]" % pid if pid.isdigit() else b"")
-    return (b"%s%s: %s" % (line[: header.start("prog")], tag, line[header.end() :].lstrip())).decode(errors="replace")
+    return decode_part(b"%s%s: %s" % (line[: header.start("prog")], tag, line[header.end() :].lstrip()))
 
 
 def get_place(chunk: Row) -> Place:

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 import numpy as np
 
+from pcmklog.common.decoding import decode_part
 from pcmklog.database.rawtext import decompress_frame
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.command_lines import KnownLines
@@ -100,7 +101,7 @@ def search_text(store: Store, source: Row, chunks: Iterable[Row], marks: Sequenc
         number, counted = chunk.first_line, 0
         for start, end in _find_lines(marks, text):
             number, counted = number + text.count(b"\n", counted, start), start
-            line = text[start : min(end, start + MAX_LINE_BYTES)].decode(errors="replace").rstrip("\r")
+            line = decode_part(text[start : min(end, start + MAX_LINE_BYTES)]).rstrip("\r")
             for record in nul_bytes.split_records(line):
                 is_marked = record == line or any(mark in record.encode() for mark in marks)
                 if is_marked and (ts := clock.read_time(record)) is not None:

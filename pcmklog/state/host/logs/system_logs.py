@@ -9,6 +9,7 @@ from functools import cached_property
 
 import numpy as np
 
+from pcmklog.common.decoding import decode_part
 from pcmklog.ingest.files.markers import find_offsets
 from pcmklog.ingest.identity.nodes import EMPTY_HOSTS
 from pcmklog.ingest.shapes.records import Record, find_host, split_after_timestamp, split_cut_header, split_known_header
@@ -96,7 +97,7 @@ class SplitChunk:
         return self._lines.readable[self._ends.item(index - 1) + 1 if index else 0 : self._ends.item(index)]
 
     def _decode(self, index: int) -> str:
-        return self._get_text(index).decode(errors="replace")
+        return decode_part(self._get_text(index))
 
     def _is_catalog_text(self, index: int) -> bool:
         """Return whether a line belongs to an explanation from systemd's catalog, which begins with its subject."""
@@ -117,7 +118,7 @@ class SplitChunk:
             return self._records.setdefault(rest, record) if rest else record
         if record := split_known_header(clean_block(text + b"\n")[:-1]) or split_cut_header(text):
             return record
-        stamp = find_timestamp(line := text.decode(errors="replace"), self._lines.chunk.until)
+        stamp = find_timestamp(line := decode_part(text), self._lines.chunk.until)
         return split_after_timestamp(line, stamp, "") if stamp else None
 
     def _find_record_above(self, index: int) -> Record:
