@@ -12,6 +12,7 @@ from pcmklog.ingest.files.source import Source
 # Collectors repeat lines of all nodes in these; the lines themselves stand in the logs beside them.
 # A redacted copy lists the files that it left out.
 EXTRACTS = re.compile(r"(?:^|/)(?:analysis|events|pcmklog-left-out)\.txt$")
+LEFT_OUT = "pcmklog-left-out.txt"
 LOG_NAME = re.compile(
     r"(?:^|/)(?:messages|syslog|[\w.-]*(?:\.log|-log)(?:[.-][\w-]+)*|ha-log(?:\.txt)?|journal[\w.-]*)$", re.IGNORECASE
 )
@@ -59,7 +60,7 @@ def classify_source(source: Source) -> SourceKind:
     tests = (
         (SourceKind.TEXT, lambda: SHELL_HISTORY.search(source.path) and source.is_text),  # whatever was pasted there
         (SourceKind.CONFIG, lambda: _is_only_config(source)),
-        (SourceKind.EXTRACT, lambda: EXTRACTS.search(source.path)),
+        (SourceKind.EXTRACT, lambda: _is_extract(source)),
         (SourceKind.LOG, lambda: _begins_as_our_log(source) or (source.by_hand and source.has_cluster_line)),
         (SourceKind.QUOTED_MESSAGES, lambda: source.alone and source.quoted_messages),
         (SourceKind.SCHEDULER_INPUT, lambda: SCHEDULER_INPUT.search(source.path)),
@@ -73,6 +74,13 @@ def classify_source(source: Source) -> SourceKind:
         (SourceKind.UNKNOWN_LOG, lambda: LOG_NAME.search(source.path) and source.head.count(b"\n") > 1),
     )
     return next((kind for kind, passes in tests if passes()), SourceKind.TEXT)
+
+
+def _is_extract(source: Source) -> bool:
+    """Return whether a collector or pcmklog wrote a file.  A user's own `events.txt` can be the only copy of a log."""
+    if not EXTRACTS.search(source.path):
+        return False
+    return not source.by_hand or source.path.endswith(LEFT_OUT)
 
 
 def _begins_as_our_log(source: Source) -> bool:

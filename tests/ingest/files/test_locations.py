@@ -6,6 +6,7 @@ from pcmklog.analyze import analyze
 from pcmklog.ingest.files.locations import is_in_doubtful_place, is_software_or_documentation
 from pcmklog.model import PcmklogError
 from tests.support.logs import bundle
+from tests.support.paths import SAMPLES
 
 STATUS = """Cluster Summary:
   * Stack: corosync
@@ -163,3 +164,11 @@ def test_a_collected_file_of_another_program_is_listed_but_is_no_warning(tmp_pat
     report = analyze([bundle(tmp_path, SOSREPORT | others | no_logs | of_cluster)], select=["LOG004"])
     assert [line["file"] for finding in report["findings"] for line in finding["evidence"][:1]] == [*of_cluster]
     assert {row["path"] for row in report["unread"]} == {*others, *of_cluster}
+
+
+@pytest.mark.parametrize("name", ["events.txt", "analysis.txt"])
+def test_a_log_may_have_the_name_of_a_collectors_extract(tmp_path, name):
+    log = (SAMPLES / "excerpts" / "address-after-update.log").read_text()
+    bundle(tmp_path, {name: log, "notes.txt": "Call the customer.\n"})
+    for given in (tmp_path / name, tmp_path):
+        assert "RSC802" in [finding["code"] for finding in analyze([given])["findings"]]
