@@ -120,3 +120,12 @@ def test_pages_end_with_a_line_unless_that_is_longer_than_a_page():
     parts = [line * 3, "y" * PAGE + "z\n", line]
     pages = [cut_page(parts, page).removesuffix(f"\n[Continued on page {page + 1}.]") for page in range(1, 6)]
     assert pages == [line * 2, line, "y" * PAGE, f"z\n{line}", "There is no such page."]
+
+
+def test_an_error_does_not_confirm_a_guessed_name(done):
+    tools, errors = Tools(done, {"redact": StandIns()}), []
+    for guess in ("alpha1", "gamma3"):
+        with pytest.raises(PcmklogError, match="no such node") as refusal:
+            [*tools.lines("retrying", node=guess)]
+        errors.append(tools.mask_error(str(refusal.value), [guess]))
+    assert errors[0] == errors[1]

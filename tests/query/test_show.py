@@ -225,3 +225,12 @@ def test_equal_copies_are_shown_once(examined):
 def test_copies_that_differ_are_grouped_by_node(examined):
     with pytest.raises(PcmklogError, match=r"beta2 and gamma3; alpha1.*--diff"):
         show(examined, "squid.conf")
+
+
+def test_a_remark_does_not_reveal_that_a_secret_contains_the_name_of_its_node(tmp_path):
+    for node in ("alpha1", "beta2"):
+        (tmp_path / node / "etc").mkdir(parents=True)
+        (tmp_path / node / "messages").write_text(write_log(node))
+        (tmp_path / node / "etc" / "app.conf").write_text(f"password = Zork{node}xx99\n")
+    (hunk,) = show(examine([tmp_path], jobs=1), "etc/app.conf", diff=True).versions[1].hunks
+    assert hunk[-1].remark == "hidden"

@@ -163,7 +163,7 @@ class Tools:
         if shown not in nodes:
             nodes = {self._clean.text(row["name"]): row["name"] for row in self._true_report["nodes"]}
         if shown not in nodes:
-            raise PcmklogError(f"There is no such node; the nodes are: {', '.join(nodes.values())}.")
+            raise PcmklogError(f"There is no such node; the nodes are: {', '.join(nodes)}.")
         return str(nodes[shown])
 
     def _restore(self, text: str) -> str:

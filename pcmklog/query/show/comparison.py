@@ -108,6 +108,9 @@ def _list_changed(store: Store, old: _Text, new: _Text, change: Change) -> Itera
 
 def _judge_pair(store: Store, old: _Text, new: _Text, old_index: int, new_index: int) -> Remark:
     """Return whether two lines differ only in what belongs to their nodes, or only in what is hidden."""
+    shown = old.differing[old_index]
+    if shown == new.differing[new_index] and HIDDEN in shown:
+        return "hidden"  # even if the secrets contain their nodes' names, which the other remark would reveal
     before, after = old.raw[old_index], new.raw[new_index]
     if max(len(before), len(after)) <= MAX_JUDGED_CHARS:
         first, second = (identify_node(store, str(text.file.node)) for text in (old, new))
@@ -117,5 +120,4 @@ def _judge_pair(store: Store, old: _Text, new: _Text, old_index: int, new_index:
         is_certain = not any(role.startswith("some") for role in parts[1::2])
         if is_certain and parts == generalize_line(after, second, first, path):
             return "own"
-    shown = old.differing[old_index]
-    return "hidden" if shown == new.differing[new_index] and HIDDEN in shown else ""
+    return ""
