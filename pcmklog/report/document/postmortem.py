@@ -51,7 +51,7 @@ def build_outage_list(report: Report) -> Document:
     """Return the opening of a post-mortem on several incidents, for a customer who asks only for the outages."""
     writer = Writer(adapt_report(report), "customer", repeats_date=False)
     accounts = list_accounts(writer)
-    body = _write_overview(writer, accounts) if accounts else no_incident.write_answer(writer)
+    body = _write_overview(writer, accounts, has_all_totals=True) if accounts else no_incident.write_answer(writer)
     return Document(overview.name_outage_list(writer), [*environment.write_context(writer), *body])
 
 
@@ -73,8 +73,8 @@ def _write_single(account: Account, small: Sequence[Account]) -> Iterator[Block]
     yield from proof.write_other_events(writer)
 
 
-def _write_overview(writer: Writer, accounts: Sequence[Account]) -> list[Block]:
-    totals = overview.summarize_incidents(writer, accounts)
+def _write_overview(writer: Writer, accounts: Sequence[Account], *, has_all_totals: bool = False) -> list[Block]:
+    totals = overview.summarize_incidents(writer, accounts, is_complete=has_all_totals)
     blocks = [
         *answer.write_case_answer(writer),
         *authored.choose_part(writer, writer.noted, "impact", make_paragraphs(totals)),

@@ -33,7 +33,7 @@ def write_cluster_narrative(
     risks = {name: list_cluster_risks(stores[name], reports) for name, reports in clusters.items()}
     entries = [] if cases else _select_entries(stores, window)
     lines, summary = list_interruptions(stops)
-    return {
+    narrative: ClusterNarrative = {
         "fencing": _describe_fencing(stores[None]) if None in stores else None,
         "title": interruptions.name_review(entries) if entries else [],
         "requests": [*interruptions.describe_requests(entries)],
@@ -48,6 +48,9 @@ def write_cluster_narrative(
         "is_restored": not any(risks.values())
         and all(is_restored(stores[name], own) for name, own in clusters.items()),
     }
+    if (all_totals := summarize_incidents(cases, limit=None)) != narrative["totals"]:
+        narrative["all_totals"] = all_totals
+    return narrative
 
 
 def _select_entries(stores: Mapping[str | None, Store], window: Window | None) -> Sequence[Entry]:

@@ -55,11 +55,14 @@ def _spell_length(rows: Sequence[Outage], is_still_down: Callable[[Outage], bool
     return f"{times(len(rows))}, {spell_total(rows)}".rstrip(", ") if rows[1:] else spell_outage(rows[0])
 
 
-def summarize_incidents(cases: Sequence[IncidentContext]) -> Prose:
-    """Return how often and for how long each service was down in several incidents, those that are still down first."""
+def summarize_incidents(cases: Sequence[IncidentContext], limit: int | None = MAX_SERVICES) -> Prose:
+    """Return how often and for how long each service was down in several incidents, those that are still down first.
+
+    The services beyond the `limit` are only named.
+    """
     services = group_for_totals(list_incident_outages(case.report for case in cases), "unplanned")
     down = {claim.outage.service for case in cases for claim in case.report.outages if case.is_still_down(claim.outage)}
-    return join_sentences(_describe_totals(services, down))
+    return join_sentences(_describe_totals(services, down, limit or len(services)))
 
 
 def summarize_other_outages(stops: Sequence[Stops]) -> Prose:
@@ -85,9 +88,9 @@ def _spell_sum(rows: Sequence[Outage]) -> str:
     return f", for {total}{' in total' if rows[1:] else ''}" if total else ""
 
 
-def _describe_totals(services: Mapping[str, Sequence[Outage]], down: Collection[str]) -> Iterator[Prose]:
+def _describe_totals(services: Mapping[str, Sequence[Outage]], down: Collection[str], limit: int) -> Iterator[Prose]:
     names = sorted(services, key=lambda name: (name not in down, -len(services[name])))
-    for name in names[:MAX_SERVICES]:
+    for name in names[:limit]:
         rows = services[name]
         kind = "resource group" if any(row.parent for row in rows) else "resource"
         template = f"{kind} `<name>` was down {times(len(rows))}"
@@ -96,7 +99,7 @@ def _describe_totals(services: Mapping[str, Sequence[Outage]], down: Collection[
         else:
             template += _spell_sum(rows)
         yield say(template, name=name)
-    if others := names[MAX_SERVICES:]:
+    if others := names[limit:]:
         yield say("`<names>` <was> affected too", names=others, was=be(others))
 
 

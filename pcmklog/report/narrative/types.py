@@ -157,7 +157,8 @@ class ClusterNarrative(TypedDict):
     requests: list[Prose]  # without an incident: the part "What happened"
     other_impact: list[Prose]  # without an incident: the fencing operations, and the links that were down
     risks: list[Prose]  # that the final state shows
-    totals: Prose  # of the outages of each service
+    totals: Prose  # of the outages of the services that were down most often
+    all_totals: NotRequired[Prose]  # of every service, if `totals` only names some of them
     interruptions: list[OutageLine]  # that belong to no incident
     interruptions_summary: Prose
     interruption_rows: NotRequired[list[InterruptionRow]]  # the same outages in order of time, unless they are many

@@ -5,7 +5,10 @@ from html import unescape
 
 import pytest
 
+from pcmklog.analyze import analyze
 from pcmklog.report import render
+from tests.support.generated_incidents import make_sixteen_nodes
+from tests.support.logs import bundle
 from tests.support.page import FENCED, LATE_DATABASE, analyze_sample
 from tests.support.paths import SAMPLES
 from tests.support.reports import write_views
@@ -29,3 +32,11 @@ def test_both_formats_list_several_incidents(run, tmp_path):
     assert "## What to do" not in views["outages"]
     assert "<title>3 incidents in cluster silent</title>" in views["customer"]
     assert views["customer"].count('class="incident-title"') == 3
+
+
+def test_the_list_of_outages_has_the_total_of_every_service(tmp_path):
+    report = analyze([bundle(tmp_path, make_sixteen_nodes())])
+    listed, postmortem = render(report, "outages"), render(report, "postmortem")
+    assert all(f"Resource `guest{number}` was down once" in listed for number in range(7))
+    assert "affected too" not in listed
+    assert "affected too" in postmortem

@@ -75,13 +75,15 @@ def name_outage_list(writer: Writer) -> Text:
     return join_texts(plain("Outages"), name_cluster(writer.report), separator=" in ")
 
 
-def summarize_incidents(writer: Writer, accounts: Sequence[Account]) -> Text:
+def summarize_incidents(writer: Writer, accounts: Sequence[Account], *, is_complete: bool = False) -> Text:
     """Return how many incidents there were, for how long each service was down, and which nodes were fenced."""
     rows = facts.get_rows(writer.report, "incidents")
     began = sorted(wording.format_timestamp(row["began"])[:19] for row in rows if row.get("began"))
     period = f" that began {_describe_period(began[0], began[-1])} {wording.get_zone_name()}" if began else ""
     narrative = writer.postmortem.get("narrative")
     totals = writer.resolve(narrative["totals"]) if narrative else []
+    if is_complete and narrative and "all_totals" in narrative:
+        totals = writer.resolve(narrative["all_totals"])
     opening = plain(f"The logs show {wording.format_count(len(rows), 'incident')}{period}.")
     fencings = _describe_fencings(accounts)
     planned = writer.resolve(narrative.get("interruption_totals", [])) if narrative else []
