@@ -17,6 +17,7 @@ from pcmklog.state.host.actions.activity import Activity
 from pcmklog.state.placement.reasons import Reason
 from pcmklog.timeline import Wanted
 from tests.support.diagnosis import line, report_of, start
+from tests.support.documents import read_narrative
 
 ARCHIVE = Link("error", NamedObject("path", "/srv/archive/wal/0001"))
 
@@ -278,3 +279,9 @@ def test_a_time_range_without_a_failure_lists_its_changes_before_older_ones(tmp_
     report_of(tmp_path, old, *start(100, "ok"), recent, sudo(2900, "/usr/bin/chmod 700 /opt/later"))
     found = evidence([tmp_path], None, Wanted(since="2026-11-02 10:40", until="2026-11-02 10:43"), summary=False)
     assert [row["text"].split()[-1] for row in found["changed"]] == ["/opt/tool", "/srv/shop/data"]
+
+
+def test_a_change_that_was_undone_is_not_cited_in_place_of_a_cause(tmp_path):
+    commands = sudo(900, "/bin/systemctl mask widgetd"), sudo(950, "/bin/systemctl unmask widgetd")
+    report = report_of(tmp_path, *commands, *start(1200, "error"))
+    assert "systemctl mask" not in read_narrative(report, "cause_sentences")

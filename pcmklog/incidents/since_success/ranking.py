@@ -324,7 +324,8 @@ def _weigh_undoing(rated: Rated, scope: Scope) -> Rated:
         return rated
     effects = [one for one in scope.history.list_between(at, at) if one.activity.proof == rated.change.proof]
     if effects and all(scope.history.find_end(effect).at < scope.at for effect in effects):
-        return rated._replace(points=rated.points * UNDONE, is_convincing=False)
+        undone = replace(rated.change, is_undone=True)
+        return rated._replace(change=undone, points=rated.points * UNDONE, is_convincing=False)
     return rated
 
 

@@ -132,6 +132,7 @@ class RankedChange:
     strength: Strength = "none"  # a strong link is worth mentioning next to the root cause
     other_nodes: tuple[str, ...] = ()  # on which the same change was made
     is_before_success: bool = False  # it is listed because that success does not clear it
+    is_undone: bool = False  # a later change took it back before the failure
 
     @property
     def is_only_file_time(self) -> bool:

@@ -67,7 +67,7 @@ def list_linked_changes(case: IncidentContext) -> list[RankedChange]:
     if case.cause is not None:
         return [*filter(None, [find_linked_change(case.report)])]
     strong = [change for change in changes if change.strength == "strong"]
-    return strong[:MAX_CHANGES] or [change for change in changes[:1] if change.is_linked]
+    return strong[:MAX_CHANGES] or [change for change in changes[:1] if change.is_linked and not change.is_undone]
 
 
 def list_cited_edits(case: IncidentContext) -> list[Entry]:
