@@ -102,9 +102,10 @@ def test_a_bad_pattern_is_refused_or_stopped_and_the_next_one_works(reader, smal
 def test_a_typed_filter_is_applied_or_refused(reader):
     reader.open(render_sample(FENCED), query="?q=level:error+node:pcmk-2")
     rows = reader.read(ROWS)
-    reader.fill("#log-text", "Level:ERR NODE:pcmk-2")
+    reader.fill("#log-text", "Level:ERR NODE:PCMK-2")
     assert reader.read(ROWS) == rows != []
-    for search, refusal in (("level:loud", "is not a level"), ("-node:pcmk-2", "cannot be negated")):
+    refusals = {"level:loud": "is not a level", "-node:pcmk-2": "cannot be negated", "node:a node:b": "only once"}
+    for search, refusal in refusals.items():
         reader.fill("#log-text", search)
         assert refusal in reader.read("#log-count")[0]
 

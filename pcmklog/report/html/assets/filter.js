@@ -32,6 +32,9 @@ function isInRange(table, row, [from, to]) {
   return from <= latest && at <= to;
 }
 
+/** @param {string} name @param {string} typed */
+const isSameName = (name, typed) => name.toLowerCase() === typed.toLowerCase();
+
 /** @param {Table} table @param {Query} query */
 function listTests(table, query) {
   /** @type {((row: number) => boolean)[]} */
@@ -39,9 +42,10 @@ function listTests(table, query) {
   const [node, program, level, file, view] = ["node", "program", "level", "file", "view"].map((name) => readFilter(query, name));
   const range = readRange();
   const hidden = new Set(readParameters("like").map(Number));
-  const isProgram = table.daemons.map((name) => name === program || name === `pacemaker-${program}`);
+  const isNode = table.nodes.map((name) => isSameName(name, node));
+  const isProgram = table.daemons.map((name) => isSameName(name, program) || isSameName(name, `pacemaker-${program}`));
   const least = weighLevel(level);
-  if (node) tests.push((row) => table.nodes[table.node[row]] === node);
+  if (node) tests.push((row) => isNode[table.node[row]]);
   if (program) tests.push((row) => isProgram[table.daemon[row]]);
   if (level) tests.push((row) => table.weights[table.level[row]] <= least);
   if (file) tests.push((row) => table.files[table.file[row]] === file);

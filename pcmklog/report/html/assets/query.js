@@ -41,6 +41,7 @@ export function parseQuery(typed) {
     if (field && isExcluded) throw new Error(`The filter ${word} cannot be negated. To exclude these words, put them in quotation marks.`);
     if (field) {
       const name = field[1].toLowerCase();
+      if (name in query.fields) throw new Error(`The filter ${name}: can be used only once.`);
       query.fields[name] = name === "level" ? findLevel(field[2]) : field[2];
     } else if (pattern || (/\.[*+]|\\[bdsw.]|\(.*\|.*\)/u.test(word) && isValid(word))) {
       query.terms.push({ source: pattern ?? word, isPattern: true, isExcluded });
