@@ -87,16 +87,20 @@ def __getattr__(name: str) -> Any:
 def analyze(paths: Paths, **options: Unpack[Options]) -> Report:
     """Analyse a bundle and return the report, as the JSON report has it."""
     done = _run_pipeline(paths, **options)
-    secrets, redact, page = options.get("secrets", False), options.get("redact"), options.get("page", True)
     with closing(done.store):  # else a saved database stays locked until the store is garbage-collected
-        return build_report(
-            done,
-            secrets=secrets,
-            redact=redact,
-            page=page,
-            application_lines=options.get("application_lines", True),
-            stories=options.get("stories", True),
-        )
+        return report_with_options(done, options)
+
+
+def report_with_options(done: Examined, options: Options) -> Report:
+    """Build the report with those options of an analysis that select or hide its content."""
+    return build_report(
+        done,
+        secrets=options.get("secrets", False),
+        redact=options.get("redact"),
+        page=options.get("page", True),
+        application_lines=options.get("application_lines", True),
+        stories=options.get("stories", True),
+    )
 
 
 def draft_notes(paths: Paths, **options: Unpack[Options]) -> str:
@@ -268,8 +272,8 @@ def _examine_with_report(paths: Paths, options: Options) -> tuple[Examined, Repo
 
 def picture(paths: Paths, wanted: Wanted, fmt: str, **options: Unpack[Options]) -> bytes:
     """Draw the timeline of some nodes and a time range as `svg` or `png`."""
-    if wanted.daemons or wanted.min_severity or wanted.where:
-        raise PcmklogError("--daemon, --min-severity and --where cannot be used with a picture (svg or png).")
+    if wanted.filters_messages:
+        raise PcmklogError("Filters for messages, such as --daemon or --exclude, cannot be used with a picture.")
     from pcmklog import pipeline
     from pcmklog.query.chronicle.chart import select_chart
     from pcmklog.report import render_scene, use_report_zone

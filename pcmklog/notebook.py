@@ -19,7 +19,7 @@ from typing import Unpack
 import pandas as pd
 import plotly.graph_objects as go
 
-from pcmklog.analyze import Options, Report, build_report, examine
+from pcmklog.analyze import Options, Report, examine, report_with_options
 from pcmklog.common.input_paths import Paths, list_paths
 from pcmklog.query.sql.store_views import StoreViews
 from pcmklog.report.picture import figure
@@ -41,12 +41,12 @@ class Analysis:
 
     def __init__(self, *bundles: Paths, **options: Unpack[Options]) -> None:
         self._done = examine([path for bundle in bundles for path in list_paths(bundle)], **options)
-        self._secrets, self._redact = options.get("secrets", False), options.get("redact")
+        self._options = options
 
     @cached_property
     def report(self) -> Report:
         """The report, in the shape of the JSON report."""
-        return build_report(self._done, secrets=self._secrets, redact=self._redact)
+        return report_with_options(self._done, self._options)
 
     @cached_property
     def _views(self) -> StoreViews:

@@ -111,3 +111,9 @@ def test_the_figure_shows_the_fencing_of_a_node_without_logs(root):
     figure = Analysis(root / "sample_logs/rules/FEN601/bad").figure()
     (mark,) = (trace for trace in figure.data if trace.name == "Fenced")
     assert "node3" in figure.layout.yaxis.ticktext[mark.y[-1]]
+
+
+@pytest.mark.slow
+def test_the_report_follows_the_options_of_the_analysis(root):
+    sample, options = root / "sample_logs/ordering/late-database.tar.xz", {"page": False, "application_lines": False}
+    assert Analysis(sample, **options).report == analyze(sample, **options)

@@ -16,7 +16,7 @@ from pcmklog.rules.engine.tables import StatusEntry
 from pcmklog.state.status.merged import list_merged_facts
 from pcmklog.state.status.status_facts import Stated, has_dated_logs
 from pcmklog.store import Store, once
-from pcmklog.words import clock
+from pcmklog.words import NOBODY, clock
 
 CONFIDENCE = 0.85
 NEAR_S = 600.0  # between the time of a fault in the log and that in status output
@@ -49,8 +49,9 @@ def detect_entry(store: Store, entry: StatusEntry) -> Iterator[Candidate]:
     for fact in facts_about(store, entry.subject, entry.state):
         on, from_ = (f" {word} {fact.host}" if fact.host else "" for word in ("on", "from"))
         at = f" on {fact.node}" if fact.node else ""
-        what = entry.title.format(name=fact.name or entry.unnamed, node=fact.node, on=on, from_=from_, at=at)
         node = fact.name if entry.name_is == "node" else fact.node or fact.host
+        name, named_node = fact.name or entry.unnamed, fact.node or node or NOBODY
+        what = entry.title.format(name=name, node=named_node, on=on, from_=from_, at=at)
         finding = replace(
             status_finding(fact, node, what, variant=entry.variant, severity=entry.severity, reason=fact.reason),
             explanation=entry.why,

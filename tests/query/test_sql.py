@@ -19,6 +19,7 @@ import pytest
 from pcmklog.analyze import analyze, answers
 from pcmklog.cli.fleet.archive import Archive
 from pcmklog.database import views
+from pcmklog.model import PcmklogError
 from pcmklog.query.sql import format_result
 from tests.support.paths import ROOT
 
@@ -301,3 +302,8 @@ def test_a_database_of_the_last_release_has_those_columns_too(tmp_path):
 def test_help_can_be_piped_in(run, kept):
     assert "Every line of all logs" in run("sql", kept[0], input="help\n").stdout
     assert "The whole line" in run("sql", kept[0], "help log").stdout
+
+
+def test_an_error_is_explained_after_the_user_has_created_a_table(kept):
+    with pytest.raises(PcmklogError, match="nope"):
+        rows(answers([kept[0]]), "create table mine as select 1; select nope from nodes")

@@ -114,7 +114,9 @@ def test_commands_write_pictures(run, tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("wish", [("--where", "level = error"), ("--daemon", "corosync"), ("--min-severity", "error")])
+@pytest.mark.parametrize(
+    "wish", [("--where", "level = error"), ("--daemon", "corosync"), ("--min-severity", "error"), ("--exclude", ".")]
+)
 def test_pictures_refuse_in_one_sentence_to_choose_lines(run, wish) -> None:
     done = run("timeline", BUNDLE, "-f", "svg", *wish)
     assert done.returncode == 2

@@ -1,7 +1,8 @@
 create view files as
 select
   s.path as file, s.node, s.role, s.format, s.bytes, s.lines, s.parsed, s.classified,
-  to_timestamp(if(s.mtime between 0 and epoch(date '9999-01-01'), s.mtime, null)) as modified, o.path as same_as, s.note
+  to_timestamp(case when s.mtime between 0 and epoch(date '9999-01-01') then s.mtime end) as modified,
+  o.path as same_as, s.note
 from main.source s left join main.source o on o.id = s.same_as
 order by s.id;
 

@@ -274,7 +274,7 @@ def _read_document(text: bytes, document: _Document) -> CibText:
         before = text[text.rfind(b"\n", 0, start) + 1 : start]
         xml, _, is_cut = take_tags((before + xml).split(b"\n"), before, root)
     last = first + xml.count(b"\n")
-    problem = f"The CIB is cut in line {last}, and was not read. {SEND}" if is_cut else ""
+    problem = f"The CIB is incomplete, because it is cut in line {last}. {SEND}" if is_cut else ""
     if root != b"cib":
         if not is_cut and text.find(b"</cib>", end) > 0:
             problem = f"The CIB lacks its beginning before line {first}, and was not read. {SEND}"

@@ -81,7 +81,7 @@ def is_boundary(line: str) -> bool:
 
 
 def _has_label(line: str, labels: Mapping[str, str]) -> bool:
-    """Return whether a line begins with one of the labels, and is neither a lower-case key nor a comment of a script."""
+    """Return whether a line begins with one of the labels, and is not a lower-case key or a shell comment."""
     name = split_label(line)[0]
     return name in labels and name not in line.partition(":")[0] and not line.startswith("# ")
 

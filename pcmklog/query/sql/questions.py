@@ -66,7 +66,7 @@ class SqlSession:
         """The columns of each table with what they are."""
         found: dict[str, dict[str, str]] = {name: {} for name in self.about()}
         for table, column, comment in self._open.execute(COLUMNS).fetchall():
-            found[table][column] = comment or ""
+            found.setdefault(table, {})[column] = comment or ""
         return found
 
     def about(self) -> dict[str, str]:

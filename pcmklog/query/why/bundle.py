@@ -89,9 +89,15 @@ def _resolve_subject(store: Store, placement: Placement | None, name: str | None
 
 def _list_known_names(store: Store, placement: Placement | None) -> list[str]:
     """Return the resources and nodes of the CIB, the logs and the status output, each of them once."""
-    known = [*(list_names(placement) if placement else ()), *(row.name for row in store.table("node"))]
+    known = [*(list_names(placement) if placement else ()), *_list_logged_nodes(store)]
     known += [each for row in store.table("service") for each in (row.resource, row.parent) if each]
     return [*dict.fromkeys((*known, *list_shown_names(store)))]
+
+
+def _list_logged_nodes(store: Store) -> list[str]:
+    """Return the nodes of the logs, including those that appear only as the target of a fencing operation."""
+    fenced = [row.target for row in store.table("fencing") if row.target] if store.has("fencing") else []
+    return [*(row.name for row in store.table("node")), *fenced]
 
 
 def _list_units(store: Store, placement: Placement | None, subject: str | None) -> list[str]:
@@ -105,7 +111,7 @@ def _list_units(store: Store, placement: Placement | None, subject: str | None) 
 
 def _find_node(store: Store, placement: Placement | None, subject: str | None) -> str | None:
     """Return the subject if it is a node."""
-    is_logged = any(row.name == subject for row in store.table("node"))
+    is_logged = subject in _list_logged_nodes(store)
     return subject if is_logged or (placement and subject in placement.nodes) else None
 
 

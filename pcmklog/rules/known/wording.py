@@ -11,6 +11,7 @@ MAX_CHARS = 4000  # of a line, that are searched
 MIN_ANCHOR = 10
 CAPITALS = re.compile(r"\b[A-Z]{2,}(?:\\ [A-Z]{2,})+\b")  # several words, as `re.escape` writes them
 TYPES = {None: ".*?", "word": r"\S+?", "int": r"-?\d+"}
+AT_THE_START = {None: r"\S*?", "word": r"\S*?", "int": r"-?\d+"}
 AT_THE_END = {None: r"\S*", "word": r"\S+", "int": r"-?\d+"}
 
 
@@ -53,7 +54,7 @@ def _compile(wording: str) -> re.Pattern[str]:
     for name, kind, after in zip(rest[::3], rest[1::3], rest[2::3], strict=True):
         group = "?:" if name in names else f"?P<{name}>"
         if parts == [""]:  # it takes one word at most
-            parts.append(rf"(?<!\S)({group}\S*?){_escape(after)}")
+            parts.append(rf"(?<!\S)({group}{AT_THE_START[kind]}){_escape(after)}")
         else:
             parts.append(f"(?>({group}{(TYPES if after else AT_THE_END)[kind]}){_escape(after)})")
         names.add(name)

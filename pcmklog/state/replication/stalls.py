@@ -87,8 +87,6 @@ def _find_stalls(primary: Run, signs: Sequence[CopySign]) -> list[Stall]:
     return stalls
 
 
-
-
 def _list_steady_errors(stall: Stall, signs: Sequence[CopySign], end: float) -> Iterator[WriteGap]:
     """Yield the times in which errors came without a pause in which other writes may have succeeded.
 

@@ -161,3 +161,10 @@ def test_an_impact_without_a_text_changes_only_its_own_keys(tmp_path):
     site = bundle(tmp_path, {"site.toml": 'code = "RSC817"\n[impact]\nrank = 1\nblocks_recovery = true\n'})
     (impact,) = (known.table.impact for known in rules([site]) if known.code == "RSC817")
     assert impact == ours._replace(rank=1, blocks_recovery=True)
+
+
+def test_the_title_of_a_status_entry_has_the_node_that_the_fact_is_about(tmp_path):
+    entry = 'subject = "node"\nstate = "offline"\nname_is = "node"\ntitle = "The rack of {node} is dark"\n'
+    site = bundle(tmp_path, {"site.toml": f'code = "RSC817"\n[[status]]\n{entry}'})
+    report = analyze_briefly([ROOT / "sample_logs/status/pcs_status-1.1.txt"], rules=[site])
+    assert any(finding["title"].startswith("The rack of cedar is dark") for finding in report["findings"])

@@ -209,6 +209,8 @@ def test_the_example_of_the_manual_works(tmp_path):
         ("exited with <rc:int>", "exited with -12.", {"rc": "-12"}),
         ("FAILED TO RECEIVE", "Failed to receive the leave message", None),
         ("exited with <rc:int>", "exited with an error", None),
+        ("<n:int> errors were seen", "no errors were seen", None),
+        ("<n:int> errors were seen", "disk: 12 errors were seen", {"n": "12"}),
         ("a.b (or [c]) <x> and <x>", "a.b (or [c]) 1 and 2", {"x": "1"}),
     ],
 )

@@ -146,3 +146,8 @@ def test_the_status_of_a_lone_cib_is_a_snapshot(tmp_path, name, status, codes):
     file = write(tmp_path, cib(WEB, "", status, root=f'{QUORATE} execution-date="{NOW}"'), name)
     findings = analyze_briefly([file])["findings"]
     assert {each["code"] for each in findings if each["severity"] in ("error", "critical")} == codes
+
+
+def test_a_fenced_node_without_logs_can_be_asked_about():
+    answer = why([ROOT / "sample_logs/rules/FEN601/bad"], "node3")
+    assert "peer is no longer part of the cluster" in " ".join(render_text(answer, 100).split())
