@@ -96,7 +96,7 @@ def group_split_archives(names: Iterable[str], head: Callable[[str], bytes]) -> 
         order = sorted(numbered)
         if len(order) > 1 and order[0] in (0, 1) and order[-1] - order[0] == len(order) - 1:
             parts = [numbered[number] for number in order]
-            if is_archive_header(head(parts[0])) and not any(_is_whole(head(part)) for part in parts[1:]):
+            if _are_parts(stem, parts, head):
                 whole[stem] = parts
     return whole
 
@@ -113,6 +113,18 @@ def list_sibling_parts(path: Path) -> list[Path]:
 def _stem(name: str) -> str:
     found = parse_part_name(name)
     return found[0] if found else ""
+
+
+def _are_parts(stem: str, names: Sequence[str], head: Callable[[str], bytes]) -> bool:
+    """Return whether numbered files are one archive, and not several archives or rotated logs."""
+    first = head(names[0])
+    if not is_archive_header(first):
+        return False
+    later = [head(name) for name in names[1:]]
+    is_plain_tar = is_tar(first) and (stem.lower().endswith(".tar") or names[0].endswith("aa"))
+    if is_plain_tar:  # a part can begin with the text of a log, or by chance with the header of a file
+        return not all(map(is_archive_header, later))
+    return not any(map(_is_whole, later))
 
 
 def _is_whole(head: bytes) -> bool:

@@ -174,6 +174,15 @@ def test_a_split_archive_is_joined(written, tmp_path, names):
     assert "all parts" in refusal(written("x.tar.gz.002", data[70_000:]))
 
 
+def test_the_parts_of_an_uncompressed_tar_are_joined_although_they_begin_with_text(written, tmp_path):
+    data = tar(("messages", LOG * 100), ("corosync.log", LOG * 100))
+    second_header = data.index(b"corosync.log")
+    cuts = {"aa": data[:600], "ab": data[600:second_header], "ac": data[second_header:]}
+    paths = [written(f"case/x.tar.{letters}", part) for letters, part in cuts.items()]
+    assert read(paths[1])[1] == {"messages": LOG * 100, "corosync.log": LOG * 100}
+    assert [*read(tmp_path / "case")[1]] == ["x.tar!messages", "x.tar!corosync.log"]
+
+
 def test_rotated_logs_are_no_split_archive(written, tmp_path):
     written("case/messages.1", LOG), written("case/messages.2", TEXT)
     assert read(tmp_path / "case")[1] == {"messages.1": LOG, "messages.2": TEXT}
