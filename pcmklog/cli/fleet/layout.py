@@ -22,7 +22,7 @@ CLUSTER_LOG = re.compile(
     r"(?:messages|syslog|ha-log|ha-debug|cluster-log|(?:corosync|pacemaker|daemon)\.log|journal\w*\.(?:log|txt))(?:[.-].*)?"
 )
 CLUSTER_CONFIG = frozenset({"cib.xml", "corosync.conf", "cluster.conf", "ha.cf"})
-SYSTEM_FOLDERS = (("sos_commands",), ("var", "log"), ("etc", "corosync"), ("etc", "cluster"))
+SYSTEM_FOLDERS = (("var", "log"), ("etc", "corosync"), ("etc", "cluster"))
 NODE_PART = re.compile(r"(?i)var|etc|lib|logs?|conf|configs?|corosync|pacemaker|pengine|pe-inputs|cib|journal|blackbox")
 """Names of folders and archives that are neither a node nor a case."""
 NODE_NAME = re.compile(r"(?i)(?:node|host|server)[-_ ]?(?:\d+|[a-z])")
@@ -117,7 +117,7 @@ def _classify_folder(folder: Folder, is_tar: Callable[[str], bool]) -> FolderKin
     folder.archives = {name for name in folder.files if _is_archive(f"{folder.path}/{name}", is_tar)}
     if _has_logs(folder):
         folder.archives = {name for name in folder.archives if not NODE_PART.fullmatch(strip_packing(name))}
-    if not folder.archives and _is_system_root(folder):
+    if _is_host_report(folder) or (not folder.archives and _is_system_root(folder)):
         return FolderKind.NODE
     packed = set(map(strip_packing, folder.archives))
     for name, child in [*folder.folders.items()]:
@@ -140,10 +140,13 @@ def _has_logs(folder: Folder) -> bool:
     return any(map(CLUSTER_LOG.fullmatch, folder.files - folder.archives))
 
 
+def _is_host_report(folder: Folder) -> bool:
+    """Return whether a folder is an unpacked sosreport or supportconfig."""
+    return "sos_commands" in folder.folders or "basic-environment.txt" in folder.files
+
+
 def _is_system_root(folder: Folder) -> bool:
     """Return whether a folder is a copy of a host's files, in which anything may lie."""
-    if "basic-environment.txt" in folder.files:  # of supportconfig
-        return True
     return any(
         first in folder.folders and all(name in folder.folders[first].folders for name in rest)
         for first, *rest in SYSTEM_FOLDERS

@@ -32,6 +32,7 @@ def write_files(folder, names):
         ("a/var/log/messages a/root/backup.zip b/var/log/messages mail.txt", ".", ""),
         ("a/sosreport-a-1/sos_commands/x b/sosreport-b-1/sos_commands/x", ".", ""),
         ("a/out.txt b/out.txt", ".", ""),
+        ("sos/sos_commands/a/b sos/var/log/messages sos/etc/corosync/corosync.conf sos/a.tar.gz", ".", ""),
         ("node1/mon/messages node1/tue/messages node2/mon/messages", ".", ""),
         ("10.0.0.1/messages 10.0.0.2/messages", ".", ""),
         ("logs/a/messages logs/b/messages config/a/cib.xml config/b/cib.xml", ".", ""),
