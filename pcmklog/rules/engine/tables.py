@@ -64,6 +64,7 @@ class LineEntry(NamedTuple):
     superseded_by: tuple[str, ...]
     fallback: bool
     says_why: bool = False
+    is_of_user: bool = False
 
     @property
     def only_quotes(self) -> bool:
@@ -71,8 +72,9 @@ class LineEntry(NamedTuple):
         return self.variant == ONLY_QUOTED
 
     def match(self, event: Event) -> dict[str, str] | None:
-        """Return the fields of an event that states this fault, else None.  What scripts log never does."""
-        if (self.scope == "undated" and event.ts is not None) or daemons.get_role(event.daemon) == "script":
+        """Return the fields of an event that states this fault, else None.  Our own entries ignore scripts."""
+        is_ignored = not self.is_of_user and daemons.get_role(event.daemon) == "script"
+        if is_ignored or (self.scope == "undated" and event.ts is not None):
             return None
         return self.pattern.match(event)
 
@@ -209,7 +211,7 @@ class RuleTable:
         return replace(
             self,
             impact=self.impact.overridden(other.impact),
-            lines=(*other.lines, *self.lines),
+            lines=(*(entry._replace(is_of_user=True) for entry in other.lines), *self.lines),
             statuses=(*other.statuses, *self.statuses),
             variants={**self.variants, **other.variants},
             stacks={**self.stacks, **other.stacks},

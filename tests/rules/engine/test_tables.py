@@ -168,3 +168,14 @@ def test_the_title_of_a_status_entry_has_the_node_that_the_fact_is_about(tmp_pat
     site = bundle(tmp_path, {"site.toml": f'code = "RSC817"\n[[status]]\n{entry}'})
     report = analyze_briefly([ROOT / "sample_logs/status/pcs_status-1.1.txt"], rules=[site])
     assert any(finding["title"].startswith("The rack of cedar is dark") for finding in report["findings"])
+
+
+def test_a_line_entry_of_a_user_also_matches_programs_that_are_named_like_agents(tmp_path):
+    message = '[[message]]\nkind = "site.broken"\ntemplate = "frobnicator <number:int> broke"\n'
+    site = bundle(
+        tmp_path / "site", {"site.toml": LINE.replace("log.unexplained", "site.broken"), "site_messages.toml": message}
+    )
+    log = "Nov  2 10:00:00 birch crmd[1]: notice: State transition S_IDLE -> S_POLICY_ENGINE\n"
+    logs = bundle(tmp_path / "logs", {"messages": f"{log}Nov  2 10:05:00 birch tomcat[2]: frobnicator 3 broke\n"})
+    titles = [finding["title"] for finding in analyze_briefly([logs], rules=[site])["findings"]]
+    assert "The frobnicator of birch broke." in titles
