@@ -1,6 +1,8 @@
-"""Documents and pictures, which people send in place of a log: what to send instead."""
+"""Documents, pictures and encrypted files, which people send in place of a log: what to send instead."""
 
 from __future__ import annotations
+
+import re
 
 TEXT = "send the log file itself, or paste the lines into a text file"
 MAGIC = (
@@ -16,6 +18,9 @@ MAGIC = (
         "send the log file itself, or copy the text from the terminal",
     ),
 )
+ENCRYPTED = re.compile(r"(?:\.(?:tar|t?[gxb]z2?|zst|zip|7z|log)|messages|syslog)\.(?:aes|age|enc|gpg|pgp)$")
+"""The name of an archive or log that was encrypted as a whole.  Its content looks the same as that of any key."""
+IS_ENCRYPTED = "is encrypted: decrypt it, and analyse the result."
 
 
 def explain_unreadable_document(head: bytes) -> str:

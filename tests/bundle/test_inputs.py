@@ -229,6 +229,15 @@ def test_an_encrypted_archive_says_so(written):
     assert "It is encrypted" in notes(bundle)
 
 
+@pytest.mark.parametrize("name", ["node3.tar.gz.enc", "secured-sosreport-node3.tar.xz.gpg", "messages.age"])
+def test_a_file_that_was_encrypted_after_packing_is_reported_as_unread(written, tmp_path, name):
+    path = written(f"case/{name}", b"Salted__" + bytes(range(256)))
+    assert "is encrypted" in refusal(path)
+    written("case/b.log", LOG), written("case/etc/apt/trusted.gpg", bytes(range(256)))
+    bundle, _ = read(tmp_path / "case")
+    assert [note.path for note in bundle.notes if note.code == "file-unread"] == [name]
+
+
 def test_what_macs_and_windows_add_is_left_out(written):
     added = ["__MACOSX/node1/._corosync.conf", "node1/._corosync.conf", ".DS_Store", "node1/Thumbs.db", "desktop.ini"]
     bundle, found = read(written("a.zip", zipped(("node1/messages", LOG), *((name, b"\0\5\x16\7") for name in added))))
