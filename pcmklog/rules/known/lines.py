@@ -8,6 +8,7 @@ from math import inf
 from pcmklog.ingest.files.cluster_talk import OF_TOOL, is_about_cluster_trouble, mentions_cluster_software
 from pcmklog.ingest.files.excerpts import MAX_SHORT_LINES, is_excerpt, is_paste, is_short_copy
 from pcmklog.ingest.files.locations import SOFTWARE_NOTE
+from pcmklog.ingest.time.node_clock import get_clock
 from pcmklog.model import Event, Line
 from pcmklog.parsers.cleanup.copied_lines import repair_characters
 from pcmklog.parsers.explained import has_only_examples
@@ -123,10 +124,12 @@ def match_lines(store: Store, proofs: Iterable[Proof]) -> list[Match]:
     ]
 
     def read_nearby(record: Record) -> Sequence[Record]:
-        if record.ts is None:
+        is_whole_line = isinstance(record.proof, Line)  # only events have their time with them
+        ts = get_clock(store, record.node).read_time(record.text) if is_whole_line else record.ts
+        if ts is None:
             return records
-        lines = read_lines(store, record.node, record.ts - NEARBY_S, record.ts + NEARBY_S)
-        others = (one for one in lines if record.text not in one.message)
+        lines = read_lines(store, record.node, ts - NEARBY_S, ts + NEARBY_S)
+        others = (one for one in lines if one.proof != record.proof and record.text not in one.message)
         return [*records, *(Record(one.message, one.proof, one.program, one.node, one.ts) for one in others)]
 
     return match_problems(records, BundleSetup(store), read_nearby) if records else []
