@@ -86,8 +86,10 @@ def parse_arguments[Range: TimeRangeOptions](
     for word in rest:
         if option := TIMES.get(word.lower()):
             into = times.setdefault(option, [])
-        elif into is not names or word.lower() not in NOUNS:
+        else:
             into.append(word)
+    is_last_a_name = takes_names and bool(names) and names[-1].lower() in NOUNS  # it introduces no other name
+    names = [name for name in names if name.lower() not in NOUNS] or (names[-1:] if is_last_a_name else [])
     is_subject = takes_findings and bool(names) and names[0].lower().startswith("f")
     if names and AT.fullmatch(names[0]) and not (times or is_subject):
         times["around"] = [names.pop(0)]

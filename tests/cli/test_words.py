@@ -29,6 +29,12 @@ def test_a_finding_or_a_time_alone_is_the_middle_of_the_range(bundle):
     assert parse_arguments([bundle, "10:15", "vip"], FilterOptions())[1:] == (FilterOptions(around="10:15"), ["vip"])
 
 
+def test_a_noun_without_a_name_after_it_is_a_word_to_search_for(bundle):
+    assert parse_arguments([bundle, "node"], FilterOptions(), takes_names=True)[2] == ["node"]
+    assert parse_arguments([bundle, "node", "since", "10:15"], FilterOptions(), takes_names=True)[2] == ["node"]
+    assert parse_arguments([bundle, "node", "db1"], FilterOptions(), takes_names=True)[2] == ["db1"]
+
+
 def test_the_name_may_come_first(bundle):
     assert split_arguments(["vip", str(bundle)]) == ([bundle], ["vip"])
 
