@@ -6,6 +6,7 @@ than to compile an automaton for hundreds of messages.
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Iterable
 
@@ -16,6 +17,7 @@ from pcmklog.query.search.chunk_texts import LineBlock
 
 SIZES = (32, 16, 8, 4, 1)  # in bytes; a message is compared by the longest tail that it has
 WIDTH = SIZES[0]
+NOT_ASCII = re.compile(r"[^\0-\x7f]")
 MULTIPLIERS = np.array([0x9E3779B97F4A7C15, 0xC2B2AE3D27D4EB4F, 0x165667B19E3779F9, 1], np.uint64)
 MASKS = {size: np.frombuffer((b"\xff" * size).rjust(WIDTH, b"\0"), np.uint64) for size in SIZES}
 
@@ -26,7 +28,7 @@ class MessageTails:
     def __init__(self, messages: Iterable[str]) -> None:
         tails: dict[int, list[bytes]] = defaultdict(list)
         for message in {*messages}:
-            if tail := message.rpartition("\ufffd")[2].encode()[-WIDTH:]:  # the bytes behind that character are unknown
+            if tail := NOT_ASCII.split(message[-WIDTH:])[-1].encode():  # other characters have several encodings
                 tails[next(size for size in SIZES if size <= len(tail))].append(tail.rjust(WIDTH, b"\0"))
         self._hashes = {size: np.sort(_hash_tails(b"".join(some), size)) for size, some in tails.items()}
 
