@@ -12,7 +12,6 @@ from pcmklog.ingest.files.source import Source
 # Collectors repeat lines of all nodes in these; the lines themselves stand in the logs beside them.
 # A redacted copy lists the files that it left out.
 EXTRACTS = re.compile(r"(?:^|/)(?:analysis|events|pcmklog-left-out)\.txt$")
-LEFT_OUT = "pcmklog-left-out.txt"
 LOG_NAME = re.compile(
     r"(?:^|/)(?:messages|syslog|[\w.-]*(?:\.log|-log)(?:[.-][\w-]+)*|ha-log(?:\.txt)?|journal[\w.-]*)$", re.IGNORECASE
 )
@@ -77,10 +76,9 @@ def classify_source(source: Source) -> SourceKind:
 
 
 def _is_extract(source: Source) -> bool:
-    """Return whether a collector or pcmklog wrote a file.  A user's own `events.txt` can be the only copy of a log."""
-    if not EXTRACTS.search(source.path):
-        return False
-    return not source.by_hand or source.path.endswith(LEFT_OUT)
+    """Return whether a collector or pcmklog wrote a file.  An `events.txt` that the user names is a log."""
+    is_chosen = source.alone or source.member.is_named
+    return EXTRACTS.search(source.path) is not None and not is_chosen
 
 
 def _begins_as_our_log(source: Source) -> bool:

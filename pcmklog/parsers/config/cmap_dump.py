@@ -24,7 +24,8 @@ def wants(path: str, head: bytes) -> bool:  # noqa: ARG001 - the names of such d
     if not is_text(head):
         return False
     first = [line for _, line in zip(range(10), (text for _, text in number_lines(head[:8192])), strict=False)]
-    return sum(_entry(line) is not None for line in first) >= 3
+    others = (line for line in first if not line.startswith("stats."))  # the map of statistics is status output
+    return sum(_entry(line) is not None for line in others) >= 3
 
 
 def settings(data: bytes) -> ConfigResult:

@@ -170,5 +170,11 @@ def test_a_collected_file_of_another_program_is_listed_but_is_no_warning(tmp_pat
 def test_a_log_may_have_the_name_of_a_collectors_extract(tmp_path, name):
     log = (SAMPLES / "excerpts" / "address-after-update.log").read_text()
     bundle(tmp_path, {name: log, "notes.txt": "Call the customer.\n"})
-    for given in (tmp_path / name, tmp_path):
-        assert "RSC802" in [finding["code"] for finding in analyze([given])["findings"]]
+    for given in ([tmp_path / name], [tmp_path / "notes.txt", tmp_path / name]):
+        assert "RSC802" in [finding["code"] for finding in analyze(given)["findings"]]
+
+
+def test_the_link_statistics_of_corosync_are_status_output_and_not_configuration(tmp_path):
+    keys = ("connected (u8) = 0", "down_count (u32) = 3", "enabled (u8) = 1", "latency_ave (u32) = 0")
+    bundle(tmp_path, {"stats.txt": "".join(f"stats.knet.node2.link0.{key}\n" for key in keys)})
+    assert [finding["code"] for finding in analyze([tmp_path / "stats.txt"])["findings"]] == ["MEM404"]

@@ -21,7 +21,6 @@ import zstandard
 from pcmklog.bundle import open_bundle
 from pcmklog.bundle.text import is_text_file
 from pcmklog.bundle.unread import summarize_unread_logs
-from pcmklog.ingest.files.classify import LEFT_OUT
 from pcmklog.ingest.files.journal import JournalStream, Readable, is_journal
 from pcmklog.model import Member, PcmklogError
 from pcmklog.parsers.registry import get_transform
@@ -44,7 +43,7 @@ COMPRESSORS: dict[str, Callable[[Any], Any]] = {
     ".xz": lambda file: lzma.LZMAFile(file, "wb", preset=1),  # noqa: SIM115 - the caller closes it
     ".zst": lambda file: zstandard.ZstdCompressor().stream_writer(file, closefd=False),
 }
-LISTING, PADDING = LEFT_OUT, "pcmklog-padding.txt"
+LISTING, PADDING = "pcmklog-left-out.txt", "pcmklog-padding.txt"
 LISTING_HEADER = f"""\
 These files of the original were left out by `pcmklog redact`. Where one of them exists in this copy, it is an empty or
 generated placeholder that keeps the findings the same. So is {PADDING}, if it exists.
