@@ -78,6 +78,7 @@ BESIDE_SECRETS = (
     "token[", "token_", "_key[", "pasw", "pssw", "smtp", "mail.", "relay.",
     "dhhc-1:", "nvmetlskey-", "securitykey", "--security-", "sedutil-cli", "create s3 ", "alias set ", "load-key",
     "-pin ", "-pin=", "_pin=", "creds", "regcode", "-cookie", "keyctl ", "iscsistart", "mosquitto_", "-y hmac-",
+    "nvme connect", "nvme discover", "ipmitool", "createuser ", " on >", " off >", ":5432:", ":5433:", ":6432:",
     "%40", ":\\/\\/", "proxy=", 'key":', "_key: ", "_key = ", ".key=", ".key = ", "stdin=", "pgpass", "private key-",
 )  # fmt: skip
 ABOVE_SECRETS = (

@@ -34,6 +34,9 @@ NVPAIR = re.compile(rb"<nvpair\s[^<>]{1,2000}")
 NVPAIR_NAME, NVPAIR_VALUE = (re.compile(rb"""\s%s=\\*["']([^"'\\]+)""" % key) for key in (b"name", b"value"))
 # In a logged change of the CIB only the id names the parameter; pcs and crmsh put the name at its end.
 CIB_CHANGE = re.compile(rb"nvpair\[@id='([^'\n]{1,200})'\]: +@value=([^\n]{1,500}?)(?=, @|$)", re.MULTILINE)
+# In the paths of Azure's and Google Cloud's resources, which their error messages quote.
+RESOURCE_GROUP = re.compile(rb"/resource[Gg]roups/([\w.-]{3,90})")
+PROJECT = re.compile(rb"projects/([a-z][a-z\d-]{5,29})/(?:zones|regions|global|locations)/")
 
 URL = re.compile(r"\b[a-z][a-z0-9+.-]{1,20}://(?:([\w.-]+)(?::[^\s/]*)?@)?([\w.,-]+)", re.IGNORECASE)
 REMOTE_SHARE = re.compile(r"(?:([\w.,:-]+):|\[[\w:]+\]:|//([\w.-]+))(/[\w./-]*)")
@@ -51,6 +54,8 @@ def find_parameters(text: bytes) -> Iterator[tuple[str, str]]:
     assigning = b"\n".join([line for line in text.split(b"\n") if b"=" in line])
     pairs = {(name, b"".join(values)) for name, *values in set(ASSIGNMENT.findall(assigning))}
     pairs.update(LONG_OPTION.findall(text), CIB_CHANGE.findall(text))
+    pairs.update((b"resource_group", name) for name in RESOURCE_GROUP.findall(text))
+    pairs.update((b"project", name) for name in PROJECT.findall(text))
     for element in set(NVPAIR.findall(text)):
         if (name := NVPAIR_NAME.search(element)) and (value := NVPAIR_VALUE.search(element)):
             pairs.add((name[1], value[1]))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Sequence
 from functools import cache, lru_cache
 from itertools import pairwise
 
@@ -79,12 +79,16 @@ def guess_passwords(command: str) -> frozenset[str]:
     return frozenset(found.union(*(_find_spellings(value, command) for value in found)))
 
 
-def guess_in_histories(store: Store) -> set[str]:
-    """Return the words in the history files of shells that look like passwords, and are in none of their paths."""
-    commands: set[str] = set()
+def read_histories(store: Store) -> Iterator[Sequence[str]]:
+    """Yield the lines of each history file of a shell."""
     for source in store.sources:
         if "hist" in source.path and source.role == "text" and SHELL_HISTORY.search(source.path):
-            commands.update(store.raw_lines(source.id, 1, source.lines))
+            yield store.raw_lines(source.id, 1, source.lines)
+
+
+def guess_in_histories(store: Store) -> set[str]:
+    """Return the words in the history files of shells that look like passwords, and are in none of their paths."""
+    commands = {command for lines in read_histories(store) for command in lines}
     found = {word for command in commands for word in guess_passwords(command)}
     return found.difference(FOLDER.findall("\n".join(commands)))
 

@@ -20,6 +20,7 @@ from pcmklog.ingest.files.markers import Marker
 from pcmklog.parsers.secret_names import is_secret_setting
 from pcmklog.report.privacy.secrets.arguments import drop_names, guess_in_histories
 from pcmklog.report.privacy.secrets.configured import collect_configured_secrets
+from pcmklog.report.privacy.secrets.here_documents import collect_written_secrets
 from pcmklog.report.privacy.secrets.known_values import STRONG, ValueInContext
 from pcmklog.report.privacy.secrets.multiline import find_wrapped_secrets
 from pcmklog.report.privacy.secrets.search import SecretSearch
@@ -97,6 +98,7 @@ def _known(store: Store) -> tuple[frozenset[str], frozenset[tuple[int, int]]]:
     if not search.has_begun:
         search = _search_flagged_chunks(store)
     found |= search.values | drop_names(store, (search.guesses | guess_in_histories(store)) - search.values)
+    found |= collect_written_secrets(store, is_distinctive)
     chunks = {*search.chunks}
     for row in store.rows(SHORT_TEXTS, int(Marker.SECRET), MAX_PASTE_LINES):
         if wrapped := {*find_wrapped_secrets(store, row.source)}:

@@ -135,12 +135,15 @@ def _list_parts(value: str, *, is_certain: bool) -> list[str]:
     if COVERED in value:
         return []
     words = value.split()
-    return [value, *(word for word in words[:1] if not patterns.is_unlike_password(word))]
+    unbracketed = [value.rstrip(")]")] if value.endswith((")", "]")) else []  # the bracket may be that of the message
+    return [value, *unbracketed, *(word for word in words[:1] if not patterns.is_unlike_password(word))]
 
 
 def _peel(text: str) -> Iterator[tuple[str, tuple[encodings.DecodedText, ...]]]:
     """Yield the text and each decoded form of it, with the layers that lead back to the text, the innermost first."""
     text = encodings.blank_argument_names(text.replace(HIDDEN, COVERED))
+    if ") CMD (" in text:  # cron's closing bracket is not part of the last argument
+        text = text.removesuffix(")")
     layers: tuple[encodings.DecodedText, ...] = ()
     yield text, layers
     is_url = False

@@ -46,6 +46,8 @@ NO_QUOTES = "(?P<quote>)(?P<quoted>)"
 REST_OF_LINE = NO_QUOTES + r"(?P<bare>\S.*)"
 KEY_BEGINS = r"(?:-----BEGIN [A-Z0-9 ]{0,30}(?:PRIVATE|SECRET) KEY(?: BLOCK)?-----|Private-Lines: \d+\b)"
 KEY_ENDS = r"-----END|Private-MAC:"
+CHANGED_VALUE = "@value="
+"""What follows the id of a parameter in a logged change of the CIB."""
 OPERATION = r"\S+_(?:monitor|start|stop|promote|demote|notify|reload|migrate_to|migrate_from|last|last_failure)_\d+"
 
 MEANS_NOTHING = frozenset(
@@ -241,7 +243,7 @@ def _is_file_of_secret(head: str, value: str) -> bool:
 def _read_last_name(found: re.Match[str]) -> tuple[str, str]:
     """Return the name directly before the value of a match, and what separates the two."""
     before = found.string[max(found.end("head") - REACH_BEFORE, 0) : found.end("head")]
-    rest = before.removesuffix(" value=").rstrip(" \t=:\"'")
+    rest = before.removesuffix(" value=").removesuffix(CHANGED_VALUE).rstrip(" \t=:\"']")
     return rest[len(rest.rstrip(NAME_CHARACTERS)) :], before[len(rest) :]
 
 
@@ -296,6 +298,9 @@ KEY = (
     r"|cache|lookup|host|gpg|sense|object|row|lock|idempotency)[_.-]?key)[a-z][a-z0-9]{0,30}(?:[_.-]key|(?-i:Key))"
 )
 """The end of a name for any kind of key, but for the kinds that identify something."""
+MESSAGE_BEGINS = r"(?:^|(?<=: ))"
+"""At the beginning of a line, or behind the header that a log has put before it."""
+IPV6_ADDRESS = r"[\da-f]{4}(?::[\da-f]{0,4}){5,7}(?![\w:])"
 PARTICIPLE = r"(?-i:[a-z]+(?:ed|ing|ly|en)) [a-z]"
 TIMEOUT = (
     r"token[=:](?: |#040)*(?:\d{1,6}|(?:\.|\[0-9\])\\?[*+])\$?"
@@ -332,13 +337,19 @@ WAYS = (
     )._replace(is_certain=False),
     make_secret_pattern("<name>", r"\bpassword\s*/\*.{0,200}?\*/\s*", QUOTED + "(?P<bare>)"),
     make_secret_pattern("<name>", rf"{NAMES}{REST}{CLOSED}(?:=>?|:=){UNLESS_EMPTY}", exempt=_nothing),
-    make_secret_pattern("<name>", rf"{NAMES}{REST}{CLOSED}(?:::?+|\uff1a)[ \t]*(?!{SENTENCE})", exempt=is_prose_word),
+    make_secret_pattern(
+        "<name>",
+        rf"{NAMES}{REST}{CLOSED}(?:::?+|\uff1a)(?>[ \t]*(?:{CHANGED_VALUE})?)(?!{SENTENCE})",
+        exempt=is_prose_word,
+    ),
     make_secret_pattern(
         "_key", rf"(?=(?-i:[A-Z0-9]+_KEY)){KEY}{CLOSED}[=:]{UNLESS_EMPTY}(?!{SENTENCE})", exempt=_is_no_key
     ),
     make_secret_pattern("key", rf"{KEY}{CLOSED}(?:=>?|:){UNLESS_EMPTY}", exempt=_is_not_random),
     make_secret_pattern(
-        "<word>", rf"(?!{TIMEOUT}){WORDS}{CLOSED}[=:]{UNLESS_EMPTY}(?!\S+{GOES_ON}|{SENTENCE})", exempt=_word
+        "<word>",
+        rf"(?!{TIMEOUT}){WORDS}{CLOSED}[=:]{UNLESS_EMPTY}(?:{CHANGED_VALUE})?+(?!\S+{GOES_ON}|{SENTENCE})",
+        exempt=_word,
     ),
     make_secret_pattern("token_", rf"(?<![a-z0-9])token_\w{{1,40}}{CLOSED}={UNLESS_EMPTY}", exempt=_is_not_random),
     make_secret_pattern(
@@ -377,6 +388,12 @@ WAYS = (
     make_secret_pattern(
         "-p", rf"""\s["']?{USER}\s*\S+\s(?:[^|\n]{{0,300}}\s)?["']?-p{FOLLOWS}(?!-)""", exempt=is_harmless_argument
     )._replace(hints=(" -p", '"-p', "'-p")),
+    # The user may also follow the password.
+    make_secret_pattern(
+        "-p",
+        r"\s-p +(?!-)(?=[^|;&\n]{1,300} (?:-[uU]|--user(?:name)?|--login)[ =][^\s-])",
+        exempt=is_harmless_argument,
+    )._replace(hints=(" -p",), is_certain=False),
     # A quote before the user encloses the password too.
     make_secret_pattern(
         "-u",
@@ -407,11 +424,15 @@ WAYS = (
     make_secret_pattern(
         "thin:", r"\bthin:\w+/", NO_QUOTES + r"(?P<bare>\S{1,200})(?=@(?://)?[\w.-]+:\d{4,5}[:/][\w.-]+(?![^\s\"']))"
     ),
-    make_secret_pattern(
-        "sqlplus rman dp dgmgrl brconnect thin:",
-        r"\b(?:sqlplus|rman(?:\s+target)?|expdp|impdp|dgmgrl|brconnect|thin:)\s*(?:-\w+\s+)*\w+/",
-        VALUE + r"(?=@|\s|$)",
-    )._replace(hints=("sqlplus", "rman", "expdp", "impdp", "dgmgrl", "brconnect", "thin:")),
+    # The password is first taken without its database, because other lines may repeat it alone.
+    *(
+        make_secret_pattern(
+            "sqlplus rman dp dgmgrl brconnect thin:",
+            r"\b(?:sqlplus|rman(?:\s+target)?|expdp|impdp|dgmgrl|brconnect|thin:)\s*(?:-\w+\s+)*\w+/",
+            value,
+        )._replace(hints=("sqlplus", "rman", "expdp", "impdp", "dgmgrl", "brconnect", "thin:"))
+        for value in (NO_QUOTES + r"""(?P<bare>[^\s@"'\\]+)(?=@[\w.-]+(?!\S))""", VALUE + r"(?=@|\s|$)")
+    ),
     make_secret_pattern("connect", r"\bconnect\s+\w+/", VALUE + r"(?=@|\s|$)", is_unlike_password)._replace(
         hints=("connect ",)
     ),
@@ -503,10 +524,12 @@ WAYS = (
     make_secret_pattern("ommysql ompgsql", r":om(?:my|pg)sql:(?:[^\s,]+,){3}"),
     make_secret_pattern("$user", r"^\$user\d+\$=", exempt=is_harmless_value),
     make_secret_pattern("sst_auth", r"""sst_auth["']?\s*:\s*["']?[\w.@-]+:"""),
-    # A line of Postfix's sasl_passwd.  Its host has the name or the port of a mail server.
+    # A line of Postfix's sasl_passwd.  Its host has the name or the port of a mail server.  Behind the header of a
+    # log line, where other messages look similar, it needs brackets and a port.
     make_secret_pattern(
         ":587 :465 ]:25 smtp mail. relay.",
-        r"^(?=\S*(?:\]:|:587\s|:465\s|smtp|mail\.|relay\.))\[?[\w-]+(?:\.[\w-]+)+\]?(?::\w+)?\s+[^\s:]+:",
+        r"(?:^(?=\S*(?:\]:|:587\s|:465\s|smtp|mail\.|relay\.))\[?[\w-]+(?:\.[\w-]+)+\]?(?::\w+)?"
+        rf"|{MESSAGE_BEGINS}\[[\w.-]+\]:(?:25|465|587)|^[\w-]+:(?:465|587))\s+[^\s:]+:",
         NO_QUOTES + r"(?P<bare>(?!//)\S+)$",
     ),
     make_secret_pattern(
@@ -522,7 +545,11 @@ WAYS = (
     ),
     make_secret_pattern("hacluster:", r"^\s*hacluster:", NO_QUOTES + r"(?P<bare>(?!haclient\b)[^\s:]+)$"),
     # ~/.pgpass and /etc/shadow.
-    make_secret_pattern(":*: :5432:", r"^[\w.*-]+:(?:\d{4,5}|\*):[\w*-]+:[\w*.-]+:", NO_QUOTES + r"(?P<bare>\S+)$"),
+    make_secret_pattern(
+        ":*: :5432: :5433: :6432:",
+        rf"{MESSAGE_BEGINS}(?!{IPV6_ADDRESS})[\w.*-]+:(?:\d{{4,5}}|\*):[\w*-]+:[\w*.-]+:",
+        NO_QUOTES + r"(?P<bare>\S+)$",
+    ),
     make_secret_pattern(":::", r"^[\w.-]+:", NO_QUOTES + r"(?P<bare>[^\s:*!]{8,})(?=:\d{4,5}:\d*:\d*:\d*:)"),
     make_secret_pattern(
         "private secret",
@@ -549,7 +576,8 @@ WAYS = (
     make_secret_pattern(
         "$ {s {m",
         "",
-        NO_QUOTES + r"(?P<bare>(?-i:\$(?:1|2[aby]|5|6|y|apr1)\$[\w./$=]{20,}|\{S{0,2}(?:SHA|MD5)\d*\}[\w+/=]{16,}))",
+        NO_QUOTES + r"(?P<bare>(?-i:\$(?:1|2[abxy]|5|6|7|g?y|apr1)\$[\w./$=]{20,}|\{S{0,2}(?:SHA|MD5)\d*\}[\w+/=]{16,}"
+        r"|\$(?:argon2(?:id?|d)|scrypt|pbkdf2(?:-sha\d+)?)\$[\w.,+/$=]{20,}))",
     ),
 )
 

@@ -14,6 +14,8 @@ USER = rf"(?:[\w.@-]+{NEXT}(?!setname\b))?"
 ECHO = "with args beginning with: "
 RULE = r"(?:on|off|reset\w*|all\w+|[~&%+-]\S+)"
 """A rule of a user that has no password."""
+IN_RULES = frozenset(("~*", "allkeys", "+@", "+psync", " on >", " off >"))
+"""One of these tells the rules of a user from a command whose output is redirected."""
 
 REDIS_LINES = (
     (None, make_secret_pattern("cli_auth", r"cli_auth=")),
@@ -30,7 +32,7 @@ REDIS_LINES = (
     ),
     (
         rf"\buser\s+\S+\s+(?:{RULE}\s+){{0,30}}>[^\n]{{0,2000}}",
-        make_secret_pattern("~* allkeys +@ +psync", r"\s>(?![\s>])"),
+        make_secret_pattern("", r"\s>(?![\s>])")._replace(needs=IN_RULES),
     ),
 )
 """Lines, and where the secret stands in them."""

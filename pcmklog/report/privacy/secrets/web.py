@@ -9,6 +9,7 @@ from pcmklog.report.privacy.secrets.patterns import (
     OPERATION,
     VALUE,
     is_harmless_value,
+    is_prose_word,
     is_unlike_password,
     make_secret_pattern,
 )
@@ -80,6 +81,12 @@ WEB = (
         NO_QUOTES + r"""(?P<bare>(?:\w+=(?:\\*"[^"]*"|[^\s,"'\\]+)(?:, ?)?)+)""",
     )._replace(is_certain=False),
     make_secret_pattern("authorization", rf"{AUTHORIZATION}[a-z][\w-]{{1,30}} +(?=[\w+/=.~-]{{20}})", VALUE),
+    # Any scheme may precede a shorter credential, if that ends the header.
+    make_secret_pattern(
+        "authorization",
+        rf"""{AUTHORIZATION}(?-i:[A-Z])[\w-]{{1,30}} +(?=[\w+/=.~-]{{4,}}(?:\\*["']|\s*$))""",
+        exempt=is_prose_word,
+    ),
     make_secret_pattern(
         "authorization cookie x-",
         r"\b(?:(?:proxy-)?authorization|(?:set-)?cookie|x-[\w-]{0,40}(?:token|key|auth|secret|signature)[\w-]{0,20})"
