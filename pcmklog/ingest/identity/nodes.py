@@ -326,7 +326,8 @@ def _group_names(rows: Iterable[Row]) -> list[list[str]]:
 def _list_seen_together(store: Store, sources: list[Row], hosts: list[str]) -> list[list[str]]:
     """Return lists of different nodes: those that hosts report for, the members in a log, and hosts with a folder."""
     reported = renamed_hosts.list_own_names(store)
-    if not find_namesakes([hosts]):
+    folders = {name for source in sources if source.role == "log" for name in PurePosixPath(source.path).parts[:-1]}
+    if not find_namesakes([hosts, folders]):
         return [reported]
     with_folder = [host for host in hosts if any(_is_below(source, {host}) for source in sources)]
     return [reported, *_group_names(store.rows(SEEN_MEMBERS)), with_folder]

@@ -201,6 +201,12 @@ def test_nodes_that_differ_only_in_their_domain_stay_apart(tmp_path, folder, hos
     assert [row.node for row in store.rows("select node from source order by path")] == sorted(NAMESAKES * 3)
 
 
+def test_folders_and_membership_keep_such_nodes_apart_without_a_configuration(tmp_path):
+    members = [(1, f"db pacemaker-based[80]:  notice: Node {name} state is now member") for name in NAMESAKES]
+    files = {f"{name}/messages": text([(n, f"db {BANNER}"), *members]) for n, name in enumerate(NAMESAKES)}
+    assert sorted(nodes(loaded(tmp_path, files))) == [*NAMESAKES]
+
+
 def test_two_files_that_spell_a_node_with_other_domains_list_one_node(tmp_path):
     files = {
         "db1/corosync.log": text(corosync(0, COROSYNC_START, "db1.example.com")),
