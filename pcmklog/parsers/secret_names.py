@@ -68,7 +68,7 @@ SECRET_PART = compile_lazily(
 """Searched in a name that is written in lower case, without accents, and with an underscore between its words."""
 SECRET_WORD = compile_lazily(
     r"\w*(?:(?<!by)(?<!com)pass|pw|(?<!old)pwd|psw|pswd?|pwrd|pword|psk|token|cookie|creds?|phrase)"
-    r"|pin|pincode|puk|otp|totp|bearer|jwt|tok|tkn|mdp|parola|parole?|clave|sifre|geslo|mima|sandi|kodeord|regcode|kennw|pwort"
+    r"|cak|pin|pincode|puk|otp|totp|bearer|jwt|tok|tkn|mdp|parola|parole?|clave|sifre|geslo|mima|sandi|kodeord|regcode|kennw|pwort"
 )
 SUSPECT_WORD = compile_lazily(
     r"\w*(?<!mon)(?<!hot)keys?|\w*auth|authentication|authorization|sig|signature|salt|pepper|seed|hash|hmac|nonce"

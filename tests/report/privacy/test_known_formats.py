@@ -31,6 +31,8 @@ ZONE=dmz
 DEVICE=uplink
 KEY=<chestnut>""",
     "etc/NetworkManager/system-connections/a.nmconnection": "interface-name=uplink\nmode=802.3ad\npsk=<filbert>",
+    "etc/NetworkManager/system-connections/b.nmconnection": "mka-cak=<hickory>",
+    "etc/cron.d/backup": "0 2 * jan-nov mon-fri postgres /opt/backup",
     "etc/network/interfaces": "iface uplink inet static\nbond-mode balance-rr\nwpa-psk <acorn>",
     "etc/systemd/system/shop.service.d/site.conf": """User=shopper
 After=drbd@shop.target sockets.socket
