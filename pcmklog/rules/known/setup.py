@@ -38,7 +38,7 @@ class BundleSetup:
     def observe(self, condition: Condition) -> Observed | None:
         """Return whether an agent is used or a setting has a value; None if the bundle does not tell."""
         file, _, path = (f"{CIB}:primitive[*].type" if condition.agent else condition.setting).partition(":")
-        values = (condition.agent.lower(),) if condition.agent else condition.values
+        values = (condition.agent.rpartition(":")[2].lower(),) if condition.agent else condition.values
         rows = self.store.settings(file, path.replace("*", "%"))
         if row := next((row for row in rows if ANY_VALUE in values or row.value.lower() in values), None):
             return Observed(holds=True, proof=Line(row.source, row.line))

@@ -1,4 +1,4 @@
-"""The lines around a symptom confirm a known problem in a long log too, where the symptom is not an event."""
+"""The conditions of a user's known problem on a whole bundle: the lines around its symptom, and the agents in use."""
 
 import pytest
 
@@ -6,8 +6,10 @@ from pcmklog.model import Line
 from pcmklog.pipeline import examine
 from pcmklog.rule import rules
 from pcmklog.rules.known.lines import match_lines
-from tests.support.diagnosis import line, start
-from tests.support.logs import bundle
+from pcmklog.rules.known.setup import BundleSetup
+from pcmklog.rules.known.table import Condition
+from tests.support.diagnosis import CIB, line, start
+from tests.support.logs import bundle, loaded
 
 pytestmark = pytest.mark.slow
 PROBLEM = """
@@ -44,3 +46,9 @@ def test_only_a_line_shortly_before_the_symptom_confirms_it(tmp_path, seconds_be
         assert bool(match.confirmation) == is_confirmed
     finally:
         rules()
+
+
+@pytest.mark.parametrize(("agent", "is_used"), [("widgetd", True), ("systemd:widgetd", True), ("systemd:nginx", False)])
+def test_an_agent_may_be_named_with_its_class(tmp_path, agent, is_used):
+    setup = BundleSetup(loaded(tmp_path, {"cib.xml": CIB}))
+    assert setup.observe(Condition(agent=agent)).holds is is_used
