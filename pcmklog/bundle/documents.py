@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 
+from pcmklog.bundle.text import is_text
+
 TEXT = "send the log file itself, or paste the lines into a text file"
 MAGIC = (
     ((b"%PDF-",), "a PDF document", TEXT),
@@ -18,9 +20,17 @@ MAGIC = (
         "send the log file itself, or copy the text from the terminal",
     ),
 )
-ENCRYPTED = re.compile(r"(?:\.(?:tar|t?[gxb]z2?|zst|zip|7z|log)|messages|syslog)\.(?:aes|age|enc|gpg|pgp)$")
+ENCRYPTED = re.compile(
+    r"(?:\.(?:tar|t?[gxb]z2?|zst|zip|7z|log)|messages|syslog)(?:[.-]\d+)?\.(?:aes|age|asc|enc|gpg|pgp)$"
+)
 """The name of an archive or log that was encrypted as a whole.  Its content looks the same as that of any key."""
 IS_ENCRYPTED = "is encrypted: decrypt it, and analyse the result."
+ARMOURED = (b"-----BEGIN PGP MESSAGE-----", b"-----BEGIN AGE ENCRYPTED FILE-----", b"age-encryption.org/")
+
+
+def is_encrypted(path: str, head: bytes) -> bool:
+    """Return whether a file is an encrypted archive or log, and not its signature or a decrypted copy."""
+    return ENCRYPTED.search(path) is not None and (head.startswith(ARMOURED) or not is_text(head))
 
 
 def explain_unreadable_document(head: bytes) -> str:

@@ -32,7 +32,7 @@ from pcmklog.bundle.containers.sections import has_sections, split_sections
 from pcmklog.bundle.containers.tars import is_tar, read_tar
 from pcmklog.bundle.containers.zips import is_zip, read_zip
 from pcmklog.bundle.copies import copy_aside
-from pcmklog.bundle.documents import ENCRYPTED, IS_ENCRYPTED, explain_unreadable_document
+from pcmklog.bundle.documents import IS_ENCRYPTED, explain_unreadable_document, is_encrypted
 from pcmklog.bundle.encodings import convert_to_utf8
 from pcmklog.bundle.entries import Entry, convert_link_to_file, is_timezone_link
 from pcmklog.bundle.files import JOURNAL, may_link_evidence
@@ -183,7 +183,7 @@ class BundleReader:
             self._without(place, said)
             if not place.given:
                 yield from self._plain(stream, place, size, mtime)
-        elif not packed and ENCRYPTED.search(place.path) and not is_text(head):
+        elif not packed and is_encrypted(place.path, head):
             self._without(place, IS_ENCRYPTED, UNREAD_FILE)
         elif office.is_office_document(head) and layer < self._limits.layers:
             yield from self._office(stream, place, mtime, layer + 1)

@@ -229,13 +229,19 @@ def test_an_encrypted_archive_says_so(written):
     assert "It is encrypted" in notes(bundle)
 
 
-@pytest.mark.parametrize("name", ["node3.tar.gz.enc", "secured-sosreport-node3.tar.xz.gpg", "messages.age"])
+@pytest.mark.parametrize("name", ["node3.tar.gz.enc", "secured-sosreport-node3.tar.xz.gpg", "messages-20261220.age"])
 def test_a_file_that_was_encrypted_after_packing_is_reported_as_unread(written, tmp_path, name):
     path = written(f"case/{name}", b"Salted__" + bytes(range(256)))
     assert "is encrypted" in refusal(path)
     written("case/b.log", LOG), written("case/etc/apt/trusted.gpg", bytes(range(256)))
     bundle, _ = read(tmp_path / "case")
     assert [note.path for note in bundle.notes if note.code == "file-unread"] == [name]
+
+
+@pytest.mark.parametrize(("kind", "is_unread"), [(b"MESSAGE", True), (b"SIGNATURE", False)])
+def test_an_armoured_archive_is_unread_but_its_signature_is_not(written, kind, is_unread):
+    bundle, _ = read(written("a.tar.xz.asc", b"-----BEGIN PGP %s-----\n\njA0ECQMK\n" % kind), written("b.log", LOG))
+    assert ("It is encrypted" in notes(bundle)) == is_unread
 
 
 def test_what_macs_and_windows_add_is_left_out(written):

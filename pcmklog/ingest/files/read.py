@@ -61,6 +61,8 @@ COROSYNC_KEY = "corosync/authkey"
 UNDECODED = (
     "It has NUL bytes in its text, as UTF-32 and UTF-16 without a byte order mark do. Convert it to UTF-8 with iconv."
 )
+COLLECTED_EXTRACTS = ("analysis.txt", "events.txt")
+NAMED_LIKE_EXTRACT = "has the name of a summary that crm_report writes, so it is analysed only if you name it."
 GC_THRESHOLD = 100_000  # allocations between two collections; a block of lines may make 50,000
 NO_LOG = (
     "There is no cluster log in it: no message of Corosync, Pacemaker, CMAN, Heartbeat, DRBD, sbd or Proxmox VE, "
@@ -441,12 +443,20 @@ class _Reader:
                 self.rows["role"][number - 1], self.rows["format"][number - 1] = "config", f"listing of {shell}"
         self.store.flush()
         self.store.insert("source", self.rows)
+        self.notes += (Note("", path, f"It {NAMED_LIKE_EXTRACT}") for path in self._list_doubtful_extracts(bundle))
         bundle.has_system_error |= any(note.code == READ_ERROR for note in self.notes)
         self.store.add_notes([*bundle.notes, *self.notes, *self.cibs.notes])
         rows = zip(self.rows.get("role", ()), self.rows.get("format", ()), strict=True)
         if not any(role in ("log", "config") or form in (STATUS_FORMAT, "scheduler input") for role, form in rows):
             raise NoClusterLogError(self.reason or self._explain_missing_log(bundle))
         set_foreign_files_aside(self.store, self.named_paths)
+
+    def _list_doubtful_extracts(self, bundle: Bundle) -> list[str]:
+        """Return the files that were skipped as a collector's extracts, although no collector made the bundle."""
+        if bundle.kind != "logs":
+            return []
+        files = zip(self.rows.get("path", ()), self.rows.get("role", ()), strict=True)
+        return [str(path) for path, role in files if role == "extract" and str(path).endswith(COLLECTED_EXTRACTS)]
 
     def _explain_missing_log(self, bundle: Bundle) -> str:
         """Return the message for a bundle without a cluster log, with the limit or damage that may be the reason."""
@@ -457,6 +467,7 @@ class _Reader:
             return f"There is no cluster log in it, as far as {limit.path} was read. {limit.text}"
         reasons = [note.text for note in bundle.notes if isinstance(note, LimitNote) or note.text.startswith(LEFT_OUT)]
         reasons += filter(None, [summarize_unread_logs(note for note in bundle.notes if note.code == READ_ERROR)])
+        reasons += (f"{path} {NAMED_LIKE_EXTRACT}" for path in self._list_doubtful_extracts(bundle))
         if SOFTWARE_NOTE in (notes := self.rows.get("note", [])):
             example = self.rows["path"][notes.index(SOFTWARE_NOTE)]
             reasons.append(f"Source code, test data and documentation, such as {example}, count only if you name them.")

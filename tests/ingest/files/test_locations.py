@@ -172,6 +172,8 @@ def test_a_log_may_have_the_name_of_a_collectors_extract(tmp_path, name):
     bundle(tmp_path, {name: log, "notes.txt": "Call the customer.\n"})
     for given in ([tmp_path / name], [tmp_path / "notes.txt", tmp_path / name]):
         assert "RSC802" in [finding["code"] for finding in analyze(given)["findings"]]
+    with pytest.raises(PcmklogError, match=f"{name} has the name of a summary .* only if you name it"):
+        analyze([tmp_path])
 
 
 def test_the_link_statistics_of_corosync_are_status_output_and_not_configuration(tmp_path):
