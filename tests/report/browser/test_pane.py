@@ -127,6 +127,12 @@ def test_a_mark_of_the_timeline_opens_its_line(reader):
     assert "Result of start operation for api on app2" in reader.read(PICKED)[0]
 
 
+def test_a_click_in_the_timeline_lets_its_keys_work(reader):
+    reader.open(render_sample(LATE_DATABASE), query="#timeline")
+    reader.drag("#plot .nsewdrag", 0.3, 0.6)
+    assert reader.evaluate("document.activeElement.id") == "plot"
+
+
 def test_an_open_cause_leads_to_the_four_lists_which_a_narrow_window_has_below(reader):
     reader.open(render_sample(FENCED))
     reader.click(".opening [data-tab=leads]")

@@ -236,6 +236,8 @@ class Timeline {
     plot.on("plotly_relayout", (change) => {
       if ("xaxis.range[0]" in change) this.show([change["xaxis.range[0]"], change["xaxis.range[1]"]].map(parseRangeEnd));
     });
+    // Plotly cancels the event with which the browser would move the focus.
+    plot.addEventListener("pointerdown", () => plot.focus({ preventScroll: true }), true);
     plot.addEventListener("keydown", (event) => this.followKey(event));
     plot.addEventListener("wheel", (event) => this.followWheel(event), { passive: false });
     matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => this.drawSoon());
