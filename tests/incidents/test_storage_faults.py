@@ -238,6 +238,14 @@ def test_an_order_after_a_unit_that_only_requests_the_login_is_not_enough(tmp_pa
     assert [trap.values["shared disk"] for trap in remarks] == disks
 
 
+def test_an_order_through_a_unit_that_waits_for_the_disk_is_enough(tmp_path):
+    files = {
+        "node1/etc/systemd/system/pacemaker.service.d/a.conf": "[Unit]\nAfter=wait-for-fs.service\n",
+        "node1/etc/systemd/system/wait-for-fs.service": "[Unit]\nAfter=iscsi.service\n",
+    }
+    assert not list_remarks(load_node(tmp_path, request_login(6), files), "storage-order")
+
+
 def write_section(command, output):
     return f"#==[ Command ]======================================#\n# {command}\n{output}\n"
 

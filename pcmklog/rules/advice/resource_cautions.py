@@ -107,7 +107,7 @@ def describe_reach(reach: Reach, state: FinalState, warned: Collection[str] = ()
     if volatile := [own for own in mounts if own.parameters.text("fstype") in VOLATILE_TYPES]:
         cautions.append(_describe_mounts("volatile", volatile))
     if unforced := [own for own in mounts if _keeps_users(own)]:
-        cautions.append(_describe_mounts("busy-fences" if _fences_after_stop(unforced, state) else "busy", unforced))
+        cautions.append(_describe_mounts("busy-fences" if fences_after_stop(unforced, state) else "busy", unforced))
     started = (cib.resources[name] for name in reach.starts if name in cib.resources and name not in warned)
     if state.can_fence and (fencing := [own.id for own in started if _fences_after_start(cib, own)]):
         cautions.append(_fill("on-fail", names=_list_names(fencing)))
@@ -188,7 +188,8 @@ def _keeps_users(mount: Resource) -> bool:
     return mount.parameters.text("force_unmount").lower() in ("false", "no", "off", "0")
 
 
-def _fences_after_stop(resources: Iterable[Resource], state: FinalState) -> bool:
+def fences_after_stop(resources: Iterable[Resource], state: FinalState) -> bool:
+    """Return whether a failed stop of one of the resources leads to fencing."""
     policies = (next((op.on_fail for op in own.operations if op.name == "stop"), "") for own in resources)
     return state.can_fence and any(policy in ("", "fence") for policy in policies)
 
@@ -210,7 +211,7 @@ def _describe_held_fencing(goal: Goal, state: FinalState) -> Iterator[str]:
     for name in cib.units(goal.get("resource")) or cib.resources:
         known = state.placement.resources.get(name)
         nodes = {failure.node for failure in known.failures if failure.entry.action == "stop"} if known else set()
-        if nodes and _fences_after_stop([cib.resources[name]], state):
+        if nodes and fences_after_stop([cib.resources[name]], state):
             yield _fill("held-fencing", names=name, node=_list_names(nodes))
 
 

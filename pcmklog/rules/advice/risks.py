@@ -18,7 +18,13 @@ from pcmklog.rules.advice.edits import Assessment, Lookup
 from pcmklog.rules.advice.final_state import FinalState, read_cib_state, read_final_state
 from pcmklog.rules.advice.guard import load_risks
 from pcmklog.rules.advice.preparations import describe_obstacles, describe_start_obstacles
-from pcmklog.rules.advice.resource_cautions import Reach, describe_reach, describe_runbook, find_placement_reach
+from pcmklog.rules.advice.resource_cautions import (
+    Reach,
+    describe_reach,
+    describe_runbook,
+    fences_after_stop,
+    find_placement_reach,
+)
 from pcmklog.rules.advice.runbook import NODE_RUNS
 from pcmklog.rules.checks.fenceable import find_two_node_obstacle, has_positional_keys
 from pcmklog.rules.checks.quorum import keeps_quorum
@@ -328,8 +334,10 @@ def _assess_restart(cluster: Cluster, lookup: Lookup) -> Assessment:
     if not cluster.can_fence:
         return NO_DANGER
     running = [name for name in cluster.list_affected(lookup("resource")) if cluster.list_hosts(name)]
-    if stuck := next((name for name in running if name in cluster.failed_stops), None):
-        return _warn("restart", "failed-stop", resource=stuck, node=cluster.failed_stops[stuck])
+    configured = cluster.placement.cib.resources if cluster.placement else {}
+    for name in (name for name in running if name in cluster.failed_stops):
+        if name not in configured or fences_after_stop([configured[name]], cluster.state):
+            return _warn("restart", "failed-stop", resource=name, node=cluster.failed_stops[name])
     return _assess_operations(cluster, lookup) if running else NO_DANGER
 
 

@@ -93,7 +93,9 @@ def _list_unordered_logins(setup: Setup, node: str) -> Iterator[Trap]:
             values = {"unit": unit, "resource": stack.resource, "shared disk": disk}
             trap = Trap(text, (login.event,), (stack.resource,), values, cause="unawaited", is_remark=True)
             yield avoid_cycle(store, trap, node, unit)
-        elif job and stack and not is_ordered(store, node, unit := job.step.unit):
+        elif (
+            job and stack and not (is_ordered(store, node, unit := job.step.unit) or is_disk_awaited(store, node, unit))
+        ):
             text = (
                 f"{stack.resource} stands on iSCSI, to which {unit} logs in on {node}; "
                 "the bundle shows no drop-in that orders Pacemaker after that."

@@ -32,6 +32,7 @@ DISKLESS = {"have-watchdog": "true", "stonith-watchdog-timeout": "10"}
 HEALTHY = online("a", history("fs")) + online("b") + online("c")
 FAILED_STOP = online("a", history("fs", "stop", 1)) + online("b") + online("c")
 LOST = '<node_state id="c" uname="c" in_ccm="false" crmd="offline" join="down" expected="member"/>'
+BLOCKING_FS = primitive("fs", ops='<op id="fs-stop" name="stop" interval="0" on-fail="block"/>')
 STOP_LOG = """\
 Mar  1 10:00:00 a pacemaker-controld[9]: notice: Result of start operation for fs on a: ok
 Mar  1 10:01:00 a pacemaker-controld[9]: notice: Result of stop operation for fs on a: error
@@ -85,6 +86,7 @@ CASES = {
     "packages with sbd": ("cluster-packages", make_files(FS, DISKLESS), {"node": "a"}, ["reset"]),
     "packages without sbd": ("cluster-packages", make_files(IPMI), {"node": "a"}, []),
     "stop has failed": ("restart", {"messages": STOP_LOG}, {"resource": "fs"}, ["failed-stop"]),
+    "stop blocks": ("restart", make_files(IPMI + BLOCKING_FS) | {"messages": STOP_LOG}, {"resource": "fs"}, []),
     "stop has not failed": ("restart", make_files(IPMI + FS), {"resource": "fs"}, []),
     "on-fail=fence": ("run-operations", make_files(IPMI + FENCING_MONITOR), {"resource": "db"}, ["on-fail"]),
 }
