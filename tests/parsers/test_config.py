@@ -279,3 +279,8 @@ def test_configuration_below_a_long_log_is_found_on_its_line():
     text = b"Nov  2 10:15:01 alpha cib[1]: info: <cib is no element\n" * 9 + b"totem {\n    version: 2\n}\n"
     assert config.cut_config_excerpt(text, 20) == b"\n" * 9 + b"totem {\n    version:"
     assert config.cut_config_excerpt(b"no configuration\n", 20) == b""
+
+
+def test_the_lines_above_a_pasted_configuration_do_not_count_towards_its_limit():
+    (setting,) = corosync_conf.settings(b"\n" * 30_000 + b"totem {\n version: 2\n}\n").settings
+    assert setting.line == 30_002

@@ -122,6 +122,7 @@ class _Parser:
         self.open_sections: list[tuple[str, int]] = []  # path and line number
         self.section_counts: Counter[str] = Counter()
         self.stopped = False
+        self.first_line = 0  # a pasted file can begin far down in a log
 
     def parse_line(self, number: int, line: str) -> None:
         """Skip a comment or a blank line, enforce the limits, and apply a statement."""
@@ -129,7 +130,8 @@ class _Parser:
         unindented = text.lstrip(" \t")
         if not unindented or unindented.startswith("#"):
             return
-        if number > MAX_LINES:
+        self.first_line = self.first_line or number
+        if number - self.first_line >= MAX_LINES:
             self.add_fatal_error(number, 1, f"expected at most {MAX_LINES} lines; the rest was not read")
         elif len(text) > MAX_LINE_LENGTH:
             message = f"expected at most {MAX_LINE_LENGTH} characters in a line (Corosync: Line too long)"
