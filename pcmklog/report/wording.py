@@ -51,12 +51,15 @@ def get_zone_name() -> str:
 
 def format_other_zones(report: Mapping[str, Any]) -> str:
     """List the nodes' time zones, such as `UTC+08:00`, that differ from the display zone."""
-    begin = parse_display_time(next(iter((report.get("bundle") or {}).get("span") or ()), None))
-    east = begin.utcoffset() if begin else None
-    minutes = round((east or timedelta()).total_seconds() / MINUTE)
-    mine = f"UTC{'-' if minutes < 0 else '+'}{abs(minutes) // 60:02}:{abs(minutes) % 60:02}" if minutes else "UTC"
-    zones = {(node.get("clock") or {}).get("timezone") for node in report.get("nodes") or ()} - {None, mine}
+    ends = map(parse_display_time, (report.get("bundle") or {}).get("span") or (None,))
+    mine = {_name_offset(end.utcoffset() if end else None) for end in ends}  # two, if daylight saving time changed
+    zones = {(node.get("clock") or {}).get("timezone") for node in report.get("nodes") or ()} - {None, *mine}
     return ", ".join(sorted(map(str, zones)))
+
+
+def _name_offset(east: timedelta | None) -> str:
+    minutes = round((east or timedelta()).total_seconds() / MINUTE)
+    return f"UTC{'-' if minutes < 0 else '+'}{abs(minutes) // 60:02}:{abs(minutes) % 60:02}" if minutes else "UTC"
 
 
 def find_single_date(report: Mapping[str, Any]) -> str:

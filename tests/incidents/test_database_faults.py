@@ -4,7 +4,10 @@ from functools import partial
 
 import pytest
 
+from pcmklog.report import render
+from pcmklog.rule import rules
 from pcmklog.timeline import Wanted
+from tests.support.logs import bundle
 from tests.support.replicas import (
     DISCONNECTED,
     HEALTHY,
@@ -12,6 +15,7 @@ from tests.support.replicas import (
     PGSQL,
     QUIET,
     REDIS,
+    SITE_MADE,
     add,
     analyze_replicas,
     finish,
@@ -195,3 +199,16 @@ def test_later_errors_do_not_erase_a_series_of_failed_writes(report_of, later, e
     error = '10:08:{:02} node1 postgres[5]: ERROR:  could not extend file "base/5/16": No space left on device'
     report = report_of(add(HEALTHY, *map(error.format, (*range(0, 21, 2), *later)), LATER), PGSQL)
     assert [(down, up) for _, down, up in list_outages(report)] == expected
+
+
+def test_a_copy_that_a_users_sign_shows_in_sync_is_not_called_asynchronous(tmp_path):
+    service = (
+        'agents = ["ocf:site:ledger"]\n[replication]\n[[replication.sign]]\nshows = "sync"\nlines = ["in sync now"]\n'
+    )
+    site = bundle(tmp_path / "site", {"ledger.toml": service})
+    (logs := tmp_path / "logs").mkdir()
+    try:
+        report = analyze_replicas(logs, add(QUIET, "10:02:00 node2 ledger[5]: in sync now"), SITE_MADE, rules=[site])
+    finally:
+        rules()
+    assert "last reported in sync" in render(report, "postmortem")

@@ -293,7 +293,8 @@ def resolve_time_range(
     if since > until or since > known.last or until < known.first:
         first, last = time_parser.format_time(known.first, store.zone), time_parser.format_time(known.last, store.zone)
         logs = f"{first} to {last} {store.zone.name}"
-        raise PcmklogError(f"The logs have nothing in that time range: they cover {logs}. {hint}".rstrip())
+        subject = "The logs" if of_all_lines else "The cluster's messages"
+        raise PcmklogError(f"{subject} have nothing in that time range: they cover {logs}. {hint}".rstrip())
     if hint:
         logger.warning("%s", hint)
     return since, until

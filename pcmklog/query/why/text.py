@@ -115,7 +115,7 @@ class _Writer(AnswerWriter):
 
     def write_explanation(self, explanation: Json) -> list[Block]:
         summary, chain = explanation["summary"], explanation["chain"]
-        opening = self.mark(flatten_text(summary))
+        opening = self.read_markup(flatten_text(summary))
         if len(chain) == 1 and summary.startswith(full_stop(chain[0]["text"])):
             return self._write_reason(opening, chain[0])
         return [*make_paragraphs(opening), *self._write_chain(chain)]

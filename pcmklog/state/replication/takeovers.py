@@ -116,7 +116,9 @@ def _judge_successor(store: Store, outage: Outage, signs: Sequence[CopySign]) ->
     if missed := _find_missed_end(store, outage):
         return "behind", missed
     last = next((one for one in reversed(own) if one.shows in FOLLOWING), None)
-    return "async" if last else "unseen", last
+    if last is None:
+        return "unseen", None
+    return "doubted" if last.shows == "sync" else "async", last
 
 
 def _find_last_statement(signs: Sequence[CopySign]) -> CopySign | None:

@@ -16,7 +16,8 @@ from pcmklog.query import timeline as timelines
 from pcmklog.query.sql import format_result
 from pcmklog.query.timeline import rawlines
 from pcmklog.query.transitions import text as transitions_text
-from pcmklog.report import render
+from pcmklog.report import render, use_report_zone
+from pcmklog.report.wording import format_other_zones
 from pcmklog.timeline import Wanted
 from pcmklog.words import clock
 from tests.support.documents import fold
@@ -141,3 +142,12 @@ def test_analyses_in_two_threads_keep_their_zones(log):
     with ThreadPoolExecutor(2) as threads:
         tokyo, lima = threads.map(find_title, (TOKYO, LIMA))
     assert ("19:00:00" in tokyo, "05:00:00" in lima) == (True, True)
+
+
+def test_a_change_of_daylight_saving_time_does_not_make_the_nodes_zone_another_one(tmp_path):
+    stamps = ("2026-10-25T01:00:00+02:00", "2026-10-25T04:00:00+01:00", "2026-10-25T05:00:00+01:00")
+    banner = "node1 corosync[7]:   [MAIN  ] Corosync Cluster Engine 3.1.7 starting up"
+    files = {"node1/messages": "".join(f"{stamp} {banner}\n" for stamp in stamps)}
+    report = analyze([bundle(tmp_path, files)], display_tz="Europe/Berlin")
+    with use_report_zone(report):
+        assert format_other_zones(report) == ""

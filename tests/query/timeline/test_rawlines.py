@@ -7,6 +7,7 @@ import os
 import pytest
 
 from pcmklog.analyze import analyze, lines, load
+from pcmklog.model import PcmklogError
 from pcmklog.pipeline import examine
 from pcmklog.privacy.standins import StandIns
 from pcmklog.query.timeline import rawlines
@@ -216,3 +217,9 @@ def test_a_secret_in_windows_1252_is_hidden_wherever_it_appears(tmp_path):
 def test_the_beginning_of_the_logs_is_their_earliest_line():
     sample = [ROOT / "sample_logs/lab/service_start/unit_left_masked/webproxy-report.tar.gz"]
     assert next(lines(sample, Wanted(since="begin"))) == next(lines(sample, Wanted()))
+
+
+def test_a_range_without_cluster_messages_is_not_said_to_have_no_lines(tmp_path):
+    log = f"Nov  2 10:00:00 node1 corosync[7]:   {BANNER}\nNov  2 10:30:00 node1 shop[8]: still here\n"
+    with pytest.raises(PcmklogError, match=r"^The cluster's messages have nothing in that time range"):
+        analyze([bundle(tmp_path, {"messages": log})], window=Wanted(since="10:20"))

@@ -10,6 +10,7 @@ from pcmklog.model import PcmklogError
 from pcmklog.parsers.cib import document as cib_module
 from pcmklog.pipeline import examine
 from pcmklog.query.why.bundle import ask_bundle
+from pcmklog.query.why.present import CANNOT_TELL
 from pcmklog.query.why.text import render_json, render_text
 from tests.state.placement.cibs import DOWN, LOST, NOW, QUORATE, ban, cib, history, node, pairs, primitive, wrap
 from tests.support.paths import ROOT
@@ -151,3 +152,9 @@ def test_the_status_of_a_lone_cib_is_a_snapshot(tmp_path, name, status, codes):
 def test_a_fenced_node_without_logs_can_be_asked_about():
     answer = why([ROOT / "sample_logs/rules/FEN601/bad"], "node3")
     assert "peer is no longer part of the cluster" in " ".join(render_text(answer, 100).split())
+
+
+def test_a_command_in_an_explanation_keeps_its_backticks():
+    answer = why([ROOT / "sample_logs/rules/FEN601/bad"], "node3")
+    answer["explanations"] = [{"summary": CANNOT_TELL, "chain": [], "resources": ["crm_simulate"]}]
+    assert "`crm_simulate --show-scores --xml-file FILE`" in render_text(answer, 200)
