@@ -29,7 +29,10 @@ PLACES: Mapping[Scope, tuple[str, str]] = {
     "set": ("option of a resource set", "resource_set of a constraint"),
     "ticket": ("option of a ticket constraint", "rsc_ticket"),
     "device": ("parameter of a fence device", "instance_attributes of the device"),
-    "totem": ("totem option of Corosync", "corosync.conf, in the section totem or one of its interfaces"),
+    "totem": (
+        "totem option of Corosync",
+        "corosync.conf, in the section totem, or in its subsection interface if the option belongs to one link",
+    ),
     "quorum": ("quorum option of Corosync", "corosync.conf, in the section quorum or its device"),
     "sbd": ("setting of sbd", "/etc/sysconfig/sbd or /etc/default/sbd"),
 }

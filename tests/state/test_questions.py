@@ -95,3 +95,8 @@ def test_where_fencing_is_disabled_the_end_of_the_log_hides_none(tmp_path, logge
     told = answers(case)
     assert [told[name].verdict for name in ("Was fencing attempted?", "Did fencing succeed?")] == ["no", "no"]
     assert not told["Was fencing attempted?"].collect
+
+
+def test_the_last_event_of_a_node_is_not_called_its_last_line(tmp_path):
+    (case,), _ = list_node_cases(loaded(tmp_path, files(fenced())))
+    assert answers(case)["When did the node last log anything?"].text.startswith("Its last recognised message is from")

@@ -158,7 +158,7 @@ def _answer_last_line(store: Store, lost: _Loss) -> Answer:
     if later is not None:
         text = f"It kept running: it logged at {clock(last.ts)} ({reported}) and again at {clock(later.ts)}."
         return Answer(question, YES, text, (last.id, later.id))
-    return Answer(question, YES, f"At {clock(last.ts)} ({reported}).", (last.id,))
+    return Answer(question, YES, f"Its last recognised message is from {clock(last.ts)} ({reported}).", (last.id,))
 
 
 def _answer_noticed(store: Store, lost: _Loss) -> Answer:
