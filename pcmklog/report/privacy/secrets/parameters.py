@@ -4,6 +4,7 @@
 <recipient id="a" value="https://..."/>             the recipient of an alert
 nvpair[@id='a']:  @value=x                          a logged change, which has only the id
 pcs resource update mail smtp_pw=x                  a command or a listing
+crm configure alert a /bin/x to https://...         the recipient of an alert in a command, a listing or a message
 """
 
 from __future__ import annotations
@@ -28,7 +29,7 @@ BEFORE_PARAMETERS = (
 )  # fmt: skip
 """In the commands and listings that have parameters, in lower case."""
 SETTERS = ("crm_resource -", "crm_attribute -", "attrd_updater -", "resource param ", "node attribute ")
-MARKS = ("value=", ' description="', "<podman ", "<docker ", " aborted by ", *SETTERS, *BEFORE_PARAMETERS)
+MARKS = ("value=", ' description="', "<podman ", "<docker ", " aborted by ", "alert ", *SETTERS, *BEFORE_PARAMETERS)
 """A text in lower case that has a parameter contains one of these."""
 ELEMENT = compile_lazily(r"""<(nvpair|recipient|podman|docker)((?>(?:\s+[\w:-]+=(?:"[^"]*"?|'[^']*'?|[^\s<>]*))+))""")
 ATTRIBUTE = compile_lazily(r"""([\w:-]+)=(?:\\?"([^"]*?)(?:\\?"|$)|'([^']*)|([^\s<>]*?)(?=\s|/?$))""")
@@ -55,6 +56,13 @@ SET_NAME = compile_lazily(
     r"""(?:\s(?:-[pn] ?|--(?:set-parameter|name)[ =])|(?P<verb>\sset ))["']?(?P<name>[\w.-]+)["']?"""
 )
 SET_VALUE = compile_lazily(r"\s(?:-[vU] ?|--(?:parameter-value|update)[ =])")
+ALERT = compile_lazily(
+    r"(?:alert recipient (?:add|update) |Recipient: \S+ (?=\(value=)"
+    r"""|configure alert |\balert (?:[\w.-]+ ["']?/\S+|via \S+)(?= (?:to|meta|attributes|select) )).*"""
+)
+"""A command or a listing of pcs or crmsh, or the message with which Pacemaker sends an alert."""
+RECIPIENT = compile_lazily(rf"""(?<![^\s(])(?:value=|["']value=)?(?=["']?[\w+.-]+://){WORD}""")
+"""A URL that is an argument of its own or the `value`, and so does not belong to another parameter."""
 ENTITY_OR_TEXT = compile_lazily(r"&#?\w{1,8};|(?s:.)")
 
 
@@ -111,10 +119,18 @@ def list_parameters(text: str) -> Iterator[Parameter]:
     for command in COMMAND.finditer(text):
         for argument in ARGUMENT.finditer(text, *command.span()):
             yield Parameter(argument.span(argument.lastindex or 0), argument[1] or argument[6])
+    yield from _read_recipients(text)
     for line in ABORTED.finditer(text) if "abort" in text else ():
         yield Parameter(line.span(line.lastindex or 0), line["name"] or line["old_name"])
     for command in SETTER.finditer(text):
         yield from _read_setter(text, *command.span())
+
+
+def _read_recipients(text: str) -> Iterator[Parameter]:
+    """Yield the URLs of alert recipients, which commands give without a name or under the name `value`."""
+    for alert in ALERT.finditer(text) if "://" in text else ():
+        for url in RECIPIENT.finditer(text, *alert.span()):
+            yield Parameter(url.span(url.lastindex or 0), "recipient")
 
 
 def _read_setter(text: str, begin: int, end: int) -> Iterator[Parameter]:
