@@ -19,7 +19,16 @@ from pcmklog.report.privacy.secrets.encodings import decode_audit_fields, rewrit
 from pcmklog.report.privacy.secrets.masking import Masker
 from pcmklog.store import Store
 
-IPV4 = re.compile(rb"(?<![\d.])(?<!version )(?<!\dv)\d{1,3}(?:\.\d{1,3}){3}(?!\.?\d)(?!-(?!\d+\.\d+\.\d+\.\d)\d)")
+IPV4 = re.compile(rb"(?<![\d.])(?<!version )(?<!\dv)\d{1,3}(?:\.\d{1,3}){3}(?!\.?\d)")
+NUMBER_SUFFIX = re.compile(rb"-(?!\d+\.\d+\.\d+\.\d)(?P<number>\d{1,10})(?P<tail>[\w+~]|\.\w)?")
+"""After four numbers, the release of a package version, or else the end of an address range, a port or a year."""
+BEFORE_VERSION = re.compile(
+    rb"(?:\w[_-]|(?<![\w.:])\d:|:(?:all|amd64|i386|arm64|armhf|ppc64el|s390x) (?:\S+ )?\(?|version\W+)\Z", re.IGNORECASE
+)
+"""A package's name, an epoch, an architecture as dpkg logs it, or a label."""
+NO_VERSION = re.compile(rb"192\.168\.|172\.(?:1[6-9]|2\d|3[01])\.|169\.254\.")
+LOWEST_NETWORK = 10  # a smaller first number is more likely a major version
+LOWEST_PORT_OR_YEAR = 1024
 # `dpkg -l`, or "name version architecture" as crm_report and hb_report list packages.
 PACKAGE_LINE = re.compile(
     rb"[ \t]*(?:(?P<dpkg>[uihrp][nicUFHWt]) +)?[a-z0-9][\w.+:-]* +(?P<version>\d\S*) +(?:- [^\n]{0,200} )?"
@@ -28,7 +37,10 @@ PACKAGE_LINE = re.compile(
 )
 MAX_PACKAGE_PREFIX = 200  # bytes of such a line before the version
 RING = re.compile(rb"(sequence id [0-9a-f]{1,16}\.)(\d{1,3}(?:\.\d{1,3}){3})(?![\d.]*\d)")  # as Corosync 1 logs it
-IPV6 = re.compile(rb"(?<![\w:.])(?=[0-9a-f:]*:[0-9a-f:]*:)[0-9a-f]{0,4}(?::[0-9a-f]{0,4}){2,7}(?![\w:])", re.IGNORECASE)
+IPV6 = re.compile(
+    rb"(?<![\w:.])(?=[0-9a-f:]*:[0-9a-f:]*:)[0-9a-f]{0,4}(?::[0-9a-f]{0,4}){2,7}(?:(?:\.\d{1,3}){3}(?!\d)|(?![\w:]))",
+    re.IGNORECASE,
+)
 MAC = re.compile(rb"(?<![\w:-])[0-9a-f]{2}([:-])(?:[0-9a-f]{2}\1){4}[0-9a-f]{2}(?![\w:-])", re.IGNORECASE)
 MAIL = re.compile(rb"(?<![\w.+-])[\w.+-]{1,64}@(?:[\w-]{1,63}\.){1,8}([a-z]{2,24})(?![\w-])", re.IGNORECASE)
 UNITS = frozenset(
@@ -44,8 +56,9 @@ HINTED_MAIL = HintedPattern(MAIL, rb"@[\w-]+\.")
 HINTED_SERIAL = HintedPattern(SERIAL, rb"serial|service tag|asset tag|system uuid|product uuid")
 HINTED_IPV4 = HintedPattern(IPV4, rb"\d\.\d{1,3}\.\d{1,3}\.\d")
 HINTED_MAC = HintedPattern(MAC, rb"[:-](?:[0-9a-f]{2}[:-]){4}")
-# IPV6 also matches each time of day.  Only a valid address is replaced, and one without `::` has all eight groups.
-HINTED_IPV6 = HintedPattern(IPV6, rb"::|:(?:[0-9a-f]{1,4}:){6}")
+# IPV6 also matches each time of day.  Only a valid address is replaced, and one without `::` has all eight groups,
+# or six groups and an IPv4 address.
+HINTED_IPV6 = HintedPattern(IPV6, rb"::|:(?:[0-9a-f]{1,4}:){5}[0-9a-f]{1,4}[:.]")
 AUDIT_RECORD = re.compile(rb"[=\"][0-9A-F]{6}")  # a block without it has no field in hexadecimal
 NO_SERIALS = frozenset((b"none", b"unknown", b"null", b"specified", b"console", b"number"))
 HIGHEST = 255
@@ -129,11 +142,10 @@ class Redaction:
         data = self._replace_hosts_in_domains(data)
         data = self._names.data(data)
         data = RING.sub(lambda found: found[1] + IPV4.sub(self._replace_ipv4, found[2]), data)
-        data = HINTED_IPV4.sub(self._replace_ipv4, data)
         if b":" in data:
             data = HINTED_MAC.sub(lambda found: self.standins.mac(found[0].decode()).encode(), data)
             data = HINTED_IPV6.sub(self._replace_ipv6, data)
-        return data
+        return HINTED_IPV4.sub(self._replace_ipv4, data)
 
     def _replace_hosts_in_domains(self, data: bytes) -> bytes:
         """Apply `_replace_host`, which changes only a word that contains a dot and then a known domain."""
@@ -170,7 +182,7 @@ class Redaction:
 
     def _replace_ipv4(self, found: re.Match[bytes]) -> bytes:
         address = found[0]
-        if _is_package_version(found):
+        if _has_package_release(found) or _is_package_version(found):
             return address
         if address not in self._addresses:
             if any(int(part) > HIGHEST or (len(part) > 1 and part[:1] == b"0") for part in address.split(b".")):
@@ -182,6 +194,8 @@ class Redaction:
         try:
             address = IPv6Address(found[0].decode())
         except ValueError:
+            return found[0]
+        if address.ipv4_mapped and b"." in found[0]:  # the IPv4 address in it gets its usual pseudonym afterwards
             return found[0]
         return found[0] if address.is_loopback or address.is_unspecified else self.standins.address6(address).encode()
 
@@ -212,6 +226,20 @@ def _decode_node_id(node_id: int, networks: set[str]) -> tuple[IPv4Address, Byte
         for number in (node_id, node_id | (LOW_BITS + 1))
     ]
     return max(readings, key=lambda one: (str(one[0]).rpartition(".")[0] in networks, one[0].is_private))
+
+
+def _has_package_release(found: re.Match[bytes]) -> bool:
+    """Return whether a hyphen and a number make four numbers a version (4.1.1.1-12), not a range (10.9.8.11-22)."""
+    text = found.string
+    suffix = NUMBER_SUFFIX.match(text, found.end())
+    if suffix is None or NO_VERSION.match(found[0]):
+        return False
+    first, *_, last = map(int, found[0].split(b"."))
+    number = int(suffix["number"])
+    may_be_address = first >= LOWEST_NETWORK and (0 < last < number <= HIGHEST or number >= LOWEST_PORT_OR_YEAR)
+    if suffix["tail"] or not may_be_address:
+        return True
+    return BEFORE_VERSION.search(text, max(found.start() - MAX_PACKAGE_PREFIX, 0), found.start()) is not None
 
 
 def _is_package_version(found: re.Match[bytes]) -> bool:

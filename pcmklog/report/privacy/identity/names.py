@@ -35,6 +35,7 @@ HOSTS = """
 select host as name from foreign_host union select distinct host from raw_event union select host from source
 union select value from setting where file = 'hostname' and path = 'hostname'
 """
+HOSTS_FILE = "select distinct path as name from setting where file = 'hosts'"
 RESOURCES = """
 select resource as name from service union select parent from service union select resource from outage
 union select resource from operation_move union select name from snapshot_fact where subject = 'resource'
@@ -107,6 +108,7 @@ IDENTIFIERS = tuple(
     for pattern in (
         rb"Machine ID: ([0-9a-f]{32})\b",
         rb"_MACHINE_ID\W{1,6}([0-9a-f]{32})\b",
+        rb"machine[ _-](?:id|ID)[ :=\"']{1,4}([0-9a-f]{32})\b",
         rb"/journal/([0-9a-f]{32})\b",
         rb"SHA256:[A-Za-z0-9+/]{43}(?![\w+/])",
         rb"(?:MD5:|key: |SA )((?:[0-9a-f]{2}:){15}[0-9a-f]{2})(?![\w:])",
@@ -191,6 +193,7 @@ def collect_names(store: Store) -> IdentifyingNames:
         by_kind[kind] = sorted(name for name in names if name.lower() not in taken)
         taken |= {name.lower() for name in names}
     kept |= _add_free_names(store, by_kind, free, taken | {name.lower() for name in kept})
+    kept |= _read_hosts_file(store)
     kept = {name for name in kept if name.lower() not in taken}
     return IdentifyingNames(by_kind, sorted(kept), sorted(node_ids), sorted(kept & found["cluster"]), like_standins)
 
@@ -221,6 +224,12 @@ def _find_names(text: bytes, *, is_log: bool) -> Iterator[tuple[str, str]]:
                 yield kind, INSTANCE.sub("", name).rstrip(".")
     for kind, found in NAME_PATTERNS.find_distinct(text):
         yield kind, found.decode().rstrip(".")
+
+
+def _read_hosts_file(store: Store) -> set[str]:
+    """Return the short names in /etc/hosts.  They are certainly hosts, so the user has to know of any that stay."""
+    names = _split_domains({row.name for row in store.rows(HOSTS_FILE)}, set())
+    return {name for name in names if PLAUSIBLE.fullmatch(name) and not ADDRESS.fullmatch(name)}
 
 
 def _split_domains(hosts: set[str], domains: set[str]) -> set[str]:
