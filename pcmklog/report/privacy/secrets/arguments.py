@@ -12,7 +12,7 @@ from pcmklog.common import packaged
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.secret_names import announces_name, mentions_secret
 from pcmklog.report.privacy.secrets.named_arguments import is_mixed_value, is_password_name
-from pcmklog.state.host.commands.splitting import split_script
+from pcmklog.state.host.commands.splitting import split_logged, split_script
 from pcmklog.state.host.peers.plain_values import is_plain_value
 from pcmklog.store import Store, once
 
@@ -28,11 +28,18 @@ VARIABLE = compile_lazily(r"\w+=")
 LABEL = compile_lazily(r"^(?:[\w.-]+=(?=[^=]))*(?:[\w.@-]+:(?=[^:]+$))?")
 """An option, a variable or a user before the value."""
 NO_PASSWORD = compile_lazily(
-    r"^[-+%^*~$.]|[/:,\\|`\[\]{}()<>]|\*$|\$[A-Z_]{3}|\.[a-z][a-z\d_]{0,7}$|^[a-z][\w.-]{2,}@(?:[a-z][a-z\d.-]*|\d\d?)$"
+    r"^[-+%^*~.]|[/:,\\|`\[\]{}()<>]|\*$|\.[a-z][a-z\d_]{0,7}$|^[a-z][\w.-]{2,}@(?:[a-z][a-z\d.-]*|\d\d?)$"
     r"|^[a-z][\w.-]*@[A-Z-]+(?:\.[A-Z-]+)+$"
     r"|^v?\d+\.\d|^0x"
 )
-"""An option, a path, a list, a pattern, a variable, a file or domain, a user at a host, a version or a number."""
+"""An option, a path, a list, a pattern, a file or domain, a user at a host, a version or a number."""
+EXPANSION = compile_lazily(r"^\$|\$[A-Z_]{3}")
+"""A variable, in a word that a shell has yet to expand."""
+SHELL_SIGN = compile_lazily(r"[$&;#]")
+SHELL = compile_lazily(r"(?<![^\s/])(?:(?:ba|da|[ckz]|tc)?sh|su|runuser|ssh|watch)\s")
+"""A program that passes its arguments to a shell."""
+DISGUISED = compile_lazily(r"(?=.*[A-Z])(?=.*[a-z])(?i:p[a@4][s$5]{2}[_.-]w0rd)[\d!#$%&*?@]*")
+"""The word "password" with a digit for a letter, which is no file name even if it has a dot."""
 WITHOUT_MIX = compile_lazily(r"[A-Z][a-z]+[_.-]\d{4}\W?|(?=.*[g-z])(?=(?:\d*+[a-z]++\d){4})[a-z\d]{20,}")
 """A word with a year, and a generated token in lower case."""
 OBJECT_NAME = compile_lazily(r"(?:[A-Za-z]{2,30}+\d{0,4}+[_-]?){1,3}\d{0,8}")
@@ -53,16 +60,20 @@ union select unnest(string_split(path, '/')) from source
 """
 
 
-def looks_like_password(word: str) -> bool:
+def looks_like_password(word: str, *, is_expanded: bool = False) -> bool:
     """Return whether a word is long, and mixes three kinds of characters without a separator between them.
+
+    If a shell has already expanded the word, a `$` in it does not begin a variable.
 
     >>> [*map(looks_like_password, ("Autumn2031", "p@ssw0rd", "Autumn-2031", "rsc_SAP_HA1", "Report2031.pdf"))]
     [True, True, True, False, False]
     """
-    if not MIN_CHARS <= len(word) <= MAX_CHARS or not HINT.search(word) or NO_PASSWORD.search(word):
+    if not MIN_CHARS <= len(word) <= MAX_CHARS or not HINT.search(word):
         return False
+    if NO_PASSWORD.search(word) or (not is_expanded and EXPANSION.search(word)):
+        return DISGUISED.fullmatch(word) is not None
     is_mixed = any(sum(any(map(is_kind, part)) for is_kind in KINDS) > 2 for part in re.split("[_.-]", word))
-    return bool(is_mixed or WITHOUT_MIX.fullmatch(word)) and not is_plain_value(word)
+    return bool(is_mixed or WITHOUT_MIX.fullmatch(word) or DISGUISED.fullmatch(word)) and not is_plain_value(word)
 
 
 @lru_cache(4096)  # cron runs the same commands again and again
@@ -77,6 +88,23 @@ def guess_passwords(command: str) -> frozenset[str]:
     found.update(word for name, word in pairwise(words) if _is_named_value(name, word, command))
     found.difference_update(FOLDER.findall(command))
     return frozenset(found.union(*(_find_spellings(value, command) for value in found)))
+
+
+@lru_cache(4096)
+def guess_in_sudo_command(command: str) -> frozenset[str]:
+    """The same for a command that sudo logged, in which `$`, `&`, `;` and `#` are ordinary characters.
+
+    >>> sorted(guess_in_sudo_command("/opt/enrol $ecret123A k9&Tr0ub"))
+    ['$ecret123A', 'k9&Tr0ub']
+    """
+    guesses = guess_passwords(command)
+    if not SHELL_SIGN.search(command) or SHELL.search(command):
+        return guesses
+    arguments = _select_arguments(split_logged(command[:MAX_COMMAND_CHARS]), writes=False)
+    words = (LABEL.sub("", word.rstrip(";")) for word in arguments if " " not in word)  # SQL ends with a semicolon
+    return guesses.union(
+        word for word in words if SHELL_SIGN.search(word) and looks_like_password(word, is_expanded=True)
+    )
 
 
 def read_histories(store: Store) -> Iterator[Sequence[str]]:

@@ -23,7 +23,7 @@ from pcmklog.ingest.scanner.matcher import Hits, Matcher
 from pcmklog.model import FrameSecrets
 from pcmklog.parsers.secret_names import IN_NAMES
 from pcmklog.report.privacy.secrets import multiline
-from pcmklog.report.privacy.secrets.arguments import MAX_COMMAND_CHARS, guess_passwords
+from pcmklog.report.privacy.secrets.arguments import MAX_COMMAND_CHARS, guess_in_sudo_command, guess_passwords
 from pcmklog.report.privacy.secrets.line_sieve import may_show_secret, sieve_places
 from pcmklog.report.privacy.secrets.masking import extract_secrets
 from pcmklog.report.privacy.secrets.patterns import is_random
@@ -39,6 +39,7 @@ IN_QUERY = compile_lazily(
 )
 """An access log may have another token in each line; taken out of the whole block at once, they cost little."""
 COMMAND = compile_lazily(rb"(?:PID=\d+ UID=\d+ |\[\d+\] )?([^\n]{0,%d})" % MAX_COMMAND_CHARS)
+BEFORE_SUDO_COMMAND = b"; COMMAND="
 MANY_HITS = 200  # in a block, from which on that pays
 SIEVED_HITS = 30  # from which on it pays to sieve all lines together
 AROUND = 1000  # bytes before and behind a name in which its value is sought
@@ -153,8 +154,16 @@ class SecretSearch:
 
 def _guess_in_commands(text: bytes, begins: list[int]) -> frozenset[str]:
     """Return what looks like passwords in the commands that begin at these offsets; in JSON, other fields follow."""
-    commands = {found[1].partition(b'",')[0] for begin in begins if (found := COMMAND.match(text, begin))}
-    return frozenset(word for command in commands for word in guess_passwords(_decode(command).rstrip('"} \r')))
+    commands = {
+        (found[1].partition(b'",')[0], text.endswith(BEFORE_SUDO_COMMAND, 0, begin))
+        for begin in begins
+        if (found := COMMAND.match(text, begin))
+    }
+    guesses: set[str] = set()
+    for command, is_of_sudo in commands:
+        guess = guess_in_sudo_command if is_of_sudo else guess_passwords
+        guesses |= guess(_decode(command).rstrip('"} \r'))
+    return frozenset(guesses)
 
 
 def _find_across(tail: bytes, head: bytes, frame: bytes) -> set[str]:
