@@ -226,7 +226,8 @@ class SecretPattern(NamedTuple):
                     place = begin + len(described)
                     continue
                 name, separator = _read_last_name(found)
-                if separator.isspace() and is_flag(name) and not is_random(value):
+                is_bare_flag = separator.isspace() and is_flag(name) and not is_random(value)
+                if is_bare_flag or _is_next_assignment(found, value):
                     place = begin
                     continue
                 begin += locate_secret(name, value)
@@ -265,6 +266,17 @@ def _find_described(found: re.Match[str], value: str) -> str:
         for name in names
     )
     return own if names and is_described else ""
+
+
+def _is_next_assignment(found: re.Match[str], value: str) -> bool:
+    """Return whether a match only spans two assignments, of which the first has a harmless value like a name.
+
+    An example is `password_hashing_module=rabbit_password_hashing_sha512 iflabel=frontend2026`.
+    """
+    if "=" not in value or not found["head"][-1:].isspace() or not ASSIGNMENT.fullmatch(value):
+        return False
+    words = found.string[max(found.start("head") - REACH_BEFORE, 0) : found.end("head")].split()
+    return bool(words) and _is_described_setting(words[-1])
 
 
 def _is_described_setting(line: str) -> bool:
