@@ -13,7 +13,7 @@ def hide(line):
 
 
 @pytest.mark.parametrize(
-    "password", ["$ecret123A", "Tr0ub4dor&3", "k9&Tr0ub", "Big$MONEY7", "#Autumn2031", "Au7;tumn2031", "Pass.w0rd9"]
+    "password", ["$ecret123A", "Tr0ub4dor&3", "k9&Tr0ub", "Big$MONEY7", "#Autumn2031", "Au7;tumn2031"]
 )
 def test_a_password_with_characters_of_the_shell_is_hidden_as_a_whole(password):
     assert hide(f"{SUDO}/opt/enrol n1 {password} now") == f"{SUDO}/opt/enrol n1 {HIDDEN} now"

@@ -38,8 +38,6 @@ EXPANSION = compile_lazily(r"^\$|\$[A-Z_]{3}")
 SHELL_SIGN = compile_lazily(r"[$&;#]")
 SHELL = compile_lazily(r"(?<![^\s/])(?:(?:ba|da|[ckz]|tc)?sh|su|runuser|ssh|watch)\s")
 """A program that passes its arguments to a shell."""
-DISGUISED = compile_lazily(r"(?=.*[A-Z])(?=.*[a-z])(?i:p[a@4][s$5]{2}[_.-]w0rd)[\d!#$%&*?@]*")
-"""The word "password" with a digit for a letter, which is no file name even if it has a dot."""
 WITHOUT_MIX = compile_lazily(r"[A-Z][a-z]+[_.-]\d{4}\W?|(?=.*[g-z])(?=(?:\d*+[a-z]++\d){4})[a-z\d]{20,}")
 """A word with a year, and a generated token in lower case."""
 OBJECT_NAME = compile_lazily(r"(?:[A-Za-z]{2,30}+\d{0,4}+[_-]?){1,3}\d{0,8}")
@@ -71,9 +69,9 @@ def looks_like_password(word: str, *, is_expanded: bool = False) -> bool:
     if not MIN_CHARS <= len(word) <= MAX_CHARS or not HINT.search(word):
         return False
     if NO_PASSWORD.search(word) or (not is_expanded and EXPANSION.search(word)):
-        return DISGUISED.fullmatch(word) is not None
+        return False
     is_mixed = any(sum(any(map(is_kind, part)) for is_kind in KINDS) > 2 for part in re.split("[_.-]", word))
-    return bool(is_mixed or WITHOUT_MIX.fullmatch(word) or DISGUISED.fullmatch(word)) and not is_plain_value(word)
+    return bool(is_mixed or WITHOUT_MIX.fullmatch(word)) and not is_plain_value(word)
 
 
 @lru_cache(4096)  # cron runs the same commands again and again
