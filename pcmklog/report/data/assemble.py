@@ -47,7 +47,7 @@ from pcmklog.report.data.missing_host_data import list_missing_host_data
 from pcmklog.report.data.planned import Stops, describe_others, describe_planned, describe_work, find_stops
 from pcmklog.report.data.processes import list_processes
 from pcmklog.report.data.reactions import describe_other_reactions
-from pcmklog.report.data.result import decide_result
+from pcmklog.report.data.result import Result, decide_result, withhold_blind_all_clear
 from pcmklog.report.data.sections import build_activity_keys
 from pcmklog.report.data.sequences import add_diagnosed_faults, build_missing_rows, build_sequence_rows
 from pcmklog.report.data.services import list_services, list_unobserved
@@ -181,13 +181,7 @@ def build_report_data(  # noqa: PLR0913 - all that was found
         work = [entry for own in works for entry in own]
         analysis = ExcerptAnalysis(findings, incidents, meanings, unexplained)
         paste = None if parts or window else _explain_excerpt(store, analysis, may_quote)
-        outcome = decide_result(
-            result,
-            work,
-            sum(line.often for line in unexplained[MAX_LISTED_TEXTS:]),
-            paste,
-            None if window else find_failed_command(store),
-        )
+        outcome = _decide_outcome(store, result, work, analysis, paste)
         if parts:
             result["clusters"], verdict = judge_clusters(result, parts, incidents, activities, works)
         else:
@@ -351,6 +345,15 @@ def _add_meanings(
         postmortem["paste"] = paste
         if paste["service"] and not paste["status"] and not any(row["node"] for row in paste["quoted"]):
             postmortem["summary"] = []  # it would say that there is no log
+
+
+def _decide_outcome(
+    store: Store, report: Report, work: Sequence[WorkEntry], analysis: ExcerptAnalysis, paste: Paste | None
+) -> Result:
+    """Return the result of the whole analysis.  A failed command has no time, so a time range omits it."""
+    unlisted = sum(line.often for line in analysis.open_lines[MAX_LISTED_TEXTS:])
+    failed = None if report.get("window") else find_failed_command(store)
+    return withhold_blind_all_clear(store, report, decide_result(report, work, unlisted, paste, failed))
 
 
 def _explain_excerpt(store: Store, analysis: ExcerptAnalysis, may_quote: LineFilter) -> Paste | None:

@@ -11,10 +11,12 @@ from pcmklog.report import facts, wording
 from pcmklog.report.data.types import VerdictStatus
 from pcmklog.report.facts import Row, get_rows, get_section
 from pcmklog.state.status.commands import FailedCommand
+from pcmklog.store import Store
 from pcmklog.words import count_failed_checks, list_first
 
 CLUSTER_FILES = ("corosync.conf", "cluster.conf", "cib.xml", "ha.cf", "pacemaker.env")
 BAD_STARTS = ("skipped-at-boot", "isolated-start")  # variants that are over, but may come again with the next boot
+ANY_CLUSTER_EVENT = "select 1 from event where daemon not in (select name from daemon where family = 'system') limit 1"
 MAX_NODES = 3
 MAX_QUOTED_CHARS = 200
 ALL_CLEAR = "No faults found"
@@ -72,6 +74,18 @@ def decide_result(
     result = _decide_for_excerpt(report, work, paste) if paste else _decide_without_fault(report, work, unlisted)
     if failed and result.status != "fault":
         return Result(f"{result.text}. {_describe_failed_command(failed)}", "faulty", "fault")
+    return result
+
+
+def withhold_blind_all_clear(store: Store, report: Row, result: Result) -> Result:
+    """Return no result instead of an all-clear for logs in which only other programs speak.
+
+    Such logs may be from another host or period, or the cluster may log elsewhere.
+    """
+    is_quiet = result.status == "no-fault" and result.mood == "healthy"
+    rests_on_logs = not (facts.is_excerpt(report) or facts.has_no_logs(report) or get_rows(report, "snapshots"))
+    if is_quiet and rests_on_logs and not store.rows(ANY_CLUSTER_EVENT):
+        return Result("No result: no message of the cluster was recognised in these logs", "warned", "incomplete")
     return result
 
 
