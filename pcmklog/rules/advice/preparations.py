@@ -47,7 +47,10 @@ def _list_for_start(node: str, state: FinalState) -> Iterator[Obstacle]:
         return
     if state.nodes.get(node) == "down":
         yield from obstacles.list_suspensions(store, node)
-    yield from (mount for mount in _list_mounts(state) if mount.node == node)
+    # A start of the node need not start the resource, so no other caution may quote the command that mounted it.
+    is_outside_cluster = state.nodes.get(node) == "booted"
+    mounts = obstacles.list_outside_mounts(store, state.nodes) if is_outside_cluster else _list_mounts(state)
+    yield from (mount for mount in mounts if mount.node == node)
     yield from obstacles.list_killing_jobs(store, node)
 
 

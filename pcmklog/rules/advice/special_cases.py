@@ -92,17 +92,23 @@ def _differ(one: SharedSettings, other: SharedSettings) -> bool:
 
 def was_reset_by_fencing(goal: Goal, state: FinalState) -> bool:
     """Return whether one node was fenced and has lost its memory.  Fencing through the storage leaves it running."""
-    if len(goal.nodes) != 1 or goal.node not in state.fenced or state.unfencers:
+    if len(goal.nodes) != 1 or goal.node not in state.fenced or _may_fence_only_storage(state):
         return False
     return state.nodes.get(goal.node) in ("down", "booted")
+
+
+def _may_fence_only_storage(state: FinalState) -> bool:
+    """Return whether a fence device may only cut a node off from its storage, which leaves the node running."""
+    resources = state.placement.cib.resources.values() if state.placement else ()
+    kinds = {resource.software.fencing.get("kind") for resource in resources if resource.is_fence_device}
+    return bool(state.unfencers) or "storage" in kinds
 
 
 def find_replaced_primary(goal: Goal, state: FinalState) -> CopySet | None:
     """Return the copies of a pgsql resource whose only doubtful copy is the fenced former primary of a goal."""
     differing = [hazard.copies for hazard in state.select("copies")]
     copies = differing[0] if len(differing) == 1 else None
-    fences_only_storage = bool(state.unfencers)  # which can leave the former primary running
-    if copies is None or state.placement is None or fences_only_storage:
+    if copies is None or state.placement is None or _may_fence_only_storage(state):
         return None
     if goal.get(REPLACES) == FAILURE_CLEARED:
         has_rejoined = goal.node in state.fenced and state.nodes.get(goal.node) == "member"

@@ -9,6 +9,7 @@ from pcmklog.pipeline import examine
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.plan import Action, plan_actions
+from pcmklog.rules.advice.preparations import describe_start_obstacles
 from pcmklog.rules.advice.render import render_steps
 from pcmklog.state.resources.outside.foreign_mounts import list_foreign_mounts
 from tests.rules.checks.bundles import corosync, write
@@ -118,3 +119,11 @@ def test_a_repair_that_can_start_the_resource_has_the_caution_once(tmp_path, ref
     environment = detect_environment(load(tmp_path, table=IN_USE, **bundle))
     (step,) = render_steps(f"1. Do it:\n{reference}", environment, {}.get)
     assert step.text.partition("`")[0].count(WARNING) == 1
+
+
+def test_the_start_of_a_booted_node_is_preceded_by_the_unmount_of_what_a_command_mounted(tmp_path):
+    command = "sudo[7]:   ops : TTY=pts/0 ; PWD=/root ; USER=root ; COMMAND=/usr/bin/mount /dev/sdb1 /srv/web"
+    store = load(tmp_path, [command, "systemd[1]: Mounted srv-web.mount - /srv/web."])
+    state = replace(read_final_state(store), nodes={"a": "member", "b": "booted"})
+    (caution,) = describe_start_obstacles("b", state)
+    assert "/srv/web" in caution

@@ -1,6 +1,7 @@
 """The runbooks for special cases are given where they were tested, and withheld after one more circumstance."""
 
 from contextlib import closing
+from copy import copy
 from dataclasses import replace
 from functools import cache
 
@@ -135,3 +136,15 @@ def test_an_unknown_edit_is_not_reloaded(name):
 def test_corosync_is_reloaded_only_for_changes_that_were_tested(edits, unloaded, is_given):
     state = replace(read_state("last-link-removed"), unloaded={"lx-app01": unloaded})
     assert bool(list_commands(Goal("corosync-reloaded", values=(("edits", edits),)), state)) == is_given
+
+
+@pytest.mark.parametrize(("name", "goal"), [("gfs2-crash", START_NODE3), ("pgsql-primary-fenced", START_BETA)])
+def test_storage_fencing_withholds_a_special_case_even_without_unfencing(name, goal):
+    state = read_state(name)
+    cib = state.placement.cib
+    devices = {
+        key: replace(own, agent="stonith:fence_scsi") for key, own in cib.resources.items() if own.is_fence_device
+    }
+    placement = copy(state.placement)
+    placement.cib = replace(cib, resources={**cib.resources, **devices})
+    assert list_commands(goal, replace(state, placement=placement)) == []
