@@ -161,7 +161,7 @@ def _summarize_adding(into: Path, done: AddSummary, found: Sequence[BundleSource
         lines.append(f"The notes of {format_count(done.noted, 'bundle')} were stored.")
     folders = [" + ".join(source.places) for source in found if source.is_unpacked]
     if folders and done.new:
-        lines += ["Folders that count as one bundle each:", *_list_some(folders)]
+        lines += ["Directories that count as one bundle each:", *_list_some(folders)]
     if copies := [path for path in others if path.endswith("/")]:
         lines += ["Left out, because an archive of the same name lies beside it:", *_list_some(copies)]
     if files := [path for path in others if not path.endswith("/")]:
