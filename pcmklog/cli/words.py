@@ -88,10 +88,8 @@ def parse_arguments[Range: TimeRangeOptions](
             into = times.setdefault(option, [])
         else:
             into.append(word)
-    is_last_a_name = takes_names and bool(names) and names[-1].lower() in NOUNS  # it introduces no other name
-    names = [name for name in names if name.lower() not in NOUNS] or (names[-1:] if is_last_a_name else [])
-    is_subject = takes_findings and bool(names) and names[0].lower().startswith("f")
-    if names and AT.fullmatch(names[0]) and not (times or is_subject):
+    names = _drop_nouns(names, may_be_name=takes_names)
+    if names and not times and _is_moment(names[0], takes_findings=takes_findings):
         times["around"] = [names.pop(0)]
     for option, said in times.items():
         if not said:
@@ -122,6 +120,18 @@ def split_moment(words: Sequence[str], *options: str | None, begin: int = 0) -> 
         if AT.fullmatch(word) or (0 < place == len(words) - 1 and INCIDENT_ID.fullmatch(word)):
             return [*words[:place]], choose_moment(" ".join(words[place:]), *options)
     return [*words], choose_moment(*options)
+
+
+def _drop_nouns(words: list[str], *, may_be_name: bool) -> list[str]:
+    """Return the words without those that only introduce a name.  Without any name, such a word may be one itself."""
+    names = [word for word in words if word.lower() not in NOUNS]
+    return words[-1:] if may_be_name and not names else names
+
+
+def _is_moment(word: str, *, takes_findings: bool) -> bool:
+    """Return whether a word is a time of day, or a finding that stands for its time."""
+    is_finding = word.lower().startswith("f")
+    return AT.fullmatch(word) is not None and not (is_finding and takes_findings)
 
 
 def raise_no_match(names: Sequence[str]) -> NoReturn:

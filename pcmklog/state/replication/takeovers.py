@@ -115,7 +115,12 @@ def _judge_successor(store: Store, outage: Outage, signs: Sequence[CopySign]) ->
         return "sync" if not (behind or is_weakened) and _is_end_witnessed(store, outage) else "doubted", synced
     if missed := _find_missed_end(store, outage):
         return "behind", missed
-    last = next((one for one in reversed(own) if one.shows in FOLLOWING), None)
+    return _judge_by_own_lines(own)
+
+
+def _judge_by_own_lines(signs: Sequence[CopySign]) -> tuple[Ground, CopySign | None]:
+    """Return how a copy stood by its last line, if no agent or hook has stated that."""
+    last = next((one for one in reversed(signs) if one.shows in FOLLOWING), None)
     if last is None:
         return "unseen", None
     return "doubted" if last.shows == "sync" else "async", last
