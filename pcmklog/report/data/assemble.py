@@ -348,7 +348,7 @@ def _add_meanings(
 
 
 def _decide_outcome(
-    store: Store, report: Report, work: Sequence[WorkEntry], analysis: ExcerptAnalysis, paste: Paste | None
+    store: Store, report: Section, work: Sequence[WorkEntry], analysis: ExcerptAnalysis, paste: Paste | None
 ) -> Result:
     """Return the result of the whole analysis.  A failed command has no time, so a time range omits it."""
     unlisted = sum(line.often for line in analysis.open_lines[MAX_LISTED_TEXTS:])
