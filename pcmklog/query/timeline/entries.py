@@ -30,6 +30,7 @@ from pcmklog.words import IN_UTC, Zone
 
 if TYPE_CHECKING:
     from pcmklog.incidents.grouping import Incident
+    from pcmklog.query.timeline.time_parser import TimeContext
 
 AROUND_S = 60.0  # what is shown before and after the moment that was asked for
 NOTABLE = ("corosync.ready", "child.forked", "controller.state")
@@ -279,12 +280,7 @@ def resolve_time_range(
     )
     since, until = known.first, known.last
     if wanted.around:
-        if names_incident(wanted.around):
-            since, until = date_incident(find_incident(incidents, wanted.around))
-        else:
-            since = until = time_parser.parse_time(wanted.around, known)
-        within = time_parser.parse_duration(wanted.within) if wanted.within else AROUND_S
-        since, until = since - within, until + within
+        since, until = _resolve_around(wanted.around, wanted.within, known, incidents)
     since = time_parser.parse_time(wanted.since, known) if wanted.since else since
     until = time_parser.parse_time(wanted.until, known) if wanted.until else until
     if since > until and wanted.since and wanted.until:
@@ -298,6 +294,20 @@ def resolve_time_range(
     if hint:
         logger.warning("%s", hint)
     return since, until
+
+
+def _resolve_around(
+    around: str, within: str | None, known: TimeContext, incidents: Sequence[Incident]
+) -> tuple[float, float]:
+    """Return the time range around a time or a whole incident."""
+    from pcmklog.query.timeline import time_parser
+
+    if names_incident(around):
+        since, until = date_incident(find_incident(incidents, around))
+    else:
+        since = until = time_parser.parse_time(around, known)
+    margin = time_parser.parse_duration(within) if within else AROUND_S
+    return since - margin, until + margin
 
 
 def _heavy(wanted: Wanted) -> Expression | None:
