@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+import signal
 from collections.abc import Callable, Iterator
 from concurrent.futures import CancelledError
 from contextlib import ExitStack, contextmanager, suppress
@@ -38,19 +39,39 @@ def connect(scheduler: str | None, jobs: int | None, timeout: float) -> Iterator
             except (OSError, ValueError) as error:
                 raise PcmklogError(f"No Dask scheduler answers at {scheduler}: {error}.") from error
         else:
-            local = LocalCluster(
-                n_workers=jobs,
-                threads_per_worker=1,
-                host=LOOPBACK,
-                dashboard_address=f"{LOOPBACK}:0",
-                silence_logs=logging.CRITICAL,
-            )
-            client = Client(stack.enter_context(local))
+            with _defer_interruption():
+                local = LocalCluster(
+                    n_workers=jobs,
+                    threads_per_worker=1,
+                    host=LOOPBACK,
+                    dashboard_address=f"{LOOPBACK}:0",
+                    silence_logs=logging.CRITICAL,
+                )
+                stack.enter_context(local)
+            client = Client(local)
         try:
             yield client
         finally:
             with suppress(OSError):  # the scheduler may be gone; a TimeoutError is one too
                 client.close(timeout=min(timeout, CONNECT_TIMEOUT_S))
+
+
+@contextmanager
+def _defer_interruption() -> Iterator[None]:
+    """Handle Ctrl-C only after the block, because Dask cannot close a cluster that has half started.
+
+    The workers inherit the blocked signal, so that only this process decides when they end.
+    """
+    received: list[int] = []
+    handler = signal.signal(signal.SIGINT, lambda number, _: received.append(number))  # for threads without the mask
+    mask = signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGINT])
+    try:
+        yield
+    finally:
+        signal.pthread_sigmask(signal.SIG_SETMASK, mask)
+        signal.signal(signal.SIGINT, handler)
+    if received:
+        signal.raise_signal(signal.SIGINT)
 
 
 def run_all[Result](
