@@ -30,7 +30,7 @@ from pcmklog.report.narrative.context import IncidentContext
 from pcmklog.words import shown_in
 
 MAX_MACHINE_BYTES = 64 << 20
-DIAGNOSIS_KEYS = ("sentences", "brief", "services", "diagnosis", "grade", "next")
+DIAGNOSIS_KEYS = ("sentences", "brief", "services", "diagnosis", "grade", "open_question", "next")
 HEADLINE_KEYS = ("title", "log")
 
 

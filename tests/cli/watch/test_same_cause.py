@@ -99,6 +99,7 @@ def test_watch_gives_the_diagnosis_of_analyze(
     assert (event.details["title"], event.details["brief"]) == (row["sentence"], row["brief"])
     assert (event.details["sentences"], event.details["next"]) == (row["sentences"], row["diagnosis"]["fix"])
     assert (event.details["grade"], event.details["read"]) == (report.grade, "all files")
+    assert event.details["open_question"] == report.open_question
     assert named in text
     assert "Cause:" in text
     assert ("Cause: The cause was not found." in text) == (report.grade != "cause")
