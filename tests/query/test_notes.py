@@ -269,3 +269,11 @@ def test_the_notes_may_have_exactly_as_many_entries_as_the_limit():
     assert len(parse_notes("Remark: a\n" * MAX_FIELDS)[0].fields) == MAX_FIELDS
     with pytest.raises(PcmklogError, match="more than 500 headings and entries"):
         parse_notes("Remark: a\n" * (MAX_FIELDS + 1))
+
+
+def test_none_as_author_action_or_remark_is_not_printed(done):
+    shown = render(
+        conclude(done, "Author: none\nCause: A cable was pulled.\nAction: none\nRemark: None.\n"), "postmortem"
+    )
+    assert "A cable was pulled." in shown
+    assert re.findall(r"(?i)\bnone\b|Actions taken|Remarks", shown) == []

@@ -58,7 +58,7 @@ def conclude_notes(
 
     Unless the author `knows_secrets`, a quotation is compared only with the masked line, so that none can be guessed.
     """
-    authors = [*dict.fromkeys(field.text for section in sections for field in section.select("author"))]
+    authors = [*dict.fromkeys(text for section in sections for text in _list_additions(section, "author"))]
     by_model = bool(authors) and authors[0].lower().startswith(MODEL_AUTHOR)
     if by_model:
         secrets = knows_secrets = False
@@ -117,7 +117,7 @@ class _Writer:
             "now": _list_texts(section, "now"),
             "fix": _list_texts(section, "fix"),
             "prevention": _list_texts(section, "prevention"),
-            "actions": _list_texts(section, "actions"),
+            "actions": _list_additions(section, "actions"),
             "remarks": self._list_remarks(section),
         }
         for key in TEXT_PARTS:
@@ -149,7 +149,7 @@ class _Writer:
             if split_label(field.text)[0] in CASE_LABELS:
                 reason = '"Case:" is a label only at the top of the notes, or before a number.'
             self.warn(field.line, f"{reason} {KEPT_AS_REMARK}")
-        return [*_list_texts(section, "remarks"), *_list_texts(section, UNKNOWN)]
+        return [*_list_additions(section, "remarks"), *_list_texts(section, UNKNOWN)]
 
     def _cut_misplaced(self, field: Field, withheld: list[Field]) -> Field:
         """Return a field without an instruction that begins in the middle of it."""
@@ -304,6 +304,11 @@ class _Writer:
 
 def _list_texts(section: Section, label: str) -> list[str]:
     return [field.text for field in section.select(label)]
+
+
+def _list_additions(section: Section, label: str) -> list[str]:
+    """Return the texts of fields that only add something to the report, so that "none" has nothing to remove."""
+    return [text for text in _list_texts(section, label) if not is_removal(text)]
 
 
 def _join_prose(fields: Sequence[Field]) -> str:
