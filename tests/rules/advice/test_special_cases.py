@@ -139,12 +139,11 @@ def test_corosync_is_reloaded_only_for_changes_that_were_tested(edits, unloaded,
 
 
 @pytest.mark.parametrize(("name", "goal"), [("gfs2-crash", START_NODE3), ("pgsql-primary-fenced", START_BETA)])
-def test_storage_fencing_withholds_a_special_case_even_without_unfencing(name, goal):
+@pytest.mark.parametrize("agent", ["stonith:fence_scsi", "stonith:fence_brocade"])
+def test_storage_fencing_withholds_a_special_case_even_without_unfencing(name, goal, agent):
     state = read_state(name)
     cib = state.placement.cib
-    devices = {
-        key: replace(own, agent="stonith:fence_scsi") for key, own in cib.resources.items() if own.is_fence_device
-    }
+    devices = {key: replace(own, agent=agent) for key, own in cib.resources.items() if own.is_fence_device}
     placement = copy(state.placement)
     placement.cib = replace(cib, resources={**cib.resources, **devices})
     assert list_commands(goal, replace(state, placement=placement)) == []
