@@ -168,9 +168,20 @@ def find_order_of_stop(store: Store, rows: Sequence[Outage], earlier: Iterable[I
     names = {first.parent, *(row.resource for row in rows)}
     commands = (one for one in _list_commands(store, first.began) if changes_cluster(one.subject))
     # A command whose change of the CIB came earlier has had its effect.
-    spent = {one.typed.proof for one in read_changes(store) if one.typed and one.ts < first.began - REACTION_S}
+    reacted = _date_first_of_stops(store, first)
+    spent = {one.typed.proof for one in read_changes(store) if one.typed and one.ts < reacted - REACTION_S}
     naming = (one for one in commands if one.proof not in spent and not names.isdisjoint(WORD.findall(one.subject)))
     return next((one for one in naming if _has_run_at(store, first, one.ts)), None)
+
+
+def _date_first_of_stops(store: Store, outage: Outage) -> float:
+    """Return when the series of stops began that an outage ends.  What depends on a resource is stopped before it."""
+    began = outage.began
+    stops = (row for row in list_outages(store) if row.cause == "stopped" and 0 < began - row.began <= COMMAND_S)
+    for row in sorted(stops, key=attrgetter("began"), reverse=True):
+        if row.stopped is not None and abs(began - row.stopped) <= SLACK_S:
+            began = date_by_request(row).began
+    return began
 
 
 def _find_change(store: Store, outage: Outage) -> Change | None:

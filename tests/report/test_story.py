@@ -216,3 +216,10 @@ def test_the_command_refuses_what_it_cannot_show(run, bundle, words, sentence):
     refused = run("timeline", bundle, *words, "--story")
     assert (refused.returncode, refused.stdout) == (2, "")
     assert sentence in refused.stderr
+
+
+@pytest.mark.slow
+def test_a_stop_that_waited_for_dependent_services_keeps_the_command_that_requested_it():
+    report = sample_report(ROOT / "sample_logs/outages/three-silent-outages.tar.xz")
+    (stop,) = report["postmortem"]["other_stops"]
+    assert "pcs resource disable report-ip" in stop["text"]
