@@ -244,6 +244,8 @@ class Concern:
         is_of_client = client["address"] not in self.subject.names if client else self._is_refused_login(line)
         if is_of_agent(line.program) or not is_of_client or self._harms_service(line):
             return False
+        if self.subject.is_unit:  # systemd checks the process, and sends no request
+            return True
         is_near = abs(line.ts - self._failed) <= LAGGING_S * 2  # the agent may connect to the address of its node
         return not (is_near or any(abs(line.ts - ts) <= LAGGING_S for ts in self._agent_errors))
 

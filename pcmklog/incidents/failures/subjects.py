@@ -58,6 +58,7 @@ class Primitive(NamedTuple):
     places: frozenset[str] = frozenset()
     values: frozenset[str] = frozenset()
     binaries: frozenset[str] = frozenset()
+    is_unit: bool = False
 
 
 @dataclass(frozen=True)
@@ -82,6 +83,7 @@ class Subject:
         frozenset()
     )  # other parameters that name a thing: an interface, a volume group, an instance
     binaries: frozenset[str] = frozenset()  # the programs that its parameters name, without their folders
+    is_unit: bool = False  # the init system runs and monitors it, so it has no agent
 
     @property
     def software(self) -> Software:
@@ -115,7 +117,7 @@ def describe_subject(store: Store, finding: Finding) -> Subject | None:
         starts = read_service_history(store).list_successes(resource, "start")
         started = max((row.ts for row in starts if row.node == finding.node and row.ts < at), default=since)
         since, began = max(since, started), max(began, started)
-    agent, places, values, binaries = _read_primitives(store).get(resource, Primitive())
+    agent, places, values, binaries, is_unit = _read_primitives(store).get(resource, Primitive())
     if recurring and find_software(agent).is_database:  # a copy that cannot write may answer, or hang, for a while
         began = min(began, max(since, find_first_error(store, resource, finding.node, since, at) - 1))
     return Subject(
@@ -130,6 +132,7 @@ def describe_subject(store: Store, finding: Finding) -> Subject | None:
         agent,
         values,
         binaries,
+        is_unit,
     )
 
 
@@ -212,7 +215,8 @@ def _read_primitives(store: Store) -> Mapping[str, Primitive]:
         attributes = dict(ATTRIBUTE.findall(match[1]))
         pairs = (dict(ATTRIBUTE.findall(pair)) for pair in NVPAIR.findall(match[2] or ""))
         parameters = {pair.get("name", ""): pair.get("value", "").rstrip("/") for pair in pairs}
-        found[attributes.get("id", "")] = _describe_primitive(attributes.get("type", ""), parameters)
+        primitive = _describe_primitive(attributes.get("type", ""), parameters)
+        found[attributes.get("id", "")] = primitive._replace(is_unit=attributes.get("class") == "systemd")
     return found
 
 

@@ -163,6 +163,15 @@ def test_the_failed_request_of_a_client_is_no_cause(tell, error, is_cause):
     assert (first(tell((90, "n1", said), *FAILED))["grade"] == "cause") == is_cause
 
 
+@pytest.mark.parametrize(("standard", "is_cause"), [('"ocf" provider="site"', True), ('"systemd"', False)])
+def test_only_an_agent_can_have_sent_a_request_that_failed_together_with_the_monitor(tell, standard, is_cause):
+    said = (
+        'shopd[77]: [error] open() "/srv/depot/a.png" failed (Permission denied), client: 192.0.2.7, request: "GET /"'
+    )
+    cib = configure(depot="/srv/depot").replace('"ocf" provider="site"', standard)
+    assert (first(tell((99.5, "n1", said), *FAILED, cib=cib))["grade"] == "cause") == is_cause
+
+
 def test_a_command_line_in_a_symptom_is_no_reason(tell):
     command = 'su - root -c "cd ; nohup /usr/sbin/shopd -c /etc/shopd.conf >> /dev/null 2>&1 & "'
     gone = relay("db_start_0", "/usr/lib/ocf/resource.d/site/shopd: 76: kill: No such process")
