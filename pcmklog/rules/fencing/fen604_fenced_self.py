@@ -135,6 +135,7 @@ def fenced_self(store: Store) -> Iterator[Finding]:
                 until=row.boot,
                 evidence=(*row.events[:MAX_REPEATS], row.event),
                 confidence=0.8,
+                variant="starved",
             )
             yield _add_disk_loss(store, row.node, found)
 
