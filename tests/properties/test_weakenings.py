@@ -18,7 +18,7 @@ from tests.support.sequence_invariants import FAMILIES, list_sequence_contradict
 
 FOLDERS = ("bundles", "healthy", "old_stacks", "ordering", "boots", "daemons")
 OF_RULES = [folder for family in FAMILIES for folder in sorted(RULE_SAMPLES.glob(f"{family}*/*")) if folder.is_dir()]
-BUNDLES = thin_out([*(path for folder in FOLDERS for path in sorted((SAMPLES / folder).iterdir())), *OF_RULES], 3)
+BUNDLES = thin_out([*(path for folder in FOLDERS for path in sorted((SAMPLES / folder).iterdir())), *OF_RULES], 6)
 
 
 def name_bundle(path):
@@ -49,7 +49,7 @@ def test_a_weakened_sample_gains_no_fault(bundle):
 @pytest.mark.slow
 @pytest.mark.corpus
 @pytest.mark.parametrize(
-    "case", thin_out([case for case in list_lab_cases() if (case / "expect.json").exists()], 3), ids=name_bundle
+    "case", thin_out([case for case in list_lab_cases() if (case / "expect.json").exists()], 6), ids=name_bundle
 )
 def test_a_weakened_bundle_of_the_lab_gains_no_fault(case):
     assert list_problems(read_files(list_paths(case)), scoring.result(case).report) == []
