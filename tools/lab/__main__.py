@@ -255,7 +255,8 @@ def main() -> int:
     """Run the command line, and return the exit status."""
     options = build_parser().parse_args()
     try:
-        check_machine()
+        if not getattr(options, "list", False):  # a list starts no cluster
+            check_machine()
         return options.handle(options) or 0
     except LabError as error:
         print(error, file=sys.stderr)

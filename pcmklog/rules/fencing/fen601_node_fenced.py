@@ -255,9 +255,6 @@ def _how(episode: FencingEpisode) -> str:
 def _by(episode: FencingEpisode) -> str:
     if episode.is_confirmed:
         return ""
-    used = join_in_order(row.device for row in episode.successes if row.device and row.rc is not None)
-    if used:  # nobody but the device says so
-        return f" with {used}"
     by = join_in_order(row.device for row in episode.successes if row.device)
     hand = ", on request of an administrator," if episode.manual_command else ""
     return f" by {by}{hand}" if by else hand
