@@ -16,7 +16,7 @@ SAME_MOMENT_S = 2.0
 def find_first_failure(headline: Finding, findings: Sequence[Finding]) -> Finding | None:
     """Return the earliest link on the way to the gravest finding that can open a headline; none if that is itself."""
     chain = [*list_ancestors(headline, {finding.id: finding for finding in findings})][::-1]
-    leading = [finding for finding in chain if finding.code.startswith(load_graph().leading)]
+    leading = [finding for finding in chain if f"{finding.code}:{finding.variant}".startswith(load_graph().leading)]
     leading = [finding for finding in leading if finding.severity != "info" and not _is_awaited(finding, headline)]
     splits = (finding for finding in leading if finding.code in load_graph().splits)
     is_link = bool(leading) and leading[0].code in load_graph().link_losses  # the split says more than one link

@@ -3,6 +3,7 @@
 import pytest
 
 from pcmklog.analyze import analyze
+from pcmklog.report import render
 from tests.support.documents import read_narrative
 from tests.support.generated_incidents import Cluster
 from tests.support.logs import bundle
@@ -29,4 +30,5 @@ def test_the_title_and_the_cause_name_the_watchdog(tmp_path, is_fenced):
     cluster.log(400, "n1", "kernel", "Linux version 5.14.0-1 (mock@x) #1 SMP")
     report = analyze([bundle(tmp_path, cluster.write_files())])
     assert "reset by its watchdog" in read_narrative(report, "title")
-    assert "sbd had reported no liveness" in read_narrative(report, "cause_sentences")
+    assert "after 10:04:58: sbd had reported no liveness" in read_narrative(report, "cause_sentences")
+    assert "watchdog at 10:" not in render(report, "postmortem")  # the warning comes before the reset
