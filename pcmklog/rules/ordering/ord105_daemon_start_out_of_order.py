@@ -1,4 +1,4 @@
-"""Pacemaker's daemons were started in a different order than in this release.
+"""Pacemaker's daemons did not start in the order that is normal for their version.
 
 ## What it finds
 The order in which the parent (pacemakerd, or Corosync with the plugin's `ver: 0`) started the daemons, compared with

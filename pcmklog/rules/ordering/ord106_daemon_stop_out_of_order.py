@@ -1,4 +1,4 @@
-"""Pacemaker's daemons were stopped in a different order than in this release.
+"""Pacemaker's daemons did not stop in the order that is normal for their version.
 
 ## What it finds
 A shutdown stops the daemons in the reverse order of the startup: the controller first, and the CIB manager (up to

@@ -1,4 +1,4 @@
-"""The node runs Pacemaker as a plugin with `ver: 0`: Corosync itself forks its daemons.
+"""The node runs Pacemaker as a plugin with `ver: 0`, so Corosync itself forks Pacemaker's daemons.
 
 ## What it finds
 A Corosync 1.x or OpenAIS that loaded the Pacemaker plugin without `ver: 1`, so that Corosync itself started
