@@ -19,6 +19,11 @@ def test_a_password_with_characters_of_the_shell_is_hidden_as_a_whole(password):
     assert hide(f"{SUDO}/opt/enrol n1 {password} now") == f"{SUDO}/opt/enrol n1 {HIDDEN} now"
 
 
+@pytest.mark.parametrize("password", ["P@ss.w0rd", "K9#fj.a2", "Gr8!cats.run", "m7&Tulip.org", "Up^2date.now"])
+def test_a_password_that_ends_like_a_file_name_is_hidden(password):
+    assert hide(f"{SUDO}/opt/enrol n1 {password} now") == f"{SUDO}/opt/enrol n1 {HIDDEN} now"
+
+
 @pytest.mark.parametrize(
     "line",
     [
@@ -28,6 +33,7 @@ def test_a_password_with_characters_of_the_shell_is_hidden_as_a_whole(password):
         f"{SUDO}/usr/bin/grep $Target01 x",
         f"{SUDO}/usr/bin/psql -c VACUUM Orders2026;",
         f"{SUDO}/opt/pack $ORACLE_SID2 Shop.log4j Dump.sqlite3 Password.txt2 Dump2026* Old#040data",
+        f"{SUDO}/opt/pack Backup-%Y%m.tar Dump2026*.sql Worker@Shop1.service",
         "CROND[7]: (root) CMD (/opt/pack $Target01)",
     ],
 )

@@ -28,11 +28,13 @@ VARIABLE = compile_lazily(r"\w+=")
 LABEL = compile_lazily(r"^(?:[\w.-]+=(?=[^=]))*(?:[\w.@-]+:(?=[^:]+$))?")
 """An option, a variable or a user before the value."""
 NO_PASSWORD = compile_lazily(
-    r"^[-+%^*~.]|[/:,\\|`\[\]{}()<>]|\*$|\.[a-z][a-z\d_]{0,7}$|^[a-z][\w.-]{2,}@(?:[a-z][a-z\d.-]*|\d\d?)$"
+    r"^[-+%^*~.]|[/:,\\|`\[\]{}()<>]|\*$|^[a-z][\w.-]{2,}@(?:[a-z][a-z\d.-]*|\d\d?)$"
     r"|^[a-z][\w.-]*@[A-Z-]+(?:\.[A-Z-]+)+$"
     r"|^v?\d+\.\d|^0x"
 )
-"""An option, a path, a list, a pattern, a file or domain, a user at a host, a version or a number."""
+"""An option, a path, a list, a pattern, a user at a host, a version or a number."""
+FILE_NAME = compile_lazily(r"(?!.@)[^!#^&]*\.[a-z][a-z\d_]{0,7}")
+"""The name of a file, a unit or a domain.  With one of these symbols, as in `P@ss.w0rd`, a word is not such a name."""
 EXPANSION = compile_lazily(r"^\$|\$[A-Z_]{3}")
 """A variable, in a word that a shell has yet to expand."""
 SHELL_SIGN = compile_lazily(r"[$&;#]")
@@ -68,7 +70,7 @@ def looks_like_password(word: str, *, is_expanded: bool = False) -> bool:
     """
     if not MIN_CHARS <= len(word) <= MAX_CHARS or not HINT.search(word):
         return False
-    if NO_PASSWORD.search(word) or (not is_expanded and EXPANSION.search(word)):
+    if NO_PASSWORD.search(word) or FILE_NAME.fullmatch(word) or (not is_expanded and EXPANSION.search(word)):
         return False
     is_mixed = any(sum(any(map(is_kind, part)) for is_kind in KINDS) > 2 for part in re.split("[_.-]", word))
     return bool(is_mixed or WITHOUT_MIX.fullmatch(word)) and not is_plain_value(word)
