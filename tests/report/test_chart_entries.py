@@ -324,3 +324,9 @@ def test_the_mark_of_a_killed_daemon_is_in_the_row_of_that_daemon(daemon):
     plan = plan_chart(Writer(report, "engineer"), incident["chart"], [killed], assign_node_colours(report))
     marked = [row for lane in plan.lanes for row in lane.rows if row.marks]
     assert [(row.kind, row.title[0].text) for row in marked] == [("daemon", daemon)]
+
+
+def test_a_host_runs_until_its_last_line_of_any_program():
+    """The cluster's lines end at 18:01:40, and the log of PgBouncer goes on until the node went down."""
+    chart = get_chart("lab/fencing/fence_agent_missing/ledger-logs.tar.xz")
+    assert list_bars(find_row(chart, "fin-db1", "Host"), "silent") == [("silent", "01:51", "02:14", "No log messages")]

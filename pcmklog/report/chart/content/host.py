@@ -6,6 +6,8 @@ from collections.abc import Iterator
 from math import inf
 from typing import NamedTuple
 
+from pcmklog.database.near import TimeIndex
+from pcmklog.database.rows import make_row
 from pcmklog.database.stamps import load_event_times
 from pcmklog.report.chart.content.daemons import cite_any_daemon
 from pcmklog.report.chart.content.entries import find_citing_entry, find_next_entry, list_entries
@@ -14,7 +16,8 @@ from pcmklog.report.chart.content.pauses import list_machine_pauses
 from pcmklog.report.chart.content.tracks import Frame, Period, Proof, Track, label, stack_periods
 from pcmklog.state.host.boots.boot_spans import SLACK_S, list_boot_spans
 from pcmklog.state.host.boots.shutdowns import MAX_SHUTDOWN_S, HostShutdown, list_host_shutdowns
-from pcmklog.store import Store
+from pcmklog.state.nodes.node_losses import find_node_losses
+from pcmklog.store import Store, once
 
 LONGEST_BOOT_S = 900.0
 SAME_BOOT_S = 30.0  # by which two signs of one boot may differ
@@ -33,7 +36,7 @@ def build_host_track(store: Store, node: str, frame: Frame, resets: list[Period]
     """Return the row of a host.  `resets` are the times from its last message to a boot that findings show."""
     boots = _list_boots(store, node, frame)
     shutdowns = [one for one in list_host_shutdowns(store, node) if frame.overlaps(one.began, one.until)]
-    running = (Period("running", *span, label("Running"), None, node) for span in list_logged(store, node))
+    running = (Period("running", *span, label("Running"), None, node) for span in _list_running(store, node))
     silences = [*(_find_silence(store, node, boot.began) for boot in boots)]
     resets = [_end_with_boot(reset, boots) for reset in resets]
     periods = stack_periods(
@@ -52,6 +55,22 @@ def build_host_track(store: Store, node: str, frame: Frame, resets: list[Period]
     )
     cited = (_add_proof(store, node, period) for period in periods)
     return Track("host", ["Host"], [period for period in cited if period.proof is not None])
+
+
+def _list_running(store: Store, node: str) -> list[Frame]:
+    """Return the time ranges in which a host logged.  Other programs may have outlasted the logs of the cluster."""
+    spans = list_logged(store, node)
+    last_line = _index_last_lines(store).last(node, inf)
+    if spans and last_line and last_line.ts > spans[-1].until:
+        spans[-1] = Frame(spans[-1].since, last_line.ts)
+    return spans
+
+
+@once
+def _index_last_lines(store: Store) -> TimeIndex:
+    """Return the times of the last lines of any program before the nodes were lost."""
+    losses = enumerate(find_node_losses(store))
+    return TimeIndex(make_row(id=place, node=loss.node, ts=loss.last_line) for place, loss in losses if loss.last_line)
 
 
 def _make_silence(node: str, began: float, ended: float) -> Period:
@@ -102,7 +121,10 @@ def _spans_shutdown(store: Store, node: str, boot: _Boot) -> bool:
 
 def _find_silence(store: Store, node: str, booted: float) -> Period | None:
     last = load_event_times(store)[node].last(before=booted - SLACK_S)
-    return None if last is None else _make_silence(node, last, booted)
+    if last is None:
+        return None
+    last_line = _index_last_lines(store).last(node, booted - SLACK_S)
+    return _make_silence(node, max(last, last_line.ts) if last_line else last, booted)
 
 
 def _draw_shutdown(store: Store, shutdown: HostShutdown, boots: list[_Boot]) -> Iterator[Period]:
