@@ -164,3 +164,9 @@ def test_the_rest_of_a_cited_message_shows_no_password(tmp_path):
     report = analyze([write_shop(tmp_path / "logs", *FAILED, more={"n1/auth.log": line})], notes=notes, page=False)
     assert "COMMAND=/usr/bin/mysql -u app" in render_bytes(report, "postmortem").decode()
     assert "tulip7zq" not in str(report)
+
+
+def test_the_reason_for_the_stop_of_several_services_is_in_the_plural():
+    text = write_postmortem("bundles/plugin-v1-stop-refused.tar.bz2")
+    assert "at 07:21:14. The service moved because Pacemaker was shutting down on node1." in text
+    assert "a later start. The services stopped because Pacemaker was shutting down on node2." in text

@@ -206,18 +206,19 @@ def began_with_failback(case: IncidentContext) -> bool:
     return False
 
 
-def describe_orderly(store: Store, row: Outage, order: Order | AnyClaim | None) -> Prose:
-    """Return why a service was stopped or moved in an orderly way."""
+def describe_orderly(store: Store, row: Outage, order: Order | AnyClaim | None, *, is_plural: bool = False) -> Prose:
+    """Return why a service was stopped or moved in an orderly way, or several services with the same course."""
+    subject, was = ("The services", "were") if is_plural else ("The service", "was")
     values = {"source": row.source, "node": row.destination or ""}
     is_move = row.destination not in (None, row.source)
     if row.cause == "removed" or row.is_removed:
-        return ["The service was removed from the configuration."]
+        return [f"{subject} {was} removed from the configuration."]
     if find_shutdown(store, row.source, row.began):
         verb = "moved" if is_move else "stopped"
-        return say("The service <verb> because Pacemaker was shutting down on `<source>`", values, verb=verb)
+        return say(f"{subject} <verb> because Pacemaker was shutting down on `<source>`", values, verb=verb)
     if is_move and (row.reason == "failback" or (order is None and follows_return(store, row, row.destination))):
-        return say("The service moved back to `<node>` after that node had rejoined the cluster", values)
-    what = "The service moved to `<node>`" if is_move else "The service was stopped on `<source>`"
+        return say(f"{subject} moved back to `<node>` after that node had rejoined the cluster", values)
+    what = f"{subject} moved to `<node>`" if is_move else f"{subject} {was} stopped on `<source>`"
     is_typed = isinstance(order, Activity) and order.kind == "command" and not order.is_equivalent
     if is_typed or isinstance(order, CommandRun | ConfigurationChanged):
         return say(f"{what} after <act>", values, act=word_act(order))
@@ -229,8 +230,10 @@ def describe_orderly(store: Store, row: Outage, order: Order | AnyClaim | None) 
 def list_interruptions(stops: Sequence[Stops]) -> tuple[list[OutageLine], Prose]:
     """Return the outages that belong to no incident as rows, one for each service and reason, and their summary."""
     alike: dict[str, tuple[Prose, list[Outage]]] = {}
+    plurals: dict[str, Prose] = {}
     for store, row, order in sorted(_list_stopped(stops), key=lambda found: found[1].began):
         reason = describe_orderly(store, row, order)
+        plurals[repr(reason)] = describe_orderly(store, row, order, is_plural=True)
         named = row._replace(resource=name_outage(store, row)) if row.parent else row
         alike.setdefault(repr((named.resource, row.role, row.ended is None, reason)), (reason, []))[1].append(named)
     shared: dict[str, tuple[OutageLine, list[Outage]]] = {}
@@ -239,14 +242,16 @@ def list_interruptions(stops: Sequence[Stops]) -> tuple[list[OutageLine], Prose]
         line = OutageLine(service=[], times=[clock(row.began) for row in rows], duration=duration, reason=reason)
         shared.setdefault(repr((line, rows[0].role)), (line, []))[1].append(rows[0])
     every = [row for _, rows in alike.values() for row in rows]
-    lines = [_complete_line(line, rows) for line, rows in shared.values()]
+    lines = [_complete_line(line, rows, plurals[repr(line["reason"])]) for line, rows in shared.values()]
     return lines, join_sentences([_summarize_lasting(every), _summarize_finished(every)])
 
 
-def _complete_line(line: OutageLine, rows: Sequence[Outage]) -> OutageLine:
+def _complete_line(line: OutageLine, rows: Sequence[Outage], plural_reason: Prose) -> OutageLine:
     """Return a row with its services, and with its sentence if it stands for one interruption."""
     line = line.copy()
     line["service"] = _name_rows(rows)
+    if len({row.resource for row in rows}) > 1:
+        line["reason"] = plural_reason
     if line["times"][1:]:
         return line
     row, was = rows[0], be([*{row.resource for row in rows}])
