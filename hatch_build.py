@@ -1,7 +1,5 @@
 """Adds to the wheel what is generated: the manual page, and the precompiled tables and templates."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

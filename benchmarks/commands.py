@@ -5,8 +5,6 @@ server.  The versions and the alternative run in turns, so use an idle machine.
 Each row gives the medians of the rounds.
 """
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import os

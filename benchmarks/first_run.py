@@ -3,8 +3,6 @@
 A wheel of the working tree is installed into a new environment, and again before each round.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

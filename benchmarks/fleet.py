@@ -5,8 +5,6 @@ workers run beside the command, as they would on other machines; one worker gets
 also asked of archives whose rows stand for up to 100,000 bundles.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

@@ -4,8 +4,6 @@ The archive has the rows of the sample bundles many times, under other digests, 
 notes.  It stays in FOLDER, and the next run uses it again.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import shutil

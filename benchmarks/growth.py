@@ -4,8 +4,6 @@ Each of `SETS` is made small, and so many times as large; both are analysed, pag
 each, whose stack is looked at each 4 ms of CPU.  What grew by more than the data is named, function by function.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import re

@@ -1,7 +1,5 @@
 """python -m benchmarks.ingest [BUNDLE ...]: ingestion against unpacking alone (`tar -xO | wc -l`), in turns."""
 
-from __future__ import annotations
-
 import shlex
 import sys
 import tempfile

@@ -1,7 +1,5 @@
 """python -m benchmarks.known_problems [BUNDLE]: the analysis of a sample with all known problems, and with none."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import sys

@@ -4,8 +4,6 @@ This is what the ratios are about: decompression, lines, events, storage; no rul
 JOBS says otherwise; `-` stands for a database that is thrown away.
 """
 
-from __future__ import annotations
-
 import sys
 import tempfile
 from pathlib import Path

@@ -4,8 +4,6 @@ Three nodes with the logs of Pacemaker 2, of Corosync and of syslog.  Most lines
 cares about; one in fifteen is a sample of the catalogue.  Same arguments, same lines.
 """
 
-from __future__ import annotations
-
 import argparse
 import random
 import re

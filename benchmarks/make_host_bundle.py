@@ -5,8 +5,6 @@ lines of the hosts and their applications, in some hundred shapes with numbers a
 like no other.  Same arguments, same lines.
 """
 
-from __future__ import annotations
-
 import argparse
 import heapq
 import io

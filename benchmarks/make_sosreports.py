@@ -4,8 +4,6 @@ The `--fault` is that of a sample.  Each of its sosreports keeps what it has, an
 weeks.  `--scale` multiplies all five amounts.  Same arguments, same content.
 """
 
-from __future__ import annotations
-
 import argparse
 import bz2
 import gzip

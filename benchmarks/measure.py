@@ -1,7 +1,5 @@
 """Runs commands and reads what the kernel counted; machines are noisy, so pairs run in turns and medians count."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

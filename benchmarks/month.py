@@ -1,7 +1,5 @@
 """Write the syslogs of a cluster that has a fault every few hours and its routine between them: 200 make a month."""
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta

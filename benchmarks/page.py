@@ -4,8 +4,6 @@ Without arguments it takes a sample with 200,000 more lines of another program. 
 process in a new browser, medians of three.  The story counts as shown when a frame with all of it has been drawn.
 """
 
-from __future__ import annotations
-
 import shutil
 import sys
 import tempfile

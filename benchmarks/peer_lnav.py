@@ -4,8 +4,6 @@ lnav reads headers and times only, classifies nothing, and is asked to print not
 lnav`).  For Pacemaker's detail log, which it does not know, it gets a format of its own (benchmarks/lnav).
 """
 
-from __future__ import annotations
-
 import shutil
 import sys
 from pathlib import Path

@@ -5,8 +5,6 @@ spread over the whole bundle; and that of `pcmklog sql` for each question, with 
 For a bundle, the commands that ask further questions of its database are compared with its analysis.
 """
 
-from __future__ import annotations
-
 import random
 import re
 import sys

@@ -8,8 +8,6 @@ Where ../summary/NAME.summary has a test's expected plan, only its reactions are
 invalidate the digests of operations, which makes crm_simulate restart resources.
 """
 
-from __future__ import annotations
-
 import argparse
 import bz2
 import random

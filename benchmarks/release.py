@@ -9,8 +9,6 @@ With `--one-core` the commands of a round share one core instead of taking turns
 a hundredth on a machine whose speed changes; wall times mean nothing.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """Make many events of a small bundle, by repeating its raw events."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from pcmklog.bundle import open_bundle

@@ -7,8 +7,6 @@ is unpacked; the marks that are drawn (elements of SVG); and the times from a cl
 zoomed, a filter is pressed and a word is looked for. It needs chromium.
 """
 
-from __future__ import annotations
-
 import json
 import random
 import re

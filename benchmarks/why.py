@@ -3,8 +3,6 @@
 With `commands` it measures only `check` and `analyze` on a large CIB, against `why`.
 """
 
-from __future__ import annotations
-
 import bz2
 import sys
 import tempfile

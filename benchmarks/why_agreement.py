@@ -8,8 +8,6 @@ FOLDER has CIBs (*.xml), such as those of Pacemaker's scheduler tests; COMMAND s
   crm_simulate has to leave stopped exactly those that pcmklog calls blocked without the node.
 """
 
-from __future__ import annotations
-
 import random
 import subprocess
 import sys

@@ -5,6 +5,8 @@ needed: a current database answers most questions in less time than that import 
 PcmklogError, with one sentence, for a bundle that cannot be analysed and for a wrong option.
 """
 
+# The annotations name classes that are not imported at run time.  Without this, `inspect.signature` would evaluate
+# them and raise NameError in the programs of users.
 from __future__ import annotations
 
 import re

@@ -4,8 +4,6 @@ What differs is put into tables, each with a title, heads and rows; text and Mar
 matched by code and node, or by code alone where the nodes of the two bundles have other names, never by time.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter

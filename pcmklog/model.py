@@ -5,8 +5,6 @@ Times are seconds since 1970-01-01 UTC (float).  `ts` is on the cluster's common
 itself wrote.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import IO, Any, NamedTuple, Protocol

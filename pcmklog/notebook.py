@@ -11,8 +11,6 @@
 docs/reference/sql.md describes the views and the tables.
 """
 
-from __future__ import annotations
-
 from functools import cached_property
 from typing import Unpack
 

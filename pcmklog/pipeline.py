@@ -3,8 +3,6 @@
 bundle -> lines -> events in DuckDB -> one clock -> sequences and states -> findings -> incidents -> claims -> report
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import replace

@@ -11,8 +11,6 @@ With a `[rule]` section it is a rule by itself.
 `docs/contribute/writing-rules.md` describes both.
 """
 
-from __future__ import annotations
-
 import importlib
 import importlib.util
 import pkgutil

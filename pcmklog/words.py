@@ -1,7 +1,5 @@
 """Words for people: times, lists and counts as titles and explanations have them; and releases as numbers."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager

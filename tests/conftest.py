@@ -1,7 +1,5 @@
 """Markers, what is skipped without a tool or the corpus, and the fixtures that run the command and the browser."""
 
-from __future__ import annotations
-
 import gc
 import os
 import subprocess

@@ -72,6 +72,22 @@ def test_a_function_takes_its_arguments(function):
     assert [*inspect.signature(function).parameters][: len(names)] == names
 
 
+@pytest.mark.parametrize("module", OFFERED, ids=lambda module: module.__name__)
+def test_the_signature_of_every_public_function_can_be_inspected(module):
+    """`inspect.signature` evaluates the annotations, so it fails on a name that only the type checker imports."""
+    offered = [getattr(module, name) for name in getattr(module, "__all__", OFFERED[module].split())]
+    methods = [member for owner in filter(inspect.isclass, offered) for _, member in inspect.getmembers(owner)]
+    unreadable = []
+    for function in filter(inspect.isfunction, [*offered, *methods]):
+        if function.__name__.startswith("_"):
+            continue
+        try:
+            inspect.signature(function)
+        except NameError:
+            unreadable.append(function.__qualname__)
+    assert unreadable == []
+
+
 def test_a_rule_of_a_user_runs_with_the_public_names(tmp_path):
     (tmp_path / "rules").mkdir()
     (tmp_path / "rules" / "own001.py").write_text(USER_RULE)

@@ -3,8 +3,6 @@
 It needs root and the programs of the lab.  See docs/contribute/agent-table.md.
 """
 
-from __future__ import annotations
-
 import ast
 import gzip
 import json

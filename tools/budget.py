@@ -4,8 +4,6 @@ They are those of `pcmklog analyze` with page and JSON, for a sample, for the sa
 bundle with 17 incidents, and for two sosreports at a fiftieth of a real size.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

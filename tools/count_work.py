@@ -5,8 +5,6 @@
 `rows` are those that `Store.rows` returns: the work in Python grows with them.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 from typing import Any

@@ -1,7 +1,5 @@
 """Draw lists of commands for iptables, nft and firewalld, of which about half bear on a given connection."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from random import Random

@@ -11,8 +11,6 @@ them run in network and mount namespaces that end with this process.  A line of 
     listing      for TCP, the rules in force at the end, and in `serves` whether a client could then connect to the port
 """
 
-from __future__ import annotations
-
 import argparse
 import ctypes
 import json

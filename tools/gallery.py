@@ -1,7 +1,5 @@
 """python -m tools.gallery: makes the pictures of the README, from the pages in `reports/` and by our own drawing."""
 
-from __future__ import annotations
-
 import io
 import shutil
 import tempfile

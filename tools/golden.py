@@ -3,8 +3,6 @@
 Every report lists all rules and those that it skipped; with that, a new rule would change all golden reports.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import re

@@ -3,8 +3,6 @@
 The first run after installing then has none of that to do.  Only the libraries of `build-system.requires` are there.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Make the JSON Schema of the JSON report from the type `Report`; `make docs` writes it into the package."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any, NotRequired, get_origin, get_type_hints

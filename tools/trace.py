@@ -1,7 +1,5 @@
 """Show which code chose each cause, headline and step: `python -m tools.trace BUNDLE... [INCIDENT]`."""
 
-from __future__ import annotations
-
 import argparse
 import re
 import sys

@@ -4,8 +4,6 @@ A bundle is untrusted: nothing is written to, or opened under, a name that stand
 limited by `Limits`; whatever was left out, renamed or damaged has a note.
 """
 
-from __future__ import annotations
-
 import os
 import stat
 import time

@@ -1,7 +1,5 @@
 """Copies in the temporary folder of what comes as a stream, for readers that need a file."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from typing import IO

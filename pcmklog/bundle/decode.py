@@ -3,8 +3,6 @@
 Every byte that came before a cut or damage is handed on; the libraries' own file objects drop the last of them.
 """
 
-from __future__ import annotations
-
 import bz2
 import lzma
 from collections.abc import Callable

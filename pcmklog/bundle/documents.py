@@ -1,7 +1,5 @@
 """Documents, pictures and encrypted files, which people send in place of a log: what to send instead."""
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.bundle.text import is_text

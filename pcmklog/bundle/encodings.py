@@ -6,8 +6,6 @@ vertical tab, printed pages begin with a form feed, and a file that was open whe
 truncated under a daemon, begins with zeros.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """What archives and folders hold, before anything is decided about it."""
 
-from __future__ import annotations
-
 import io
 import re
 from collections.abc import Callable

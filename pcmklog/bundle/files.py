@@ -1,7 +1,5 @@
 """What files of a bundle are that are neither logs nor configuration, by their names and first bytes."""
 
-from __future__ import annotations
-
 import re
 
 SCHEDULER_INPUT = re.compile(r"(?:^|[/!])pe-(?:input|warn|error)-\d+(?:\.bz2|\.xml)?$")

@@ -1,7 +1,5 @@
 """The entries of a folder on the disk."""
 
-from __future__ import annotations
-
 import errno
 import os
 import stat

@@ -1,7 +1,5 @@
 """Which tool made a bundle, by the names in it."""
 
-from __future__ import annotations
-
 import re
 
 # Names that tell the tool.  Sources: tools/report.collector.in of Pacemaker 1.1 and 2.1, hb_report of cluster-glue 1.0,

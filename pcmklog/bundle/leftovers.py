@@ -1,7 +1,5 @@
 """What a Mac or Windows adds to folders and archives: no configuration, and no log."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

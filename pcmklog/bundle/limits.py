@@ -1,7 +1,5 @@
 """How much of a bundle is read, so that a hostile one costs no more than time."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from pcmklog.model import Note

@@ -6,8 +6,6 @@
 /var/lib/pacemaker/pengine            the inputs of the scheduler
 """
 
-from __future__ import annotations
-
 import errno
 import io
 import os

@@ -3,8 +3,6 @@
 No file is ever opened or written under such a name; they are shown, compared and stored.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

@@ -5,8 +5,6 @@ The last part of a zip keeps its name: `x.z01`, `x.z02`, `x.zip`.
 Rotated logs have numbers too (`messages.1`): only what begins as an archive, and goes on as none, was split.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence

@@ -1,7 +1,5 @@
 """Standard input, named pipes and `<(command)` of a shell, which can be read once and have no name of a file."""
 
-from __future__ import annotations
-
 import os
 import re
 import stat

@@ -4,8 +4,6 @@ The expansion ratio alone cannot tell such a file from a real message storm, whi
 In a real log the clock advances, so new lines keep coming.
 """
 
-from __future__ import annotations
-
 from pcmklog.bundle.limits import Limits, UnpackBudget
 from pcmklog.bundle.streams import LimitError, Stream
 

@@ -1,7 +1,5 @@
 """Bytes that come in one pass: from the disk, out of a decompressor, or of a member of an archive."""
 
-from __future__ import annotations
-
 import errno
 import io
 import os

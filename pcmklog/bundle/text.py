@@ -1,7 +1,5 @@
 """Whether a file is text, in whatever encoding."""
 
-from __future__ import annotations
-
 import re
 
 # Not counted: those that text has (tab to carriage return), backspace, the escape of terminals' colours.

@@ -1,7 +1,5 @@
 """Which logs could not be read and which parts of the analysis failed; beside them no verdict is an all-clear."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from pcmklog.bundle.files import may_hold_log

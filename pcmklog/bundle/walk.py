@@ -1,7 +1,5 @@
 """From what the user named to members: archives in archives, links, limits, and notes of what was left out."""
 
-from __future__ import annotations
-
 import io
 import re
 import tempfile

@@ -3,8 +3,6 @@
 Everything heavy is imported by the command that needs it, for `pcmklog --help` has to come at once.
 """
 
-from __future__ import annotations
-
 import importlib
 import os
 import pkgutil

@@ -1,7 +1,5 @@
 """What all commands share: the application of typer, exit statuses, errors as sentences, and the options of reading."""
 
-from __future__ import annotations
-
 import resource
 import sys
 import tempfile

@@ -1,7 +1,5 @@
 """The classes of typer with a short help: see `brief.py`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A help that fits on a screen: what few people need is listed by `--help-all`, and in the manual page."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from copy import copy
 from typing import Any

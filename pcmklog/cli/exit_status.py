@@ -1,7 +1,5 @@
 """Translate the verdicts of analyses into the exit status of a command."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Print what the package logs on standard error."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Iterator
 from contextlib import contextmanager

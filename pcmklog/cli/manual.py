@@ -1,7 +1,5 @@
 """The manual page, made from the help of the commands."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import chain

@@ -1,7 +1,5 @@
 """Run the user's command for a language model, within limits of time and output."""
 
-from __future__ import annotations
-
 import os
 import re
 import selectors

@@ -1,7 +1,5 @@
 """Build the prompt of `pcmklog ask`, and the sentences on what it gives away."""
 
-from __future__ import annotations
-
 from typing import NamedTuple, cast
 
 from pcmklog import pipeline

@@ -1,7 +1,5 @@
 """The names that the tab key completes behind a kept database: its nodes, resources and findings."""
 
-from __future__ import annotations
-
 import os
 import shlex
 from contextlib import suppress

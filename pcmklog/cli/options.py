@@ -3,8 +3,6 @@
 A command takes a group as one parameter; `expand_option_groups` shows its fields to typer as options of the command.
 """
 
-from __future__ import annotations
-
 import inspect
 import sys
 from collections.abc import Callable, Sequence

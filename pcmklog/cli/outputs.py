@@ -1,7 +1,5 @@
 """What all commands do before they write a file: protect their inputs, and create the writer."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterable, Sequence

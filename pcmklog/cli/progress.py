@@ -1,7 +1,5 @@
 """A line on the terminal that shows how far a long command has come, and how long its reading may still take."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

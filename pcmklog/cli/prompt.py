@@ -1,7 +1,5 @@
 """The prompt of `pcmklog sql`: lines with history and completion, answers, and errors as sentences."""
 
-from __future__ import annotations
-
 import re
 import signal
 from collections.abc import Callable, Iterator

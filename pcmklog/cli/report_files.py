@@ -1,7 +1,5 @@
 """Where reports are written: a folder that is tried before the analysis, and a name that is allowed."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable
 from itertools import count

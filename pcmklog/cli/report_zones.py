@@ -1,7 +1,5 @@
 """Assemble the reports of `pcmklog analyze`: the usual one, and one in the nodes' time zone for the customer."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 

@@ -4,8 +4,6 @@ Both name options as the command line does.  The command line counts for more th
 the file.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Collection, Mapping
 from pathlib import Path

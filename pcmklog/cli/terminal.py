@@ -1,7 +1,5 @@
 """What the terminal gets: text, colours where it shows them, and a pager."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import signal

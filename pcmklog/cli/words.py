@@ -1,7 +1,5 @@
 """What people write behind a bundle in plain words: names, `around f1`, `since 10:00 until 10:05`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 from dataclasses import replace

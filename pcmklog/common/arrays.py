@@ -1,7 +1,5 @@
 """Operations on numpy arrays that several stages need."""
 
-from __future__ import annotations
-
 import numpy as np
 
 

@@ -5,8 +5,6 @@ Hyperscan is imported on first use, so that a wheel can be built without it.
 
 # ruff: noqa: PLC0415
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterable, Sequence

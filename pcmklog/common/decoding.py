@@ -5,8 +5,6 @@ is guessed from the content, so a stray byte never changes how the rest of a fil
 UTF-8 stands for its character in Windows-1252.  That also reads files which are in Windows-1252 throughout.
 """
 
-from __future__ import annotations
-
 import codecs
 import io
 from importlib.resources.abc import Traversable

@@ -1,7 +1,5 @@
 """Accept one path or several, as strings or path objects, wherever the Python interface takes paths."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from os import PathLike
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Compile regular expressions on first use: one takes 0.2 to 2 ms, and most bundles need few of a parser's."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from functools import cache, cached_property

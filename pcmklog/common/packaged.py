@@ -9,8 +9,6 @@ A table is checked against its form (`table_forms.py`) when it is parsed, so one
 A cache file is `marshal` of `(key, values)`, followed by the CRC-32 of that.  A damaged one is made anew.
 """
 
-from __future__ import annotations
-
 import marshal
 import os
 import sys

@@ -4,8 +4,6 @@ Hyperscan's prefilter mode approximates each expression so that it may report a 
 Python's `re` still decides, so the results are the same as without the filter.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from functools import cached_property

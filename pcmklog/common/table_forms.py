@@ -4,8 +4,6 @@
 therefore does not import this module.  The forms of users' files are those of the package's files of the same kind.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from fnmatch import fnmatchcase
 from typing import NamedTuple

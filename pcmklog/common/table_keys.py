@@ -4,8 +4,6 @@ A table of the package with such a key is refused.  A user's file gets a warning
 The known keys are the fields of a record (`read_record`), or else those of a form in `table_forms.py`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping
 from functools import cache
 from typing import Any, NamedTuple, cast

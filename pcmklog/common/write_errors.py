@@ -1,7 +1,5 @@
 """The words for a write that failed, with the folder that has no room or may not be written."""
 
-from __future__ import annotations
-
 import tempfile
 from pathlib import Path
 

@@ -4,8 +4,6 @@ Temporary names contain the host and the process id (`.pcmklog-<host>-<pid>-...`
 the folder can remove what a killed one left behind.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import re

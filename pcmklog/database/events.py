@@ -4,8 +4,6 @@ A statement costs about 2 ms whatever it finds, and rules ask for events hundred
 answers.  Each is valid until one of `EVENT_TABLES` changes.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Fingerprint the code and data behind each stage, so that a saved database knows which tables are still valid."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Iterator, Sequence

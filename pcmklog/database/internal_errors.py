@@ -1,7 +1,5 @@
 """Let an analysis go on after one of its parts has raised, and record that it is incomplete."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -3,8 +3,6 @@
 A database records its layout in `meta`; `released_layouts.json` has those of the releases that did not.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping
 from importlib.resources import files

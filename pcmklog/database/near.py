@@ -1,7 +1,5 @@
 """Rows looked up by node and time, for what a rule would otherwise ask the database once for each of its findings."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence

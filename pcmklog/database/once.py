@@ -1,7 +1,5 @@
 """Cache the result of a function for each store: for what several rules ask of tables that no longer change."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import wraps
 

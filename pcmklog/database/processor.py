@@ -5,8 +5,6 @@ installs releases that need neither, and the offline archive has these in a fold
 nothing of ours.
 """
 
-from __future__ import annotations
-
 import ctypes
 import os
 import signal

@@ -4,8 +4,6 @@ It stands beside the tables and not in them while a bundle is read: DuckDB write
 checkpoint (a GB of frames took 26 CPU-seconds and 2.8 GB of memory, as pages at the end 2 and 0.3).
 """
 
-from __future__ import annotations
-
 import os
 import tempfile
 import weakref

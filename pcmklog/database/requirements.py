@@ -11,8 +11,6 @@ between alternatives.  A line that names anything unknown is an ordinary comment
     select node, min(ts) from event where ...
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Sequence
 from functools import cache, lru_cache

@@ -1,7 +1,5 @@
 """The results of a store that can be handed to another process, or to a later run."""
 
-from __future__ import annotations
-
 import io
 import pickle
 from collections.abc import Callable, Iterable, Mapping

@@ -1,7 +1,5 @@
 """Rows of queries as named tuples, helpers for them, and columns for inserts."""
 
-from __future__ import annotations
-
 from collections import defaultdict, namedtuple
 from collections.abc import Iterable, Mapping, Sequence
 from functools import lru_cache

@@ -6,8 +6,6 @@ files of all earlier ones: `FORMAT` numbers what that takes, the tables `meta`, 
 Reading never changes the file.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

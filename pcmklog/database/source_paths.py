@@ -1,7 +1,5 @@
 """Select files by an expression for their path, without trying it on each: a sosreport has tens of thousands."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence

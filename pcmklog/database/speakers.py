@@ -1,7 +1,5 @@
 """Who speaks in which source: the raw events, counted once for all who ask."""
 
-from __future__ import annotations
-
 from pcmklog.database.once import once
 from pcmklog.database.store import Row, Store
 

@@ -1,7 +1,5 @@
 """When the daemons of each node logged anything: eight bytes an event, for "what came last before that?"."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection
 from math import inf

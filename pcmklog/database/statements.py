@@ -1,7 +1,5 @@
 """Parse SQL statements once per process, and find out which table one changes."""
 
-from __future__ import annotations
-
 import re
 
 import duckdb

@@ -4,8 +4,6 @@ Rows are inserted as columns (numpy arrays, then one `insert ... select`); `exec
 The tables are described in `sql/schema.sql` and `sql/derive.sql`, the manual of the rule author.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 import weakref
@@ -394,7 +392,7 @@ class Store:
         # Creating the class takes 0.2 ms, and its `_make` twice as long as this.
         return [*map(tuple.__new__, repeat(make_row_type(columns)), found)] if found else []
 
-    def frame(self, query: str, *values: object) -> pd.DataFrame:
+    def frame(self, query: str, *values: object) -> "pd.DataFrame":  # noqa: UP037 - `inspect.signature` would look for pd
         """Return the rows of a query as a pandas data frame."""
         return self._run(query, values).df()
 

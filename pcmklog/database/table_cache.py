@@ -1,7 +1,5 @@
 """Cache what is read from single small tables until they change: a statement costs 1 ms, whatever it finds."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from typing import Any

@@ -1,7 +1,5 @@
 """Lines of the raw text by their numbers; what was unpacked last is kept."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterable
 from typing import Any

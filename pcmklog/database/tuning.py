@@ -3,8 +3,6 @@
 One transaction around all statements, and fewer optimizers for large bundles, gain nothing that can be measured.
 """
 
-from __future__ import annotations
-
 import resource
 import sys
 from collections.abc import Iterator, Sequence

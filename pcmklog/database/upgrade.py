@@ -4,8 +4,6 @@ An upgrade works on a copy of the old file, so the user's own tables, views and 
 replaced in that copy, which would drop what was attached to them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from itertools import count
 from typing import Any

@@ -3,8 +3,6 @@
 The raw text is stored as it was given, so the transforms that joined these lines for the scanner are run again.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple

@@ -4,8 +4,6 @@
 `[[status]]` entries of its table or, where one fact is not enough, with a function `detect_status` in its module.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

@@ -4,8 +4,6 @@ A source gives each claim the role that it has for the source's own question.  O
 grades it.  The first failure owns the Cause, unless it only exposed an older fault.  What it led to stands under Worse.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from math import inf

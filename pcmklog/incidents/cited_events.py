@@ -1,7 +1,5 @@
 """List the events that the diagnosis of an incident cites, and match them with the entries of the timeline."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Literal, NamedTuple
 

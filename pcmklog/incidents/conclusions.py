@@ -1,7 +1,5 @@
 """Put into words what the moves of a diagnosis conclude, each with its node, its time and what it rests on."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any, assert_never
 

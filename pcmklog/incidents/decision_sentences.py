@@ -1,7 +1,5 @@
 """Word a decision: the reaction, and each setting with its value, its default and who changed it last."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.state.reactions.matching import load_entries

@@ -1,7 +1,5 @@
 """Choose the decisions that belong to an incident, and those of them that a summary shows."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from math import inf
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Write diagnoses into the store, for SQL and for saved databases."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pcmklog.incidents.incident_report import IncidentReport

@@ -1,7 +1,5 @@
 """Measure the downtime that a client felt."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from math import inf
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Find the state in which the services and nodes that incidents hit are when the logs end."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from math import inf
 

@@ -1,7 +1,5 @@
 """Build the report of each incident: diagnose it, arrange its claims, add the last state, and choose the actions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial

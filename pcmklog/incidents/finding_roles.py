@@ -1,7 +1,5 @@
 """Load the table that says which part the findings of each rule have in the account of an incident."""
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Any
 

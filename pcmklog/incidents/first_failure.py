@@ -1,7 +1,5 @@
 """Find the first step that went wrong in an incident, and the other failures that no reader may miss."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 

@@ -1,7 +1,5 @@
 """Tell a cause from a symptom.  A link of a chain is a cause only if it is something that can be changed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Literal
 

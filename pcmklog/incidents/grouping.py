@@ -4,8 +4,6 @@ An incident ends when the cluster has recovered, and takes nothing from after th
 of it, except the failure of a service that it cannot have reached.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Decide whether the main cause of an incident explains its most severe finding, so that a title may say "because"."""
 
-from __future__ import annotations
-
 from pcmklog.incidents.claims import AnyClaim, concluded
 from pcmklog.incidents.claims.observed import Found, NodeEndState, NoOutage, RuleStates
 from pcmklog.incidents.diagnosis.catalogue import get_entry

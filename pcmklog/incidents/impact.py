@@ -1,7 +1,5 @@
 """Say what a fault means for the service, in the words of the `[impact]` of its rule's table."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.incidents.lessons import find_lesson

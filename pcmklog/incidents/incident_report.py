@@ -1,7 +1,5 @@
 """An incident as a value: its claims, each in one part.  Every view of an incident is written from this."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, field, replace

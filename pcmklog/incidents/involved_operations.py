@@ -1,7 +1,5 @@
 """Select the operations of resources and systemd units that an incident involves, with their start and end."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
 from operator import attrgetter

@@ -5,8 +5,6 @@ them, and so is what befell the same nodes at the same time.  Remarks about conf
 nothing belong to none, nor do lines that are only quoted.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from math import inf

@@ -1,7 +1,5 @@
 """Keep what is computed from the findings of a cached bundle, so that later commands do not compute it again."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Decide in which order a report presents its incidents.  The order changes no ID, because stored notes use IDs."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.incidents.grouping import Incident, put_fault_before_shutdown

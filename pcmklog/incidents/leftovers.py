@@ -1,7 +1,5 @@
 """Find what failures and moves have left behind at the end of the logs: bars, constraints and unready nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple

@@ -1,7 +1,5 @@
 """Look up what a rule's table says about a finding, and `lessons.toml` or a service's file about a class of causes."""
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Any
 

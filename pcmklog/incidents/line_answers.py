@@ -1,7 +1,5 @@
 """Answer "is this harmless?" for each warning and error of an excerpt, and for the open errors of a longer log."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 from typing import Literal, NamedTuple

@@ -1,7 +1,5 @@
 """Choose the main cause of an incident, and name it in a clause."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from math import inf

@@ -1,7 +1,5 @@
 """Choose what to do about an incident, from its chains and the last known state."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Find the failures of an incident that its cause does not explain: two faults may come at one time."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

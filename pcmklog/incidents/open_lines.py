@@ -1,7 +1,5 @@
 """Errors in the logs that no finding explains: "no faults found" must not stand beside a line that names one."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Narrow down the begin of an outage by the changes that caused it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from math import floor, inf
 

@@ -1,7 +1,5 @@
 """Decide which incident each outage belongs to: at most one, and none that was over when the outage began."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from math import inf

@@ -1,7 +1,5 @@
 """Put outages into words: what was down and for how long, no more precisely than it is known."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from math import inf
 

@@ -4,8 +4,6 @@ The period runs from the change or trigger that the incident cites to its last r
 that period except routine ones, so it also has the events of another incident that overlaps this one.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise

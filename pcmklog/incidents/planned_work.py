@@ -1,7 +1,5 @@
 """Find the planned work around an incident: the restart of a node, and the orderly moves that clients felt."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
 from operator import attrgetter

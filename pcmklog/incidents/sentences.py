@@ -1,7 +1,5 @@
 """Put claims into words.  Nothing is concluded from the result."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf

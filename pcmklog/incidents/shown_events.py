@@ -1,7 +1,5 @@
 """Combine the entries of an incident's period with the events that its diagnosis cites."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from heapq import merge
 from operator import attrgetter

@@ -5,8 +5,6 @@ product.  The findings, the incidents, the timeline and the totals are never lim
 not a storm, so `--incident` gives the full account of any incident.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence, Sized
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Find the faults that still keep a node from its work when the logs end."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 

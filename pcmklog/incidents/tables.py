@@ -1,7 +1,5 @@
 """Findings, incidents and changes as tables, for kept databases and for people who ask in SQL."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from typing import Any

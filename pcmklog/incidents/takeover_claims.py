@@ -1,7 +1,5 @@
 """What an incident did to a database beside its downtime: data that may be lost, and the time without a secondary."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 

@@ -1,7 +1,5 @@
 """Put into words whether a takeover may have lost data, and for how long a primary had no secondary."""
 
-from __future__ import annotations
-
 from pcmklog.incidents.claims.observed import PrimaryLost, SecondaryMissing
 from pcmklog.words import clock, duration
 

@@ -3,8 +3,6 @@
 This is no public interface.  Nothing is recorded unless `start_trace` was called for the store.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Sequence
 from dataclasses import dataclass, field
 

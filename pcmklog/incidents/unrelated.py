@@ -1,7 +1,5 @@
 """Tell the failure of a service apart from another fault that only happened at the same time."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from math import inf
 

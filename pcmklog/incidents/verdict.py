@@ -1,7 +1,5 @@
 """The verdict: what happened and what it did to the services, what began it, what to do next, and what is not known."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """What a report is narrowed to: a time range, one incident or one service.  The rest is context."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from math import inf
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Word planned work: its name, its steps its deviations, and what mends these."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Find where the messages of a log come from: source file, function and releases of each recognised line."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import islice

@@ -8,8 +8,6 @@ status output (`status`) or as configuration (`config`). A format module may als
 `plugins`.
 """
 
-from __future__ import annotations
-
 from pcmklog.parsers.chain import Layout, apply_layout, clean_block, detect_layout, unwrap_blocks
 from pcmklog.parsers.headers import Format, formats
 

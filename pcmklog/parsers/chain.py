@@ -1,7 +1,5 @@
 """Run the transforms on a file: extract its records, detect its layout, unwrap and clean its blocks."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import cache

@@ -6,8 +6,6 @@ What "cannot initialize CMAP service" actually means
 Who reports a fault speaks of himself: `since yesterday I see ...`.
 """
 
-from __future__ import annotations
-
 from pcmklog.common.lazy_regex import compile_lazily
 
 EXAMPLE = compile_lazily(

@@ -1,7 +1,5 @@
 """Collect the header formats, and tell at a glance whether a text has log lines."""
 
-from __future__ import annotations
-
 import importlib
 import pkgutil
 import re

@@ -9,8 +9,6 @@ pcmk:   notice: servant_pcmk: text                              sbd
 <1> notice: text                                                the mark of a note in a page about the line
 """
 
-from __future__ import annotations
-
 import re
 
 LEAD = re.compile(

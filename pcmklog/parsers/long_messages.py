@@ -1,7 +1,5 @@
 """Messages that fill several lines of a log: an oops of the kernel, and what an agent printed in one operation."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

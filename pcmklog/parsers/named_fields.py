@@ -1,7 +1,5 @@
 """Read time, level and message of a record whose fields have names: JSON, `key=value` pairs, or a csvlog."""
 
-from __future__ import annotations
-
 import csv
 import json
 from collections.abc import Iterator

@@ -9,8 +9,6 @@ Such a module is a header format as in `logs`, or has `NAME` and one of these:
 `transform.py` describes what these stages may do.
 """
 
-from __future__ import annotations
-
 import importlib
 import pkgutil
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 An ordinary log fails nearly all of them, so its analysis does not pay for compiling the expressions of those modules.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from functools import lru_cache

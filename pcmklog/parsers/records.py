@@ -13,8 +13,6 @@ Nov  8 xx:xx:xx alpha corosync[2112]: text           a time that somebody hid co
 21:34:51 block drbd0: text                           the kernel without its name
 """
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from typing import NamedTuple

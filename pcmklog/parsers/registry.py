@@ -4,8 +4,6 @@ A row names the module that does the work. It is imported only for a text that p
 `detect(head)` and `apply(blocks, context)`; where the row says `FROM_MODULE`, also `describe(head, context)`.
 """
 
-from __future__ import annotations
-
 import importlib
 from collections.abc import Iterator
 from functools import cache

@@ -1,7 +1,5 @@
 """Parse the names of resources and of their operations as logs and status output write them."""
 
-from __future__ import annotations
-
 import re
 
 KINDS_OF_SERVICE = ("", "vm", "ct", "pvevm", "service")

@@ -1,7 +1,5 @@
 """The first lines of a source, by which it is told what stands around its records."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import cache, lru_cache

@@ -4,8 +4,6 @@ This module owns all words that do so.  `rate_name` judges a name whose bounds a
 `WORDS` find the least ambiguous of these names in free text, where an ordinary word must not hide what follows it.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from enum import Enum, auto

@@ -3,8 +3,6 @@
 One word of a name does not make its value secret: `password_min_length` is a length, and `session_store` is a choice.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import cache, lru_cache

@@ -1,7 +1,5 @@
 """Every line of a log is parsed, continued or unknown: which are which in a block."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from typing import NamedTuple

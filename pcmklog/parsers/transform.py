@@ -1,7 +1,5 @@
 """The one type of all steps that turn the text of a file into lines that a parser knows."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from enum import Enum, auto

@@ -4,8 +4,6 @@
 `regex`.  Code that takes a pattern from a table to which users can add compiles it with `compile_pattern`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from functools import lru_cache

@@ -3,8 +3,6 @@
 Addresses become those that are kept for documentation: RFC 5737, 3849 and 7042, and RFC 6676 for groups.
 """
 
-from __future__ import annotations
-
 import fcntl
 import ipaddress
 import json

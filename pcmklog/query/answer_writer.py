@@ -1,7 +1,5 @@
 """Write the answers of `why` and `check` with the blocks of a document, although they have no report."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from typing import cast

@@ -1,7 +1,5 @@
 """The cluster properties, resource and operation defaults, and Corosync options that differ from their defaults."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Write the answer of `pcmklog check` as the blocks of a document."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 

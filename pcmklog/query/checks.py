@@ -1,7 +1,5 @@
 """The answer of `pcmklog check`: one dictionary, and its text."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """Turn the options that narrow a report into its window."""
 
-from __future__ import annotations
-
 from difflib import get_close_matches
 from math import inf
 

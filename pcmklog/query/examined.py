@@ -1,7 +1,5 @@
 """The result of the pipeline, and the filters that reduce its findings to those that a report is about."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """What log lines mean: what they report, whether they are harmless, their known problems, and where they come from."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import textwrap

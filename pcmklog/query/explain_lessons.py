@@ -1,7 +1,5 @@
 """The general statements of a rule's lessons, each with the versions to which it applies and its source."""
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Iterable
 

@@ -1,7 +1,5 @@
 """What the table of options says about a name, as labelled rows for `pcmklog explain`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

@@ -1,7 +1,5 @@
 """The guides and the runbooks, as labelled rows."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any

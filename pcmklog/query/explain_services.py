@@ -1,7 +1,5 @@
 """What pcmklog knows of an agent or a service, and of the lines that these write, as labelled rows."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.incidents.diagnosis.configuration import list_service_logs

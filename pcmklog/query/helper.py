@@ -3,8 +3,6 @@
 The helper is a fork, with its own copy of the tables.  If there can be none, or it fails, they are computed here.
 """
 
-from __future__ import annotations
-
 import marshal
 import os
 import signal

@@ -1,7 +1,5 @@
 """How all commands name an incident: `i1`, or `incident ID`, which is what `--incident ID` is passed on as."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 

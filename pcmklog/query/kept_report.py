@@ -1,7 +1,5 @@
 """The unmasked reports that the cache keeps for a bundle."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple

@@ -1,7 +1,5 @@
 """The options that are part of the keys of the cache; `options.py` adds the others."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, TypedDict

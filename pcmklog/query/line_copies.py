@@ -1,7 +1,5 @@
 """Tell the copies of a message: syslog, the journal and a collector's extracts all have it."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Hashable

@@ -1,7 +1,5 @@
 """The ordering faults that the diagnosis finds in a bundle, in the form that the checks take."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pcmklog.incidents.claims.concluded import UnitStartedLate, UnitStoppedFirst

@@ -1,7 +1,5 @@
 """The keyword options that every function of `pcmklog.analyze` accepts."""
 
-from __future__ import annotations
-
 import warnings
 from collections.abc import Callable, Mapping
 from difflib import get_close_matches

@@ -1,7 +1,5 @@
 """Fill the tables behind the SQL views `service_outages` and `outages`, with the same rows as the reports have."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.incidents.grouping import Incident

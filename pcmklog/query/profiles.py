@@ -1,7 +1,5 @@
 """What is known of a name, for a terminal and as JSON."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from textwrap import wrap

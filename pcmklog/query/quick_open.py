@@ -1,7 +1,5 @@
 """Open a current database or a cached bundle for questions, without importing the readers and the rules."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NamedTuple

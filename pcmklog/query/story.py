@@ -1,7 +1,5 @@
 """The timeline of one incident: `pcmklog timeline --story`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import TypedDict
 

@@ -1,7 +1,5 @@
 """Make the tables behind the SQL views of a cached bundle, each only when a query needs it."""
 
-from __future__ import annotations
-
 from pcmklog.incidents.findings.saved import INCIDENTS
 from pcmklog.query.quick_open import SavedAnalysis
 

@@ -1,7 +1,5 @@
 """Everything in a bundle about one name: a node, an address, a node id, a process, a resource or a sequence."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace

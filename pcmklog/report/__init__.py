@@ -4,8 +4,8 @@ Each view is a module with `render(report, ...)`, a pure function of the diction
 asked for: the terminal does not need jinja2.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterable, Mapping
+from contextlib import AbstractContextManager
 from importlib import import_module
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -13,9 +13,6 @@ from typing import TYPE_CHECKING, Any
 from pcmklog.words import IN_UTC, NODE_TIME, shown_in
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-    from contextlib import AbstractContextManager
-
     from pcmklog.report.output.writer import OutputWriter
     from pcmklog.report.picture.shapes import Scene
 

@@ -1,7 +1,5 @@
 """What the cluster did, in the words of all views: fencing, invariants and upstream's questions as rows."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pcmklog.report import facts, wording

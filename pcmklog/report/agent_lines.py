@@ -1,7 +1,5 @@
 """Read a single line of an agent or a service without its bundle, for `explain` and for pastes."""
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

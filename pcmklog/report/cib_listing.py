@@ -4,8 +4,6 @@ Unlike pcs, it keeps the order and the spelling of the CIB, and also has templat
 The lines have no secrets unless these are asked for.  Names are the true ones: redaction is up to the caller.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Blocks of code within a text of the report.  Each stands between two equal lines of three or more backticks."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Changes that people made to the configuration, in words: what was changed, by whom and with which tool."""
 
-from __future__ import annotations
-
 from pcmklog.report import facts, wording
 from pcmklog.report.facts import Report, Row
 from pcmklog.words import join_first

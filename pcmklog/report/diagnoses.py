@@ -1,7 +1,5 @@
 """The diagnosis of an incident as labelled rows, for the notifications of `watch`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 

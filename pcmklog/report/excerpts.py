@@ -1,7 +1,5 @@
 """Evidence as it stands in the logs: the lines around it, the proof marked, within a budget of bytes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 

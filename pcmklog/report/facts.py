@@ -1,7 +1,5 @@
 """What every view tells in the same words: the nodes, what was checked and what was not."""
 
-from __future__ import annotations
-
 import shlex
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence

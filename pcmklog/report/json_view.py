@@ -1,7 +1,5 @@
 """The JSON report: the dictionary itself, in the order the analyser gave it."""
 
-from __future__ import annotations
-
 import json
 import math
 import re

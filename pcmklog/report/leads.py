@@ -1,7 +1,5 @@
 """Write the leads of the four lists as rows for the views."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from pcmklog.incidents.leads.lead import Lead

@@ -1,7 +1,5 @@
 """What each node was from when to when: members seen, quorum, DC; from the key `state`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ The cause graph may have several causes for one finding, and nothing forbids a c
 finding stands under the first cause it names), flattened with depths, so that no view needs recursion.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple

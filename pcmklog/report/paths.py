@@ -1,7 +1,5 @@
 """Name a file of a bundle briefly, and find the files that such a name means."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from typing import Protocol

@@ -1,7 +1,5 @@
 """Keep a view in one time zone: quote lines without their timestamps, and say so where a command needs another."""
 
-from __future__ import annotations
-
 import re
 import time
 from collections.abc import Iterable

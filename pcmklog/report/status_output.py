@@ -1,7 +1,5 @@
 """Status output in words: what the cluster looked like when a command was run, the same in every view."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

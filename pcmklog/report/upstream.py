@@ -1,7 +1,5 @@
 """Links from a rule to the upstream documentation of its subject; the pages are listed in `upstream.toml`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from functools import cache
 from itertools import product

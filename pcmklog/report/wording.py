@@ -1,7 +1,5 @@
 """How times, durations, numbers and foreign text are put into words, the same in every view."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Mapping, Sequence

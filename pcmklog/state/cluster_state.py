@@ -1,7 +1,5 @@
 """The state of the cluster at one time: the newest CIB or status output, carried forward by the logs after it."""
 
-from __future__ import annotations
-
 from math import inf
 from typing import NamedTuple
 

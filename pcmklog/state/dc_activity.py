@@ -1,7 +1,5 @@
 """When the DC was at work, and when it had nothing left to do."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
 from math import inf

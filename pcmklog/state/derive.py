@@ -3,8 +3,6 @@
 Makes the tables that `sql/state.sql` and `sql/services.sql` describe, for rules, timeline and report.
 """
 
-from __future__ import annotations
-
 from pcmklog.state.fencing.requests import fill_fencing, read_fencings
 from pcmklog.state.invariants import check_invariants
 from pcmklog.state.membership.members import fill_member_names

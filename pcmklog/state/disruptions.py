@@ -5,8 +5,6 @@ down run again, and the DC is idle.  Logs that show no harm show no recovery eit
 becomes the normal state, beside which later ones come and go.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise, zip_longest

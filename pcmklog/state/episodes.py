@@ -1,7 +1,5 @@
 """Events of one node that follow each other closely are one episode."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

@@ -1,7 +1,5 @@
 """What the history answers to a question about a time: yes, no or unknown, with the lines that show it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Literal, NoReturn
 

@@ -1,7 +1,5 @@
 """The circumstances at the end of a bundle under which a usual recovery can do harm.  The list is closed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple

@@ -3,8 +3,6 @@
 What could be compared is counted, what could not says why: silence is no proof.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from math import inf

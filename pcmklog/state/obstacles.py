@@ -4,8 +4,6 @@ Unlike a hazard, an obstacle withholds no runbook, because the reader can remove
 Each obstacle needs a line or a setting that shows it, and is dropped if a later line shows its end.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple

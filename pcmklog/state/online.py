@@ -1,7 +1,5 @@
 """Which nodes were online at a time: members of the cluster on which Pacemaker runs."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.state.nodes.history import NodeStatus, read_node_histories

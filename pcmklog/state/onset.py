@@ -1,7 +1,5 @@
 """When something went down: the best estimate, its bounds, and the sign in the logs that it rests on."""
 
-from __future__ import annotations
-
 import re
 from typing import Literal, NamedTuple
 

@@ -6,8 +6,6 @@ for its command.  Any other clean stop without one is neither planned nor a faul
 A fencing is planned too if a person asked for it, it worked at once, hit no service, and the node has rejoined.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Sequence
 from math import inf

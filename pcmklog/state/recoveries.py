@@ -1,7 +1,5 @@
 """The lines that end a fault, by the pairs of messages in `recoveries.toml`: a witness for `disruptions.py`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import cache
 from typing import Any, NamedTuple

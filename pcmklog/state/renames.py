@@ -4,8 +4,6 @@ All events of a renamed node have its new name.  The old one remains in texts, c
 about an entry that was left behind.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Literal

@@ -1,7 +1,5 @@
 """An operation of a resource or a systemd unit, with its start and end."""
 
-from __future__ import annotations
-
 from typing import Literal, NamedTuple
 
 from pcmklog.database.rows import coalesce

@@ -1,7 +1,5 @@
 """Tell a standing condition from an event: a complaint that recurs from the first line of a log, or to its last."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import pairwise
 from typing import NamedTuple

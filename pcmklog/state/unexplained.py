@@ -3,8 +3,6 @@
 Either what went away is not back, or no person asked for it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from math import inf
 from typing import NamedTuple

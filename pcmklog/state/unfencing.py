@@ -1,7 +1,5 @@
 """Whether a cluster uses unfencing.  Pacemaker restarts the resources of a node each time that it unfences the node."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from pcmklog.parsers.software.facts import find_software

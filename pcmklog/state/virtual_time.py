@@ -1,7 +1,5 @@
 """Give lines without a timestamp a virtual time that keeps their order, for code that groups events by time."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from pcmklog.model import Event

@@ -1,7 +1,5 @@
 """The entries about what people and their tools did: commands, tasks, changes of the CIB and of packages."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from pcmklog.model import Line

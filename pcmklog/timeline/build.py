@@ -1,7 +1,5 @@
 """Build the timeline of a whole bundle from its state."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from pcmklog.database.once import once_per_bundle

@@ -1,7 +1,5 @@
 """Choose the commands, tasks and changes of packages that act on the cluster, one of its services, or a host."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """An entry of the timeline, and the table of its kinds."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cache
 from typing import Literal, NamedTuple

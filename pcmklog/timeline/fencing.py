@@ -1,7 +1,5 @@
 """The entries about fencing: each request, its delay and its result."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from pcmklog.model import Event

@@ -1,7 +1,5 @@
 """The entries about hosts: boots, shutdowns, sudden ends, jumps of the clock, and gaps in the logs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from math import isfinite

@@ -1,7 +1,5 @@
 """Distinguish a node that joins the cluster from one of which only Corosync joins the membership."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf, nextafter
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The entries about the links of the cluster network.  The links of a node that is off or booting are routine."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator
 from operator import attrgetter

@@ -1,7 +1,5 @@
 """The entries about the membership: links, nodes that join and leave, quorum, and the DC."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf, nextafter
 from typing import NamedTuple

@@ -4,8 +4,6 @@ Within one second, two entries that are logged in the same file keep the order o
 different files follow the entries that they need, so that a node does not join before its Corosync has started.
 """
 
-from __future__ import annotations
-
 import heapq
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence

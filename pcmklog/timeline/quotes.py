@@ -1,7 +1,5 @@
 """Quote the reason of an event only together with the line that has it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 
 from pcmklog.model import Event

@@ -1,7 +1,5 @@
 """Select the entries that a view shows, and fold their repeats."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ The line that dates an outage is often one of systemd, of the service itself or 
 resource, and Pacemaker's lines about operations name no group.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from math import inf

@@ -1,7 +1,5 @@
 """The entries about services: outages, changes of role, failed operations, and the limits that these lead to."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise
 

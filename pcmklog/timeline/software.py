@@ -1,7 +1,5 @@
 """The entries about the cluster software: its starts and stops, and the ends and respawns of its daemons."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from math import inf, nextafter

@@ -1,7 +1,5 @@
 """The entries about hosts that ended without a shutdown, unless the entry of a fencing operation shows that end."""
 
-from __future__ import annotations
-
 from math import inf
 
 from pcmklog.database.near import TimeIndex

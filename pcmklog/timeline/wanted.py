@@ -1,7 +1,5 @@
 """The time range, nodes and filters that a user or a script asks for."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """What a bundle gives, whatever its form."""
 
-from __future__ import annotations
-
 import bz2
 import gzip
 import subprocess

@@ -1,7 +1,5 @@
 """What comes of a bundle that is damaged, and what is refused."""
 
-from __future__ import annotations
-
 import bz2
 import gzip
 import io

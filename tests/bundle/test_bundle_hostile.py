@@ -1,7 +1,5 @@
 """Names, links, devices and bombs: what a bundle cannot do, packed or as a folder."""
 
-from __future__ import annotations
-
 import bz2
 import gzip
 import io

@@ -1,7 +1,5 @@
 """One story in every kind of bundle that support engineers get is told the same way."""
 
-from __future__ import annotations
-
 import bz2
 import gzip
 import lzma

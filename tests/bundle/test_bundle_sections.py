@@ -1,7 +1,5 @@
 """Texts of sections, as supportconfig of SUSE writes them: each section is read as what it is."""
 
-from __future__ import annotations
-
 import lzma
 
 import pytest

@@ -1,7 +1,5 @@
 """Every file of a bundle is listed with what it is; nothing is passed over in silence."""
 
-from __future__ import annotations
-
 import bz2
 import json
 import random

@@ -1,7 +1,5 @@
 """What the command line promises, whatever the bundle."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

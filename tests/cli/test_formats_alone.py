@@ -1,7 +1,5 @@
 """A report has the same content whichever other formats are written with it."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

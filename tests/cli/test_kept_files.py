@@ -1,7 +1,5 @@
 """No command destroys a file that it cannot write again, or makes a file more widely readable than its input."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Where reports are written: the summary is never lost, and no report of another bundle is."""
 
-from __future__ import annotations
-
 import os
 
 import pytest

@@ -9,8 +9,6 @@ only ever compared over cases that are still what they were.  `--update` takes t
 of a kind, unless one of them would fall.
 """
 
-from __future__ import annotations
-
 import argparse
 import hashlib
 import json
@@ -72,7 +70,7 @@ class Score:
         }
 
 
-COUNTS = tuple(f.name for f in fields(Score) if f.type == "int")
+COUNTS = tuple(f.name for f in fields(Score) if f.type is int)
 
 
 def _part(some: int, whole: int) -> float:

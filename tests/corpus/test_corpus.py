@@ -1,7 +1,5 @@
 """The figures over the labelled bundles may only rise."""
 
-from __future__ import annotations
-
 import json
 import tomllib
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A package upgrade replaced corosync.conf, so the node formed its own cluster and fenced its running peer."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.properties.trial import load_bundle

@@ -1,7 +1,5 @@
 """The scorer of the labelled bundles itself: what counts as found, proved, and as a mistake."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.corpus.scoring import COUNTS, Score, fallen, judge, load_floor, no_report, save_floor, total

@@ -1,7 +1,5 @@
 """What is written is there whole or not at all, whatever happens; what a killed run left, the next one removes."""
 
-from __future__ import annotations
-
 import json
 import os
 import random

@@ -1,7 +1,5 @@
 """The generated pages are current, and every known fault is found as its file says."""
 
-from __future__ import annotations
-
 from urllib.parse import urlsplit
 
 import pytest

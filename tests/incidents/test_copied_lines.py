@@ -1,7 +1,5 @@
 """A few copied lines: the report says what they prove, and no more."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

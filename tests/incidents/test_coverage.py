@@ -1,7 +1,5 @@
 """What could not be checked is told: for the bundle, and for a node whose logs lack those who would say it."""
 
-from __future__ import annotations
-
 import pytest
 
 from pcmklog.analyze import analyze

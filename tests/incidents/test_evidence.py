@@ -1,7 +1,5 @@
 """Findings as the report has them: keys that stay, and the time by the node's own clock."""
 
-from __future__ import annotations
-
 import pytest
 
 from pcmklog.analyze import analyze

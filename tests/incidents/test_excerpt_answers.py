@@ -1,7 +1,5 @@
 """What is said of a few pasted lines claims no more than they show, and repeats nothing."""
 
-from __future__ import annotations
-
 import pytest
 
 from pcmklog.analyze import analyze

@@ -1,7 +1,5 @@
 """What a few lines of a log are enough for, and what they do not tell."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

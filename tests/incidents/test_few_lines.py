@@ -1,7 +1,5 @@
 """A few lines of one daemon: those of a fault name it, and those of a healthy cluster accuse nobody."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.few_lines import cases, titles, told

@@ -3,8 +3,6 @@
 Each paragraph of `stories.txt` has a promise, what is to be said (`+ `) and what is not (`- `), and the lines.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from pathlib import Path

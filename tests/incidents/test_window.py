@@ -1,7 +1,5 @@
 """`analyze --since/--until/--around/--within`: the report on a time range, with the numbers of the whole analysis."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """Find the files, commands and options that a page names and that the project does not have."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator, Sequence

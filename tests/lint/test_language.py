@@ -4,8 +4,6 @@ Each expression below is a word that readers stumbled over, with what to write i
 and file names are not ours: a word in them is no mistake.
 """
 
-from __future__ import annotations
-
 import ast
 import importlib
 import pkgutil

@@ -1,7 +1,5 @@
 """The files of the repository, and the text of those that we wrote."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A log line stays one, whatever a terminal, a ticket, a chat, a mail or a log store puts around it."""
 
-from __future__ import annotations
-
 import csv
 import html
 import io

@@ -7,8 +7,6 @@ the formats, the rules and the services. A seed determines the whole mixture, so
     python -m tests.properties.mixtures --seed 1234 --keep DIR      # repeat one seed, and keep its files
 """
 
-from __future__ import annotations
-
 import argparse
 import logging
 import os

@@ -1,7 +1,5 @@
 """The chart of an incident as an SVG or PNG file, and the link to it in the post-mortem."""
 
-from __future__ import annotations
-
 import io
 import re
 import shutil

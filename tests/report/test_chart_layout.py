@@ -1,7 +1,5 @@
 """The layout of a chart: its time scale, marks, colours and arrows, and that nothing covers a label."""
 
-from __future__ import annotations
-
 import random
 from itertools import combinations, pairwise
 

@@ -1,7 +1,5 @@
 """One numbering: f3 of the page is f3 in the ticket, on the terminal, and of `timeline --around f3`."""
 
-from __future__ import annotations
-
 import html
 import re
 

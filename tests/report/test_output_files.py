@@ -1,7 +1,5 @@
 """The writer of output files: what it replaces, what it keeps, and who can read the result."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import stat

@@ -1,7 +1,5 @@
 """The timeline as a picture without a browser: SVG and PNG of the same drawing."""
 
-from __future__ import annotations
-
 import io
 import re
 import subprocess

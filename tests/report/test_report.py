@@ -1,7 +1,5 @@
 """The views of the report: what they say, their limits, and that nothing foreign gets out of its place."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """Lines that look like faults and are none: each in a healthy story of the stack that writes it."""
 
-from __future__ import annotations
-
 import pytest
 
 from pcmklog import analyze

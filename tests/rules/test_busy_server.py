@@ -1,7 +1,5 @@
 """What an ordinary busy server logs is no fault of the cluster, on a member as little as on a host beside it."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.reports import analyze_briefly

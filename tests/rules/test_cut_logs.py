@@ -1,7 +1,5 @@
 """Rules in a log that begins in the middle of a startup, a shutdown or a fault."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.support.few_lines import cases, titles

@@ -1,7 +1,5 @@
 """Questions about lost nodes and failed resources, with their answers."""
 
-from __future__ import annotations
-
 import pytest
 
 from pcmklog.state.questions.answers import LogRequest

@@ -1,7 +1,5 @@
 """One headless Chromium for all browser tests, driven over the DevTools protocol on a pair of pipes."""
 
-from __future__ import annotations
-
 import base64
 import json
 import os

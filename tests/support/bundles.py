@@ -1,7 +1,5 @@
 """Bundles made in the tests of `pcmklog.bundle`, and how they are read there."""
 
-from __future__ import annotations
-
 import bz2
 import gzip
 import io

@@ -1,7 +1,5 @@
 """Charts made by hand or at random, for the tests of their layout."""
 
-from __future__ import annotations
-
 from random import Random
 
 from pcmklog.report import wording

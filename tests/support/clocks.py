@@ -7,8 +7,6 @@ three anchors and more has to be found to 50 ms, or within its second where the 
 A line is told for each bundle that was not recovered, and the figures of all at the end.
 """
 
-from __future__ import annotations
-
 import argparse
 import random
 import sys

@@ -3,8 +3,6 @@
 One in fifty is a sample of the catalogue, one in twenty has quotation marks, and one in a thousand a second line.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import json

@@ -1,7 +1,5 @@
 """One headless Firefox for the tests that also run there, driven over WebDriver BiDi on the loopback address."""
 
-from __future__ import annotations
-
 import asyncio
 import base64
 import json

@@ -4,8 +4,6 @@ Each command still has a process, an environment, standard streams and an exit s
 imports and the compilation of the catalogue, which are most of a small analysis.
 """
 
-from __future__ import annotations
-
 import atexit
 import gc
 import json

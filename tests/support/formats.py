@@ -1,7 +1,5 @@
 """What a sample log of a format reads as; `python -m tools.formats` writes their `expected.tsv` anew."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta, timezone
 from functools import cache
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Reports made by hand that are larger than most: more than a page can hold, and many nodes."""
 
-from __future__ import annotations
-
 from pcmklog.report.chart.bundle.build import MAX_ITEMS
 from tests.support.report_samples import (
     NODES,

@@ -1,7 +1,5 @@
 """Reports made by hand for the tests of the views: rich, healthy, minimal, hostile and far too large."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from functools import cache

@@ -7,8 +7,6 @@ A stamp of whole seconds hides when the line was written within the second.  Ano
 the line before: so the files of a node stay as far apart as they were.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field

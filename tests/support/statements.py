@@ -1,7 +1,5 @@
 """Count the statements that each rule runs for a sample whose story is repeated."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Small healthy stories of two nodes, told as each stack tells them; tests put lines of their own into them."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 CHILDREN = {

@@ -1,7 +1,5 @@
 """Show what the working tree prints differently from a commit.  Exit status: 0 nothing, 1 something, 2 not compared."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import signal

@@ -1,7 +1,5 @@
 """Find the differences between two records, and group those that several inputs share."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence

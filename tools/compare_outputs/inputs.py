@@ -1,7 +1,5 @@
 """Find the inputs: the samples, the pastes of the tests, and the cases in other folders."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator

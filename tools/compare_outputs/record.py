@@ -1,7 +1,5 @@
 """Record all views of some inputs, with one analysis each.  This runs inside the tree that is compared."""
 
-from __future__ import annotations
-
 import gc
 import json
 import sys

@@ -1,7 +1,5 @@
 """What is kept of one input in one tree."""
 
-from __future__ import annotations
-
 import gzip
 import json
 import os

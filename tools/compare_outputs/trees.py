@@ -1,7 +1,5 @@
 """Copy the code of a commit or of the working tree, and have it record the inputs that it has not seen."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -4,8 +4,6 @@ docs/reference/rule-index.md has one line for each rule, and docs/contribute/fau
 The JSON Schema of the report comes from tools/report_schema.py.
 """
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path

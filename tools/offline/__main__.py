@@ -6,8 +6,6 @@ wheels.  conda-pack takes the build folder's path out of the files.
 The versions are those of pins.toml.  `--renew` takes the newest instead, and pins them if the archive works.
 """
 
-from __future__ import annotations
-
 import os
 import platform
 import shutil

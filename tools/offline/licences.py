@@ -1,7 +1,5 @@
 """Collect the licences of the conda packages and wheels in an environment."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

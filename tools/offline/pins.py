@@ -1,7 +1,5 @@
 """Read, check and write the versions of the packages in the offline archive."""
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Iterable, Mapping
 from pathlib import Path

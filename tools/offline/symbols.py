@@ -1,7 +1,5 @@
 """Check that the binaries in a folder need nothing of the system but an old glibc."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

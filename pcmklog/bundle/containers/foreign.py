@@ -6,8 +6,6 @@ Each file is read by the one format that its first bytes name; libarchive's own 
 files by names that stand in an archive.
 """
 
-from __future__ import annotations
-
 import importlib
 import os
 from collections.abc import Callable, Iterator

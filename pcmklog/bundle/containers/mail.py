@@ -3,8 +3,6 @@
 So the lines of a log in the mail keep their numbers, and a log attached to it is read like any other file.
 """
 
-from __future__ import annotations
-
 import io
 import re
 from collections.abc import Callable, Iterable, Iterator

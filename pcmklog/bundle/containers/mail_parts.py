@@ -3,8 +3,6 @@
 `email` parses only the headers here: it keeps an object for each line of a body, which takes many times its size.
 """
 
-from __future__ import annotations
-
 import binascii
 import re
 import string

@@ -3,8 +3,6 @@
 They are zips; what tells of the text are a few of their members, which become one XML document.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import IO

@@ -15,8 +15,6 @@
 Source: conf_files, log_files, grep_log_files and _log_cmd in bin/supportconfig.rc of supportutils 3.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import NamedTuple

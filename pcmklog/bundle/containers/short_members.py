@@ -3,8 +3,6 @@
 Whatever is long, unusual or damaged is left to `tarfile`, which takes several times as long.
 """
 
-from __future__ import annotations
-
 import re
 import zlib
 from functools import partial

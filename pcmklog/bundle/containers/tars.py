@@ -1,7 +1,5 @@
 """The entries of a tar archive, in one pass."""
 
-from __future__ import annotations
-
 import io
 import math
 import tarfile

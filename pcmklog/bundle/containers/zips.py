@@ -1,7 +1,5 @@
 """The entries of a zip archive: by its directory, or by the members' own headers when that was cut off."""
 
-from __future__ import annotations
-
 import calendar
 import lzma
 import stat

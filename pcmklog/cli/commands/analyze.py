@@ -1,7 +1,5 @@
 """`pcmklog analyze`: a summary on the terminal, and reports."""
 
-from __future__ import annotations
-
 import re
 import sys
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """`pcmklog ask`: send the evidence to the user's language model, and put its checked notes into the reports."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

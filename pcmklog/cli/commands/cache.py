@@ -1,7 +1,5 @@
 """`pcmklog cache`: the analyses that are kept for further commands."""
 
-from __future__ import annotations
-
 import time
 from enum import StrEnum
 from typing import Annotated

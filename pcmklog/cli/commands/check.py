@@ -1,7 +1,5 @@
 """`pcmklog check`: traps in the configuration, and what the loss of each node would stop."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from pathlib import Path
 from typing import Annotated

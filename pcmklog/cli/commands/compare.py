@@ -1,7 +1,5 @@
 """`pcmklog compare`: what differs between two bundles."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from typing import Annotated
 

@@ -1,7 +1,5 @@
 """`pcmklog evidence`: what changed, differs, is new and stands."""
 
-from __future__ import annotations
-
 import shlex
 from enum import StrEnum
 from typing import Annotated

@@ -1,7 +1,5 @@
 """`pcmklog explain`: what a log line, the code of a rule or an option means."""
 
-from __future__ import annotations
-
 import sys
 from typing import Annotated
 

@@ -1,7 +1,5 @@
 """`pcmklog export`: a bundle for other tools."""
 
-from __future__ import annotations
-
 import sys
 from enum import StrEnum
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`pcmklog fleet`: many bundles, kept as an archive of what was found in them."""
 
-from __future__ import annotations
-
 import importlib.util
 import sys
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """`pcmklog lines`: every line of all logs in the order of time."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

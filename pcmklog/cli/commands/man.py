@@ -1,7 +1,5 @@
 """`pcmklog man`: the manual page."""
 
-from __future__ import annotations
-
 import sys
 from contextlib import suppress
 

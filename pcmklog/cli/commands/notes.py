@@ -1,7 +1,5 @@
 """`pcmklog notes`: a draft of the notes that `analyze --notes` takes."""
 
-from __future__ import annotations
-
 from pcmklog.cli.app import FINE, app, build_time_selection, prepare_analysis, report_errors
 from pcmklog.cli.options import TIME_HELP, IncidentRangeOptions, NamedArgument, ReadOptions, expand_option_groups
 from pcmklog.cli.terminal import write_stdout

@@ -1,7 +1,5 @@
 """`pcmklog redact`: a bundle without the names and secrets of its owner."""
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """`pcmklog rules`: what is looked for."""
 
-from __future__ import annotations
-
 from typing import Annotated
 
 import typer

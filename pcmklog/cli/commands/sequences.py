@@ -1,7 +1,5 @@
 """`pcmklog sequences`: the startups and shutdowns of the nodes, or the steps of one."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from enum import StrEnum
 from typing import Annotated

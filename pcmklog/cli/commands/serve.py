@@ -1,7 +1,5 @@
 """`pcmklog serve`: a bundle as tools for an assistant."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """`pcmklog show`: what a citation points to."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Sequence

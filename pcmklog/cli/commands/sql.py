@@ -1,7 +1,5 @@
 """`pcmklog sql`: questions about a bundle."""
 
-from __future__ import annotations
-
 import os
 import sys
 from contextlib import nullcontext

@@ -1,7 +1,5 @@
 """`pcmklog timeline`: what happened in the cluster, or the messages of the nodes side by side."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from enum import StrEnum
 from pathlib import Path

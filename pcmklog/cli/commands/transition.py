@@ -1,7 +1,5 @@
 """`pcmklog transition`: what the scheduler planned, and why."""
 
-from __future__ import annotations
-
 import re
 from enum import StrEnum
 from shlex import join

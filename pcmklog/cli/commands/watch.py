@@ -1,7 +1,5 @@
 """`pcmklog watch`: a live cluster, each new incident once."""
 
-from __future__ import annotations
-
 import signal
 import sys
 from enum import StrEnum

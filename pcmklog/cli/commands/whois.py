@@ -1,7 +1,5 @@
 """`pcmklog whois`: everything about one name."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from typing import Annotated
 

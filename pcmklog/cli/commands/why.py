@@ -1,7 +1,5 @@
 """`pcmklog why`: why a resource is stopped, moved or restarted, and why a node was fenced."""
 
-from __future__ import annotations
-
 import re
 from enum import StrEnum
 from typing import Annotated

@@ -6,8 +6,6 @@ that grows by a bundle at a time stays as quick as one that was made at once.  N
 replace rows, their part is rewritten and the old files are deleted.
 """
 
-from __future__ import annotations
-
 import errno
 import fcntl
 import json

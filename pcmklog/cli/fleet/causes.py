@@ -1,7 +1,5 @@
 """The rows of an analysed bundle, with the causes of its incidents and what its notes say about them."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping

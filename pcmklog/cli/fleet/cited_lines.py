@@ -1,7 +1,5 @@
 """Find the lines of a bundle that are like those which the notes of archived incidents cite."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections import defaultdict

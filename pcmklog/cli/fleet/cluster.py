@@ -1,7 +1,5 @@
 """Run calls on a Dask cluster, and give up with one sentence when its scheduler is lost or has no workers."""
 
-from __future__ import annotations
-
 import logging
 import signal
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Show what the author of kept notes concluded and did."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from textwrap import wrap
 

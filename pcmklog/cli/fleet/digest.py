@@ -1,7 +1,5 @@
 """Identify a bundle by its content."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterable, Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Find the bundles that a user names in an archive, and remove them."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Carry the notes that an archive has over to a new analysis, whose incidents may have other numbers."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from typing import cast

@@ -3,8 +3,6 @@
 A folder with logs is a node, a folder of nodes is a case, and a folder with archives or several cases is divided.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Incidents of an archive that went as one of a bundle did: the same findings, causes, messages and releases."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from importlib.resources import files

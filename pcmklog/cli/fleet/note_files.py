@@ -1,7 +1,5 @@
 """Find and read the notes that are to be kept with bundles."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 from dataclasses import replace

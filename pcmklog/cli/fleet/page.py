@@ -1,7 +1,5 @@
 """The page on an archive: what breaks most, by release, stack, customer and month."""
 
-from __future__ import annotations
-
 from functools import cache
 from importlib.resources import files
 from typing import Any, TypedDict

@@ -1,7 +1,5 @@
 """The rows of an archive's tables that one report gives."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 

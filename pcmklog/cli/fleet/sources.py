@@ -1,7 +1,5 @@
 """List the bundles in files and folders, local or at any address that fsspec knows, and fetch them."""
 
-from __future__ import annotations
-
 import tarfile
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager

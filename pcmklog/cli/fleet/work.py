@@ -1,7 +1,5 @@
 """Analyse bundles on Dask workers and add the results to an archive; Dask has the queue and the memory limits."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """The tools, which share one analysis.  They import what they need when called, so that listing them is quick."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterable

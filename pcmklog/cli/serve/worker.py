@@ -1,7 +1,5 @@
 """The process that analyses and answers.  It has none of the server's threads, so it can fork workers."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterable, Iterator, Mapping

@@ -4,8 +4,6 @@ The child inherits the loaded rules and catalogue and returns all its memory whe
 months does not grow.
 """
 
-from __future__ import annotations
-
 import io
 import multiprocessing
 import os

@@ -3,8 +3,6 @@
 The recent lines show that something has failed.  Its cause may be in any other line, or in a rotated log.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Which logs there are to follow: files as they are named, the logs in folders, and those of this machine."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator

@@ -7,8 +7,6 @@ A recurring failure is a new incident each time.  It is reported again when its 
 consequences last.  Fencings and lost nodes are never only counted.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field

@@ -4,8 +4,6 @@ logrotate moves a log away (its daemon may write to the old file for a while), o
 what was written since the last look then stands in the copy only).
 """
 
-from __future__ import annotations
-
 import os
 from contextlib import suppress
 from pathlib import Path

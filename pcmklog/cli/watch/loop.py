@@ -1,7 +1,5 @@
 """The main loop: read new lines, wait until they have settled, analyse them, and report what is new."""
 
-from __future__ import annotations
-
 import resource
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager

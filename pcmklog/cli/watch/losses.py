@@ -1,7 +1,5 @@
 """Fencings and lost nodes.  Each is reported, however often it recurs and whichever incident it belongs to."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from enum import IntEnum
 from itertools import takewhile

@@ -1,7 +1,5 @@
 """Report an incident as text, as a line of JSON, or to the user's command."""
 
-from __future__ import annotations
-
 import json
 import os
 import shlex

@@ -1,7 +1,5 @@
 """What comes through a pipe: standard input, and the journal of this machine as `journalctl --follow` prints it."""
 
-from __future__ import annotations
-
 import os
 import select
 import subprocess

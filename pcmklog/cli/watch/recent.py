@@ -4,8 +4,6 @@ Everything else goes once it is no longer among the latest.  So there is room fo
 analysis of it is quick.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -4,8 +4,6 @@ Fencing and lost nodes have a budget of their own, so that the lesser faults of 
 All times are those of a monotonic clock.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from math import inf
 

@@ -1,7 +1,5 @@
 """Choose what to watch: the logs that the user named, or this machine's journal and cluster logs."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import time

@@ -3,8 +3,6 @@
 They stand in the schema `pcmklog`, beside the tables of the code, and are described by comments in the database itself.
 """
 
-from __future__ import annotations
-
 from functools import cache
 from importlib.resources import files
 

@@ -1,7 +1,5 @@
 """What every claim has: its basis, its evidence and its role."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from threading import Lock
 from typing import Literal, NamedTuple, Self, TypedDict, dataclass_transform

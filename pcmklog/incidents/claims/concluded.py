@@ -1,7 +1,5 @@
 """Claims that the moves of a diagnosis conclude.  One has a class only if other code reads its fields."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Literal, TypeGuard
 

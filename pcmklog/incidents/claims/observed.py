@@ -1,7 +1,5 @@
 """Claims about what rules report, what was logged and done, and what became of services and nodes."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Literal
 
 from pcmklog.incidents.claims.base import Claim, Role, Support

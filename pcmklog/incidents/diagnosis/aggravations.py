@@ -1,7 +1,5 @@
 """Find what made an outage longer or wider than its cause alone would have."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import islice
 from operator import itemgetter

@@ -1,7 +1,5 @@
 """Follow a chain of "why?": each question goes to its moves and to the judge, whose answers raise the next ones."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 

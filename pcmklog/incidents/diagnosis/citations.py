@@ -1,7 +1,5 @@
 """Turn commands, changes and other activities into claims."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from pcmklog.incidents.claims import AnyClaim

@@ -1,7 +1,5 @@
 """Tell what a change that cut Corosync off did to the clients of the services."""
 
-from __future__ import annotations
-
 from itertools import product
 
 from pcmklog.incidents.failures.harm import Harm

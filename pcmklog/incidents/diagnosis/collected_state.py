@@ -3,8 +3,6 @@
 The state was collected after the failure. It refutes a problem only if nothing suggests a repair in between.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from math import inf
 from typing import TYPE_CHECKING

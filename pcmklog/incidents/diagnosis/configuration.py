@@ -1,7 +1,5 @@
 """Where the configuration of a service lies, and how to search and test it."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from typing import TYPE_CHECKING, NamedTuple

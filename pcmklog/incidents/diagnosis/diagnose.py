@@ -4,8 +4,6 @@ An outage has two chains: why it went down, and why it did not come back at once
 them has the cause.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from math import inf

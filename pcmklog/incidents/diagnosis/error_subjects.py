@@ -1,7 +1,5 @@
 """Tell whether an edit of one setting has anything to do with the host, port, path or account that an error names."""
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.common.lazy_regex import compile_lazily

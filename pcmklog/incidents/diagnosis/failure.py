@@ -1,7 +1,5 @@
 """What the sources of suspects know of a failure, be it that of a resource, a daemon, a link or a node."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Find the changes of a firewall that shut out the packets of a lost link or connection."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from ipaddress import IPv4Address, IPv6Address, ip_address

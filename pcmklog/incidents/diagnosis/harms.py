@@ -1,7 +1,5 @@
 """Describe the harms of a failure for the judge: of an operation, a daemon, a link, or a node that stayed alone."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

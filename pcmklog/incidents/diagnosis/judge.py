@@ -4,8 +4,6 @@ A change has to survive the tests of need, time, content, control and repair, an
 answer is not in the logs gives no tie, and rules nothing out.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import groupby

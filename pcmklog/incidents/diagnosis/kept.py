@@ -1,7 +1,5 @@
 """Diagnose an incident of a cached bundle only once for the same findings and incidents beside it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """Which known problems fit the lines of an incident?  One is the cause only on a second piece of evidence."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 

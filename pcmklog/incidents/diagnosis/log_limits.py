@@ -1,7 +1,5 @@
 """Say which logs of a failed service could not be used, or only on an assumption, and why."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from fnmatch import fnmatchcase
 from itertools import product

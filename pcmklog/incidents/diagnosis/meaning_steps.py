@@ -1,7 +1,5 @@
 """Word the cause and the step for a line: as its entry does, or else by its class."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from pcmklog.incidents.diagnosis.catalogue import get_entry, get_step

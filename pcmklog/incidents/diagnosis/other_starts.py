@@ -1,7 +1,5 @@
 """Ask about the starts that failed after the first: of the same resource on the next node, or of another service."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from pcmklog.incidents.claims import AnyClaim

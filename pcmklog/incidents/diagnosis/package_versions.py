@@ -1,7 +1,5 @@
 """What a bundle shows of the packages that have to fit each other: their versions, and their last changes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 

@@ -1,7 +1,5 @@
 """What the scheduler planned and why, with the result of each action: for `pcmklog transition` and the page."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """The questions that are asked about an incident, and the links of a chain that answer them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from functools import cached_property

@@ -1,7 +1,5 @@
 """The tests of need and content: whether what failed uses a changed thing, and whether that can give its error."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterable, Iterator, Sequence

@@ -4,8 +4,6 @@ A change is refuted only by something that the logs show. A missing message, a g
 refutes nothing. Neither does a success on a peer, because the change may break only a node that lacks something else.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING
 

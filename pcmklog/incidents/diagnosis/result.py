@@ -1,7 +1,5 @@
 """The result of a diagnosis, apart from the moves: a bundle without an incident does not load those."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from pcmklog.incidents.claims import AnyClaim

@@ -1,7 +1,5 @@
 """Look up in the bundle what one would check first, and say what is not there."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from math import inf

@@ -1,7 +1,5 @@
 """A suspect with the ruling on it, which the judge or a model has made, and how it becomes a link of a chain."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import KW_ONLY, dataclass, replace
 from typing import NamedTuple

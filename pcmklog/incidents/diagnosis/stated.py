@@ -1,7 +1,5 @@
 """Turn the `[[statement]]` entries of a rule's table into claims: some findings know their cause themselves."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The timeout and the interval of a failed operation."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents.diagnosis.questions import Case

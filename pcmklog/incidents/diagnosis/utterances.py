@@ -1,7 +1,5 @@
 """The lines of a failed operation that have a meaning, with the agent that they belong to."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Choose what a line means for a failed resource, and find the parameter that it is about."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 

@@ -4,8 +4,6 @@ A class of errors, the meaning of an agent's line and a known problem each read 
 their lines from here.  An objection needs a witness: where the logs show no other run, a line counts as the failure's.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from enum import Enum, auto

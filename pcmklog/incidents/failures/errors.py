@@ -1,7 +1,5 @@
 """What a failed operation said, and the things that it named."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from typing import NamedTuple

@@ -4,8 +4,6 @@ It is among the last lines of the process that exited, before the first one that
 this process or a good startup has survived does not count.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from itertools import takewhile
 

@@ -1,7 +1,5 @@
 """The footprint of a resource or a daemon: the paths, units, packages, accounts and interfaces that it needs."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence

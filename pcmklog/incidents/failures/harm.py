@@ -1,7 +1,5 @@
 """A harm as a value: what failed, what that needs, what it said, and when the same thing worked."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Decide what ties a log line to a failed operation, process or node, and read the lines that may be tied to it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from enum import Enum, auto

@@ -1,7 +1,5 @@
 """Tie a start that missed its device to the layer that its node lacks, and to what kept that away."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

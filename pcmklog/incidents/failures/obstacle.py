@@ -1,7 +1,5 @@
 """The record of something that the host had in the way of an operation."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """What the host had in the way of an operation, in the terms of the catalogue; and a unit that was only waiting."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 

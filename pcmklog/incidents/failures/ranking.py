@@ -5,8 +5,6 @@ for being specific and for coming first; it loses points if it only closes the f
 well too.  What a node logs day after day is no clue.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from typing import NamedTuple
 

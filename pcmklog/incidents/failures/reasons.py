@@ -1,7 +1,5 @@
 """Classify the line of a cause, and read from it the things that it names."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from functools import cache, lru_cache

@@ -1,7 +1,5 @@
 """Tie a failure to the storage below it: a layer that was late or absent, went early, had no path, was full or held."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Describe what failed: when it ran, and the names by which a line of any program can be tied to it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass

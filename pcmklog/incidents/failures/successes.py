@@ -1,7 +1,5 @@
 """Identify what failed, and find when a resource or a daemon did the same thing well, by all witnesses."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from math import inf

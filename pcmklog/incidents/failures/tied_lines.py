@@ -1,7 +1,5 @@
 """Read the lines that are tied to a failure, and tell which of them report trouble."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator
 from functools import cache, lru_cache

@@ -1,7 +1,5 @@
 """Find the known errors that belong to a finding without being among its evidence (see `causes.toml`)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 

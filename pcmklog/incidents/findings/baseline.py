@@ -9,8 +9,6 @@
 An earlier JSON report can take the place of such a file: then what it has is known, and what is later is new.
 """
 
-from __future__ import annotations
-
 import json
 import tomllib
 from collections.abc import Sequence

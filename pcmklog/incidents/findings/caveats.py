@@ -3,8 +3,6 @@
 It is the same for all rules: a rule tells what it found, and nothing here knows what it looks for.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Findings of a bundle with several clusters: each cluster is examined alone, and then all are numbered together."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 

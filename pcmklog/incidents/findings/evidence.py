@@ -1,7 +1,5 @@
 """The findings as the report has them: each with its key, its lines of proof, and these in their surroundings."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator, Mapping, Sequence
 from hashlib import sha256
 

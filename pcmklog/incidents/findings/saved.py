@@ -1,7 +1,5 @@
 """The findings that a kept database has."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import fields, replace
 from typing import Any

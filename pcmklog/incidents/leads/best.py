@@ -1,7 +1,5 @@
 """Select the best leads of an incident for its report."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from types import MappingProxyType
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Compare the last boot or startup of a node with the one before it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from pcmklog.common.lazy_regex import compile_lazily

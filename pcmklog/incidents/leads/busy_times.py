@@ -1,7 +1,5 @@
 """The times in which a healthy node logs much that it logs at no other time."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from math import inf
 from typing import Literal

@@ -1,7 +1,5 @@
 """Gather the lines that may be new: all around the moments of harm, and the first of each rare shape before them."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Callable, Iterable, Iterator
 from functools import lru_cache

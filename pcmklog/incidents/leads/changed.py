@@ -1,7 +1,5 @@
 """The list "changed": a long view of the changes that `incidents/since_success/` gathers and ranks."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf

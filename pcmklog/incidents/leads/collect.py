@@ -1,7 +1,5 @@
 """Make the four lists for a focus."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from functools import cached_property
 from typing import TYPE_CHECKING

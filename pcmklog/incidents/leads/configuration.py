@@ -1,7 +1,5 @@
 """Put the CIB and corosync.conf into a compact form: one part for each resource, constraint and section."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.incidents.leads.lead import Configured

@@ -4,8 +4,6 @@ The shape of such a line is its template and its words without numbers.  Pacemak
 daemons' records of their own reactions do not count.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Collection, Iterator
 from typing import NamedTuple

@@ -3,8 +3,6 @@
 What is a node's own, such as its name and address, is no difference.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence

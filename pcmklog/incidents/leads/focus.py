@@ -1,7 +1,5 @@
 """Say what the lists are about: the moments of harm, the nodes, and the times in which all was well."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Choose the few lines that a summary quotes where the cause is open.  Each needs a tie to what failed."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import islice
 from math import inf

@@ -1,7 +1,5 @@
 """An entry of the four lists, and the things that it can be about, as values."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Mapping

@@ -1,7 +1,5 @@
 """The list "new": rare lines of any program, regular lines that stopped, and the last lines of a lost node."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from functools import lru_cache
 from math import inf

@@ -1,7 +1,5 @@
 """Extract the objects that an error, a change or a difference mentions, and tell how closely two objects match."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Rate how rare the shape of a line is, from its history on its node and on the peers."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Iterable, Sequence
 from math import inf, log2

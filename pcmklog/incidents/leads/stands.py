@@ -1,7 +1,5 @@
 """The list "stands": the configuration of what failed, its traps, named files, and the state at the end."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from pcmklog.incidents.claims.observed import EndState

@@ -3,8 +3,6 @@
 Foreign text is never cut here: secrets are hidden later, and a part of one would not be recognised.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

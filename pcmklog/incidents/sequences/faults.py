@@ -1,7 +1,5 @@
 """Find the steps of startups and shutdowns that findings show to have gone wrong, by the entries of `faults.toml`."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cache

@@ -1,7 +1,5 @@
 """Find the startups and shutdowns that are missing: a node crashed or was fenced, or no daemon logged its start."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache

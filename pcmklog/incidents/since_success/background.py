@@ -4,8 +4,6 @@ These are the administration of the cluster itself, and the logins, jobs, unit f
 around the symptoms.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from math import inf
 

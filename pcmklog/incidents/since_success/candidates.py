@@ -1,7 +1,5 @@
 """Gather what people, tools, package managers, systemd and scheduled jobs changed, each with its objects."""
 
-from __future__ import annotations
-
 import posixpath
 from bisect import bisect_right
 from collections import Counter

@@ -1,7 +1,5 @@
 """Derive from a failure the links and the scope by which changes are ranked.  Every list of changes uses these."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from math import inf
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Select the differences between the nodes that share an object with a failure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from pcmklog.incidents.assessment import ReadLine

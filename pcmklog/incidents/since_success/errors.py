@@ -1,7 +1,5 @@
 """Gather the errors of a failure, and go one link back from them."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence

@@ -4,8 +4,6 @@
 the names of a failure in any text, such as a log message or a line of a file.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 

@@ -1,7 +1,5 @@
 """Link changes to a failure by the objects that they share, and rank them."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace

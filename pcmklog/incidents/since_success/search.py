@@ -1,7 +1,5 @@
 """Find the changes since the last success for one incident."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from math import inf

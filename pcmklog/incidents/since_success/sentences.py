@@ -1,7 +1,5 @@
 """Word the changes since the last success from `sentences.toml`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import cache
 from typing import TYPE_CHECKING, NamedTuple

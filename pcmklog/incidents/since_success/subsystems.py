@@ -1,7 +1,5 @@
 """Connect the class of an error to the classes of changes that can cause it, as `subsystems.toml` defines them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from functools import cache, lru_cache

@@ -1,7 +1,5 @@
 """Find what a failed service depends on from its collected files and from the logs around its operations."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """The changes since the last success, as plain values."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Literal, NamedTuple
 

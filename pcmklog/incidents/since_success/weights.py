@@ -1,7 +1,5 @@
 """Estimate how likely a command is to break anything, whatever the failure is."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.common.lazy_regex import compile_lazily

@@ -1,7 +1,5 @@
 """What all who choose the steps for an incident need to know of them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial

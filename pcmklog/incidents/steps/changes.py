@@ -1,7 +1,5 @@
 """Choose the steps for a change that shares an object with the failure, but is not its established cause."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 

@@ -1,7 +1,5 @@
 """Choose the repairs of an incident.  The step of a rule is the weakest: it counts where no other is about the same."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from itertools import islice
 from typing import NamedTuple

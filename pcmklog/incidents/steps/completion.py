@@ -1,7 +1,5 @@
 """Add the steps that make a cluster whole once the cause is removed."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import islice
 

@@ -1,7 +1,5 @@
 """Find out from the history whether somebody has already taken a step."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 

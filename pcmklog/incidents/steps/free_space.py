@@ -1,7 +1,5 @@
 """Warn against deleting the files of a database in a step that frees disk space."""
 
-from __future__ import annotations
-
 from pcmklog.incidents.diagnosis.catalogue import Remedy
 from pcmklog.incidents.failures.subjects import describe_subject
 from pcmklog.model import AdviceStep, Finding

@@ -1,7 +1,5 @@
 """What still keeps a cluster from being whole when the logs end, whichever rule found the incident."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple

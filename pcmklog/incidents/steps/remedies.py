@@ -1,7 +1,5 @@
 """Turn the remedy of a cause into a step, with the restart or cleanup that has to follow it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from math import inf, nextafter

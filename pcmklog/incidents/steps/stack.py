@@ -1,7 +1,5 @@
 """The steps that a fault of the stack needs beside its repair."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 

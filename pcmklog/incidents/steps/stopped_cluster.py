@@ -3,8 +3,6 @@
 The stop may have been intended, so the step is conditional.  It changes nothing else about the incident.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import inf
 

@@ -1,7 +1,5 @@
 """Choose the step for a failure whose cause is open; never ask for what the bundle has."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -20,8 +20,6 @@ log uses few of them.  Our own files quote with '...', which `tomllib` reads fas
     ('child.forked', {'pid': '2143', 'child': 'cib'})
 """
 
-from __future__ import annotations
-
 import re
 import tomllib
 from collections.abc import Callable, Iterator, Mapping, Sequence

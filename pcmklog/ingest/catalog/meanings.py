@@ -1,7 +1,5 @@
 """What log lines mean, in words."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from typing import Any

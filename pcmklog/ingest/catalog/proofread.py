@@ -4,8 +4,6 @@ The user's entries are proofread when they are loaded, for a mistake in them mus
 its tests, for it would cost every run a second to find nothing.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Read a stream as blocks of whole lines."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import IO, Protocol
 

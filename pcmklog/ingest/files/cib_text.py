@@ -1,7 +1,5 @@
 """Read the CIB of a source again from the stored text, or take it from the reader that has just parsed it."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import TYPE_CHECKING
 

@@ -3,8 +3,6 @@
 Listings of crmsh and pcs wait for the end of the bundle: they are translated only if it has no CIB.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.ingest.files.cib_text import keep_tree, read_cib_text

@@ -1,7 +1,5 @@
 """Decide what a file of a bundle is, and so how it is read."""
 
-from __future__ import annotations
-
 import re
 from enum import Enum, auto
 

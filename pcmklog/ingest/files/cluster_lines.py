@@ -1,7 +1,5 @@
 """Tell whether a text that is no log holds some lines of one: a letter, a ticket, the output of several commands."""
 
-from __future__ import annotations
-
 import re
 from functools import cache, lru_cache
 

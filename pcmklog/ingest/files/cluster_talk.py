@@ -1,7 +1,5 @@
 """Tell whether a few lines without a known message are about a cluster, and which of them report trouble."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.common.lazy_regex import compile_lazily

@@ -1,7 +1,5 @@
 """Keep the lines with commands that the scanner has met: every analysis reads all, and most chunks have one."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from pcmklog.store import Store, once

@@ -3,8 +3,6 @@
 One line that names a fault is enough there, and edited messages count. A whole log would show whether a fault lasted.
 """
 
-from __future__ import annotations
-
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.wrapped_lines import MAX_PASTE_LINES
 from pcmklog.store import Row, Store, once

@@ -4,8 +4,6 @@ An example is the status output of a test cluster that an administrator saved in
 in the store as plain text, so it can still be shown and searched.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 

@@ -3,8 +3,6 @@
 <29>1 2026-11-02T09:15:02.123456Z node1 pacemakerd 2300 - - notice: Starting Pacemaker 2.1.5
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import re

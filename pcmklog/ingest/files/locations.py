@@ -4,8 +4,6 @@ A collector copies whole directory trees, which can contain the source code of d
 and test data.  Such files look like configuration or status output, but they describe no real cluster.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 from pcmklog.common.lazy_regex import compile_lazily

@@ -4,8 +4,6 @@ The scanner finds them by the way, and notes for each block which of them it has
 have something for it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from enum import IntFlag

@@ -1,7 +1,5 @@
 """Tell the logs of other programs, which a collector copies with the rest of /var/log, from those of a cluster."""
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.common.lazy_regex import compile_lazily

@@ -4,8 +4,6 @@ In a folder of bulk files that is any text without a time of day.  Elsewhere, wh
 `classify_source`.  Most files hold a number or a word that many others hold too, so each content is scanned once.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import lru_cache

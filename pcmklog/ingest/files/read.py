@@ -1,7 +1,5 @@
 """Read a bundle into the store: open each file, classify it, and store its events, settings and text."""
 
-from __future__ import annotations
-
 import gc
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

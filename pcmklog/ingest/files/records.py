@@ -1,7 +1,5 @@
 """Divide an excerpt into records: what one program said at one time, however many lines it fills."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple

@@ -1,7 +1,5 @@
 """Read what is needed at once of an input of the scheduler; a sosreport has thousands, which differ in few lines."""
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.model import Setting

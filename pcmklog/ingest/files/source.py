@@ -1,7 +1,5 @@
 """One file of a bundle, opened so that it can be inspected before it is read."""
 
-from __future__ import annotations
-
 import io
 import re
 from collections.abc import Callable, Iterable, Iterator

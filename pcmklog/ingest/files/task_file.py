@@ -1,7 +1,5 @@
 """Hold the tasks that wait for a worker in a temporary file, so that a long queue takes no memory of the process."""
 
-from __future__ import annotations
-
 import os
 import pickle
 import shutil

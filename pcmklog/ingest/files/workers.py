@@ -4,8 +4,6 @@ The processes are forked, so that they have the automaton and the catalogue at o
 safely (macOS, Windows) there are no workers, and the work is done by the process itself.
 """
 
-from __future__ import annotations
-
 import os
 import pickle
 import signal

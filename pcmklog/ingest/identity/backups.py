@@ -3,8 +3,6 @@
 The settings of a backup get a kind of their own in the table `setting`, so no reader of the two files sees them.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """Copy the raw tables of one cluster of several, so that it can be derived as if the bundle had no other."""
 
-from __future__ import annotations
-
 from pcmklog.store import Store
 from pcmklog.words import natural
 

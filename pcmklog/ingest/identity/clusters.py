@@ -4,8 +4,6 @@ Nodes belong together when a configuration, a status output or a line of a log n
 told apart only if both have members that are named together, and nothing names one of either beside one of the other.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterable
 from os.path import commonpath

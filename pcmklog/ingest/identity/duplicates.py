@@ -9,8 +9,6 @@ an earlier one that its file lacks, if one of the two files was being written at
 twice.  The event has the earlier time, and so have the lines before it that it would otherwise overtake.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Find who wrote a log of which no message is known, by the hosts that its headers name."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 

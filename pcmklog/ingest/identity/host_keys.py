@@ -1,7 +1,5 @@
 """Tell which host names mean one node: `db2` and `db2.example.com` do, unless there is a `db2.example.net` too."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass

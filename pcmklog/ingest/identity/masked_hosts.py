@@ -1,7 +1,5 @@
 """Tell nodes apart whose host names were masked before the logs were sent: `XXXXXX` stands for any node."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from pathlib import PurePosixPath

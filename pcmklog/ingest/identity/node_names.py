@@ -1,7 +1,5 @@
 """Give each node one name in the fields of all events: `db2.example.com` and `"db2"` are the node db2."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 

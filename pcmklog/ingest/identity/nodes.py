@@ -5,8 +5,6 @@ A host name counts as a node when a daemon of the cluster speaks under it.  Shor
 have.  The folder of a log server is no node.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Mapping

@@ -6,8 +6,6 @@ Distributions take single changes of later releases into older ones, and a node 
 some wordings contradict the others, and the range takes in every release that as many fewer wordings speak for.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Sequence

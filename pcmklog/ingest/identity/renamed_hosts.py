@@ -6,8 +6,6 @@ it has, but their own executors run the operations.
 A node id or an address proves no rename, because a new machine often gets those of the one that it replaces.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence

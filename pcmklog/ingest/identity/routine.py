@@ -10,8 +10,6 @@ text and in the counts of shapes.  These remain events:
 - the lines around the longest silence of each hour, and all before a step back in time, which show how clocks were set.
 """
 
-from __future__ import annotations
-
 import numpy as np
 
 from pcmklog.ingest.shapes.logins import ROUTINE_KINDS

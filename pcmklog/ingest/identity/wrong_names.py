@@ -6,8 +6,6 @@ package, the host `db2` calls itself `node1` until it is restarted.  A node is t
 use the same wrong name, and a real peer may have that name too.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field

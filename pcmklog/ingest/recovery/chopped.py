@@ -6,8 +6,6 @@ several messages begin so the text stays; it is left out where they differ by th
 vip on alpha: o`.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from functools import cache, cached_property, lru_cache

@@ -9,8 +9,6 @@ Every word of the line has to be in the template, in its order.  Nothing is made
 a line that may be messages of two kinds is none.  They are looked for in short texts only.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence

@@ -3,8 +3,6 @@
 Since the update we see Corosync main process was not scheduled for 4987.3 ms on node 2.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from functools import lru_cache

@@ -7,8 +7,6 @@ No template knows them.  They are looked for in short texts only, whose lines so
 are everywhere.
 """
 
-from __future__ import annotations
-
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.trouble_words import ERROR_WORDS
 

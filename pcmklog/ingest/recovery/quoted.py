@@ -8,8 +8,6 @@ Since the update Corosync main process was not scheduled for 4987.3 ms on node 2
 They are looked for only where somebody analyses one text that has nothing else to read.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import lru_cache

@@ -4,8 +4,6 @@ They guess, and so are only made in short texts.  Only the beginning of a file i
 that an ordinary log hardly has.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import islice

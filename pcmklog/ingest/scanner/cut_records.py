@@ -1,7 +1,5 @@
 """Read a block in which runs of NUL have put several records on one line."""
 
-from __future__ import annotations
-
 import json
 from itertools import compress
 from typing import cast

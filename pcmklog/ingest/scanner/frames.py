@@ -1,7 +1,5 @@
 """Cut a block into compression frames, so that looking up one line does not unpack a megabyte."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 import numpy as np

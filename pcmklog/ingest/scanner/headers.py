@@ -4,8 +4,6 @@ A log repeats itself: between timestamp and message stand the same few thousand 
 each spelling is parsed once, by the expressions of the formats and of `lead.py`, and looked up from then on.
 """
 
-from __future__ import annotations
-
 import re
 from calendar import monthrange
 from collections.abc import Iterable, Iterator

@@ -4,8 +4,6 @@ What a block gives depends on the block alone, so that blocks can be read by sev
 to block (the year, the last timestamp, line numbers) is put right where they come together (`scan.py`).
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping

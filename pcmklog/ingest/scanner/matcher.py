@@ -1,7 +1,5 @@
 """Find literals in blocks of bytes with one automaton, so that Python sees only the lines that have one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from importlib.util import cache_from_source
 from pathlib import Path

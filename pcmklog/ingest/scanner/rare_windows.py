@@ -5,8 +5,6 @@ like `operation` or `resource` let most of a log through; cut behind their rares
 A pair that many literals have in the same place lets no more through than if one had it, so they share its cost.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import accumulate, pairwise
 

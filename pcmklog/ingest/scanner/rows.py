@@ -4,8 +4,6 @@ Years turn and lines without a timestamp take that of the line before, so times 
 all else is made for all rows at once.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter

@@ -5,8 +5,6 @@ and only the lines with a hit are looked at.  What leaves is columns (lists of e
 compressed, for the store.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """What the scanner needs of a search for secrets; `report/privacy/secrets/search.py` knows what a secret is."""
 
-from __future__ import annotations
-
 from typing import Protocol
 
 import numpy as np

@@ -1,7 +1,5 @@
 """Choose the templates to try where a literal was found, and hold the result of a match."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Sequence

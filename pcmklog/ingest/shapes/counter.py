@@ -3,8 +3,6 @@
 Python splits one line of each spelling, and reads the times of the first and the last line of each row.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import Counter, defaultdict
 from collections.abc import Callable, Sequence

@@ -1,7 +1,5 @@
 """Read the times of many lines of a log quickly: the date and the zone of each day are parsed once."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Read the writer, the message and the time of single lines, before year, zone and clock of their node are known."""
 
-from __future__ import annotations
-
 import re
 from typing import Protocol
 

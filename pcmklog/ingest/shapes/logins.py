@@ -6,8 +6,6 @@ The same holds for the manager of a user, which logs a small boot and shutdown o
 other success that recurs as often in a block in which nothing else happened.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import numpy as np

@@ -1,7 +1,5 @@
 """Split the text of a log line into program, process id, level and message."""
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from typing import NamedTuple

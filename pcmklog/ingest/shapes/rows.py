@@ -3,8 +3,6 @@
 A small block is counted when somebody asks, so a small bundle does not even load the counter.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING
 

@@ -4,8 +4,6 @@ Such twins have the same words in the same columns.  Three megabytes of a system
 search for literals and the sorting by shape need only the first line of each.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace

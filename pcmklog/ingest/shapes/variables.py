@@ -5,8 +5,6 @@ A word of ASCII letters and digits is variable if it has a digit, or changes its
 each group of equal results needs a closer look.
 """
 
-from __future__ import annotations
-
 from hashlib import blake2b
 
 import numpy as np

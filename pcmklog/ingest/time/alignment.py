@@ -9,8 +9,6 @@ its file (`sql/within.sql`).  At last no effect stands before its cause, as far 
 (`sync/causal_order.py`).
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Mapping
 from statistics import median

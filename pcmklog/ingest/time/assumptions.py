@@ -1,7 +1,5 @@
 """Tell whether the year or the zone of a time was read or only assumed; an assumed one must not enter a command."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from pcmklog.ingest.files.excerpts import is_excerpt

@@ -5,8 +5,6 @@ sent before rsyslog asked for timestamps, and gives the time of reading (net/soc
 backlog of a boot has the time of rsyslog's start, and the lines behind it step back.  The order in the file is right.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 
 from pcmklog.store import Query, Store

@@ -1,7 +1,5 @@
 """Compute the time that each chunk of raw text covers on the cluster's clock, as `aligned.sql` does for sources."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.database.rows import add_columns, coalesce

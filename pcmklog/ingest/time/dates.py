@@ -3,8 +3,6 @@
 Both are needed before events can be laid side by side; how far the clocks were apart is told by `alignment.py` later.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from pcmklog.database.rows import group_rows

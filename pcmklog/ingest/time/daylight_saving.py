@@ -1,7 +1,5 @@
 """Compute the offset from UTC of times that name none, through changes of daylight saving time."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, tzinfo
 
 import numpy as np

@@ -1,7 +1,5 @@
 """Choose the time zone in which a reader sees and types times: `--display-tz`."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from datetime import UTC, datetime, timedelta, tzinfo

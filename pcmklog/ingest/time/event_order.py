@@ -1,7 +1,5 @@
 """Renumber the events of each second in which the order of their timestamps contradicts one of their files."""
 
-from __future__ import annotations
-
 import numpy as np
 
 from pcmklog.ingest.time.message_order import Copies, Intervals, order_messages

@@ -4,8 +4,6 @@ A chunk from the middle of an export lacks the names of its columns, so it is co
 says.  That takes five times as long as to read a log, so callers name the parts that they need.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pcmklog.database.rawtext import decompress_frame

@@ -5,8 +5,6 @@ was quiet at the change, or was begun after it, has no such fall: its lines go w
 other logs whose time is certain.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import numpy as np

@@ -3,8 +3,6 @@
 Such a line gets the time of a more precise copy of its message.  Without one, it follows the line above it in its file.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple

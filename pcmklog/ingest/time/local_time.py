@@ -1,7 +1,5 @@
 """Convert the cluster's time back to what the clock of a node showed, with its offset and its zone."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta, timezone, tzinfo
 from zoneinfo import ZoneInfo

@@ -7,8 +7,6 @@ time that this allows, so it never leaves its interval.
 Where files contradict each other, the timestamps decide, and then the preferred file.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

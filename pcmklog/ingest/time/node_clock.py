@@ -1,7 +1,5 @@
 """Convert the times that a node wrote in any file to the cluster's clock."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, tzinfo

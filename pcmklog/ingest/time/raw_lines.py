@@ -3,8 +3,6 @@
 The chunks say from when to when they are, so few are unpacked.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace

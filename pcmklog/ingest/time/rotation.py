@@ -3,8 +3,6 @@
 Files that logrotate made of one log are one log in their order: none goes on beyond the first line of the next newer.
 """
 
-from __future__ import annotations
-
 import re
 from calendar import isleap
 from collections import defaultdict

@@ -3,8 +3,6 @@
 Each line of it names its host, and has the time of that host's clock.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING

@@ -4,8 +4,6 @@ The nodes show the change by two offsets from UTC, each at a time when the zone 
 seconds since 1970.  Without these, a step of the timestamps by just that hour, at just that time, is taken for it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import tzinfo
 from typing import NamedTuple

@@ -4,8 +4,6 @@ The offset depends on the node and the timestamp, not on the file, so a line has
 where a clock was set back and showed a time twice does the place in the file decide.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ A date of the log's own days proves the year.  So does a mail or a status from s
 some weeks before.  A mail from long after only limits the year; the date of a build or a certificate says nothing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from datetime import UTC, datetime

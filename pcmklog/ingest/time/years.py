@@ -12,8 +12,6 @@ files     nothing but that it is no younger than the file (`rotation.py`)
 `mail`, `near` and `files` are assumptions.
 """
 
-from __future__ import annotations
-
 from calendar import isleap
 from collections import Counter
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """The rules of named zones: their offsets from UTC, and their changes of daylight saving time."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import UTC, datetime, timezone, tzinfo
 from typing import NamedTuple

@@ -16,8 +16,6 @@ rules (`unnamed_zones.py`).  Where the others are in several zones, or none has 
 taken as UTC, until `alignment.py` compares them.
 """
 
-from __future__ import annotations
-
 import io
 import re
 import struct

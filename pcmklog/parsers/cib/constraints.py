@@ -3,8 +3,6 @@
 Source: lib/pacemaker/pcmk_sched_{location,colocation,ordering,tickets}.c.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator

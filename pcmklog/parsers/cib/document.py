@@ -1,7 +1,5 @@
 """Parse a CIB into plain values."""
 
-from __future__ import annotations
-
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.cib.constraints import read_constraints
 from pcmklog.parsers.cib.expressions import Context, read_nvpairs

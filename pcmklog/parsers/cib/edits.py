@@ -3,8 +3,6 @@
 Source: pacemaker 2.1.5 tools/crm_resource_runtime.c, tools/crm_resource_ban.c, lib/cib/cib_attrs.c.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ A result is True, False, or None where it cannot be told: a date without a known
 zone of the node.  Source: lib/common/rules.c and nvpair.c.
 """
 
-from __future__ import annotations
-
 import calendar
 import operator
 import re

@@ -1,7 +1,5 @@
 """The configuration in a CIB, as plain values."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import NamedTuple

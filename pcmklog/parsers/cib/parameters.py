@@ -1,7 +1,5 @@
 """Collect all parameters that the agent of a resource may get."""
 
-from __future__ import annotations
-
 from pcmklog.parsers.cib.model import Cib, Resource, Value, Values
 
 UNKNOWN = "(by a rule)"

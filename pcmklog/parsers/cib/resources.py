@@ -1,7 +1,5 @@
 """Read the resources of a CIB, with templates, inheritance and defaults.  Source: lib/pengine/complex.c, bundle.c."""
 
-from __future__ import annotations
-
 from pcmklog.parsers.cib.expressions import Context, read_nvpairs
 from pcmklog.parsers.cib.model import REMOTE_AGENT, Cib, Operation, Resource, Value, Values
 from pcmklog.parsers.cib.tree import Element

@@ -1,7 +1,5 @@
 """Parse a CIB into elements with line numbers, and resolve `id-ref`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Parse the scalar values of a CIB: booleans, scores, durations, roles and the names of properties."""
 
-from __future__ import annotations
-
 from pcmklog.common.lazy_regex import compile_lazily
 
 INFINITY = 1_000_000

@@ -7,8 +7,6 @@ journalctl prints one wherever the boot id changes, unless it has `--merge` (src
 journals of several hosts that is at each change of the host, and those markers are removed.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Repair a single copied line that has no header of a cluster or system log, such as a line from a service's log."""
 
-from __future__ import annotations
-
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.cleanup import typography
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes

@@ -8,8 +8,6 @@
 A repeated message is the message again, with ` | repeated 3 times` as its detail.
 """
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.common.lazy_regex import compile_lazily

@@ -10,8 +10,6 @@ Nov 02 10:15:01 alpha corosync\[2112\]:   \[QUORUM\] Members\[1\]: 1            
 ESC[1;31mNov 02 10:15:01 alpha corosync[2112]:   [QUORUM] Members[1]: 1ESC[0m       `less` and `cat -v` show `^[[0m`
 """
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.common.lazy_regex import compile_lazily

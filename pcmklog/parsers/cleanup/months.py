@@ -7,8 +7,6 @@ English logs pay for a look at the two ends of a block: a language writes its mo
 or in lower case in every month, or they are names of three letters that `stamps.py` knows.
 """
 
-from __future__ import annotations
-
 import re
 from functools import cache
 

@@ -4,8 +4,6 @@ A run has no line break, so the record that it cuts and the first one after the 
 that line's number, and `GAP` is shown between them.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

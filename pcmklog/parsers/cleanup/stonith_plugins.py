@@ -3,8 +3,6 @@
 Nov  2 10:15:01 alpha external/ipmi(st-beta)[2112]: ERROR: ipmitool not installed
 """
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.common import packaged

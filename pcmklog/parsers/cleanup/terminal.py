@@ -1,7 +1,5 @@
 """Remove what controls a terminal from captured text."""
 
-from __future__ import annotations
-
 import re
 
 # Colours, titles and links of a terminal, its keypad and character sets; and what a carriage return let it write over.

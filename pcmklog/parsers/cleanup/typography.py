@@ -7,8 +7,6 @@ corosync\[2112\]: \[TOTEM \] A new                      Markdown escapes its own
 2013``/01/30_22``:41:09                                a page had pieces of code side by side
 """
 
-from __future__ import annotations
-
 import re
 
 PLAIN = {

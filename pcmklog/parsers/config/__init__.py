@@ -9,8 +9,6 @@ gives what it read and where it had to stop.  Where the name alone tells files a
         result = parser.settings(data)
 """
 
-from __future__ import annotations
-
 import importlib
 import pkgutil
 from functools import cache

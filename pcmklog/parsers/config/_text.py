@@ -1,7 +1,5 @@
 """What the parsers of this package have in common: lines with numbers, and names of files."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -4,8 +4,6 @@ Expat does not recurse and reads nothing but what it is given.  Entities that th
 declaration, so that a small file cannot expand (the "billion laughs").
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from typing import NoReturn, Protocol

@@ -16,8 +16,6 @@ Of the probes that found a resource stopped, one for each resource and node, onl
 A file that was cut gives what stands before the cut.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Sequence

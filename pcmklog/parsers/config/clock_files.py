@@ -8,8 +8,6 @@ gives `date` (`2012-12-14 20:08:33`, local), `timezone`, `utc_offset` (seconds e
 `ntp_synchronized` (`yes` or `no`).  The offset is only given where it is sure: CST may be China or Chicago.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

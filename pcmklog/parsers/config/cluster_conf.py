@@ -9,8 +9,6 @@ gives `cluster.name`, `cluster.cman.two_node` and `cluster.clusternodes.clustern
 number but those that stand once in a cluster.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 

@@ -6,8 +6,6 @@
 Paths are Corosync's own.  Counters of connections and services are left out: they are thousands, and change at once.
 """
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.model import ConfigResult, Setting

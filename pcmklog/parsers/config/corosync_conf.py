@@ -17,8 +17,6 @@ before 3 skip a line that is no statement, so reading goes on behind it.
 Every file of a bundle is offered to `wants`, so pyparsing is imported only when the first statement is parsed.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Mapping

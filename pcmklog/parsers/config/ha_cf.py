@@ -7,8 +7,6 @@ gives `keepalive`, `node[0]` and `node[1]`.  Directives that may stand several t
 How a fencing device is reached holds passwords, and is left out.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 

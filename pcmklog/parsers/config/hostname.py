@@ -5,8 +5,6 @@
 gives `hostname` and `kernel`.
 """
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.model import ConfigResult, Setting

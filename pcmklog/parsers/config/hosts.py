@@ -7,8 +7,6 @@ gives the path `host` with the value `192.0.2.1`, and the same for `host.example
 counts for the resolver; a name that stands twice gives two settings.
 """
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.model import ConfigResult, Setting

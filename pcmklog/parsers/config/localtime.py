@@ -4,8 +4,6 @@ The content (RFC 8536, what sosreports have) names no zone, but ends with its ru
 `CET-1CEST,M3.5.0,M10.5.0/3`.  Either is given as `timezone`.
 """
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.model import ConfigResult, Setting

@@ -4,8 +4,6 @@
 `crm_node -l` list members (`member[0].name`, `.id`, `.state`); `hb_uuid.txt` has the node's UUID (`hb_uuid`).
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from typing import Any

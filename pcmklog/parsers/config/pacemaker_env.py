@@ -6,8 +6,6 @@
 gives `PCMK_logfile`.  The assignments are read and never run: `$(command)` stays as it stands.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 

@@ -11,8 +11,6 @@ The path is the name of the package, without the suffixes of a distribution (`li
 Of a machine are `platform`, `distribution` and `architecture`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from functools import cache

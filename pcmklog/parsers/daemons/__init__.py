@@ -1,7 +1,5 @@
 """What a program is, by the name that it logs under; the data stands in `daemons.toml`."""
 
-from __future__ import annotations
-
 from functools import cache
 
 from pcmklog.common import packaged

@@ -6,8 +6,6 @@
 Only the tags of HTML are taken off: `<err>` and `<cib>` are words of the cluster.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from html import unescape

@@ -6,8 +6,6 @@ g new configuration.
 A line stands where it begins.  In a mail, parts in another encoding stay as they are.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from quopri import decodestring

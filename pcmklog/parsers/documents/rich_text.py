@@ -8,8 +8,6 @@ Nov 02 10:15:05 alpha corosync[2112]:   [QUORUM] Members[1]: 1\par
 A paragraph stands on the line where its text begins.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

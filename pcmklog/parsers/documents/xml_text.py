@@ -9,8 +9,6 @@
 Configuration and status output are XML too, and have parsers of their own.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any

@@ -4,8 +4,6 @@ Nov;22;10:15:01;alpha;corosync[2112]:;[TOTEM;];A;processor;failed,;forming;new;c
 Nov  22  10:15:01  alpha  corosync[2112]:  [TOTEM  ]  A          processor  failed,  forming  new  configuration.
 """
 
-from __future__ import annotations
-
 import csv
 import re
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 Columns are found by what is in them; their names decide between several that fit.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping, Sequence
 from datetime import UTC, datetime, timedelta

@@ -5,8 +5,6 @@
 The priority and the facility may be missing, or stand in either order.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Take the records or the log lines out of a parsed JSON or XML document."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Sequence

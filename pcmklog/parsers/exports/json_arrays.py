@@ -3,8 +3,6 @@
 It is cut where an object begins as the first one does.  A cut is right if the piece before it is valid JSON.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from typing import Any

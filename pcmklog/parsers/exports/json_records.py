@@ -10,8 +10,6 @@ Objects in objects become columns (`host.name`); rows without names get those of
 a document each record stands on the line of its message.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping, Sequence

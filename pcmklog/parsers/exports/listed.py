@@ -8,8 +8,6 @@ ReceivedAt: 2026-11-02 10:15:01
 The record stands on the line of its message.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -3,8 +3,6 @@
 EventTime [UTC]    time_utc    Time (GMT+05:30)    Zeit (Europe/Berlin)    Host Name    message.keyword    Computer_s
 """
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from datetime import datetime, timedelta, timezone, tzinfo

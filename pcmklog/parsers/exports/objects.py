@@ -4,8 +4,6 @@ r"""Flatten JSON objects into columns, also objects that stand in a cell of a ta
 {host="alpha", unit="corosync.service"}                               the labels of a stream, as Loki writes them
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping

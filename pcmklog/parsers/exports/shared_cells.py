@@ -6,8 +6,6 @@ r"""Split table cells that hold several messages: each gets a row, with the othe
 corosync[2112]: [TOTEM ] A processor failed, forming new configuration."
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import re

@@ -3,8 +3,6 @@
 November 2nd 2026, 10:15:01.000	message:[QUORUM] Members[1]: 1 host:alpha program:corosync @timestamp:... _index:logs
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence

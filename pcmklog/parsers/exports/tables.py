@@ -13,8 +13,6 @@
 A record stands on the line where it begins.  A Markdown text has lines around its table, which stay as they are.
 """
 
-from __future__ import annotations
-
 import csv
 import re
 from collections import Counter

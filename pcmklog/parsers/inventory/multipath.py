@@ -3,8 +3,6 @@
 Source: multipath-tools 0.9.9 libmultipath/propsel.c (select_no_path_retry), libmultipath/config.c (find_hwe).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple

@@ -7,8 +7,6 @@ tcp   LISTEN 0  128   0.0.0.0:22   0.0.0.0:*  users:(("sshd",pid=104,fd=3))
 tcp   0   0 0.0.0.0:22   0.0.0.0:*   LISTEN   0   2301   104/sshd   off (0.00/0/0)
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

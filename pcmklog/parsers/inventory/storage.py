@@ -10,8 +10,6 @@ size=512M features='1 queue_if_no_path' hwhandler='0' wp=rw
 less    3035 root  cwd    DIR  253:0       30  128 /srv/log
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from itertools import takewhile
 from typing import NamedTuple

@@ -6,8 +6,6 @@ r"""Processes and mounts, from `ps`, `mount` and /proc/mounts.
 /dev/drbd0 /srv xfs rw,relatime 0 0
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -6,8 +6,6 @@
 Source: systemd.syntax(7), systemd.unit(5) and the dump of systemd 252; its shell_maybe_quote for the lists of `show`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import groupby
 from typing import NamedTuple

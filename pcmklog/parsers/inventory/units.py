@@ -6,8 +6,6 @@ corosync.service     enabled     disabled
 corosync        0:off   1:off   2:on    3:on    4:on    5:on    6:off
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

@@ -3,8 +3,6 @@
 Source: the output of coreutils 9.1, iproute2 6.1 and net-tools 2.10.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -9,8 +9,6 @@
 Source: lsof(8), OUTPUT; fuser(1) of psmisc.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

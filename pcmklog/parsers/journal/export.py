@@ -7,8 +7,6 @@ MESSAGE=notice: Starting Pacemaker 2.1.5
 The record stands on the line of its MESSAGE, the first of a boot has a marker on the line of its `_BOOT_ID`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.common.lazy_regex import compile_lazily

@@ -1,7 +1,5 @@
 """Format journal records as log lines; shared by the export, JSON and verbose formats."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping

@@ -7,8 +7,6 @@ A line has room for one record: the marker of a boot takes the place of its firs
 cluster, as a rule the kernel's.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -8,8 +8,6 @@ r"""`journalctl -o json-pretty`: an object over several lines, a field on each.
 The record stands on the line of its MESSAGE, the first of a boot has a marker on its first line.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -3,8 +3,6 @@
 The stored form keeps the priority of each entry, which that output lacks.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 

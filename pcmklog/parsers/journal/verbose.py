@@ -7,8 +7,6 @@ Mon 2026-11-02 10:15:01.123456 UTC [s=1;i=1;b=2;m=3;t=65f3a1b2c3d40;x=4]
 The record stands on the line of its MESSAGE, the first of a boot has a marker on its first line.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import pairwise

@@ -6,8 +6,6 @@ the first and last release with the option, `aliases` its other names, and `valu
 its name in lower case.  One `is_common` if tools or guides set it in many clusters, so that its being set tells little.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cache

@@ -1,7 +1,5 @@
 """Take log lines out of the JSON that Ansible prints for a task."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

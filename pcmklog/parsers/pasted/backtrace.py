@@ -7,8 +7,6 @@ Program terminated with signal SIGSEGV, Segmentation fault.
 Without these lines a stack of Corosync is a crash if it ends in `abort`, or if the text speaks of a segfault.
 """
 
-from __future__ import annotations
-
 import re
 import signal
 from collections.abc import Iterator

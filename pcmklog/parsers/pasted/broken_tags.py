@@ -6,8 +6,6 @@
 de="n2" score="-INFINITY"/>
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Sequence

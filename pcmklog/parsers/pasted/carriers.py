@@ -7,8 +7,6 @@ birch: Cluster name: shop
 <p>Cluster&nbsp;name:&nbsp;shop<br>
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Sequence
 

@@ -7,8 +7,6 @@ One mark stands for all of them then; `ingest/recovery/chopped.py` completes the
 Without a mark lines were cut where many different ones are as wide as the widest.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

@@ -5,8 +5,6 @@ of the text.  As a transform, this module joins the broken tags of a CIB, so tha
 password stands beside its name.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from itertools import pairwise

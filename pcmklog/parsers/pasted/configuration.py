@@ -8,8 +8,6 @@
 Everything else is blanked out, so that lines keep their numbers.  For a CIB see `cib.py`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import pairwise

@@ -6,8 +6,6 @@
 The count becomes the detail that `escapes.py` gives a repeated message.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Divide long lines that hold many records: a saved web page, the answer of a log store, a log in a JSON string."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.parsers import status

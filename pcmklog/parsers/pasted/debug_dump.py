@@ -6,8 +6,6 @@
 The daemon is the one that says that it started, or whose process group is joined; a dump that does neither is left.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -6,8 +6,6 @@ Other programs write a number behind the time too, so one line has to be a messa
 Source: dlm, dlm_controld/logging.c.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

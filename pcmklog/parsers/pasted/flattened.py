@@ -6,8 +6,6 @@ Each heading, node list, resource and failed action gets a line of its own again
 line feeds are written as escapes.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -4,8 +4,6 @@ Common labels: {"host":"alpha","job":"systemd-journal"}          an export of Gr
 [root@alpha ~]# journalctl --no-hostname -u corosync             the prompt of a terminal
 """
 
-from __future__ import annotations
-
 import re
 
 LABELS = re.compile(rb"(?im)^[^\w\n]{0,4}common labels:(.*)$")

@@ -1,7 +1,5 @@
 """Divide the lines of a short paste that hold two or more records, whatever their headers."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import pairwise

@@ -6,8 +6,6 @@ Nov 12 21:34:53 node1 corosync[1388]:   [QUORUM] Member│Online: [ node2 ]
 A border stands at the same letter of nearly all lines, and a log or status output on both sides of it.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -9,8 +9,6 @@ alpha-1  | Nov  2 10:15:01 alpha pacemakerd[2300]:  notice: Starting Pacemaker 2
 A record is looked for in each line; what stands before most of them is taken off the lines without a record too.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter

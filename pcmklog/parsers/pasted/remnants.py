@@ -7,8 +7,6 @@ That is so where only one record was too long, or where a mail was wrapped again
 wrote between the records stays apart.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

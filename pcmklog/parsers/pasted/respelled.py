@@ -8,8 +8,6 @@ Nov 08 21:34:51 corosync[2112]:   [TOTEM ] A processor failed, forming new confi
 Lines that have a time and no date count as of the day on which the file was written last.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from datetime import date, timedelta
 from itertools import pairwise

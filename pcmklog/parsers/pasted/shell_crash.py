@@ -4,8 +4,6 @@
 Segmentation fault (core dumped)
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -5,8 +5,6 @@ id metadata
 When I look it says "Quorum: 2 Activity blocked" on both nodes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from itertools import pairwise, takewhile
 

@@ -8,8 +8,6 @@ one width, what was broken off is joined with the line above, and the record sta
 `format=flowed` (RFC 3676) leave a blank at the end of each line that goes on.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from itertools import dropwhile, pairwise

@@ -4,8 +4,6 @@
 "postmaster.pid": No space left on device
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.common.lazy_regex import compile_lazily

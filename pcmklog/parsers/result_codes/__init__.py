@@ -5,8 +5,6 @@ context of `contexts.toml`, or it stands beside the text that its family prints 
 `families.toml`.  Both are loaded on first use.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator

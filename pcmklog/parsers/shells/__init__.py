@@ -4,8 +4,6 @@
 The readers are imported when there is a listing.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily

@@ -7,8 +7,6 @@
 What crmsh cannot express in its own syntax, it prints as XML behind the word `xml`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from xml.parsers import expat

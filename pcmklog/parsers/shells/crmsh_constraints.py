@@ -1,7 +1,5 @@
 """Read the constraints and the fencing topology of crmsh.  Source: crmsh/cibconfig.py, cliformat.py, parse.py."""
 
-from __future__ import annotations
-
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.shells.crmsh_rules import Words, read_rule
 from pcmklog.parsers.shells.document import Element

@@ -1,7 +1,5 @@
 """Read the rules, scores and sets of nvpairs of crmsh.  Source: crmsh/cliformat.py, parse.py."""
 
-from __future__ import annotations
-
 from collections import deque
 
 from pcmklog.common.lazy_regex import compile_lazily

@@ -1,7 +1,5 @@
 """Group the lines of a crmsh listing into statements, also where backslashes or indentation were lost."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from pcmklog.common.lazy_regex import compile_lazily

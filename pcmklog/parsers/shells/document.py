@@ -1,7 +1,5 @@
 """The CIB that is built from a listing, and its XML."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from itertools import count

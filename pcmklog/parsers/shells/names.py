@@ -1,7 +1,5 @@
 """The sections of a listing, and the ids that stand in for those that it does not print."""
 
-from __future__ import annotations
-
 SECTIONS = frozenset(
     {
         "nodes", "node_attributes", "resources", "fence_devices", "fencing_levels", "constraints", "defaults",

@@ -1,7 +1,5 @@
 """Split pasted text into lines and words, without colours, quoting and Markdown fences."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
 

@@ -3,8 +3,6 @@
 Lines are told apart by their labels, so that a listing can be read without its indentation.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from dataclasses import dataclass, field
 from typing import Protocol

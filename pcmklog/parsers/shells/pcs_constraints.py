@@ -6,8 +6,6 @@ Up to 0.11.5:                                              Later:
     promote db then start web (kind:Mandatory)               kind=Mandatory
 """
 
-from __future__ import annotations
-
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.shells.document import Document, Element
 from pcmklog.parsers.shells.paste import Line, UnreadableError, read_pairs, split_words

@@ -4,8 +4,6 @@ On a terminal pcs 0.11.3 and later wrap long lines themselves, also at hyphens a
 Source: pcs/cli/common/output.py.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import pairwise
 

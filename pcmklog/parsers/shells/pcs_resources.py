@@ -7,8 +7,6 @@ Up to 0.11.2 the values follow their label; later releases print the id there, a
      Operations: monitor interval=10s (ip-monitor)                  ip=192.0.2.10
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from pcmklog.common.lazy_regex import compile_lazily

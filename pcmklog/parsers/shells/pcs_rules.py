@@ -5,8 +5,6 @@ Rule: boolean-op=or score=-INFINITY (id: r)
   Expression: not_defined pingd (id: r-expr-1)
 """
 
-from __future__ import annotations
-
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.shells.document import MAX_DEPTH, Element
 from pcmklog.parsers.shells.paste import Line, UnreadableError, read_pairs, split_words, unquote

@@ -3,8 +3,6 @@
 Source: pcs/config.py, status.py, stonith.py, node.py; in later releases the modules `output.py` below pcs/cli/.
 """
 
-from __future__ import annotations
-
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.shells.document import Document, Element
 from pcmklog.parsers.shells.paste import Line, UnreadableError

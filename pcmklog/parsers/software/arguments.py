@@ -1,7 +1,5 @@
 """Fill the `arguments` of a service's file from the parameters of a resource."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import TYPE_CHECKING
 

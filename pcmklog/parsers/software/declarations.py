@@ -3,8 +3,6 @@
 `declared/` has a file for each agent, in the folder of its provider; see docs/contribute/agent-table.md.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import cache

@@ -1,7 +1,5 @@
 """Look up the file of a service by the name of an agent, a unit or a program."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache, lru_cache

@@ -1,7 +1,5 @@
 """Say what a line of an agent or its service means: by the service's file, else by a form that all agents use."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from functools import cache

@@ -1,7 +1,5 @@
 """Compare the names of parameters."""
 
-from __future__ import annotations
-
 
 def count_edits(first: str, second: str) -> int:
     """Return how many letters have to be added, removed, replaced or swapped with their neighbour."""

@@ -9,8 +9,6 @@ the prompt of a terminal, and between other lines; several outputs of one text a
         ...
 """
 
-from __future__ import annotations
-
 import importlib
 import re
 from collections.abc import Iterator, Sequence

@@ -4,8 +4,6 @@ People paste such a list with their own words below it.  A line counts as an ent
 the bullet of the entries before it, or names an operation the way entries do.
 """
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.parsers.status import _operations

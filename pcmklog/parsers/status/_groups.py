@@ -1,7 +1,5 @@
 """Find the unmanaged members of groups in `crm_mon` text that keep an earlier member from being stopped."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.parsers.status._snapshot import Fact, Snapshot, TextLine

@@ -1,7 +1,5 @@
 """Entries of failed operations and of fencing, in the words of all releases of Pacemaker."""
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.parsers.status._snapshot import Snapshot, date_result, find_time

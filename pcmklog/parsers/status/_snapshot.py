@@ -1,7 +1,5 @@
 """What a status output says, as values: a snapshot with its facts, and the times in it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field

@@ -7,8 +7,6 @@
 One line says all, so they are found wherever a person quotes them, but not in the records of a log.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from functools import cache, cached_property

@@ -10,8 +10,6 @@
 Source: tools/corosync-cfgtool.c of Corosync 1.4, 2.4, 3.0 and 3.1.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.common.lazy_regex import compile_lazily

@@ -9,8 +9,6 @@ Also with `-v`, which gives an entry of several lines, and `-x`, which gives XML
 Source: rgmanager/src/utils/clustat.c of Red Hat's cluster 2 and 3.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

@@ -7,8 +7,6 @@
 Source: cman/cman_tool/main.c of Red Hat's cluster 2 and 3.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -8,8 +8,6 @@
 Sources: man/cmap_keys.7 and tools/corosync-cmapctl.c of Corosync 2 and 3, tools/corosync-objctl.c of Corosync 1.4.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

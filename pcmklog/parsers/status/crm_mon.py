@@ -9,8 +9,6 @@ Sources: tools/crm_mon.c (1.0 to 2.0), lib/pengine/pe_output.c and lib/pengine/n
 lib/fencing/st_output.c.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple

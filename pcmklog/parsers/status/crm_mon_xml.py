@@ -6,8 +6,6 @@
 Sources: tools/crm_mon.c (1.0 to 2.0.2), xml/api/crm_mon-*.rng (2.0.3 and later).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 

@@ -6,8 +6,6 @@
 Sources: tools/crm_resource_runtime.c of Pacemaker, 1.1.9 and later.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -6,8 +6,6 @@
 Source: pcs/resource.py of pcs 0.9 to 0.12.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -8,8 +8,6 @@
 Source: src/PVE/API2/HA/Status.pm and src/PVE/HA/Tools.pm of pve-ha-manager.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -7,8 +7,6 @@ A daemon of Pacemaker whose parent has ended belongs to process 1.
 Source: src/ps/output.c of procps, mcp/pacemaker.c and daemons/pacemakerd/pcmkd_subdaemons.c of Pacemaker.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

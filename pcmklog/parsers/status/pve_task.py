@@ -9,8 +9,6 @@ Sources: src/PVE/RESTEnvironment.pm of pve-common, src/PVE/AbstractMigrate.pm of
 qemu-server, src/PVE/LXC/Migrate.pm of pve-container.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

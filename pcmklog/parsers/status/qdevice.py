@@ -6,8 +6,6 @@
 Source: qdevices/qdevice-net-ipc-cmd.c and qdevices/qnetd-ipc-cmd.c of corosync-qdevice.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -7,8 +7,6 @@
 Source: tools/corosync-quorumtool.c of Corosync 1.4, 2.4 and 3.1.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -6,8 +6,6 @@
 Sources: tools/stonith_admin.c (1.1.9 to 2.0.2), lib/fencing/st_output.c (2.0.3 and later).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

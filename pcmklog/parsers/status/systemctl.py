@@ -6,8 +6,6 @@
 Source: src/systemctl/systemctl-show.c of systemd.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

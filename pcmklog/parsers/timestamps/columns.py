@@ -3,8 +3,6 @@
 Only lines that begin with no usual timestamp are parsed one by one, by the expressions of the formats.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import NamedTuple
 

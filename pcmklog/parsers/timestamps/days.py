@@ -1,7 +1,5 @@
 """Decide the order of the numbers in ambiguous dates: 08/11/2026, 11/08 or 26/11/08."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import UTC, date, datetime, timedelta
 

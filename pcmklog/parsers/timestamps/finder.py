@@ -3,8 +3,6 @@
 Lines of one hour share all but minutes and seconds, so the rest is parsed once and cached.
 """
 
-from __future__ import annotations
-
 import re
 from datetime import UTC, datetime
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The names of months in other languages, from `months.toml`."""
 
-from __future__ import annotations
-
 from functools import cache
 
 from pcmklog.common import packaged

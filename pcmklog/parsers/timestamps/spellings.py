@@ -1,7 +1,5 @@
 """The regular expressions for dates, times of day and zones that `times.py` parses."""
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.parsers.timestamps.stamps import ZONES

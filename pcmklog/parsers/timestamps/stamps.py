@@ -5,8 +5,6 @@ stamp has none, `offset` is the zone in seconds east of Greenwich or None when t
 many decimals the seconds have.  It raises ValueError for what no clock shows, such as 25:61:61.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import UTC, datetime
 from functools import lru_cache

@@ -8,8 +8,6 @@ Nov 8 21:34:51    Nov  8 2026 21:34:51    2026 Nov  8 21:34:51    Nov 8, 2026 @ 
 The Chinese, Japanese and Korean forms have characters behind the numbers, as in `tests/parsers/test_shapes.py`.
 """
 
-from __future__ import annotations
-
 import re
 from datetime import UTC, datetime
 from functools import lru_cache

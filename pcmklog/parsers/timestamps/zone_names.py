@@ -1,7 +1,5 @@
 """What the short name of a time zone can mean."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 from pcmklog.common import packaged

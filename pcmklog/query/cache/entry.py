@@ -8,8 +8,6 @@
 The last two begin with a line that has their own checksum.  No other code ever reads an entry, so it has no version.
 """
 
-from __future__ import annotations
-
 import json
 import marshal
 import os

@@ -1,7 +1,5 @@
 """The folder of the cached analyses.  It holds customers' logs, so it is private, bounded and short-lived."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

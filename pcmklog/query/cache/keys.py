@@ -3,8 +3,6 @@
 A file counts as unchanged while its inode, size, mtime and ctime are; no program can set a ctime back.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Find and keep the analyses of one command."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import cached_property

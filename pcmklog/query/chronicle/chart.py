@@ -1,7 +1,5 @@
 """Select the chart of the timeline for a time range and some nodes."""
 
-from __future__ import annotations
-
 from math import inf
 
 from pcmklog.query.examined import Examined

@@ -1,7 +1,5 @@
 """Write the rows of the timeline as text, Markdown, CSV or JSON."""
 
-from __future__ import annotations
-
 import csv
 import io
 import json

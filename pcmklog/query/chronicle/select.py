@@ -1,7 +1,5 @@
 """Select the rows of the timeline for a time range, some nodes and some names."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """Put the entries of the timeline into the table behind the SQL view `timeline`."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 

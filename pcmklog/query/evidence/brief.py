@@ -1,7 +1,5 @@
 """Open the evidence with a brief summary, and remove from the lists what that summary already quotes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from pcmklog.query.evidence.text import LISTS

@@ -1,7 +1,5 @@
 """Keep whole answers of `pcmklog evidence` in the cache, so that a repeated question needs no part of the pipeline."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import closing
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """Choose what `pcmklog evidence` is about, and write its four lists."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from difflib import get_close_matches
 from hashlib import sha256

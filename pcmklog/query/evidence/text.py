@@ -1,7 +1,5 @@
 """Print the evidence as plain text of a limited size: the entries are ranked already, and the last ones give way."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import get_args
 

@@ -1,7 +1,5 @@
 """The answer of `pcmklog evidence`."""
 
-from __future__ import annotations
-
 from typing import Literal, NotRequired, TypedDict
 
 from pcmklog.report.narrative.keys.types import LeadRow

@@ -4,8 +4,6 @@ These are the timeline, the commands that acted on the cluster before or after i
 failure.  A ranked list leaves open what it has omitted, so a careful reader searches for exactly these next.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Sequence
 from math import inf

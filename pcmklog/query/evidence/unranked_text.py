@@ -1,7 +1,5 @@
 """Print the timeline, the commands on the cluster and the log before a failure, as far as they fit into a text."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from pcmklog.query.evidence.types import UnrankedLists, UnrankedRow

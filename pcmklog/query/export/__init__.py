@@ -4,8 +4,6 @@ Each format is a module of this package.  Its `files` gives the files of the for
 no name if there is only one.  What the rows of a format are is a query over the views of `pcmklog sql`, beside it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from importlib import import_module
 from importlib.resources import files as packaged

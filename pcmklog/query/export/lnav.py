@@ -1,7 +1,5 @@
 """lnav: the merged log, and the description of its format in a folder that `lnav -I` takes."""
 
-from __future__ import annotations
-
 from importlib.resources import files as packaged
 
 from pcmklog.query.export import ExportSource, Files

@@ -1,7 +1,5 @@
 """The merged log of all nodes as JSON lines, which Timesketch and lnav read."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
 from itertools import islice

@@ -1,7 +1,5 @@
 """Parquet: a file for each view of `pcmklog sql`, for DuckDB, pandas, Spark and everything that reads tables."""
 
-from __future__ import annotations
-
 from pcmklog.query.export import ExportSource, Files
 
 

@@ -3,8 +3,6 @@
 https://ui.perfetto.dev opens it; https://perfetto.dev/docs/reference/synthetic-track-event describes the packets.
 """
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """SARIF 2.1.0: the findings with their rules and proofs, for code scanning pages and editors."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from typing import Any

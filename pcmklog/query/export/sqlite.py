@@ -4,8 +4,6 @@ The text of the log has an index of its words, which Datasette shows as a search
 Datasette counts rows; times are UTC as the functions of SQLite read them.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 import sqlite3

@@ -1,7 +1,5 @@
 """Timesketch: JSON lines with the columns that it demands (message, datetime, timestamp_desc), and more."""
 
-from __future__ import annotations
-
 from pcmklog.query.export import ExportSource, Files
 from pcmklog.query.export.merged import stream_merged_log
 

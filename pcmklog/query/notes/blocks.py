@@ -4,8 +4,6 @@ Its rules read lists, quotations and fences.  One rule of ours stands before the
 each line may begin a field, code may follow text without a gap, and a comment may begin anywhere.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from textwrap import dedent

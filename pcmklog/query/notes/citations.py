@@ -1,7 +1,5 @@
 """Check that a cited line has its quotation, and else find the line that has it."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections import defaultdict

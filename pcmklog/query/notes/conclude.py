@@ -1,7 +1,5 @@
 """Tie the sections of notes to the incidents of a report, and check what can be checked: the key `case_notes`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Ask a language model for notes, check them, and send them back once if they fail."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """What a prompt gives away: leave the lines of applications out of it, and say what remains."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from pcmklog.model import Line, Section

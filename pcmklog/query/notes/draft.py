@@ -1,7 +1,5 @@
 """Write notes to fill in: a draft for a person, and instructions for a language model."""
 
-from __future__ import annotations
-
 from importlib.resources import files
 
 from pcmklog.report.blocks.model import end_sentence, join_texts, spell_plainly

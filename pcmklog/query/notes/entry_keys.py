@@ -1,7 +1,5 @@
 """Find the entry of a timeline that `Hide entry` or `Reword entry` refers to."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import NamedTuple

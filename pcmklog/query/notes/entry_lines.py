@@ -1,7 +1,5 @@
 """Find the other lines that show the event of a timeline's row, because notes may use any of them as its key."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pcmklog.incidents.incident_report import IncidentReport

@@ -1,7 +1,5 @@
 """Decide which incident each section of notes is about, and which section speaks for the whole case."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Recognise the lines that give notes their structure: labels and headings."""
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.report.notes.anchors import is_anchor

@@ -1,7 +1,5 @@
 """Compare the times without a zone in notes with the logs, so that none of them silently changes its meaning."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

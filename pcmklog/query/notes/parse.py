@@ -1,7 +1,5 @@
 """Read notes as people save them and language models print them.  What is not understood is kept, with its line."""
 
-from __future__ import annotations
-
 import re
 import sys
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Judge words of notes that no markup explains: whether a line is a command or a sentence."""
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.common import packaged

@@ -1,7 +1,5 @@
 """Recognise a label that is nearly right, so that its line does not pass for ordinary text."""
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Read the time, with its zone, that an entry for the timeline begins with."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from datetime import timedelta, timezone, tzinfo

@@ -4,8 +4,6 @@ At the margin it erases the begun word, breaks the line, and prints that word ag
 line is printed again without being erased.
 """
 
-from __future__ import annotations
-
 import re
 
 from rich.cells import cell_len

@@ -1,7 +1,5 @@
 """Collect the charts of the page that belong to no incident.  A chart that fails is left out, with a warning."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from pcmklog.database.internal_errors import contain_errors

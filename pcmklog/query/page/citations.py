@@ -1,7 +1,5 @@
 """Make sure that the page has every line that it cites."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 import numpy as np

@@ -1,7 +1,5 @@
 """The CIB for the page: as it was at each incident, the resources that failed, and each change as a diff."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pcmklog.incidents.grouping import Incident

@@ -1,7 +1,5 @@
 """Gather and mask what only the HTML page needs.  Helpers can do much of that while the rest of the report is made."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager
 from typing import cast

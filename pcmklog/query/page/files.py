@@ -1,7 +1,5 @@
 """The files that the page holds besides its dated log lines, masked as `pcmklog show` prints them."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from itertools import groupby, islice

@@ -1,7 +1,5 @@
 """The four lists of `pcmklog evidence` for an incident of the page, from what its diagnosis has already read."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from pcmklog.incidents.incident_report import IncidentReport

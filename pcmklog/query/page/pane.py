@@ -1,7 +1,5 @@
 """Collect what a reader of the page looks up beside the story.  A part that fails is left out, with a warning."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.database.internal_errors import contain_errors

@@ -1,7 +1,5 @@
 """Collect the content of the tabs Cluster, Nodes and Services.  If that fails, they are left empty, with a warning."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.database.internal_errors import contain_errors

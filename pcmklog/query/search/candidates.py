@@ -1,7 +1,5 @@
 """Find the lines that a sieve admits: those of the logs in order of time, and those without a time file by file."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from math import inf
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Decompress chunks of the cached text in threads, since zstd and hyperscan release Python's global lock."""
 
-from __future__ import annotations
-
 import os
 from collections import deque
 from collections.abc import Callable, Iterator, Sequence

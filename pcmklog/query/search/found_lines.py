@@ -4,8 +4,6 @@ Lines are sorted by time.  Lines with equal times are sorted by node, then by th
 number.  If a log has lines of several nodes, the node is not compared, so that this log keeps its order.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Search the lines of a bundle as `show` prints them, so that a hit says nothing about what is hidden."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import chain, islice

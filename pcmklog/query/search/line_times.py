@@ -4,8 +4,6 @@ A line that begins with a usual timestamp rarely depends on its neighbours.  Suc
 with those of other chunks, which costs far less than to read every chunk that has a match.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Search the logs of a time range: decompress each chunk, apply the sieve, and read the times of the admitted lines."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from math import inf
 from typing import NamedTuple

@@ -4,8 +4,6 @@ Masking inserts the mark of a hidden value, and redaction inserts pseudonyms.  E
 the raw text.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from types import MappingProxyType

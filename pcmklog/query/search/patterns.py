@@ -3,8 +3,6 @@
 Only plain syntax is understood.  Anything else ends a part, which makes the result less selective but never wrong.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

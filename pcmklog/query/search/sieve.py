@@ -1,7 +1,5 @@
 """Find with hyperscan the lines of a chunk that meet the needs of a search."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from threading import local

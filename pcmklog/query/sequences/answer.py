@@ -1,7 +1,5 @@
 """Answer `pcmklog sequences` in the shape of its JSON view, from a report in which nothing is masked yet."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """What `pcmklog whois` says of a startup or shutdown: the short form of the answer of `pcmklog sequences`."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from pcmklog.query.examined import Examined

@@ -1,7 +1,5 @@
 """Put the turns of a restart loop into one row of the list."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import groupby
 

@@ -1,7 +1,5 @@
 """Who asked for a startup or shutdown, as far as a line shows it."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex

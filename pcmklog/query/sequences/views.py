@@ -1,7 +1,5 @@
 """Format the answer of `pcmklog sequences` as text, Markdown, CSV or JSON."""
 
-from __future__ import annotations
-
 import csv
 import io
 from collections.abc import Iterator, Sequence

@@ -3,8 +3,6 @@
 `difflib` takes quadratic time or more, so it gets only the short gaps between lines that each text has exactly once.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import Counter
 from collections.abc import Iterator, Sequence

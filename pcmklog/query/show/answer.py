@@ -1,7 +1,5 @@
 """Answer `pcmklog show` from an analysed bundle."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from pcmklog.model import PcmklogError

@@ -1,7 +1,5 @@
 """Find the file and the lines that a citation such as `a1/messages:88213` means."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from difflib import get_close_matches

@@ -1,7 +1,5 @@
 """Compare the copies of a file.  The true lines are compared, so that a secret that differs shows as a difference."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Iterator, Sequence
 from typing import NamedTuple

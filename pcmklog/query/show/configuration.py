@@ -1,7 +1,5 @@
 """Answer `pcmklog show BUNDLE config`: the configuration of the cluster or of a resource, at some time."""
 
-from __future__ import annotations
-
 from difflib import get_close_matches
 from typing import TYPE_CHECKING
 

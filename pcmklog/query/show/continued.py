@@ -4,8 +4,6 @@ The search of the whole bundle skips a line that it has seen before, and keeps n
 are shown are searched again.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Sequence
 

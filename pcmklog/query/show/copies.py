@@ -1,7 +1,5 @@
 """Find the copies that the nodes have of one file."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Sequence

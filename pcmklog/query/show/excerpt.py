@@ -1,7 +1,5 @@
 """Select the cited lines of a file and those around them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pcmklog.model import PcmklogError

@@ -1,7 +1,5 @@
 """The files of a bundle, with the links to them, under the names that the output gives them."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Select the files below a folder of a bundle."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from pcmklog.query.show.files import list_files

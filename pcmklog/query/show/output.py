@@ -1,7 +1,5 @@
 """Write the answers of `pcmklog show` for a terminal and as JSON, in pieces, since a log can be large."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Sequence
 from itertools import islice

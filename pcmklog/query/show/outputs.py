@@ -4,8 +4,6 @@ Source: report.collector and report.common of Pacemaker 2.1.5; crmsh/report of c
 reports in sample_logs/lab.
 """
 
-from __future__ import annotations
-
 import re
 
 COLLECTED = re.compile(

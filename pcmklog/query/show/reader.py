@@ -4,8 +4,6 @@ Logs, the cluster's own files and the output of collectors are masked as everywh
 program whose secrets no list knows, so it keeps only the names of its settings and plainly harmless values.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import partial

@@ -1,7 +1,5 @@
 """What `pcmklog.analyze.show` returns.  Names and texts in it are already without secrets."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Literal, NamedTuple
 

@@ -1,7 +1,5 @@
 """Questions in SQL about an analysed bundle: `pcmklog sql`."""
 
-from __future__ import annotations
-
 from pcmklog.query.sql.answers import BundleSession
 from pcmklog.query.sql.output import FORMATS, format_result
 from pcmklog.query.sql.questions import QueryResult, SqlSession

@@ -4,8 +4,6 @@ Nothing can be harmed there: it knows no file but its own, no network and no var
 that is hidden elsewhere.  The rows of a view are put there when it is asked for first.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterator, Sequence

@@ -3,8 +3,6 @@
 The log of a large bundle has millions of lines, and most questions are about a few seconds of it.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from math import inf

@@ -1,7 +1,5 @@
 """What DuckDB says of a question that it cannot answer, as one sentence with the names that may have been meant."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from difflib import get_close_matches

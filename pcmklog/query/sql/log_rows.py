@@ -1,7 +1,5 @@
 """The rows of the view `log` in batches, with their text or, at a fraction of the cost, without it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 

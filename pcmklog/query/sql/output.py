@@ -4,8 +4,6 @@ The table is not `rich.table`, which needs all rows before it prints one and sha
 million rows stream into a pager, and the widest columns give way first.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import json

@@ -1,7 +1,5 @@
 """Questions in SQL to a database that reaches no file but its own, no network and no variable of Python."""
 
-from __future__ import annotations
-
 import shutil
 import weakref
 from collections.abc import Iterator, Sequence

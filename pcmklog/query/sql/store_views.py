@@ -1,7 +1,5 @@
 """The views of `pcmklog sql` beside the tables of a store, so that one query can use both.  Nothing is masked."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import contextmanager

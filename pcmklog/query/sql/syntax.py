@@ -1,7 +1,5 @@
 """The syntax tree of a query, as DuckDB gives it."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from typing import Any

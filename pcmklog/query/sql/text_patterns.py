@@ -1,7 +1,5 @@
 """Find what a query requires of the text of the log's lines, so that only lines that may satisfy it are read."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

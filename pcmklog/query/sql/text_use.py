@@ -3,8 +3,6 @@
 A wrong answer shows no secret: the rows for a query that cannot see the text have none, not one that is unmasked.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.database import views

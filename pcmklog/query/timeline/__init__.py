@@ -1,7 +1,5 @@
 """What happened on every node, side by side on the clock of the cluster: `pcmklog timeline --raw`."""
 
-from __future__ import annotations
-
 from pcmklog.query.timeline import columns, tables
 from pcmklog.query.timeline.entries import Timeline, build_timeline, resolve_nodes_and_range, resolve_time_range
 

@@ -1,7 +1,5 @@
 """Print log lines in few bytes for `pcmklog lines --brief`: the time, a short citation, the program and its message."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

@@ -8,8 +8,6 @@ Where the columns would become too narrow to read, the bars of all nodes stand s
 node said, under its name.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """How many lines each node logged in each span of time: where a log is loud, or silent."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator
 from itertools import pairwise

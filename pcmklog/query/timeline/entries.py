@@ -1,7 +1,5 @@
 """What a timeline shows: entries in the order of the cluster clock, findings, and what each node was meanwhile."""
 
-from __future__ import annotations
-
 import logging
 import re
 from bisect import bisect_left, bisect_right

@@ -4,8 +4,6 @@ Levels are compared by their weight.  The results are expressions of DuckDB, so 
 of a statement.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 

@@ -9,8 +9,6 @@ Letters may be small or large.  Levels are compared by their weight: `level >= w
 of DuckDB, so that no text of the user becomes a part of a statement.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Find the daemon, pid and level of found lines.  A line without a header has those of the nearest header above it."""
 
-from __future__ import annotations
-
 from pcmklog.ingest.scanner.headers import NO_TIMESTAMP, Head, HeadParser, HeadWithPid
 from pcmklog.parsers import formats
 from pcmklog.query.search.found_lines import FoundLines, get_log_index

@@ -1,7 +1,5 @@
 """Stop the output of `pcmklog lines` after a number of lines, and say how to get the rest."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from itertools import islice
 

@@ -1,7 +1,5 @@
 """Translate the filters of `pcmklog lines` into the needs of the search's sieve."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING

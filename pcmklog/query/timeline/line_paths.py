@@ -1,7 +1,5 @@
 """Give log lines the short file names that `pcmklog show` and the citations in notes accept."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from functools import cache
 

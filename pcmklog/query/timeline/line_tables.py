@@ -1,7 +1,5 @@
 """Write log lines, or their counts, as JSON or CSV, in pieces, since there can be millions."""
 
-from __future__ import annotations
-
 import csv
 import io
 import json

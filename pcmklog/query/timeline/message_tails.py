@@ -4,8 +4,6 @@ A message ends where its line ends, or where Pacemaker's detail begins.  To comp
 than to compile an automaton for hundreds of messages.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """Resolve the one time that a question about the cluster's state or configuration is asked for."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Sequence
 from typing import TYPE_CHECKING

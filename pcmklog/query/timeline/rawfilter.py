@@ -4,8 +4,6 @@ A pattern is matched with the line as it is shown, so that no filter can find a 
 its daemon and level.  The line's event supplies the daemon if the header has none, and takes precedence for the level.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 from functools import cached_property, reduce

@@ -1,7 +1,5 @@
 """All lines of all nodes in the order of time, for a terminal or a pager; `query/search/` finds them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cache, lru_cache
 from itertools import islice, repeat

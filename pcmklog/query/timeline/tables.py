@@ -1,7 +1,5 @@
 """The timeline as CSV, JSON and Markdown: the same entries, uncut, with both stamps."""
 
-from __future__ import annotations
-
 import csv
 import io
 import json

@@ -3,8 +3,6 @@
 Where no zone is written, the zone of display is meant (`--display-tz`).
 """
 
-from __future__ import annotations
-
 import re
 from calendar import monthrange
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """What an event is about where it stands out: membership, quorum, fencing, a failure, a startup or a shutdown."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cache
 

@@ -5,8 +5,6 @@ fixed windows, and each window is placed on its own.  The time and order of a li
 Among the lines of a node with equal times, those with precise timestamps come first, and the services' logs last.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Notice a typed time that was probably meant in the nodes' own time zone."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from pcmklog.ingest.time.display import find_shared_zone

@@ -1,7 +1,5 @@
 """What changed between two transitions: the configuration, what the cluster did, and the state of its members."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

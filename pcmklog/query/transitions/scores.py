@@ -1,7 +1,5 @@
 """Which node each resource was best off on, as Pacemaker's own `crm_simulate` computes it from an input."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

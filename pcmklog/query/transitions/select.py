@@ -1,7 +1,5 @@
 """Choose transitions by number, input or time: `pcmklog transition`."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Transitions for a terminal and as JSON."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from math import ceil, floor

@@ -1,7 +1,5 @@
 """Answer from an analysed bundle: choose its CIB for a time, and add what the logs know."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import inf
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Bring the status in a CIB up to the state that the logs after it show, so that `why` agrees with the summary."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from math import inf

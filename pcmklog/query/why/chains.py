@@ -1,7 +1,5 @@
 """Turn reasons into the steps of a chain: each with its CIB ids, who set it and when, and what lifts it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
 from functools import cached_property

@@ -1,7 +1,5 @@
 """The chain of an incident, or of the last that hit a resource or node, as the post-mortem has it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from math import inf
 

@@ -1,7 +1,5 @@
 """Answer from a single CIB file.  It needs neither the pipeline nor a database, whatever its size."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Explain what happened: moves, restarts and stops that the scheduler planned, and fencing."""
 
-from __future__ import annotations
-
 from collections import defaultdict, deque
 from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise

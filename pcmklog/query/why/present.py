@@ -1,7 +1,5 @@
 """Explain the state in one CIB: of a resource, of a node, or of all that is not as it should be."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from difflib import get_close_matches
 

@@ -1,7 +1,5 @@
 """Tell the state that `pcs status`, crm_mon or a like command showed, where no CIB has a status."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.parsers.resource_names import strip_instance

@@ -1,7 +1,5 @@
 """Select the entries of the timeline that concern the subject of a question."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from math import inf
 

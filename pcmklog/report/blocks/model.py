@@ -1,7 +1,5 @@
 """The parts of a document.  No text in them is markup."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Literal, NamedTuple
 

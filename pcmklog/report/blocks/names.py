@@ -3,8 +3,6 @@
 This only chooses a style.  It runs after masking, and nothing is concluded from it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from pcmklog.common.lazy_regex import compile_lazily

@@ -1,7 +1,5 @@
 """Turn the sentences, entries and steps of a JSON report into the texts and blocks of a document."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property

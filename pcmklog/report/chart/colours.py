@@ -1,7 +1,5 @@
 """Give the nodes of a report their colours, which are the same in every chart and section."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Separate what a chart infers about the cause from the facts that it shows."""
 
-from __future__ import annotations
-
 from pcmklog.report.chart.types import Chart, Lane, Row
 
 

@@ -1,7 +1,5 @@
 """Choose the events of a timeline that get a numbered mark.  The chart and the timeline show the same numbers."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.report.narrative.types import EventLine

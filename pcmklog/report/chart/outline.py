@@ -1,7 +1,5 @@
 """Reduce the chart of an incident to the key `picture` of the JSON report: four states for each node and service."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from math import inf
 

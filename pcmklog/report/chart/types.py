@@ -1,7 +1,5 @@
 """The content of a chart, as the JSON report stores it.  It has times and words, but no positions or colours."""
 
-from __future__ import annotations
-
 from typing import Literal, NotRequired, TypedDict
 
 from pcmklog.report.narrative.types import Place, Prose

@@ -1,7 +1,5 @@
 """The advice of a single finding as views show it: without the searches of logs that the bundle has."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 

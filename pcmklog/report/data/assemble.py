@@ -1,7 +1,5 @@
 """Builds the report: one dictionary, the JSON report, of which all other reports are views."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import nullcontext
 from functools import partial

@@ -1,7 +1,5 @@
 """The key `changes`: who changed what in the configuration of the cluster."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pcmklog.incidents.findings.evidence import build_evidence_row

@@ -1,7 +1,5 @@
 """What the timeline draws, as keys of the report: lives, key events, memberships, logs, how much was logged when."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import isfinite
 

@@ -1,7 +1,5 @@
 """The key `checks`: the traps in the configuration, for one line of the summary.  `pcmklog check` has the rest."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from copy import deepcopy
 

@@ -1,7 +1,5 @@
 """Several clusters in one report: the key `clusters`, and the sections that tell what each cluster was and did."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.incidents.findings.clusters import Cluster

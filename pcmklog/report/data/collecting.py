@@ -3,8 +3,6 @@
 `crm_report` and `journalctl` read times in the zone of the node that runs them, and so the former cuts its logs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple

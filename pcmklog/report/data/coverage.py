@@ -1,7 +1,5 @@
 """The parts of the report that tell how much of the bundle was read and understood, and how releases are known."""
 
-from __future__ import annotations
-
 from pcmklog.database.rows import sort_rows
 from pcmklog.incidents.findings.evidence import build_evidence_row
 from pcmklog.ingest.identity.releases import format_release_range

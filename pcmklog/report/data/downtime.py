@@ -1,7 +1,5 @@
 """List each outage of a service once, with its incident or its planned work.  All totals are sums of these rows."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Literal, NamedTuple
 

@@ -1,7 +1,5 @@
 """What took time in an incident, as bars for the page: waits, fencings, transitions, operations and units."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf

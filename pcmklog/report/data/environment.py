@@ -1,7 +1,5 @@
 """The keys of the JSON report that describe the bundle, the cluster and its nodes."""
 
-from __future__ import annotations
-
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.ingest.time import dates

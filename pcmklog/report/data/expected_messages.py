@@ -1,7 +1,5 @@
 """The key `expected` of the post-mortem: alarming messages that a planned shutdown or a startup explains."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from itertools import islice

@@ -3,8 +3,6 @@
 A sosreport has tens of thousands of other files, which a report only counts.  The SQL view `files` has them all.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import UTC, datetime
 from itertools import islice

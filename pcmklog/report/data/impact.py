@@ -1,7 +1,5 @@
 """The keys `impact` and `present`: what the incidents did to services, and the state that services and nodes end in."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.incidents.claims.observed import NodeEndState, ServiceEndState

@@ -1,7 +1,5 @@
 """The incidents as a key of the report: what happened, what was down, what began it and how it ended."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, cast
 
 from pcmklog.incidents.claims.concluded import date_statement

@@ -1,7 +1,5 @@
 """The sentences on services that are down in the end, with which every view of a report opens."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from pcmklog.incidents.incident_report import IncidentReport

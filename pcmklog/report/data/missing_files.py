@@ -1,7 +1,5 @@
 """What the bundle lacks for a whole account, and the commands that collect it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime

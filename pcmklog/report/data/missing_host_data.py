@@ -4,8 +4,6 @@ crm_report has neither the services' files nor accounts, sockets or firewalls.  
 cut long logs, and do not follow the parameters of a resource.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pcmklog.incidents.claims.observed import CommandRun, Found, HostRecorded, NoPlace

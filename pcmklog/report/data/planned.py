@@ -1,7 +1,5 @@
 """The stops that are no incident in sentences, for the keys `planned` and `other_stops` of the post-mortem."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple

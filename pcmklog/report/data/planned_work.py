@@ -1,7 +1,5 @@
 """The key `planned_work` of the post-mortem: what was done to the cluster, what it cost, and what is left."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import NamedTuple

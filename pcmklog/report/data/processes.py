@@ -1,7 +1,5 @@
 """The daemons of each node as a tree: who forked whom, and which incarnation followed which."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from pcmklog.database.rows import coalesce

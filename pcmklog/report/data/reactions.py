@@ -1,7 +1,5 @@
 """The settings behind what the cluster did outside of incidents, for the key `reactions` of the post-mortem."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import inf
 

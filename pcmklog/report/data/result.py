@@ -1,7 +1,5 @@
 """Decide the result of an analysis, from which the headline, the general step and the exit status follow."""
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Sequence
 from typing import NamedTuple

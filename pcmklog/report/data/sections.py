@@ -1,7 +1,5 @@
 """The parts of the report that tell what the cluster was and did: states, invariants, fencing, operations."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 
 from pcmklog.database.rows import sort_rows

@@ -1,7 +1,5 @@
 """The keys `sequences` and `missing_sequences`: the startups and shutdowns with their steps, deviations and faults."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 
 from pcmklog.incidents.findings.evidence import build_evidence_row

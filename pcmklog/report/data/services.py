@@ -1,7 +1,5 @@
 """The services of the cluster as a key of the report: when each was down, and where it runs at the end of the logs."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from operator import attrgetter
 

@@ -1,7 +1,5 @@
 """The configuration of all nodes side by side: what one has and another has not, or has otherwise."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Section

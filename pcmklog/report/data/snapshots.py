@@ -1,7 +1,5 @@
 """The keys `snapshots` and `hana_secondaries`: what each status command in the bundle printed, and what that shows."""
 
-from __future__ import annotations
-
 from pcmklog.model import Section
 from pcmklog.state.hana.barriers import list_ready_secondaries
 from pcmklog.store import Row, Store

@@ -1,7 +1,5 @@
 """The whole time of a bundle: a lane for each service and node, and how long each service was down."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple

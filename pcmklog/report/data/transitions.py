@@ -1,7 +1,5 @@
 """The scheduler's transitions during each incident, as a key of the report that only the page shows."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from functools import cache
 

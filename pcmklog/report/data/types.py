@@ -3,8 +3,6 @@
 Times are ISO 8601 strings in UTC.  `make docs` writes report.schema.json from these types and their docstrings.
 """
 
-from __future__ import annotations
-
 from typing import Literal, NotRequired, TypedDict
 
 from pcmklog.model import Section

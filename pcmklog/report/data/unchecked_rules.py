@@ -1,7 +1,5 @@
 """The key `not_checked` of the JSON report."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.database.stamps import load_event_times

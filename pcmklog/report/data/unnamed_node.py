@@ -4,8 +4,6 @@ The tables and the JSON keys for nodes keep the name `localhost`, because querie
 of users, insert that name into sentences like any other, so it is replaced once the report is complete.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The key `verdict`: the first incident, or else the result with its particulars."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The waits of an outage as rows of the report, and in words."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from pcmklog.incidents.findings.evidence import build_evidence_row

@@ -1,7 +1,5 @@
 """Choose the waterfall of an incident: the startup or shutdown that failed, a good one, and the order that broke."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Arrange the brief summary that opens `pcmklog evidence --brief`, for a reader who pays for each byte."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pcmklog.report.blocks.model import (

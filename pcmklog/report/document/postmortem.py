@@ -1,7 +1,5 @@
 """Arrange the post-mortem: a short answer, the timeline, the evidence and the steps."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pcmklog.report.blocks.model import Block, Document, make_paragraphs, make_section

@@ -1,7 +1,5 @@
 """Arrange the document on logs without an incident."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.report import facts

@@ -1,7 +1,5 @@
 """Arrange the summary for a terminal.  It has the parts of the post-mortem in the same order."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pcmklog.report import facts

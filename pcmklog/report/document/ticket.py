@@ -3,8 +3,6 @@
 A ticket has a size limit, so both documents can be built in shorter forms.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.report import wording

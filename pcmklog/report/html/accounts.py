@@ -4,8 +4,6 @@ The page shows the words for an engineer.  Where those for a customer differ, a 
 from which assets/customer.js and customer.py make the customer's copy.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 from typing import Any

@@ -1,7 +1,5 @@
 """The outline next to the short answer: the key steps in short, with the numbers that they have in the plan."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The rows of the page's table of lines that follow the raw lines: files, listings, and messages of other times."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import accumulate
 from typing import NamedTuple

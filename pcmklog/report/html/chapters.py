@@ -1,7 +1,5 @@
 """The findings of a page: by incident, those that repeat folded, and what belongs to no incident at the end."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby
 from typing import NamedTuple

@@ -3,8 +3,6 @@
 The labels are placed for three widths.  Each part is written once, with the classes of the widths that show it.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple

@@ -4,8 +4,6 @@ It is made from the markup of the HTML report, by the same rules as assets/custo
 saves.  A `<template>` replaces the content of its parent, and an element with `data-internal` is removed.
 """
 
-from __future__ import annotations
-
 from html.parser import HTMLParser
 from xml.etree.ElementTree import Element, TreeBuilder, tostring
 

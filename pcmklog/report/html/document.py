@@ -1,7 +1,5 @@
 """Lay out the parts of a document as HTML, in which no text is markup."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import assert_never
 

@@ -1,7 +1,5 @@
 """Lay out the bars of what took time in an incident, in percent of the chart's width."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pcmklog.report import facts, wording

@@ -1,7 +1,5 @@
 """Pack the page's lines and files as one table: JSON columns, compressed with zlib and written as Base64."""
 
-from __future__ import annotations
-
 import base64
 import json
 import zlib

@@ -3,8 +3,6 @@
 Building a wheel compiles them too, so this module imports neither DuckDB nor NumPy.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """The top of an incident in the page: its badges and its headline."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from markupsafe import Markup

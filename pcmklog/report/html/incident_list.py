@@ -1,7 +1,5 @@
 """The list with which a page on several incidents opens."""
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """What the page says about a moment: the members, the quorum, the DC, and what ran where."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

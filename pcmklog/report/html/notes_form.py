@@ -1,7 +1,5 @@
 """What the page's editor of notes starts from: a section for each incident, with the notes of the report."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from pcmklog.report import facts, wording

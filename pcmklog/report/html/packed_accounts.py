@@ -3,8 +3,6 @@
 assets/story.js unpacks an account when the reader chooses its incident.
 """
 
-from __future__ import annotations
-
 import base64
 import zlib
 

@@ -5,8 +5,6 @@ report is made visible where it hides (`wording.escape_controls`) and escaped by
 all templates.
 """
 
-from __future__ import annotations
-
 import base64
 import gc
 import hashlib

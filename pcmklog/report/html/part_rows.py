@@ -1,7 +1,5 @@
 """Lay out the parts of a post-mortem as rows of the page, with the classes that a draft of notes needs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import NamedTuple
 

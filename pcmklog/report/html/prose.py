@@ -1,7 +1,5 @@
 """Plain text of ours as HTML: paragraphs, lists, numbered steps, and commands that can be copied."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Findings that repeat: the same code on the same node (or `anywhere`), one after the other, are told once."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

@@ -3,8 +3,6 @@
 The modules use two forms only: `import { a, b } from "./name.js";` and `export` before a declaration.
 """
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from importlib.resources import files

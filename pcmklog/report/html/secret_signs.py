@@ -3,8 +3,6 @@
 The page cannot mask a draft as pcmklog would, because it must not contain the secrets of the bundle.
 """
 
-from __future__ import annotations
-
 import re
 from typing import TypedDict
 

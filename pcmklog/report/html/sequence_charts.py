@@ -1,7 +1,5 @@
 """Render the charts of the startups and shutdowns.  Only a few are plain HTML; assets/sequences.js unpacks the rest."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import cast
 

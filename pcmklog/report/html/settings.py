@@ -1,7 +1,5 @@
 """The settings of the nodes as sheets: a file, a column for each node, what differs first."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Lay out the whole span of a report, in percent of its width."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple, get_args
 

@@ -1,7 +1,5 @@
 """The tables and cards of the tabs Cluster, Nodes and Services, from the page's key `tabs`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple, cast
 

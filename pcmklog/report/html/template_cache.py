@@ -1,7 +1,5 @@
 """Keep compiled templates with the package's other caches, which have a checksum."""
 
-from __future__ import annotations
-
 from importlib.util import cache_from_source
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A time axis on which long idle stretches are collapsed, so that incidents days apart each keep a width."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator
 from itertools import accumulate, pairwise

@@ -4,8 +4,6 @@ The table also has the entries that notes hide, and our words for those that not
 can restore them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from markupsafe import Markup

@@ -1,7 +1,5 @@
 """What the page needs to show its times in another zone (assets/zones.js)."""
 
-from __future__ import annotations
-
 import re
 from datetime import datetime
 

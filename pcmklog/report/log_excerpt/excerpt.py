@@ -1,7 +1,5 @@
 """The sections that explain a short log excerpt line by line."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pcmklog.report import facts, wording

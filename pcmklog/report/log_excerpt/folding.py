@@ -1,7 +1,5 @@
 """Fold the repetitions in an excerpt, and choose the few lines that are only counted."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from pcmklog.common.lazy_regex import compile_lazily

@@ -1,7 +1,5 @@
 """Write the answers for single lines, and list the known problems that a report names."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

@@ -3,8 +3,6 @@
 A mark states a relation between lines, so it is set only if no other line can contradict it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from math import inf
 

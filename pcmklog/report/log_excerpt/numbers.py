@@ -1,7 +1,5 @@
 """Say what the numbers in quoted lines mean."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from pcmklog.parsers.result_codes import decode_bare_numbers

@@ -1,7 +1,5 @@
 """Decide what an excerpt shows where no rule reported an error.  Not knowing a line is no reason for an all-clear."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Build the account of an excerpt: each line with its meaning and its mark, the outcome, and what is missing."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Mapping, Sequence

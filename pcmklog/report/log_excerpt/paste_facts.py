@@ -1,7 +1,5 @@
 """Sum up what a paste does show: its events, and its status output."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import groupby
 

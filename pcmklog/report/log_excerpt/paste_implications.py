@@ -1,7 +1,5 @@
 """Say what the lines of a paste imply together, and what to ask for."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from functools import cache

@@ -1,7 +1,5 @@
 """Word the parts of an explained paste that its views share."""
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.report import wording

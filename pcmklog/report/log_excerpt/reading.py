@@ -1,7 +1,5 @@
 """Read every line of an excerpt in the user's order, together with what the analysis knows about it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Find the lines of programs that have no known connection to the cluster or to a service."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

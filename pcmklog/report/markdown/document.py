@@ -1,7 +1,5 @@
 """Lay out a document as Markdown (CommonMark with tables), in which no text is markup."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from itertools import groupby

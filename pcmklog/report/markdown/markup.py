@@ -1,7 +1,5 @@
 """Markdown in which no foreign text is markup, and no tracker finds somebody to be told or something to link."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

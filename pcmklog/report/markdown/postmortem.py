@@ -1,7 +1,5 @@
 """The post-mortem for the customer, `--format postmortem`."""
 
-from __future__ import annotations
-
 import os
 from itertools import takewhile
 from urllib.parse import quote

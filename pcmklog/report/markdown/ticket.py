@@ -1,7 +1,5 @@
 """The report for a ticket, `--format md`: the longest form of `document/ticket.py` that a tracker accepts."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 
 from pcmklog.report.document.ticket import Details, close_cut_analysis, list_analyses

@@ -1,7 +1,5 @@
 """Write the short answers of an incident: whether it is over, what remains, its main cause and its first failure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 

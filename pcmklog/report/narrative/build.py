@@ -1,7 +1,5 @@
 """Add the narrative of each incident to the post-mortem of a report."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Mapping
 

@@ -3,8 +3,6 @@
 No sentence says that one event led to the next, because the timeline has their order.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from math import inf

@@ -1,7 +1,5 @@
 """Word the changes that have a specific link to a failure, from the sentences of `incidents/since_success/`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

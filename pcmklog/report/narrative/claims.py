@@ -1,7 +1,5 @@
 """Word single claims: what somebody did, what a program logged, and what the diagnosis concludes."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Write what a report says once about the cluster: totals, other interruptions, the final state and risks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from pcmklog.database.rows import group_rows

@@ -1,7 +1,5 @@
 """What the parts of one narrative share: the incident, its outages in groups, its cause and its first failure."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from functools import cached_property
 from math import inf

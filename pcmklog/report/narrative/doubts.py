@@ -1,7 +1,5 @@
 """Write the part "Not established": the possible causes, what was only inferred, and what the bundle lacks."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Word the entries of the timeline, each with the sentence of its kind in `timeline/kinds.toml`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 

@@ -1,7 +1,5 @@
 """Word the timeline of an incident: the entries of its period, and rows for the other lines that its cause cites."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Select the lines of the part "Evidence", which prove the cause of an incident or else show its first failure."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from math import inf

@@ -1,7 +1,5 @@
 """Word the general rule behind a cause, and the usual causes of a failure.  Only `pcmklog why` prints these."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.incidents.claims import concluded

@@ -1,7 +1,5 @@
 """Write the sentences of the part "Cause" on what failed, how the cluster reacted, and what made the incident worse."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Write the part "State at the end of the logs": what has not recovered, and then the services and the nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Sequence
 from math import inf
 

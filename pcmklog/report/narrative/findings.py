@@ -3,8 +3,6 @@
 A finding without such a sentence is worded by its title, so the rules of users need none.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Literal
 

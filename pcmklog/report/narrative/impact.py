@@ -1,7 +1,5 @@
 """Write the part "Impact": what was down and for how long, and whether a node was fenced."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Word the interruptions of a cluster without an incident: who asked for them, and what they affected."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pcmklog.incidents.period import find_places, is_fault

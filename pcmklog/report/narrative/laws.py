@@ -4,8 +4,6 @@ A sentence that only spells out a row of the timeline or a part of the final sta
 `Statement`, which lists its assertions.  The premises of steps are checked where the plan is made.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple

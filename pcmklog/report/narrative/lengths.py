@@ -1,7 +1,5 @@
 """Spell out durations for sentences."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.state.resources.service_outages import MOMENT_S

@@ -1,7 +1,5 @@
 """Select the entries of the timeline that a report shows outside its incidents."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 
 from pcmklog.incidents.incident_report import IncidentReport

@@ -1,7 +1,5 @@
 """Write the table of outages, in which each outage has its own reason."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from math import inf

@@ -3,8 +3,6 @@
 Text from the input is never cut here, because secrets are masked later and a part of one would not be recognised.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property

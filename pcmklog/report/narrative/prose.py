@@ -4,8 +4,6 @@ In a template, backticks mark names: "`<resource>` failed on `<node>`".  Only th
 Values are inserted afterwards, so a backtick or a placeholder in a value stays text.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise

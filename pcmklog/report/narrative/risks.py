@@ -1,7 +1,5 @@
 """Write the part "Still at risk": what would break the next failover, start or reboot."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 
 from pcmklog.database.rows import group_rows

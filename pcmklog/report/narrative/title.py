@@ -1,7 +1,5 @@
 """Write the title of an incident: the service or node, the effect, and the short cause or else the first failure."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import inf
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Word the downtime in a table of incidents, and the total of each service, which is the sum of its rows."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 
 from pcmklog.database.rows import group_rows

@@ -1,7 +1,5 @@
 """The shape of the narratives in the JSON report."""
 
-from __future__ import annotations
-
 from typing import Any, Literal, NotRequired, TypedDict
 
 WORDING = "the wording of an incident"  # the part of pcmklog that an internal error is attributed to

@@ -1,7 +1,5 @@
 """The heading of an incident in notes.  Numbers change when logs are added, so it also has code, node and time."""
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.report import wording

@@ -7,8 +7,6 @@ note_steps.py     which of our steps it replaces
 model_notes.py    what differs for a language model
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Print what an author has written in notes, in the place of pcmklog's parts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Literal
 

@@ -1,7 +1,5 @@
 """What differs when a language model wrote the notes: each text is marked, and our finding and precautions stay."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.report.code_blocks import fence_code, join_texts, omit_code, split_code

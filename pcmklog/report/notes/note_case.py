@@ -1,7 +1,5 @@
 """Replace the parts that a report has only once.  What is replaced stays under `postmortem.automatic`."""
 
-from __future__ import annotations
-
 from copy import deepcopy
 
 from pcmklog.report.facts import Report, format_cluster_name

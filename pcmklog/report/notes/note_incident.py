@@ -1,7 +1,5 @@
 """Replace the parts of an incident with an author's conclusion.  What is replaced stays under `automatic`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from copy import deepcopy
 from typing import Final

@@ -1,7 +1,5 @@
 """Turn a conclusion into the parts, entries and statements that the reports print."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.report import facts, wording

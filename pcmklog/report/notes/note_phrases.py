@@ -3,8 +3,6 @@
 The HTML page applies the same patterns to a draft, so they also have to be valid in JavaScript.
 """
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.common import packaged

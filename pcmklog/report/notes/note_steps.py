@@ -1,7 +1,5 @@
 """Decide which of our steps an author's steps replace.  assets/draft-steps.js follows the same rules."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 
 from pcmklog.report.narrative.keys.plan_parts import list_plan_steps

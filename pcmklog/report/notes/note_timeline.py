@@ -1,7 +1,5 @@
 """Bring the plain key `timeline` of an incident into line with an author's edits."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pcmklog.report import facts

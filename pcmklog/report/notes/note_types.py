@@ -1,7 +1,5 @@
 """The shape of the key `case_notes`."""
 
-from __future__ import annotations
-
 from typing import Any, Final, NotRequired, TypedDict
 
 TEXT_PARTS: Final = "question", "impact", "state", "risks", "doubts"  # the optional texts of a conclusion

@@ -4,8 +4,6 @@ The customer must not read elsewhere what an author has hidden or reworded in th
 doubt, it says yes, because a missing passage does less harm than a published one.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container, Iterator, Sequence
 from typing import NamedTuple

@@ -4,8 +4,6 @@ Notes identify an entry by its key, which does not depend on our wording.  The k
 time.  If several entries share that, the second has the suffix `#2`, and so on.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 

@@ -3,8 +3,6 @@
 The downtime, the final state, the steps and the author's own texts always stay.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from pcmklog.report import facts

@@ -1,7 +1,5 @@
 """Decide whether an earlier file may be replaced, and move it to a safe place if not."""
 
-from __future__ import annotations
-
 import logging
 import os
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Determine who can read an input, and restrict a derived file to these readers."""
 
-from __future__ import annotations
-
 import os
 import stat
 from collections.abc import Iterable, Iterator

@@ -4,8 +4,6 @@ A stamp consists of two hashes, so it reveals no name or path.  It is stored out
 reproducible: in an extended attribute or, if the file system has none, in a hidden file next to the stamped file.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 import re

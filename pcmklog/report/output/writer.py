@@ -1,7 +1,5 @@
 """Write the output files of a command.  All are complete before the first one gets its name."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import time

@@ -1,7 +1,5 @@
 """Draw the chart of a whole bundle as shapes, in the style of an incident's chart and with the marks of findings."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from typing import NamedTuple
 

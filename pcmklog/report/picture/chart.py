@@ -1,7 +1,5 @@
 """Draw the chart of an incident as shapes, for an SVG or PNG file.  The HTML report shows the same layout."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import groupby
 from math import cos, pi, sin

@@ -1,7 +1,5 @@
 """The colours of a chart in an image.  They follow the light theme of html/assets/tokens.css and chart.css."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pcmklog.report.chart.layout.model import Label

@@ -1,7 +1,5 @@
 """The chart of the whole bundle as a plotly figure for a notebook.  The page's Timeline tab shows the same data."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from html import escape
 from typing import Any

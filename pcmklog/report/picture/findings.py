@@ -1,7 +1,5 @@
 """The marks of the findings in the chart of a whole bundle.  Their numbers are those of the report's text."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Choose the fonts for the texts of a PNG: Pillow's own, or a font of the system that has the other characters."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterator
 from functools import cache

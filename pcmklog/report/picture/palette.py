@@ -1,7 +1,5 @@
 """The colours of all images.  They follow the light theme of html/assets/tokens.css."""
 
-from __future__ import annotations
-
 COLOURS = {
     "page": "#f8f9fb",
     "surface": "#ffffff",

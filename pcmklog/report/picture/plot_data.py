@@ -4,8 +4,6 @@ This module chooses no events.  Its texts are plain, so whoever draws them has t
 since 1970.  Lanes and nodes are identified by their index, and the whole cluster is the node -1.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 

@@ -3,8 +3,6 @@
 The drawing is that of `svg`, in twice its size, so that it stays sharp on any screen.
 """
 
-from __future__ import annotations
-
 import io
 import logging
 from itertools import pairwise

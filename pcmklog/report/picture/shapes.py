@@ -1,7 +1,5 @@
 """The shapes of a drawing with their places in pixels.  `svg` and `png` write them, and know nothing about clusters."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The looks of the Plotly timeline.  Each has words and a shape or hatching, so that colour is never the only sign."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pcmklog.report.chart.types import Bar

@@ -1,7 +1,5 @@
 """The chart of an incident, or the timeline, as an SVG file without a browser: `render(report)`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from html import escape
 

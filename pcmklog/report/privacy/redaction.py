@@ -1,7 +1,5 @@
 """Replace the names and addresses of a bundle by stand-ins, and hide its secrets."""
 
-from __future__ import annotations
-
 import re
 from ipaddress import IPv4Address, IPv6Address
 from itertools import accumulate

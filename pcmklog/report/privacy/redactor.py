@@ -1,7 +1,5 @@
 """Mask the secrets of a bundle in everything that is output."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import fields, is_dataclass, replace
 from itertools import chain

@@ -1,7 +1,5 @@
 """Starts and stops of several nodes side by side: a row for each step, a column for each sequence."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The startups and shutdowns of a report as a list, with those that are missing: a node crashed, or did not start."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

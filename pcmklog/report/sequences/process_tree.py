@@ -1,7 +1,5 @@
 """The daemons of a node as a tree for the eye: children beneath their parent, incarnations behind each other."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 

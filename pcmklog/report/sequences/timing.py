@@ -1,7 +1,5 @@
 """A sequence step by step: each step with the time since the one before, each deviation at the step it concerns."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise

@@ -3,8 +3,6 @@
 ASCII takes a shortcut past rich: a table has up to millions of texts, and its cache holds 4,096.
 """
 
-from __future__ import annotations
-
 from rich.cells import cell_len, set_cell_size
 
 

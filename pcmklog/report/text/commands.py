@@ -1,7 +1,5 @@
 """Long commands over several lines, as a terminal shows them and a shell takes them."""
 
-from __future__ import annotations
-
 import re
 
 WORD = r"""(?:"[^"]*"|'[^']*'|<\w[\w -]*>|[^\s"'])+"""

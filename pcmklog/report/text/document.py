@@ -1,7 +1,5 @@
 """Lay out a document for a terminal."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import zip_longest
 from typing import assert_never

@@ -3,8 +3,6 @@
 Text reaches rich only as `Line` objects, in which nothing is markup.
 """
 
-from __future__ import annotations
-
 import re
 
 from rich.cells import cell_len

@@ -1,7 +1,5 @@
 """The summary for a terminal."""
 
-from __future__ import annotations
-
 from pcmklog.report.document.summary import build_summary
 from pcmklog.report.facts import Report
 from pcmklog.report.text.document import render_document

@@ -4,8 +4,6 @@ An argument has a type: a pattern that its value must match, and a way to find i
 could mean more than a name to a shell, is not used, and the placeholder stays visible.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 import weakref

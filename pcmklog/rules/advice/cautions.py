@@ -1,7 +1,5 @@
 """Word the side effects of a runbook on this cluster.  A caution is given only if the input supports it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import partial
 from typing import Any

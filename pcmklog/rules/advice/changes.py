@@ -1,7 +1,5 @@
 """What would follow from the changes that an advised command makes in the configuration."""
 
-from __future__ import annotations
-
 from math import inf
 
 from pcmklog.common import packaged

@@ -1,7 +1,5 @@
 """Decide which circumstances of passages.py the input leaves possible."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from pcmklog.parsers.software.facts import list_software

@@ -1,7 +1,5 @@
 """Find the services that a node runs beside Corosync and Pacemaker, and that a start of these two does not bring up."""
 
-from __future__ import annotations
-
 from pcmklog.state.sequences.model import version_key
 from pcmklog.store import Query, Store, once
 

@@ -1,7 +1,5 @@
 """The checks that runbooks name, against the state at the end of the logs.  hazards.toml has their words."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import replace

@@ -4,8 +4,6 @@ Every command that edits the CIB passes through here, whether it is in a repair,
 rule.  state/placement/edit_effects.py makes the prediction.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from typing import TYPE_CHECKING, Any
 

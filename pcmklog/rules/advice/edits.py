@@ -1,7 +1,5 @@
 """The types for a change of the configuration, and for what would follow from it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import NamedTuple
 

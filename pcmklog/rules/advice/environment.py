@@ -1,7 +1,5 @@
 """What decides how a command is typed on a node: its stack, its tools and their releases."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Collect from the owners in `state/` what a plan needs to know of the end of a bundle."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property

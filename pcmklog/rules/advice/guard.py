@@ -19,8 +19,6 @@ A warning that is true only in some clusters is a conditional passage, which pas
 A step that makes sense only in some final states declares that as a premise, which premises.py describes.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase

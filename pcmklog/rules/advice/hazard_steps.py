@@ -1,7 +1,5 @@
 """Word a hazard: what must wait, what is at stake, the facts, and the commands that look or back up."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import cache, lru_cache
 from typing import TYPE_CHECKING, NamedTuple

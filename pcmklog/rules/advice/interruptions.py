@@ -1,7 +1,5 @@
 """Forecast which running services a runbook interrupts, on the state at the end of the logs."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 

@@ -1,7 +1,5 @@
 """Choose the step of an advice that a summary shows, and put steps together."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 

@@ -1,7 +1,5 @@
 """Find out which package manager a cluster uses, from versions and from the paths that the bundle shows."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING
 

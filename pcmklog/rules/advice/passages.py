@@ -6,8 +6,6 @@ A passage is kept unless the input rules its circumstance out, so a manual page 
 circumstances.py decides that for a cluster.  Passages cannot be nested, and contain no commands on their own lines.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

@@ -5,8 +5,6 @@ Where a runbook is withheld, a step says what to find out first.
 The steps that restore the service come before those that prevent a recurrence.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator, Sequence
 from enum import Enum, auto
 from functools import partial

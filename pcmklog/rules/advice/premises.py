@@ -9,8 +9,6 @@ then withheld, together with the steps that depend on it, and that sentence take
 the step has been reached, and the step is left out without a remark.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from math import inf
 

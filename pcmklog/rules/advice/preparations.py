@@ -1,7 +1,5 @@
 """Choose the obstacles that a runbook would run into, and choose the steps that remove them beforehand."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from pcmklog.common import packaged

@@ -1,7 +1,5 @@
 """Decide for each goal whether its runbook is given, and write it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple

@@ -27,8 +27,6 @@ spelling and another one for the node.  Below it, a line `With CMAN:`, `With Cor
 command that takes its place there.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Callable, Iterator, Mapping, Sequence

@@ -3,8 +3,6 @@
 A step is first reduced to its `Reach`.  Each caution then depends only on that and on the state at the end of the logs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import TYPE_CHECKING, NamedTuple
 

@@ -3,8 +3,6 @@
 A step in words and a command are judged by the same function, whichever rule, check or view they come from.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from functools import cached_property

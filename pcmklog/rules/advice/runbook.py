@@ -22,8 +22,6 @@ A file of `runbooks/` is named after its goal, and has these keys:
     settings     patterns for the settings of corosync.conf whose change it was tested with
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache

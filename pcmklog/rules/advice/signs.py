@@ -1,7 +1,5 @@
 """List what the evidence of a finding shows, in the terms of damages.toml."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Line

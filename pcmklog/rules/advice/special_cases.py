@@ -4,8 +4,6 @@ Such a runbook lists the general ones under `replaces`.  This module chooses its
 conditions and hazards then decide whether it is given, as for any other runbook.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 
 from pcmklog.model import Goal

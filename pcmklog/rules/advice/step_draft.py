@@ -1,7 +1,5 @@
 """Collect the lines, commands and effects of a step while render.py writes it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from pcmklog.model import AdviceStep

@@ -1,7 +1,5 @@
 """Collect the cautions for the risks that the sentences and commands of a step declare."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, NamedTuple
 

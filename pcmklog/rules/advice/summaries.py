@@ -1,7 +1,5 @@
 """Shorten a step to what it asks the reader to do, for a view that also links to the whole step."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import takewhile
 

@@ -36,8 +36,6 @@ A condition names a fact of the environment with one or more values (`stack = ["
 with ranges of releases (`pacemaker = "1.1.23-1.1.24, 2.0.4-"`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cache

@@ -3,8 +3,6 @@
 This module decides whether a check would fail afterwards.  edit_cautions.py names the services that are interrupted.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from functools import cached_property
 from itertools import islice

@@ -1,7 +1,5 @@
 """Write the steps that replace withheld runbooks: what to decide or find out first, and what to do then."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from pcmklog.model import AdviceStep, Goal

@@ -1,7 +1,5 @@
 """The checks of a cluster in which CMAN's own daemon fences, by the devices in cluster.conf."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 
 from pcmklog.common.lazy_regex import compile_lazily

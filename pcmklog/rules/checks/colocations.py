@@ -1,7 +1,5 @@
 """The effects of colocations: what follows a promotion, which order fits that, and what is left too few nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from functools import cache, partial

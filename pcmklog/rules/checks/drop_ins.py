@@ -1,7 +1,5 @@
 """Decide whether a unit still needs the drop-in that orders it before the stack, and whether that is safe."""
 
-from __future__ import annotations
-
 from pcmklog.rules.checks.setup import Trap
 from pcmklog.state.host.boots.unit_order import PACEMAKER, find_opposite_order, get_unit_order
 from pcmklog.store import Store

@@ -1,7 +1,5 @@
 """Traps in what the nodes start at boot: the units of the stack, and the services that only the cluster may start."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """What would have no place left if one node failed."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pcmklog.parsers.cib.values import PROMOTED, STARTED

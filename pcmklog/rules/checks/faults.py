@@ -1,7 +1,5 @@
 """The faults of fencing and quorum that still stand at the end of a bundle: a configuration cannot make up for them."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence
 from math import inf

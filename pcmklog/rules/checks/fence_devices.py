@@ -5,8 +5,6 @@ or not, and standby, maintenance, fail counts and transient node attributes do n
 Source: pacemaker 2.1.7 daemons/fenced/fenced_{scheduler,commands,remote,cib}.c, lib/pengine/status.c.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping

@@ -4,8 +4,6 @@ Source: pacemaker 2.1.7 daemons/fenced/fenced_remote.c, lib/common/watchdog.c; s
 inquisitor}.c.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from typing import Literal, NamedTuple
 

@@ -1,7 +1,5 @@
 """Whether each node can be fenced, and only one of two that lose each other."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 
 from pcmklog.rules.checks.cman import check_cman_fencing

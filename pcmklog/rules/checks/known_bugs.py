@@ -1,7 +1,5 @@
 """The known bugs that the releases of a cluster may have."""
 
-from __future__ import annotations
-
 from pcmklog.rules.checks.setup import Setup, Trap, Traps, UndecidedError
 from pcmklog.rules.known.setup import BundleSetup
 from pcmklog.rules.known.table import Condition, Problem, list_problems

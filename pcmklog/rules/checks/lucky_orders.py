@@ -4,8 +4,6 @@ A race that did no harm is a remark: a drop-in may exist without being in the bu
 what it names.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from math import inf

@@ -1,7 +1,5 @@
 """Ordering faults that have happened, and that nothing in the bundle keeps from happening again."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 

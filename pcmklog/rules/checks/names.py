@@ -1,7 +1,5 @@
 """Names of nodes that Corosync would resolve to a loopback address at its next start."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from ipaddress import IPv4Address, IPv6Address, ip_address

@@ -1,7 +1,5 @@
 """Resources that run beside the file system or address that their parameters name, but not after it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import PurePosixPath

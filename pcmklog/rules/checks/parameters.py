@@ -1,7 +1,5 @@
 """Parameters that do not fit what their agent declares."""
 
-from __future__ import annotations
-
 from pcmklog.parsers.cib.model import Cib, Resource
 from pcmklog.parsers.cib.parameters import collect_parameters
 from pcmklog.parsers.secret_names import may_name_secret

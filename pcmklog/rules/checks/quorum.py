@@ -1,7 +1,5 @@
 """Whether some nodes of the CIB have quorum without the others."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from pcmklog.rules.checks.setup import Setup, UndecidedError

@@ -1,7 +1,5 @@
 """What fails in a changed configuration, and did not fail before."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Traps in the resources and their constraints."""
 
-from __future__ import annotations
-
 from pcmklog.model import Line
 from pcmklog.parsers.cib.model import Cib, Location, Resource
 from pcmklog.parsers.cib.values import PROMOTED, STOPPED, parse_role

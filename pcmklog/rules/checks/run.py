@@ -1,7 +1,5 @@
 """Run the checks of `checks.toml` on a cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping, Sequence
 from functools import partial
 from typing import Any, Literal, NamedTuple

@@ -1,7 +1,5 @@
 """The configuration of a cluster as the checks read it, and what a check returns."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import replace

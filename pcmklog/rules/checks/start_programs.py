@@ -1,7 +1,5 @@
 """The programs that log whenever the cluster starts a unit, and at no other time: it runs them, or talks to them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise
 

@@ -3,8 +3,6 @@
 These are remarks: a drop-in may exist without being in the bundle, and a holder may be gone by the next stop.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 

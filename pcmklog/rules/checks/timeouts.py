@@ -1,7 +1,5 @@
 """Timeouts of Corosync, sbd and fencing that depend on each other."""
 
-from __future__ import annotations
-
 from math import ceil
 
 from pcmklog.parsers.options import get_option

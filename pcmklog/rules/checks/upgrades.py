@@ -1,7 +1,5 @@
 """An upgrade that was left half done, and what the next reboot makes of it."""
 
-from __future__ import annotations
-
 from pcmklog.rules.checks.setup import Setup, Trap, Traps
 from pcmklog.state.releases.compatibility import PRODUCT_NAMES, judge_releases, shorten_release
 from pcmklog.state.releases.installed import PRODUCTS, Mismatch, NodeRelease, find_unfinished_upgrades, list_releases

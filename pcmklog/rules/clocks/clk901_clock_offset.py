@@ -17,8 +17,6 @@ Pacemaker's failure timeouts, date rules and fencing history are wrong too.
    time-sync.target, which takes effect only if a service such as chrony-wait is enabled.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.database.rows import sort_rows

@@ -16,8 +16,6 @@ releases, timeouts may expire at once or far too late.
 2. [changes] Set the time before the cluster starts, and only slew it afterwards (`makestep 1.0 3` in chrony.conf).
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 

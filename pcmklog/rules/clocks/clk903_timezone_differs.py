@@ -12,8 +12,6 @@ The cluster is not affected, but logs side by side show different times. This re
    @set-time-zone
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

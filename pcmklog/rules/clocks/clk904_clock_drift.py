@@ -15,8 +15,6 @@ correct the clock with a jump.
    @show-clock-source
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

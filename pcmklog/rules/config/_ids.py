@@ -1,7 +1,5 @@
 """Nodes that ran with the node id of another."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from math import inf
 from typing import NamedTuple

@@ -18,8 +18,6 @@ The node runs no resources: Corosync does not start, and Pacemaker needs it.
 3. [changes] If the key is missing, copy it from another node (/etc/corosync/authkey, owner root, mode 0400).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

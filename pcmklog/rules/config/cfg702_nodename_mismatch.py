@@ -25,8 +25,6 @@ host; with a copied name two nodes share one name and one node id.
    @goal node-runs when='If Corosync refused to start'
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from ipaddress import ip_address
 from math import inf

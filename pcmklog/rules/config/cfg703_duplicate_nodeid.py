@@ -19,8 +19,6 @@ Corosync and Pacemaker identify a node by its id.
    @remove-node node=<other> on=any
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import SAYS_WHY, Finding, Line

@@ -24,8 +24,6 @@ have quorum (votes). Corosync does not compare the files itself.
    transport, cluster name or quorum, `pcmklog explain restart-all-nodes`.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Collection, Iterator

@@ -23,8 +23,6 @@ resources or fence each other.
 3. [changes] In future, run `corosync-keygen` on one node only, and copy the new key to all others.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from itertools import pairwise

@@ -22,8 +22,6 @@ daemons run as hacluster, not as root.
    @show-process
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.database.near import TimeIndex

@@ -14,8 +14,6 @@ The setting has no effect: Corosync ignores unknown options and uses the default
    @show-totem-settings
 """
 
-from __future__ import annotations
-
 import difflib
 import re
 from collections.abc import Iterator

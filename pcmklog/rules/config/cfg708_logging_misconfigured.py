@@ -19,8 +19,6 @@ The next failure may leave no usable log; without timestamps the events of sever
 3. @goal corosync-reloaded edits=logging.to_logfile
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

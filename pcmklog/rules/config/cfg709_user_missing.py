@@ -18,8 +18,6 @@ Pacemaker does not start on this node, because most of its daemons run as haclus
    @goal node-runs form=pacemaker
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding

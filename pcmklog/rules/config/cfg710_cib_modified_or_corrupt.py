@@ -23,8 +23,6 @@ starts first, the whole cluster runs with that: resources stop, constraints and 
 5. [changes] Change the configuration only with `pcs`, `crm configure` or `cibadmin`, not with an editor.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

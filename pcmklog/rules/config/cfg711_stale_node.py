@@ -15,8 +15,6 @@ Services may start late: Pacemaker treats the old entry as an offline node and m
    @remove-node
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

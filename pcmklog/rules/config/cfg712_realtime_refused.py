@@ -23,8 +23,6 @@ paused for longer than the token timeout.
 4. [changes] If that is not possible, raise `totem.token` to 10000 ms or more on all nodes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

@@ -18,8 +18,6 @@ releases shut down instead.
    @show-node-name
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import pairwise
 

@@ -15,8 +15,6 @@ report of the incident names the setting and its old value where more ties it to
    @goal failure-cleared
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

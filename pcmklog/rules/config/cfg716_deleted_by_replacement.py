@@ -19,8 +19,6 @@ orphans, and its status shows no failure.
 2. [changes] Make the change that was intended once more, on a fresh copy of the CIB.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from pathlib import PurePosixPath
 from typing import NamedTuple

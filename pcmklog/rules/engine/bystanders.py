@@ -3,8 +3,6 @@
 A server that has run for years has killed and crashed many programs.  `causes.toml` lists the codes under `bystander`.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """What detectors hand to the engine: findings that may still be suppressed or merged into others."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from typing import Literal, NamedTuple
 

@@ -1,7 +1,5 @@
 """An entry of the catalogue of causes, whether the package or a user wrote it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 

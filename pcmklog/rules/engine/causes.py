@@ -6,8 +6,6 @@ time.  No finding becomes the cause of its own ancestor.  No link that is only i
 cluster.  What has no cause is a root; roots are ranked by their severity and by how much followed from them.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence

@@ -3,8 +3,6 @@
 Collectors take every dump that is on a node, however old, and its lines count seconds since boot only.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from pcmklog.model import Finding, Line

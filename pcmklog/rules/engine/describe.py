@@ -1,7 +1,5 @@
 """List the detectors of a rule for its manual page."""
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Iterator
 

@@ -7,8 +7,6 @@ in a paste `detect_last`, and the entries that only quote.  The engine knows no 
 Every candidate that it drops is recorded.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager
 from dataclasses import replace

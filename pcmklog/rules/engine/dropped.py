@@ -1,7 +1,5 @@
 """The record of candidates that did not become findings: the answer to "why was this not reported?"."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from enum import StrEnum
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Find the ids and names by which two findings are known to be about the same thing."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

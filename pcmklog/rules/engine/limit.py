@@ -1,7 +1,5 @@
 """Limit how many findings of one rule are listed one by one, and how much evidence a finding has."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Container, Sequence
 from dataclasses import replace

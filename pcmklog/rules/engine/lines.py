@@ -6,8 +6,6 @@ names the fault, and then that line has to be enough.  The `scope` of an entry s
 A keyword does not show what a line means.  An entry that has a `subject` in place of a title only quotes its line.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections import defaultdict

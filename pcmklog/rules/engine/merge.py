@@ -1,7 +1,5 @@
 """Merge candidates into the findings that report the same, compared by code, node, resources and time."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left, bisect_right, insort
 from collections.abc import Iterator, Mapping, Sequence

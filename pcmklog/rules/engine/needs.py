@@ -1,7 +1,5 @@
 """Read the versions and stacks to which a lesson applies.  `Environment` in advice/environment.py judges them."""
 
-from __future__ import annotations
-
 import re
 from typing import Any, NamedTuple
 

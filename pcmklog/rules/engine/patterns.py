@@ -1,7 +1,5 @@
 """Match events by what they say (`EventPattern`) and by what was logged around them (`Context`)."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Mapping

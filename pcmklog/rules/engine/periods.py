@@ -1,7 +1,5 @@
 """Cut the time of a cluster into periods, so that findings of different ones are kept apart."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterable
 from math import inf

@@ -3,8 +3,6 @@
 Beside any other fault in the time of the work they stay faults, because they may have led to it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from math import inf

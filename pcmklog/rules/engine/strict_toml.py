@@ -1,7 +1,5 @@
 """Read parsed TOML strictly: every value has its type, and a key that nobody asks for is an error."""
 
-from __future__ import annotations
-
 import re
 import string
 from collections.abc import Collection, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Decide whether a line that would state a fault is excused by its wording or by the lines around it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import cache
 from typing import Literal, NamedTuple

@@ -1,7 +1,5 @@
 """Load the table of a rule: a TOML file beside its module, or alone.  See `docs/contribute/writing-rules.md`."""
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Callable, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace

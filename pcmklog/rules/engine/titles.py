@@ -3,8 +3,6 @@
 Rules, those of users too, write `clock(at)` and the name of a node without asking whether the log has either.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

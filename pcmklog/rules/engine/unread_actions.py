@@ -3,8 +3,6 @@
 The heading says that something failed.  So the entry is quoted as it stands, without a guess at node or operation.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Literal
 

@@ -1,7 +1,5 @@
 """Read the causes that a user adds to the catalogue of the diagnosis: tables `[cause.NAME]` in the folders of rules."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Mapping
 from difflib import get_close_matches

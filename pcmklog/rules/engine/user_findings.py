@@ -1,7 +1,5 @@
 """Check what a user's rule yields while a mistake still costs only that rule; later stages trust each field."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from functools import partial

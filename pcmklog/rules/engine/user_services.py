@@ -1,7 +1,5 @@
 """Check the file of a service, and use those in the folders of rules.  See `docs/contribute/services.md`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Mapping
 from copy import deepcopy

@@ -1,7 +1,5 @@
 """Check a step that a user wrote."""
 
-from __future__ import annotations
-
 from pcmklog.model import PcmklogError
 from pcmklog.rules.advice.guard import guard_step
 from pcmklog.rules.advice.render import GOAL, REFERENCE, parse_goal, parse_reference

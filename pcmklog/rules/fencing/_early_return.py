@@ -1,7 +1,5 @@
 """A node that receives the report of its own fencing: it rebooted too fast, or was never switched off."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from math import ceil
 

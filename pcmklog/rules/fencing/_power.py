@@ -3,8 +3,6 @@
 The fencer switches the node off with each device, then on with each, and only warns where that fails.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pcmklog.database.near import TimeIndex

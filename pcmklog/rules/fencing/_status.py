@@ -1,7 +1,5 @@
 """What status output says of fencing: its history, and unclean nodes that were still online."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.detectors.status import DAY_S, facts_about, status_candidate

@@ -18,8 +18,6 @@ data, and the node's last log lines may be missing.
    @show-status
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import NamedTuple

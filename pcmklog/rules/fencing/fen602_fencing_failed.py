@@ -18,8 +18,6 @@ although healthy nodes are there. With CMAN, DLM and GFS wait too.
 3. [reads] If no device can fence <node>, see `pcmklog explain confirm-fencing`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

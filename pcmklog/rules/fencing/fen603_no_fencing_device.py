@@ -21,8 +21,6 @@ run there, which can destroy data. After a failed stop the resource stays blocke
    @enable-fencing
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import compress
 from math import inf

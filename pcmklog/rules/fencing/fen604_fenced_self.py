@@ -21,8 +21,6 @@ two nodes may have run the same resources, which can destroy data.
 3. [changes] If the node was cut off from the cluster, repair its network; the reset was intended then.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

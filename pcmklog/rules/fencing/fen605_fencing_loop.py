@@ -24,8 +24,6 @@ cluster whose link failed: with `two_node` each side keeps quorum.
    quorum device.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

@@ -16,8 +16,6 @@ the cause is on this node.
    @show-fail-fast
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import SAYS_WHY, Finding

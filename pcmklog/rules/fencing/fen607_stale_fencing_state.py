@@ -19,8 +19,6 @@ result answers a new request, a node keeps running that should be off.
    when another node becomes DC.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

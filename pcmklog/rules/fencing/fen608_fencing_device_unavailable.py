@@ -27,8 +27,6 @@ If a node fails while the device cannot be used, it cannot be fenced, and its se
    @goal fencing-retried
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator
 from dataclasses import replace
 from itertools import pairwise, takewhile

@@ -1,7 +1,5 @@
 """What the end of a daemon is, and which programs and units are daemons of the cluster."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from dataclasses import dataclass, field
 

@@ -5,8 +5,6 @@ core dump service): they are joined by role and pid.  A stop that Pacemaker bega
 messaging layer is no ordered stop; what its children do in it is told by the rules.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right, insort
 from collections import defaultdict
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Units that status output calls failed.  How the process ended decides which rule reports one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

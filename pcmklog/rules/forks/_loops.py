@@ -1,7 +1,5 @@
 """Respawn loops: a daemon that ends again and again, or a unit that systemd restarts again and again."""
 
-from __future__ import annotations
-
 from bisect import bisect, insort
 from collections import defaultdict
 from dataclasses import dataclass, field

@@ -28,8 +28,6 @@ Resources can be neither monitored nor stopped, so the node may be fenced. pacem
    CMAN, or to a current Corosync. For `ver: 1`, see `pcmklog explain migrate-to-ver-1`.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator

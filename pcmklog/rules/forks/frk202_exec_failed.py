@@ -18,8 +18,6 @@ plugin's `ver: 0` the node continues without that daemon.
 3. [reads] `Resource temporarily unavailable`: check the process limit of user hacluster (FRK201).
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple

@@ -22,8 +22,6 @@ restarted within a second.
    CMAN or a current Corosync. For `ver: 1`, see `pcmklog explain migrate-to-ver-1`.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

@@ -22,8 +22,6 @@ start resources that are still running here.
 4. [reads] The text in brackets that 1.1.24 logs (`Operation not permitted`) is only the errno name of the exit status.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, field

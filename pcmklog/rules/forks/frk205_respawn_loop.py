@@ -21,8 +21,6 @@ remains a member and may hold resources.
 4. @goal pacemaker-restarted when='Once the cause is removed'
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 

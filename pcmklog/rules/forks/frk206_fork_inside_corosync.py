@@ -15,8 +15,6 @@ line. Corosync waits for it without limit at the next shutdown.
 3. [reads] Corosync replaces a daemon that has ended, but not one that hangs.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 

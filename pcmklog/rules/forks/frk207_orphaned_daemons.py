@@ -21,8 +21,6 @@ Nothing supervises these daemons: they are not restarted if they fail, and not s
 4. [reads] Find out what killed the parent: see FRK203, FRK201 and ORD109.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from operator import attrgetter

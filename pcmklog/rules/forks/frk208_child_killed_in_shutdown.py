@@ -20,8 +20,6 @@ was the CIB manager.
    never the controller, which first has to stop the resources.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 

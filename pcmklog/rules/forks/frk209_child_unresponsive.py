@@ -21,8 +21,6 @@ it after the fifth try, and the daemons that depend on it exit too.
    @dump-process
 """
 
-from __future__ import annotations
-
 from bisect import bisect, bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Iterator

@@ -21,8 +21,6 @@ releases the node stays a member without that daemon and cannot shut down.
 4. @goal node-runs form=pacemaker when='Once the reason is removed'
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator

@@ -12,8 +12,6 @@ The recipients may not have been notified of failures, moves or fencing. Pacemak
    it fail or exceed its timeout.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 

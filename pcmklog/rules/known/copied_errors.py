@@ -1,7 +1,5 @@
 """Choose the error among the lines from a service's log that were copied together with lines of the cluster."""
 
-from __future__ import annotations
-
 from math import inf
 
 from pcmklog.model import Line

@@ -1,7 +1,5 @@
 """Find the most specific error of a paste, whether or not a problem is known for it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.common.lazy_regex import compile_lazily

@@ -1,7 +1,5 @@
 """Search the lines of a bundle for known problems: all lines of a short input, and chosen ones of a long one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from math import inf
 

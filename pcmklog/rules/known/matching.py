@@ -4,8 +4,6 @@ A symptom makes a problem a candidate.  It is confirmed only by a second piece o
 setting.  A release can only speak against it, because distributions backport fixes.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import cache

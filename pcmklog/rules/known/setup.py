@@ -1,7 +1,5 @@
 """What a bundle shows of the releases, agents and settings that known problems need."""
 
-from __future__ import annotations
-
 from pcmklog.model import Line
 from pcmklog.rules.known.matching import Observed, ReleaseCheck
 from pcmklog.rules.known.table import Condition, Releases

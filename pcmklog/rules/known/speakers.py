@@ -1,7 +1,5 @@
 """Find the agent whose output a line is, where that is named only further up or in the name of an operation."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from pcmklog.common.lazy_regex import compile_lazily

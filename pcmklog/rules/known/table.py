@@ -1,7 +1,5 @@
 """Load the known problems: those of the package, and the user's from the folders of `--rules`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache

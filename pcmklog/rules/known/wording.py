@@ -1,7 +1,5 @@
 """Find the wording of a message anywhere in a line, whatever its case and its white space."""
 
-from __future__ import annotations
-
 import re
 from functools import cache, lru_cache
 

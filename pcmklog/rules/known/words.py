@@ -1,7 +1,5 @@
 """Put known problems into words, for the diagnosis, `pcmklog check` and `pcmklog explain`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from pcmklog.rules.advice.guard import LOSES_DATA, PROBLEM_CONFIRMED, list_marks, write_plain_step

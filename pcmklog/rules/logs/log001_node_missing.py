@@ -15,8 +15,6 @@ What happened on that node, and why it failed, is known only from the logs of th
    @analyze-together
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding, Line

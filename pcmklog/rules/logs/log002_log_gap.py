@@ -25,8 +25,6 @@ Events of that time may be missing in the log, so the absence of a line proves n
 4. [reads] Add the missing rotated files to the bundle.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 

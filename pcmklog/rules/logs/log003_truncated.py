@@ -14,8 +14,6 @@ Everything after that point is missing: the log seems to end there, although the
 3. [reads] Look for a full disk or an upload limit on the way.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import PurePosixPath
 

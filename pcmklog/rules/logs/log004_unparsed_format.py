@@ -14,8 +14,6 @@ The file was not read: the report may miss a fault that it shows.
    @export-journal
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import UNKNOWN_FORMAT, Finding, Line

@@ -15,8 +15,6 @@ one log was rotated.
 3. [reads] Check whether the clock or the year of one node is wrong.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import combinations
 

@@ -1,7 +1,5 @@
 """Links of Heartbeat that failed, and nodes that reached too few ping nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.database.near import TimeIndex

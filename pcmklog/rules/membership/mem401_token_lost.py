@@ -19,8 +19,6 @@ fenced, and its resources are recovered on another node.
 3. [changes] If there is only one knet link, add a second link on separate hardware.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 

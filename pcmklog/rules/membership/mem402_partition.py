@@ -24,8 +24,6 @@ In a two-node cluster both keep quorum, so only fencing decides.
    fence each other.[if-unfencing] With unfencing, a change of a fence device restarts the services.[end]
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterator
 

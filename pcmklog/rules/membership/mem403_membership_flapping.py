@@ -18,8 +18,6 @@ fencing is decided on outdated information.
    them, see `pcmklog explain restart-all-nodes`. The keys of fence_scsi depend on the name.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
 

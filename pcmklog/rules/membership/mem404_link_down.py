@@ -28,8 +28,6 @@ continues, but the next failure may separate the nodes.
    @reenable-ring
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import Counter, defaultdict
 from collections.abc import Iterator

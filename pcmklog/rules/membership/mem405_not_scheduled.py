@@ -20,8 +20,6 @@ If the pause is longer than the token timeout, the other nodes drop the node fro
    (Azure recommends 30000 ms).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -20,8 +20,6 @@ cluster.
 4. [changes] If one node is much slower than the others, find out what loads it, and lower `totem.window_size`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.ingest.files.excerpts import is_excerpt

@@ -23,8 +23,6 @@ the other nodes wait, or risk running them twice.
 4. @goal node-runs when='When the cause is known'
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 

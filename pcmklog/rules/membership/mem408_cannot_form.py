@@ -22,8 +22,6 @@ Without quorum no resource starts; nodes that have quorum alone start the same r
    @test-multicast on='all nodes at the same time'
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import combinations
 from math import inf

@@ -21,8 +21,6 @@ configuration.
    buffer more with the property `cluster-ipc-limit`. Later versions ignore that property.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.database.near import has_time_between

@@ -14,8 +14,6 @@ The nodes may decide differently which node is fenced and where resources run.
 3. [goal: restart-all-nodes] all nodes run an updated Corosync, and have formed a new membership.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 

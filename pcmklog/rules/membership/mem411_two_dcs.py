@@ -16,8 +16,6 @@ Resources may be started twice, and one node may fence the other, because two sc
 3. [goal: work-on-node] only one node is DC, and both have the same version and configuration.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Iterator, Mapping

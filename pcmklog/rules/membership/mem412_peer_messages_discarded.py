@@ -17,8 +17,6 @@ fencing requests are lost.
 2. [goal: work-on-node] both nodes have joined again, with the same version and the same way of starting Pacemaker.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding

@@ -18,8 +18,6 @@ down.
 4. @goal failure-cleared when='When <node> is up again'
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.database.near import index_by_time

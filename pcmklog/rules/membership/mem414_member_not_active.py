@@ -28,8 +28,6 @@ the cluster does not react to failures at all.
 2. @goal node-runs when='If <node> is offline and not meant to stay out'
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -14,8 +14,6 @@ it is configured. Without a connectivity check nothing moves the service.
    [goal: work-on-node] <service> runs on another node until the link is repaired.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

@@ -1,7 +1,5 @@
 """Where the life of a node, or of its pacemakerd, breaks off: without a stop, or before its stop was done."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf, nextafter
 from pathlib import PurePosixPath

@@ -1,7 +1,5 @@
 """Starts of the cluster that a masked unit prevented."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 

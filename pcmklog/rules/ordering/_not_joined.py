@@ -1,7 +1,5 @@
 """Status output of a node whose Pacemaker runs, but has not joined: it knows no DC, and not even itself as online."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

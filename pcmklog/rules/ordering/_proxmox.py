@@ -1,7 +1,5 @@
 """What rules of other stacks say about Proxmox VE: its cluster file system that finds no Corosync."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

@@ -20,8 +20,6 @@ other nodes fence it, or start the same resources a second time if fencing is no
    order.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 

@@ -18,8 +18,6 @@ soon as Pacemaker does.
 2. [reads] Do not force the shutdown with `kill` or `--force`: the node would be fenced.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import pairwise
 

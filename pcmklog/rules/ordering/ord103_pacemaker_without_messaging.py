@@ -19,8 +19,6 @@ later.
    @enable-cluster
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

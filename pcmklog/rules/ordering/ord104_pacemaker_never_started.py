@@ -24,8 +24,6 @@ The node is a member and has a vote, but it runs no resources. The other nodes w
    enabled.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from math import inf

@@ -18,8 +18,6 @@ the node then runs no resources. A different order points to a patched or mixed 
    packages.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

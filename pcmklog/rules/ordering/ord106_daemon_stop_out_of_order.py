@@ -18,8 +18,6 @@ keep running, the shutdown hangs, or the node is fenced.
    @show-status on=other
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.database.near import index_by_time

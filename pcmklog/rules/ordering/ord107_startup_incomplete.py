@@ -24,8 +24,6 @@ the other nodes.
 5. @goal pacemaker-restarted when='Once the cause is removed'
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

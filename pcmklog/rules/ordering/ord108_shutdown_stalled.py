@@ -25,8 +25,6 @@ killed now, it must be fenced first.
    Corosync. For `ver: 1`, see `pcmklog explain migrate-to-ver-1`.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Iterator

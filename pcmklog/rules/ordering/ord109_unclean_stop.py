@@ -28,8 +28,6 @@ only after fencing.
    @goal node-runs
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator, Sequence
 from math import inf
 

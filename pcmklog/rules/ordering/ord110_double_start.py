@@ -18,8 +18,6 @@ places, such as an init script and systemd. Corosync before 2.4.4 could crash wh
    instead, see `pcmklog explain migrate-to-ver-1`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding, Line

@@ -17,8 +17,6 @@ After a shutdown in the wrong order lock spaces may be left in the kernel; then 
    reverse at shutdown. Since Pacemaker 1.1.9 its init script stops CMAN as well.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 

@@ -22,8 +22,6 @@ otherwise the network, sbd or a file system.
    runs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 

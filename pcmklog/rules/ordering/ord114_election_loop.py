@@ -23,8 +23,6 @@ Without a DC no resource is started, moved or recovered, and no node is fenced.
    effect.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
 from itertools import pairwise

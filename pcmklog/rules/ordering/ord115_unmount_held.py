@@ -14,8 +14,6 @@ timeout, the node is fenced.
 2. [changes] Make that a resource which starts after <resource>, or keep it off that file system.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

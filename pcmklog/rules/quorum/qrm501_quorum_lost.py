@@ -17,8 +17,6 @@ fences no other node. They are down until enough members are back.
 3. [reads] If they cannot come back, see `pcmklog explain force-quorum`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 

@@ -20,8 +20,6 @@ The services stay down: Pacemaker runs, but without quorum it starts no resource
    If the other node cannot come back, see `pcmklog explain force-quorum`.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 

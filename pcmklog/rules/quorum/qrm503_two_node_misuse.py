@@ -20,8 +20,6 @@ enough. Only working fencing prevents this.
    `pcmklog explain test-fencing`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -19,8 +19,6 @@ is more than half of it. If the value is too low, two groups of nodes may have q
    @goal corosync-reloaded edits=quorum.expected_votes when='Only while all nodes run Corosync'
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -14,8 +14,6 @@ The node runs no resources: Pacemaker's controller gets no quorum information, a
    (`service { name: pacemaker }`) or CMAN instead.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding, Line

@@ -24,8 +24,6 @@ stop.
    @show-paths
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import replace

@@ -14,8 +14,6 @@ all others once.
 3. [reads] If one node has to run alone, see `pcmklog explain force-quorum`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from math import inf

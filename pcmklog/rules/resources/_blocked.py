@@ -1,7 +1,5 @@
 """The findings of RSC810 that rest on the CIB: no place left for a service, or a death that went unseen."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from datetime import UTC, datetime
 from math import ceil, inf

@@ -1,7 +1,5 @@
 """The findings of RSC810 for services that a setting of the whole cluster keeps down."""
 
-from __future__ import annotations
-
 from pcmklog.model import Finding
 from pcmklog.parsers.cib.values import PROMOTED
 from pcmklog.rules.engine.tables import get_advice

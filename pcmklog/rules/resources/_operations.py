@@ -1,7 +1,5 @@
 """Resource operations that failed, as the rules RSC801 to RSC804 report them: by node and episode."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Describe how failed operations ended, as values for the `[[lesson]]` sentences of RSC801 to RSC804."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Put the state of DRBD's replication into findings, and into values for the tables of RSC809 and RSC812."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from math import ceil
 

@@ -1,7 +1,5 @@
 """Failed operations and resources in status output, as the rules of resource operations report them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The finding of RSC810 that rests on the logs alone: a node was taken away in order, and no other took over."""
 
-from __future__ import annotations
-
 from math import inf
 
 from pcmklog.model import Finding

@@ -17,8 +17,6 @@ With fencing the node is fenced; without it the resource stays blocked, and a sh
 4. [reads] Make sure that fencing works, because only fencing recovers from a failed stop automatically.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -16,8 +16,6 @@ to keep the resource off that node until the failure is cleaned up.
 4. @goal failure-cleared form=node
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding

@@ -21,8 +21,6 @@ monitors fail at once, suspect the node rather than the services.
    @goal failure-cleared form=node
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -17,8 +17,6 @@ been slow. If several resources time out at once, the cause is the machine: load
 4. @goal failure-cleared form=node
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

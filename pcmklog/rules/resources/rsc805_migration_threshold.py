@@ -15,8 +15,6 @@ nodes too, the service is down.
 2. [changes] Set the resource's `failure-timeout` if failures should expire automatically.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from math import inf

@@ -24,8 +24,6 @@ copies and starts one (`multiple-active=stop_start`), so the service is interrup
 4. [changes: enable-fencing] Configure fencing. For a test, see `pcmklog explain test-fencing`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 

@@ -17,8 +17,6 @@ maintenance mode, or with `is-managed=false`, they are left running on purpose; 
    `shutdown-escalation`, or no DC to run the stops.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.ingest.files.excerpts import is_excerpt

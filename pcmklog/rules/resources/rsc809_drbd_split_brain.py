@@ -18,8 +18,6 @@ lost when it is started again.
    handlers, I/O stays frozen after the loss of a link.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

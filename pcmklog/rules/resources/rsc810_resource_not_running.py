@@ -37,8 +37,6 @@ The service is down, and the cluster does not start it by itself.
 3. @goal failure-cleared when='If it has failed'
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 

@@ -15,8 +15,6 @@ until a site has the ticket again.
 3. [goal: grant-ticket] the sites are connected again, and one of them has the ticket.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

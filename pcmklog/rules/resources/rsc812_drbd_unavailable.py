@@ -23,8 +23,6 @@ become read-only, and services on it hang or stop. Without its local disk a node
    swap. See `pcmklog explain replace-drbd-disk`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

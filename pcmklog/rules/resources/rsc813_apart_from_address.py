@@ -17,8 +17,6 @@ says when resources start; they were together by chance or by their preferences.
    @colocate-resources
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING

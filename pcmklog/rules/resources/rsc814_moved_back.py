@@ -15,8 +15,6 @@ Each reboot or failure of the preferred node causes two outages, and the second 
    @set-resource-default name=resource-stickiness value=1000
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterator
 from itertools import accumulate

@@ -15,8 +15,6 @@ Work on one node, such as a reboot, interrupts a service on another node.
    while, make the ordering constraint optional.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

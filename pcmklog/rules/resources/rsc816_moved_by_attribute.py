@@ -16,8 +16,6 @@ to take the service back.
    @show-status
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

@@ -23,8 +23,6 @@ If the primary fails, the database is down until it can be started again on the 
    @show-hana-attributes
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

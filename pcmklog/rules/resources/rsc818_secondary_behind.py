@@ -17,8 +17,6 @@ The cluster reports no failure. If the primary fails now, either no node takes o
    @show-attributes
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

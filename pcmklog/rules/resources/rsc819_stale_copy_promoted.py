@@ -11,8 +11,6 @@ Only the former primary has the last writes. When it returns as the secondary, t
 1. [changes] Find out which writes the new primary lacks, and take them from a backup of the former primary.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

@@ -13,8 +13,6 @@ The database may refuse or hold all writes while the cluster shows it as healthy
    @show-free-space
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

@@ -11,8 +11,6 @@ Each copy can have writes that the other lacks. When one of them returns as the 
 1. [changes] Find out whether clients wrote to both primaries, and take what is missing from a backup of the other.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

@@ -1,7 +1,5 @@
 """Read from the lines of an oops where in the kernel it happened."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

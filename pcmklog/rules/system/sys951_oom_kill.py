@@ -23,8 +23,6 @@ process was killed, monitors and the token may have timed out in the minutes bef
    @edit-unit unit=corosync
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -18,8 +18,6 @@ If a cluster daemon crashes, services or the whole node go down, and the same bu
 3. [interrupts] If programs crash at random, test the memory of the machine.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

@@ -18,8 +18,6 @@ daemons cannot communicate with each other.
    @list-large-folders
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

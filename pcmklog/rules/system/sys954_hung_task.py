@@ -16,8 +16,6 @@ the CIB and sbd, and a stuck CPU pauses Corosync.
    stuck at the same time, the whole machine was paused.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

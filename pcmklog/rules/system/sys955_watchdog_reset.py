@@ -24,8 +24,6 @@ The machine is reset without stopping its resources as soon as the watchdog time
    `stonith-watchdog-timeout`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.database.near import TimeIndex

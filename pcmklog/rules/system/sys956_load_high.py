@@ -17,8 +17,6 @@ Recovery takes longer: above the threshold the controller runs fewer operations 
    @set-property property=load-threshold value=90%
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

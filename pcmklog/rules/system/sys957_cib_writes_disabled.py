@@ -16,8 +16,6 @@ lasts until the writes are enabled again; a restart of Pacemaker loses the chang
    @list-cib-files
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding

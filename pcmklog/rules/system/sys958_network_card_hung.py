@@ -17,8 +17,6 @@ cut off from the others, loses quorum and is fenced.
 4. [changes] Add a second Corosync link on a different network card.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.database.near import index_by_time

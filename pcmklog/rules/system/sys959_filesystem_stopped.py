@@ -21,8 +21,6 @@ file system that was withdrawn cannot be used on that node until the node restar
    @check-file-system
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

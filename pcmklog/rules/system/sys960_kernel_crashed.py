@@ -22,8 +22,6 @@ process are never released, so that file systems, DRBD or DLM may hang until the
    booted kernel.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

@@ -24,8 +24,6 @@ the node is then fenced.
 3. [changes] If only one disk has errors, replace it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

@@ -20,8 +20,6 @@ itself, and passes the firewall.
    @load-nftables
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import TYPE_CHECKING

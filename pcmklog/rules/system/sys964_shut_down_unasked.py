@@ -16,8 +16,6 @@ Its services are interrupted, and the cluster lacks that node until it is back.
    @goal node-runs when='If the node is meant to run'
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

@@ -17,8 +17,6 @@ systemd stops Pacemaker whenever Corosync is stopped or restarted. If all nodes 
    restart is required, schedule it at a different time on each node. See `pcmklog explain work-on-node`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

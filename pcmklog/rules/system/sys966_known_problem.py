@@ -13,8 +13,6 @@ The line is known to come with a bug or a wrong setup. One line seldom proves wh
    sources.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container, Iterator
 

@@ -1,7 +1,5 @@
 """Times in which the nodes of one cluster differ in something: a release, a feature set."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
 from typing import NamedTuple

@@ -15,8 +15,6 @@ process. If a fork fails, Corosync aborts, and nothing prevents Corosync from be
    upgrade to a current Corosync with Pacemaker 2 or later, which need no plugin.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding, Line

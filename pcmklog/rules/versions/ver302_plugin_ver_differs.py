@@ -17,8 +17,6 @@ membership looks healthy meanwhile.
 3. [reads] A node with `ver: 1` can hang for as long as the DC has `ver: 0`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 

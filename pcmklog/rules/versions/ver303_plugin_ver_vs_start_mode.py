@@ -17,8 +17,6 @@ With `ver: 1` and no pacemakerd the node runs no resources. With `ver: 0` the in
    script enabled. For that change see `pcmklog explain migrate-to-ver-1`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 

@@ -21,8 +21,6 @@ cannot exchange messages with Pacemaker on another stack.
    @disable-corosync-for-cman
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 

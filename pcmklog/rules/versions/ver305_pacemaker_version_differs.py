@@ -19,8 +19,6 @@ rejoin once the last old node has left (VER306).
 3. [reads] Keep one node of the old release running until all others are upgraded, and upgrade remote nodes last.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from itertools import islice

@@ -22,8 +22,6 @@ only join a DC whose feature set is not newer than its own.
    old node cannot join again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.database.near import index_by_time

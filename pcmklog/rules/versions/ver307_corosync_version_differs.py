@@ -21,8 +21,6 @@ other. Other releases work together during an upgrade.
 4. [interrupts: cluster-packages] With knet, upgrade libknet on all nodes too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding

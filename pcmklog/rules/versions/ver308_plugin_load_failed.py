@@ -18,8 +18,6 @@ its daemons fail.
 4. [changes] RHEL 6 supports CMAN only. Pacemaker 2 and later have no plugin: use Corosync 2 or later.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Finding, Line

@@ -16,8 +16,6 @@ plugin counts quorum separately, and the two may differ.
    `pcmklog explain migrate-to-cman`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.database.rows import sort_rows

@@ -18,8 +18,6 @@ schema of the cluster cannot join.
    @upgrade-schema
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import SAYS_WHY, Finding, Line

@@ -20,8 +20,6 @@ upgrade was planned, an automatic update did this.
    @hold-packages
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import pairwise
 

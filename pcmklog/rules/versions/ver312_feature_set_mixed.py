@@ -16,8 +16,6 @@ rejoin with its old release (VER306).
    @show-feature-set
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 

@@ -16,8 +16,6 @@ plain Corosync.
    @disable-corosync-for-cman
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 

@@ -16,8 +16,6 @@ cannot join.
    reads that at its next start.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding

@@ -15,8 +15,6 @@ Findings may be missing, and a step of a startup may seem not to be logged.
    @analyze-with-messages
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.database.rows import add_columns, group_rows, sort_rows

@@ -14,8 +14,6 @@ daemon that sent it can fail or hang.
 2. [interrupts] If the versions differ, complete the upgrade. See `pcmklog explain work-on-node`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.model import Event, Finding

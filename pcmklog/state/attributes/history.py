@@ -3,8 +3,6 @@
 Every node logs a change, and several daemons do; it counts once.  CIBs and status output fill in what no log has.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Find when a cluster property was set or deleted: by the updates of the CIB, and the transitions that they aborted."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from math import inf

@@ -1,7 +1,5 @@
 """The values that logged commands were to set.  If sudo refuses one, or it fails, the attribute keeps its old value."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily

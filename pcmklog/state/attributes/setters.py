@@ -3,8 +3,6 @@
 They stand for a state of the data or the machine.  Changing one by hand hides that state and does not mend it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

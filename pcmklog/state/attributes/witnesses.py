@@ -1,7 +1,5 @@
 """Read the values of attributes, properties and tickets from each kind of source, in one form."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from math import inf

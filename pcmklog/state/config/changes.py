@@ -1,7 +1,5 @@
 """List the changes of the configuration, each once, with who made it, by which tool, and the difference in words."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from itertools import takewhile

@@ -1,7 +1,5 @@
 """Select the commands that change a cluster from all that people typed, each at the time when it takes effect."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence

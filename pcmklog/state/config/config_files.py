@@ -4,8 +4,6 @@ A node may have its file twice in a bundle (in `/etc` and in a crm_report); the 
 and then the fullest.  A file that belongs to no node is that of the whole cluster.
 """
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from collections.abc import Iterable, Iterator

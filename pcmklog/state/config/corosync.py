@@ -3,8 +3,6 @@
 Source: corosync 2.4.6 and 3.1.10, exec/votequorum.c (`votequorum_readconfig`, `calculate_quorum`, `are_we_quorate`).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Describe an edit of the CIB in words: `property stonith-enabled: true -> false`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 

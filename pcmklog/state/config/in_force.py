@@ -1,7 +1,5 @@
 """Which version of the configuration was in force at a time, and which saved CIB comes nearest to it."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Sequence
 from math import inf

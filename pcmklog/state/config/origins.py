@@ -1,7 +1,5 @@
 """Find the change that made an element of the configuration what it is."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterable
 

@@ -1,7 +1,5 @@
 """The names of the nvpairs of the CIB by their ids: a logged change of a value has only the id."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 
 from pcmklog.state.config.updates import list_updates

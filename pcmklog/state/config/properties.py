@@ -4,8 +4,6 @@ Pacemaker 3.0.2 renamed the properties of fencing: `stonith-enabled` is `fencing
 read; where a configuration has both, the new one wins.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from itertools import groupby, takewhile, zip_longest
 from math import inf

@@ -10,8 +10,6 @@ and long options are judged by their own names, and any other word by its positi
     extra       kestrel28vx                                 a word that looks like a password
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The settings of corosync.conf and cluster.conf that must be equal on all nodes."""
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.ingest.identity.host_keys import HostKeys, find_namesakes

@@ -1,7 +1,5 @@
 """The standby that Pacemaker sets itself when a node joins, and the variable of its environment that asks for it."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.model import Event, Line

@@ -1,7 +1,5 @@
 """The token timeout of Corosync that is in effect.  Source: corosync, exec/totemconfig.c."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from pcmklog.parsers.options import get_option

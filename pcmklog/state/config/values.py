@@ -1,7 +1,5 @@
 """The values that edits of the CIB changed, and the resources and nodes that they touched."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Literal, NamedTuple

@@ -1,7 +1,5 @@
 """Find the attempt to start or stop in which the failure of a finding happened."""
 
-from __future__ import annotations
-
 from math import inf
 
 from pcmklog.model import GRAVE, Finding

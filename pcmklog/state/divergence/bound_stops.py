@@ -1,7 +1,5 @@
 """Stops of Pacemaker that systemd began because another unit ended or began."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 

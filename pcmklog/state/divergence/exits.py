@@ -1,7 +1,5 @@
 """How a daemon of the cluster ended, as its parent or systemd reports it, and what it logged before."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """What the bundle says for or against an entry of `readings.toml`: the state of the node, and how it differs."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -4,8 +4,6 @@ systemd logs the result of a job, then "Dependency failed" for each job that req
 with "Job ... failed with result" (src/core/job.c: job_finish_and_invalidate).  The patterns are in `jobs.toml`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from functools import cache

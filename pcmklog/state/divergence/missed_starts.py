@@ -1,7 +1,5 @@
 """Starts of the cluster that systemd never made."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 from typing import Literal, NamedTuple

@@ -1,7 +1,5 @@
 """What the first trouble of a start or stop means, by the entries of `readings.toml`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping, Sequence
 from functools import cache

@@ -1,7 +1,5 @@
 """The troubled lines of a start or stop that a good one lacks, whether or not their wording is known."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """What fence agents wrote when they could not do their work: the reason behind `Error occurred` and `returned 1`."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import Counter
 from typing import NamedTuple

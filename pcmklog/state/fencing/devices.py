@@ -1,7 +1,5 @@
 """Decide whether a bundle proves that its cluster has nothing to fence with."""
 
-from __future__ import annotations
-
 from pcmklog.state.config.properties import is_on, list_property_settings
 from pcmklog.state.nodes.roster import load_last_placement, map_last_states
 from pcmklog.state.nodes.stacks import CMAN

@@ -1,7 +1,5 @@
 """Join the requests to fence one node into episodes: the cluster repeats a request until it succeeds."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Normalise the lines about fencing, so that they have the same fields whichever daemon wrote them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 from math import inf

@@ -1,7 +1,5 @@
 """Recognise a fencing loop: a node is fenced, boots into the cluster, and has to be fenced again."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """Recognise a fencing race: two nodes request each other's fencing, and may both go down before they log a result."""
 
-from __future__ import annotations
-
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import make_row
 from pcmklog.state.fencing.requests import FencingRow, read_fencings

@@ -4,8 +4,6 @@ Pacemaker's fencer gives each operation an id, which all nodes log with the resu
 decision, the device, CMAN's fenced) belongs to the operation on that target that is under way.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple

@@ -1,7 +1,5 @@
 """The disks that sbd is configured to use."""
 
-from __future__ import annotations
-
 from pcmklog.store import Store
 
 

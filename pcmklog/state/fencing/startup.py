@@ -1,7 +1,5 @@
 """Whether two nodes had met before one fenced the other: what tells startup fencing, and a loop, from other fencing."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import inf
 

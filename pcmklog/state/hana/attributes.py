@@ -1,7 +1,5 @@
 """Turn the history of SAP HANA's attributes, and what its agent logs of them, into readings of hosts and sites."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby

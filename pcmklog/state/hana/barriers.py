@@ -1,7 +1,5 @@
 """What keeps Pacemaker from promoting a secondary whose attributes are in order, by the CIB and by status output."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from math import inf

@@ -1,7 +1,5 @@
 """What the attributes of SAP HANA show of the copy on each host, as the signs that all databases have."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from math import inf
 from typing import TYPE_CHECKING

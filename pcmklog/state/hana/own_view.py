@@ -7,8 +7,6 @@
 Source of the names: sos, sos/report/plugins/saphana.py.  The lines are as in published outputs; SAP's code is closed.
 """
 
-from __future__ import annotations
-
 from typing import Literal, NamedTuple
 
 from pcmklog.common.lazy_regex import compile_lazily

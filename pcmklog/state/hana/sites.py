@@ -1,7 +1,5 @@
 """Tell from the attributes of one moment which site is the primary, and what keeps another from taking over."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple

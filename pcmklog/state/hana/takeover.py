@@ -1,7 +1,5 @@
 """Find the times in which SAP HANA had no secondary that could take over, and the failures of its primary."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from math import inf

@@ -1,7 +1,5 @@
 """A change of one thing, as a value."""
 
-from __future__ import annotations
-
 import re
 from fnmatch import fnmatchcase
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The history of changes.  It answers what was changed in a time range, and until when that was in force."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

@@ -4,8 +4,6 @@ A log has a command and not its result, so a command shows an intent.  It counts
 which is that what failed has worked again on that node, or if it is the exact inverse.  That has to hold on each node.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Callable, Iterable

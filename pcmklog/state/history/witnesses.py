@@ -1,7 +1,5 @@
 """The changes that no logged command shows, but a job or a line of the system does.  They are read near a harm."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 from itertools import product

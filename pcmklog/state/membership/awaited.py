@@ -1,7 +1,5 @@
 """The nodes for which a Corosync with `wait_for_all` still waits when the logs end."""
 
-from __future__ import annotations
-
 from math import inf
 
 from pcmklog.database.rows import coalesce

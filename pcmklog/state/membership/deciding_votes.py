@@ -5,8 +5,6 @@ waits for the device, and it lists the members when the wait is over.  If these 
 own votes are too few, they have the device's vote.  Source: corosync exec/votequorum.c, votequorum_sync_init.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import pairwise
 from typing import NamedTuple

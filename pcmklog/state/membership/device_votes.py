@@ -4,8 +4,6 @@ Source: corosync 3.1.9, exec/votequorum.c and tools/corosync-quorumtool.c; coros
 qdevices/qdevice-net-cast-vote-timer.c.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple
 

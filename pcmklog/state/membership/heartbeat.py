@@ -1,7 +1,5 @@
 """What Heartbeat knew of its peers: which are ping nodes, and when one was seen, dead or taken over."""
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.database.near import TimeIndex

@@ -1,7 +1,5 @@
 """Whether a Corosync stayed alone after its start although that of a peer was running."""
 
-from __future__ import annotations
-
 from math import inf
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """When nodes stopped hearing each other, and whether both sides lived to log it."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Collection
 from math import inf

@@ -1,7 +1,5 @@
 """Which of knet's links between two nodes were down already when another one fell."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from math import inf

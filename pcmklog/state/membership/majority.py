@@ -5,8 +5,6 @@ Such a report says nothing about the cluster, so the final state is taken from t
 Source: pacemaker 3.0.0 lib/pengine/unpack.c (startup fencing) and lib/pengine/utils.c (pe_can_fence).
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from math import inf
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The lines in which a node says of a particular peer that it has joined or left."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Members that were lost as each survivor logged it, the partitions that these losses make, and planned stops."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence

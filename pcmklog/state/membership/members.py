@@ -1,7 +1,5 @@
 """The name of each node id, from the logs and the configuration: the table `member_name`."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """The memberships of the ring, once each however many nodes logged them: the table `membership`."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
 from math import inf

@@ -1,7 +1,5 @@
 """The members of which the bundle has no logs, and the names that only appear to be such members."""
 
-from __future__ import annotations
-
 from pcmklog.state.host.network.bound_addresses import list_own_names
 from pcmklog.store import Query, Store, once
 

@@ -1,7 +1,5 @@
 """Lost members as Pacemaker and other resource managers report them, for logs that lack the lines of Corosync."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass

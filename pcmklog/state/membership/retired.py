@@ -1,7 +1,5 @@
 """Reconcile the nodes of corosync.conf with those of Pacemaker: which were removed, and which of these still vote."""
 
-from __future__ import annotations
-
 import re
 from math import inf
 from typing import NamedTuple

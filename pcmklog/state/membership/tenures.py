@@ -1,7 +1,5 @@
 """From when to when a node belonged to the cluster.  Outside that time nothing of it is missing or different."""
 
-from __future__ import annotations
-
 from math import inf
 
 from pcmklog.database.rows import coalesce

@@ -4,8 +4,6 @@ Corosync 2.4 also logs an invalid digest for each packet that it has just reject
 packet of Corosync 3.  Such a line says nothing about the key.
 """
 
-from __future__ import annotations
-
 from pcmklog.model import Event
 from pcmklog.store import Store, once
 

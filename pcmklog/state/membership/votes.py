@@ -1,7 +1,5 @@
 """Whether quorum as logged is what the members' votes make it, by the configuration that the bundle holds."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 from typing import NamedTuple

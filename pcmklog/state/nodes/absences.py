@@ -3,8 +3,6 @@
 This is the one account of lost nodes.  Questions, fail-overs, outages and the state at the end select from it.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import count

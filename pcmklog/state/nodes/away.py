@@ -1,7 +1,5 @@
 """Which nodes could run no resource, or gave no vote, at a time; since when, and how that came about."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import pairwise
 from math import inf

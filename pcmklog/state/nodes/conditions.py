@@ -1,7 +1,5 @@
 """The condition of each node over time: its aspects in the table `state`, taken together."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Literal, NamedTuple

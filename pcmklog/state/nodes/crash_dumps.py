@@ -1,7 +1,5 @@
 """The kernel logs that kdump and pstore saved at a crash, and when they were saved."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from datetime import UTC, datetime

@@ -4,8 +4,6 @@ The table `departure` has what two member lists of an observer show.  Where the 
 about the loss itself take its place; a remote node is missed by the node that holds its connection.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf

@@ -3,8 +3,6 @@
 A machine that has booted is not yet a member, and a member whose Pacemaker is down runs no resources.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Turn state changes into the intervals of the table `state`, and look these up."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """What the last run of the cluster software on a node rules out for its next start."""
 
-from __future__ import annotations
-
 from math import inf
 
 from pcmklog.state.fencing.startup import has_met

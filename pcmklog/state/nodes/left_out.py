@@ -1,7 +1,5 @@
 """Nodes that were taken out of service in order, and are still out when the logs end: the cluster lacks a spare."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 from typing import Literal, NamedTuple

@@ -3,8 +3,6 @@
 All events of such a period have the node's real name.  The wrong name remains in texts, configuration files and CIBs.
 """
 
-from __future__ import annotations
-
 from math import inf
 from typing import NamedTuple
 

@@ -6,8 +6,6 @@ when the token came by for the last time.  A node that still logged after that r
 reset.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Nodes that were taken out of service or fell out of it, with what the cluster did: the table `operation`."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The nodes that are outside the cluster when the logs end, and that cannot be running its resources."""
 
-from __future__ import annotations
-
 from math import inf
 
 from pcmklog.state.nodes.intervals import group_intervals, select_intervals

@@ -1,7 +1,5 @@
 """The state of each node at the end of the logs."""
 
-from __future__ import annotations
-
 from math import inf
 from typing import Literal, NamedTuple
 

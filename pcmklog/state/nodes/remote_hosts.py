@@ -1,7 +1,5 @@
 """Which host is behind the name of a remote node: the name is that of its connection, and need not be the host's."""
 
-from __future__ import annotations
-
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import get_first_field, make_row
 from pcmklog.store import Store, once

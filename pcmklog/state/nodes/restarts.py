@@ -1,7 +1,5 @@
 """Orderly restarts of a node or its Pacemaker.  They show planned work where no log has the command."""
 
-from __future__ import annotations
-
 from math import inf
 from typing import NamedTuple
 

@@ -3,8 +3,6 @@
 Losses, fencings and absences take their ends from here; `history.py` has the history that they make.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator

@@ -1,7 +1,5 @@
 """All nodes that belong to a cluster when its logs end, also those that never left or never came."""
 
-from __future__ import annotations
-
 from math import inf
 from typing import TYPE_CHECKING
 

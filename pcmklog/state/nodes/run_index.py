@@ -4,8 +4,6 @@ The runs are in order of start, each with the latest end up to it.  That only gr
 run that had not ended by a time.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator

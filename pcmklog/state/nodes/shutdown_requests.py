@@ -1,7 +1,5 @@
 """Who requested the shutdown of a node: systemd, an operator, the machine's shutdown, a signal, or pacemakerd."""
 
-from __future__ import annotations
-
 from pcmklog.store import Row, Store, once
 
 BEFORE_S, AFTER_S = 15.0, 2.0  # seconds around the first step of the shutdown

@@ -1,7 +1,5 @@
 """Look up the shutdown of Pacemaker in which a node was at a time."""
 
-from __future__ import annotations
-
 from math import inf
 
 from pcmklog.database.near import TimeIndex

@@ -1,7 +1,5 @@
 """Which stack the nodes run, as far as it decides what their commands are."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from pcmklog.model import Finding

@@ -5,8 +5,6 @@ how its run ended); `pending`, `fenced` or `failed`.  `none` where there is noth
 where the log has a gap, or ended.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from itertools import pairwise
 from operator import attrgetter

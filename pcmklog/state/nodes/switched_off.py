@@ -3,8 +3,6 @@
 systemd logs nothing about a unit that it leaves out of a boot, so only the command shows it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 from typing import NamedTuple

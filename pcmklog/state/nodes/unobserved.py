@@ -1,7 +1,5 @@
 """The periods in which only nodes without logs in the bundle can have run the cluster."""
 
-from __future__ import annotations
-
 from math import inf
 
 from pcmklog.database.rows import coalesce

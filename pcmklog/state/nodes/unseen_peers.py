@@ -4,8 +4,6 @@ A node that starts with quorum fences the nodes that it has not seen.  Such a no
 logged after that start, or the fencing node had no way to see it, nothing suggests that it was down before its fencing.
 """
 
-from __future__ import annotations
-
 from math import inf
 
 from pcmklog.database.rows import coalesce

@@ -3,8 +3,6 @@
 The scripts of the packages restart the service: RPM after the old files are gone, dpkg during the upgrade.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

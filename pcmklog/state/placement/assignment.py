@@ -6,8 +6,6 @@ Source: pacemaker 2.1.5 lib/pacemaker/pcmk_sched_primitive.c (assign_best_node, 
 pcmk_sched_colocation.c (pcmk__add_colocated_node_scores).
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from itertools import pairwise, product

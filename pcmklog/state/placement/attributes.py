@@ -1,7 +1,5 @@
 """Tell whether a new value of an agent's attribute makes a node a worse place for a resource."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from pcmklog.parsers.cib.expressions import Context, evaluate_rule

@@ -1,7 +1,5 @@
 """What becomes of the running resources if a node leaves or returns, or if the cluster manages them again."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from functools import lru_cache
 from typing import TYPE_CHECKING

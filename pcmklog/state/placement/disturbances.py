@@ -4,8 +4,6 @@ The forecast knows stickiness, location scores, groups, mandatory colocations, o
 unmodelled.py finds the constructs of a CIB that it does not know.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from functools import cached_property

@@ -5,8 +5,6 @@ restarts if it gets new parameters, has a failure that may now be recovered, or 
 Source: pacemaker 2.1.5 lib/pacemaker/pcmk_sched_ordering.c and pcmk_sched_clone.c.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from itertools import pairwise
 from typing import TYPE_CHECKING, NamedTuple

@@ -1,7 +1,5 @@
 """The state of a cluster together with the reasons that keep its resources from running."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 from functools import cached_property

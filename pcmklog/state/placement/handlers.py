@@ -1,7 +1,5 @@
 """Recognise the constraints that a handler maintains: removing one by hand hides the state of the data."""
 
-from __future__ import annotations
-
 from pcmklog.parsers.cib.model import Cib, Location
 
 DRBD_PREFIX = "drbd-fence-by-handler"

@@ -1,7 +1,5 @@
 """The CIBs in a bundle by time: the inputs of the scheduler and the copies of cib.xml.  Each is parsed on demand."""
 
-from __future__ import annotations
-
 from functools import lru_cache, partial
 from typing import TYPE_CHECKING, NamedTuple
 

@@ -1,7 +1,5 @@
 """Find what keeps the cluster from recovering a resource that has failed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.parsers.cib.expressions import Context

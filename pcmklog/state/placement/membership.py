@@ -1,7 +1,5 @@
 """Derive the state of a node from its `node_state`.  Source: determine_online_status in lib/pengine/unpack.c."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from pcmklog.parsers.cib.model import Cib, Node

@@ -1,7 +1,5 @@
 """What resources provide for each other, and how groups and constraints tie them together."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from itertools import pairwise
 from typing import TYPE_CHECKING

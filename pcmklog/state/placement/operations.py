@@ -1,7 +1,5 @@
 """Replay the operation history of one resource on one node.  Source: unpack_rsc_op in lib/pengine/unpack.c."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from functools import cmp_to_key
 from itertools import zip_longest

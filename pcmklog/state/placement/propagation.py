@@ -1,7 +1,5 @@
 """Pass reasons on along groups, colocations, orders and remote connections until nothing changes."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict, deque
 from collections.abc import Iterator
 from itertools import pairwise

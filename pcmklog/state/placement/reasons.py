@@ -1,7 +1,5 @@
 """The reasons that strike out nodes for a resource, and the table that collects them."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Choose the step that lifts a reason.  Its commands are references to the table in `rules/advice/commands`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

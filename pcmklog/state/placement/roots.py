@@ -1,7 +1,5 @@
 """Find the reasons that a resource has by itself: in the cluster, its nodes, its own settings and its failures."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Turn the status in a CIB into the facts that the output of crm_mon gives, so that the same rules apply."""
 
-from __future__ import annotations
-
 from pcmklog.parsers.cib.values import PROMOTED, STARTED, STOPPED, parse_int, parse_role
 from pcmklog.parsers.status import PrintedTime, Snapshot, classify_fail_count, date_result
 from pcmklog.state.placement.explain import Placement

@@ -1,7 +1,5 @@
 """Derive the state of all nodes and resources from the status section.  Source: lib/pengine/unpack.c."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from dataclasses import dataclass, field
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Find the constructs of a CIB whose effect on running services disturbances.py cannot forecast."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """The values that describe planned work, and the tables of steps and procedures."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cache
 from math import inf

@@ -1,7 +1,5 @@
 """Join the steps that were taken on a cluster to runs of the known procedures."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from math import inf
 from operator import attrgetter

@@ -1,7 +1,5 @@
 """The changes in corosync.conf that a running Corosync has not loaded, and that a reload would therefore apply."""
 
-from __future__ import annotations
-
 from math import inf
 
 from pcmklog.state.config.config_files import ConfigFile

@@ -1,7 +1,5 @@
 """The planned work of a bundle, with what was done wrong, and the outages that belong to it."""
 
-from __future__ import annotations
-
 from pcmklog.database.once import once_per_bundle
 from pcmklog.state.procedures.deviations import find_missteps
 from pcmklog.state.procedures.deviations.inspection import Inspection

@@ -1,7 +1,5 @@
 """The answer to a question of upstream's troubleshooting guide: yes, no or unknown, with a text and evidence."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 

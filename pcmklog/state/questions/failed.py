@@ -3,8 +3,6 @@
 Which operation?  On which node?  When?  With what result?  What did the agent print?  What did the cluster do about it?
 """
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.database.once import once_per_bundle

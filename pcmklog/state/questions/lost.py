@@ -4,8 +4,6 @@ When did the node last log anything?  Did the other nodes notice?  Was recovery 
 attempted, successful?  What would be logged after the end of the logs is answered with "not in this log", not with no.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from math import inf

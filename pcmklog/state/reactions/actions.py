@@ -1,7 +1,5 @@
 """Turn the actions that a scheduler planned into reactions."""
 
-from __future__ import annotations
-
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.reactions.model import Reaction
 from pcmklog.state.resources.side_effects import is_implied

@@ -1,7 +1,5 @@
 """Name the settings behind the reasons that keep a resource from a node, and behind a fencing."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from pcmklog.parsers.cib.values import INFINITY, STARTED, parse_bool

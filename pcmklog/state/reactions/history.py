@@ -1,7 +1,5 @@
 """List the decisions of a time range, each with the values that its settings had then, and with who changed them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import cached_property

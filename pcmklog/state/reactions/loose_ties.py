@@ -1,7 +1,5 @@
 """Find the resources that did not follow another one, or did not wait for it, because an option loosens their tie."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 

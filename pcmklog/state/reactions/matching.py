@@ -1,7 +1,5 @@
 """Find the options that `reactions.toml` lists for a reaction, and test them against what was measured."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import cache
 from typing import NamedTuple, cast

@@ -1,7 +1,5 @@
 """Reactions of the cluster, and the settings that decided them, as plain values."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pcmklog.model import Line

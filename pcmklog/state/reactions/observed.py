@@ -1,7 +1,5 @@
 """List the waits, failures and fencings of a time range as reactions; `reactions.toml` names them under `on`."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """The value that an option had at the time of a reaction, for the resource, node or device that this is about."""
 
-from __future__ import annotations
-
 from math import inf
 
 from pcmklog.parsers.options import Scope

@@ -3,8 +3,6 @@
 The scheduler's input and its planned actions are given.  `benchmarks/reactions.py` tests the answers with crm_simulate.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
 from pcmklog.parsers.cib.edits import apply_edits

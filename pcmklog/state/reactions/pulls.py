@@ -1,7 +1,5 @@
 """Name the settings for which a resource that may stay on its node is moved, restarted or stopped all the same."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import cached_property
 

@@ -1,7 +1,5 @@
 """Relate the actions on the replicas of a bundle to the configuration, which names only the bundle."""
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.state.placement.explain import Placement

@@ -1,7 +1,5 @@
 """Look up the value of an option, with the default of that release: in a CIB, or in the files of Corosync and sbd."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """List the settings of a CIB that few clusters have.  What the cluster did not do leaves no line that leads to them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from pcmklog.parsers.cib.model import Resource

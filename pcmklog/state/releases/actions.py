@@ -1,7 +1,5 @@
 """What was done before a refusal that can have caused the mismatch: an upgrade, a downgrade or a restore."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 

@@ -1,7 +1,5 @@
 """What can run together, according to `compatibility.toml`.  Releases are texts such as `2.1.5` or `2.1.5-9.el8`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import cache
 from typing import Any, Literal, NamedTuple

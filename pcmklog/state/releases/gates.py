@@ -1,7 +1,5 @@
 """The version gates of `compatibility.toml`, and the events in which a component was refused at one of them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import cache

@@ -1,7 +1,5 @@
 """The release of each node, as far as the bundle states it, and the nodes that lag behind the others."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from math import inf

@@ -1,7 +1,5 @@
 """Tell a change that the CIB manager refused from a CIB that it cannot use."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pcmklog.database.near import index_by_time

@@ -1,7 +1,5 @@
 """Packages whose release is not the one that the daemon had at its last startup."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pcmklog.model import Event, Line

@@ -1,7 +1,5 @@
 """The resources in DRBD's configuration files, as far as the bundle has them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Which copies of replicated data may differ when the logs end, and what is known of each."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple

@@ -1,7 +1,5 @@
 """The promotable resources of a cluster that have one primary."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from typing import TYPE_CHECKING

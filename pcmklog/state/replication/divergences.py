@@ -7,8 +7,6 @@ have caught up from a third copy, and quorum may have stopped the peer; then onl
 Source: drbd 9.2.19 drbd/drbd_receiver.c (drbd_resync), drbd/drbd_state.c (calc_quorum).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import takewhile
 from math import inf

@@ -1,7 +1,5 @@
 """The times in which a node's copy of a DRBD resource was not connected to that of a peer, by the node's own log."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from math import inf

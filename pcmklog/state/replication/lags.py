@@ -1,7 +1,5 @@
 """The times in which a secondary ran beside a primary, and did not follow it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple

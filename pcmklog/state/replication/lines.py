@@ -4,8 +4,6 @@
 else.  9 names the resource, and where they apply the device and the peer (`drbd r0/0 drbd0 node2`).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple

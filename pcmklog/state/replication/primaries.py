@@ -1,7 +1,5 @@
 """The copies of a database that became primary without the cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 

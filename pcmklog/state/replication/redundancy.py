@@ -1,7 +1,5 @@
 """The times in which the primary of a database ran, and no other instance did."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """What shows the state of each copy of a database: attributes, and lines of the service, as its file describes them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from math import inf

@@ -1,7 +1,5 @@
 """The times in which a primary ran, and could not store its data or waited for a secondary that was gone."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from math import inf

@@ -1,7 +1,5 @@
 """Each loss of a primary: which node took over, and whether writes that a client was told are done may be missing."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple

@@ -1,7 +1,5 @@
 """What the cluster was busy with over time: the things that a service can wait for."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator, Sequence
 from operator import attrgetter

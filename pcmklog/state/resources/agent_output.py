@@ -1,7 +1,5 @@
 """Judge the lines that an agent and its commands print.  The patterns are used in SQL too, and ignore case."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from functools import lru_cache

@@ -4,8 +4,6 @@ The logs say when a service was down (the table `outage`); the CIB in force at t
 and the one in which the cluster waited longest during each outage are parsed.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence
 from math import inf

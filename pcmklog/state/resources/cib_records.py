@@ -7,8 +7,6 @@ The magic is `status:exit status;transition key`.  A change lists only the attri
 to its pending entry by that key.  When a node joins, old entries are logged again.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field

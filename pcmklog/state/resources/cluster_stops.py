@@ -4,8 +4,6 @@ Such a setting does not name a resource, so it does not show that anybody wanted
 Its value comes from the newest CIB, or from a logged change that is newer than that CIB.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from typing import TYPE_CHECKING, NamedTuple
 

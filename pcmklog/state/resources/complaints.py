@@ -4,8 +4,6 @@ An agent's line names its resource.  The operation is the one that the cluster a
 names; else what the line speaks of tells it.
 """
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.common.lazy_regex import compile_lazily

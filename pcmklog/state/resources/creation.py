@@ -1,7 +1,5 @@
 """The changes that created resources: the setup of a cluster, and a new resource that has never run."""
 
-from __future__ import annotations
-
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.config.changes import Change, read_changes
 from pcmklog.state.fencing.agents import is_fence_device

@@ -1,7 +1,5 @@
 """The address resources that run on a node whose network for them is down when the logs end."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from ipaddress import ip_address, ip_network
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Find the outages that began because the scheduler stopped a resource on account of a colocation constraint."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.database.near import TimeIndex

@@ -1,7 +1,5 @@
 """Running resources that a replaced CIB dropped, found without the command that replaced it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Services that the cluster took off a node because an agent gave that node a worse attribute or promotion score."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
 from math import inf

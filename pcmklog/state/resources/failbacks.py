@@ -1,7 +1,5 @@
 """Services that the cluster interrupted only to move them back to a node that had just rejoined."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.state.resources.tables import Outage, date_by_request, group_by_service, list_outages

@@ -1,7 +1,5 @@
 """Find the operations of resources that failed; the lines of several daemons about one failure are merged."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence

@@ -3,8 +3,6 @@
 A primary may run for months without a line.  The CIB on which the cluster first acted shows where it was.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from math import inf
 

@@ -1,7 +1,5 @@
 """The stops of resources that are still open: they failed and nothing ended that, or they still run."""
 
-from __future__ import annotations
-
 from math import inf
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Find the line with which a service ended: before the monitor that failed, or while no monitor watched it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Sequence
 

@@ -1,7 +1,5 @@
 """The services that went down in the logs and are not seen running again, whatever the reason."""
 
-from __future__ import annotations
-
 from typing import Literal, NamedTuple
 
 from pcmklog.database.rows import group_rows

@@ -3,8 +3,6 @@
 A resource may have several, for different roles or depths of the check.  The interval tells them apart.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from math import inf
 

@@ -1,7 +1,5 @@
 """Resources that cannot be stopped while something uses them: file systems and volume groups."""
 
-from __future__ import annotations
-
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.parsers.software.facts import STORAGE, list_agents
 from pcmklog.store import Store, once

@@ -6,8 +6,6 @@ A probe or monitor that finds a resource not running ends its run too.  A fence 
 only registers it with the fencer, so two copies of it are no fault.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Mapping
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Find the services that the last plan of the logs takes down, where no line shows what became of it."""
 
-from __future__ import annotations
-
 from pcmklog.parsers.resource_names import strip_instance
 from pcmklog.state.fencing.agents import is_fence_device
 from pcmklog.state.resources.operations import select_operations

@@ -1,7 +1,5 @@
 """Pair the request for each operation of a resource with its result."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from math import inf
 from operator import attrgetter

@@ -1,7 +1,5 @@
 """The operations of resources as typed rows of the table `resource_operation`."""
 
-from __future__ import annotations
-
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple
 

@@ -4,8 +4,6 @@
 noticed, so it replaces that time where the logs have one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from pcmklog.database.near import TimeIndex

@@ -4,8 +4,6 @@ The `cause` of an outage says how one resource went down.  The reason belongs to
 is stopped cleanly because another member has failed has the reason `failure`.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Sequence
 from functools import cached_property

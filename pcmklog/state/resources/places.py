@@ -3,8 +3,6 @@
 The newest CIB or status output that lists a resource is carried forward, node by node, by what was logged after it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from math import inf

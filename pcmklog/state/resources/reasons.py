@@ -1,7 +1,5 @@
 """Why an operation failed, in the words of the agent, and the other lines around a failure that tell of it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """When resources were deleted from the configuration, or from their group."""
 
-from __future__ import annotations
-
 from pcmklog.database.near import TimeIndex
 from pcmklog.database.rows import get_first_field, make_row
 from pcmklog.state.config.updates import list_updates

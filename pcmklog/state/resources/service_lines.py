@@ -4,8 +4,6 @@ Pacemaker's own lines only enclose these moments.  For example, it reloads syste
 may confirm the start of a unit about 2 seconds late.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Mapping, Sequence
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Merge the outages of resources into those of their services, as a client feels them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from math import inf
 

@@ -4,8 +4,6 @@
 logs can show.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from math import inf

@@ -1,7 +1,5 @@
 """Restarts of resources that ran well and stayed on their node, only because an order ties them to another one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 from typing import TYPE_CHECKING, Literal, NamedTuple

@@ -4,8 +4,6 @@ Every step of this may be clean, and no CIB need show it: the last Pacemaker cal
 What tells it from the shutdown of a whole cluster is another node that stayed up, or came up, and did not take over.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 from typing import Literal, NamedTuple

@@ -1,7 +1,5 @@
 """Typed rows of the tables `service`, `outage` and `resource_run`; `services.sql` describes their fields."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from math import inf
 from operator import attrgetter

@@ -1,7 +1,5 @@
 """Find the outages that follow when systemd stops a running Pacemaker because its start has timed out."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.database.near import TimeIndex

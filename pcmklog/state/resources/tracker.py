@@ -5,8 +5,6 @@ while no copy runs anywhere, from the first sign that it was gone rather than fr
 Before its first result and after the end of the logs nothing is known.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left
 from collections import defaultdict

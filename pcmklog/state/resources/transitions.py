@@ -1,7 +1,5 @@
 """What schedulers planned, transition by transition."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from math import inf
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Find the failed stops in status output that nothing recovers, because fencing is disabled."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from pcmklog.common.lazy_regex import compile_lazily

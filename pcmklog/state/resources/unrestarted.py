@@ -1,7 +1,5 @@
 """Services that stay down after a stop which was not meant for them, where no CIB of that time says why."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import inf
 

@@ -1,7 +1,5 @@
 """Find the resources whose next start would be their first, and those that will have none."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from math import inf
 

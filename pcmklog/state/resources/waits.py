@@ -5,8 +5,6 @@ ran; the rest is named by what the cluster did then.  A transition ends only whe
 the operation of an unrelated resource can hold up a recovery.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import zip_longest
 from math import inf

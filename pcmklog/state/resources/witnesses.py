@@ -4,8 +4,6 @@ Each operation counts once, by its best witness: its own node, else the DC, else
 logged changes of the CIB.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field

@@ -14,8 +14,6 @@ The package fills the tables `node`, `life`, `boot`, `sequence`, `step` and `dev
 describes.  `host/boots/sequence_steps.py` has the steps of the host around a sequence.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from itertools import count
 

@@ -1,7 +1,5 @@
 """When the cluster software of a node was to start or stop, even if no daemon came far enough to log."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence
 from math import inf

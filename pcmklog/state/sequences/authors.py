@@ -1,7 +1,5 @@
 """Identify the run that wrote a line by its pid, because a restart can take less time than a timestamp resolves."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from math import inf

@@ -4,8 +4,6 @@
 pacemakerd forks what it does not adopt, and logs `Shutdown complete` only when all have ended (pcmkd_subdaemons.c).
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterable, Sequence
 from math import inf

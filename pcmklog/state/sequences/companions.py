@@ -3,11 +3,8 @@
 Which events say so stands in `companions.toml`.
 """
 
-from __future__ import annotations
-
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from functools import cache
-from itertools import count
 
 from pcmklog.common import packaged
 from pcmklog.model import Event
@@ -33,7 +30,7 @@ def list_milestone_kinds() -> frozenset[str]:
 
 
 def complete_companions(
-    runs: list[DaemonRun], events: Sequence[Event], node: str, numbers: count[int]
+    runs: list[DaemonRun], events: Sequence[Event], node: str, numbers: Iterator[int]
 ) -> list[DaemonRun]:
     """Add to a node's runs when its auxiliary daemons were ready, asked to stop and ended; return the runs."""
     for event in events:
@@ -44,7 +41,7 @@ def complete_companions(
     return runs
 
 
-def _find_run(runs: list[DaemonRun], event: Event, role: str, node: str, numbers: count[int]) -> DaemonRun:
+def _find_run(runs: list[DaemonRun], event: Event, role: str, node: str, numbers: Iterator[int]) -> DaemonRun:
     """Return the last run that had begun by an event, or a new one of which only the end is in the log."""
     for run in reversed(runs):
         if run.role == role and (run.began is None or run.began <= (event.ts or 0.0)):

@@ -4,8 +4,6 @@ The check is a second process that reads the configuration and logs `exiting nor
 The daemon unloads its services before it logs the same.
 """
 
-from __future__ import annotations
-
 from pcmklog.ingest.files.excerpts import is_excerpt
 from pcmklog.state.sequences.run_tracker import CONFIG_CHECKED, MESSAGING_STOP_KINDS
 from pcmklog.store import Query, Store

@@ -4,8 +4,6 @@ What would be logged behind their end, or in a gap, is unknown, and never stated
 invariants and rules ask here.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from math import inf

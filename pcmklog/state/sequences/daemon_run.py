@@ -1,7 +1,5 @@
 """One run of a daemon on a node, from its start to its end."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """A startup or shutdown while it is being reconstructed.  `record.py` has the finished form, which others read."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import NamedTuple
 

@@ -5,8 +5,6 @@ pacemakerd did and took their connections with it.  What Corosync logs afterward
 logged is no fault when the log of that time is not in the bundle.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left, bisect_right
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Find the controllers that were started and did not join the cluster, with the reason."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from math import inf

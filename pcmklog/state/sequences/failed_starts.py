@@ -4,8 +4,6 @@ Corosync unloads its services and "exits normally" on a signal, on request, and 
 `config_version` (corosync 3.1.10: the callers of shutdown_request).  Only the lines before tell these apart.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 

@@ -3,8 +3,6 @@
 A node that is quiet or off does no work, and so has no gap.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 from operator import itemgetter

@@ -1,7 +1,5 @@
 """Decide which startups and shutdowns went well, and choose one to compare a failed one with."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator
 from itertools import chain, islice
 

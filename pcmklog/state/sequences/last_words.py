@@ -4,8 +4,6 @@ A daemon of Pacemaker exits when it loses Corosync or the CIB manager.  Its pare
 daemon's own message is the only witness.  Such a message counts only if the process logged nothing soon afterwards.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import inf
 

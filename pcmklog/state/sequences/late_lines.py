@@ -3,8 +3,6 @@
 Views of log lines use these times, so that they show the steps in the same order as the sequence does.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pcmklog.store import Query, Store, once

@@ -7,8 +7,6 @@ with quorum or without (exec/sync.c).  A journal marks its own first record of e
 a unit can come days after the boot.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pcmklog.database.near import TimeIndex

@@ -1,7 +1,5 @@
 """The models: which steps a start and a stop have, per stack and release; data in `models/*.toml`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cache

@@ -1,7 +1,5 @@
 """What is known about a node: its stack, releases and addresses."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
 from dataclasses import dataclass, field

@@ -3,8 +3,6 @@
 These are the deviations of the kind `out-of-order`.  The rules ORD105 and ORD106 report those between the daemons.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 

@@ -3,8 +3,6 @@
 The start, PID, parent and end of each process are those of its run in `daemon_run.py`.  No view works them out again.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from math import inf
 from typing import NamedTuple

@@ -3,8 +3,6 @@
 Their own steps may be complete, so this shows only in what followed.  What the logs could not show is not missing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from math import inf
 from pathlib import PurePosixPath

@@ -4,8 +4,6 @@ A start begins when Corosync or, with Corosync up, Pacemaker begins; it ends whe
 puts an end to it.  A stop begins when Pacemaker or Corosync is asked to stop and ends with the last of them.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Sequence
 from itertools import pairwise, zip_longest

@@ -1,7 +1,5 @@
 """The record of each startup and shutdown.  Rules, diagnosis and reports all read it from `list_sequences`."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Sequence
 from itertools import zip_longest

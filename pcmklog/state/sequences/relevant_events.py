@@ -3,8 +3,6 @@
 Between two milestones of a run, nothing depends on how often a daemon logged.
 """
 
-from __future__ import annotations
-
 from itertools import groupby
 
 from pcmklog.model import Event

@@ -12,8 +12,6 @@ report, or silence.  `how` says which:
     running    alive when the log ends, or where lines are missing that may have its end
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import count
 from math import inf

@@ -3,8 +3,6 @@
 A node may change its stack, so each run of the messaging layer has its own; the node has that of its last run.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 from functools import lru_cache

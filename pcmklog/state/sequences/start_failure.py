@@ -1,7 +1,5 @@
 """A start of the cluster software that failed.  `failed_starts.py` and `failed_joins.py` find them."""
 
-from __future__ import annotations
-
 from enum import Enum, auto
 from math import inf
 from typing import NamedTuple

@@ -9,8 +9,6 @@ A syslog also dates a message a little later than the daemon's own log does.  If
 therefore decides their order even against precise timestamps.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from itertools import pairwise
 from math import inf

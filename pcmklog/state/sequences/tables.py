@@ -1,7 +1,5 @@
 """Write daemon runs and sequences into the tables of `sql/sequences.sql`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import count
 

@@ -1,7 +1,5 @@
 """Failures of the systemd units of Corosync and Pacemaker, and whether the unit was starting or running."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """End the runs that were stopped in order just after the system log had taken its last line."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from math import inf

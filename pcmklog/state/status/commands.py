@@ -1,7 +1,5 @@
 """The commands that were typed in a short input, each with its output."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pcmklog.common import packaged

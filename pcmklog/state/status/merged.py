@@ -5,8 +5,6 @@ silent, although `pvecm status` may show that the node is a member. A later outp
 failure of a node or resource, because people paste the state from before and after a repair.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 

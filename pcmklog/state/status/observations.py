@@ -1,7 +1,5 @@
 """What status output and CIBs show of nodes and resources, in one form and in order of time."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator, Sequence
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple

@@ -4,8 +4,6 @@ A file of its own was recognised when it was read.  In a log it stands between t
 Where no command has shown the resources, the status section of the CIB takes its place.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import filterfalse, groupby, islice
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Status output that somebody pasted beside a few log lines, often without its time."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from pcmklog.ingest.files.excerpts import is_paste

@@ -1,7 +1,5 @@
 """The tables `snapshot` and `snapshot_fact`, with nodes by their names and times on the cluster clock."""
 
-from __future__ import annotations
-
 from pcmklog.ingest.time.daylight_saving import find_utc_offset
 from pcmklog.state.nodes.misnamed import find_wrong_names
 from pcmklog.state.renames import list_node_renames

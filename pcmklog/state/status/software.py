@@ -1,7 +1,5 @@
 """The stack and the release of Pacemaker that status output names, for nodes whose logs and files do not."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from pcmklog.state.releases.compatibility import shorten_release

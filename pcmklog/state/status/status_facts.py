@@ -1,7 +1,5 @@
 """What status output in the bundle says, for rules: facts with where and when they were so."""
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

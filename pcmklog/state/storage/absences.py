@@ -1,7 +1,5 @@
 """Storage that a node lacks, compared with the last start that worked, and what kept it away."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import groupby

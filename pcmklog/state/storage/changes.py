@@ -1,7 +1,5 @@
 """When each layer of a node's storage came and went, from the lines of the kernel, the daemons and the agents."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator, Mapping
 from math import inf

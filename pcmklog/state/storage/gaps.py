@@ -1,7 +1,5 @@
 """The times in which storage was needed and not there: it came late, went early, or lost all its paths."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import inf
 from typing import Literal, NamedTuple

@@ -4,8 +4,6 @@ The agent Filesystem signals processes, and unmounts what is mounted below its f
 device, a swap file or an NFS export, which the kernel holds.  Source: resource-agents 4.12.0: heartbeat/Filesystem.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from math import inf

@@ -3,8 +3,6 @@
 Source: the plugins block, multipath, memory, nfs, filesys and process of sos.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from itertools import chain
 

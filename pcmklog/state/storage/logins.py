@@ -4,8 +4,6 @@ Since open-iscsi 2.1.4, iscsi.service runs `iscsiadm -W`, which sends the reques
 waits reports a login.  Source: open-iscsi 2.1.11 etc/systemd/iscsi.service.template, usr/session_mgmt.c.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from pcmklog.state.host.boots.unit_jobs import Phase, read_unit_jobs

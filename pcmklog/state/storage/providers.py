@@ -1,7 +1,5 @@
 """Find the systemd unit whose start brought a disk, or whose stop took it away."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from pcmklog.common import packaged

@@ -1,7 +1,5 @@
 """When a file system of the cluster was full, according to any program that wrote to it."""
 
-from __future__ import annotations
-
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.state.host.logs.lines import LogLine, read_lines
 from pcmklog.state.storage.stacks import Stack

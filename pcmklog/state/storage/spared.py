@@ -1,7 +1,5 @@
 """The storage of the cluster that a failure of other multipath maps did not reach."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.model import Event

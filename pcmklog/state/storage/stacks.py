@@ -3,8 +3,6 @@
 Source: resource-agents 4.12.0: heartbeat/Filesystem, LVM-activate and LVM.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple

@@ -1,7 +1,5 @@
 """The layers of a node's storage as steps of its startup or shutdown."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.state.storage.changes import StorageChange, list_storage_changes, load_layers

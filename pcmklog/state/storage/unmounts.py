@@ -4,8 +4,6 @@ Up to resource-agents 4.12 the agent complains of each attempt.  Since 4.13 only
 (heartbeat/Filesystem, fs_stop_loop).  A single slow attempt, as when the cache is written out, is no busy file system.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Many bundles as an archive: each is there once, whatever happens, and what was found can be asked for."""
 
-from __future__ import annotations
-
 import signal
 import subprocess
 import sys

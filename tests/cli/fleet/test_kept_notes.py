@@ -1,7 +1,5 @@
 """An archive keeps the notes of a case, and `fleet like` compares causes and shows those notes."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

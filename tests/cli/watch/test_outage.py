@@ -1,7 +1,5 @@
 """In an outage, `watch` reports each fencing and lost node, and says what it leaves out."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """`watch` and `analyze --local` give the same diagnosis for the tree of one node of the lab."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`pcmklog watch` over logs that grow while they are watched, as a process of its own."""
 
-from __future__ import annotations
-
 import gzip
 import json
 import os

@@ -1,7 +1,5 @@
 """Stated releases decide, symptoms give candidates, and the fix is the order of the upgrade."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Messages that people shortened, masked or typed again are recognised, and nothing is made up."""
 
-from __future__ import annotations
-
 import pytest
 
 from pcmklog.analyze import load_messages

@@ -1,7 +1,5 @@
 """What was logged while a rotated file was written that is not in the bundle: unknown, never missing."""
 
-from __future__ import annotations
-
 import pytest
 
 from pcmklog.analyze import load

@@ -1,7 +1,5 @@
 """Messages without the header of their line: quoted in a sentence, alone on a line, or on one line with others."""
 
-from __future__ import annotations
-
 import io
 import json
 

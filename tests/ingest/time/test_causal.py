@@ -1,7 +1,5 @@
 """No effect stands before its cause: what messages tell of the clocks, and of lines within one second."""
 
-from __future__ import annotations
-
 import random
 from typing import NamedTuple
 

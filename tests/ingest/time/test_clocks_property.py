@@ -5,8 +5,6 @@ seed is part of the name of the test; PCMKLOG_SEED takes another first one, and 
 them.  Labelled bundles take part where they are there; `python -m tests.support.clocks` goes through all of them.
 """
 
-from __future__ import annotations
-
 import os
 import random
 

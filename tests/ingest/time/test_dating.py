@@ -1,7 +1,5 @@
 """The year and the zone of stamps: what proves them, and stories over New Year, leap days and summer time."""
 
-from __future__ import annotations
-
 import bz2
 import os
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """`--display-tz`: one zone for every time that people read or type, UTC for what programs read."""
 
-from __future__ import annotations
-
 import json
 import re
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """Which year it is where stamps have none, and in which order rotated files follow each other."""
 
-from __future__ import annotations
-
 import gzip
 import os
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """Zones by what the machine, the CIB and the times of logs tell; several zones in one bundle; stamps that are none."""
 
-from __future__ import annotations
-
 import io
 import os
 import struct

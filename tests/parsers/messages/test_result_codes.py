@@ -1,7 +1,5 @@
 """A number is decoded only in the family that the words around it show."""
 
-from __future__ import annotations
-
 import pytest
 
 from pcmklog.common import packaged

@@ -1,7 +1,5 @@
 """All lines on one clock: every line has the time of its event, nothing is left out, and known lines are not needed."""
 
-from __future__ import annotations
-
 import os
 
 import pytest

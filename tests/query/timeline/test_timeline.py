@@ -1,7 +1,5 @@
 """`pcmklog timeline --raw`: one column a node, and moments and filters as people write them."""
 
-from __future__ import annotations
-
 import csv
 import io
 import json

@@ -1,7 +1,5 @@
 """The timeline in a real browser: what is drawn, that numbers are those of the text, filters and keys."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The page in a real browser: its log, its filters, what can be copied, its addresses, and who can use it."""
 
-from __future__ import annotations
-
 import re
 from importlib.resources import files
 from itertools import product

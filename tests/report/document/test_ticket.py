@@ -1,7 +1,5 @@
 """The views that are read as text: what a terminal shows, and what goes into a ticket."""
 
-from __future__ import annotations
-
 import re
 from typing import TYPE_CHECKING
 

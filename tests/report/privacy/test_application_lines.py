@@ -1,7 +1,5 @@
 """The lines of applications in a report: the terminal names their logs, and an option leaves them out."""
 
-from __future__ import annotations
-
 import pytest
 
 from pcmklog.analyze import analyze

@@ -1,7 +1,5 @@
 """Columns of JSON lose their secrets and names value by value, and stay JSON."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

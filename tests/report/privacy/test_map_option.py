@@ -1,7 +1,5 @@
 """Every command with `--redact --map` holds the lock of the map, and saves each stand-in that it shows."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """No output shows a password: not of what is configured, and not of what was logged."""
 
-from __future__ import annotations
-
 import io
 import tarfile
 

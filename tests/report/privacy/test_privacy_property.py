@@ -1,7 +1,5 @@
 """What holds for any secret, name and address, tried on seeded random ones."""
 
-from __future__ import annotations
-
 import re
 import string
 

@@ -1,7 +1,5 @@
 """A redacted bundle tells the same faults, and nothing of its owner."""
 
-from __future__ import annotations
-
 import io
 import json
 import random

@@ -1,7 +1,5 @@
 """What gets into a redacted copy, which names it loses, and what happens to the input and to the map."""
 
-from __future__ import annotations
-
 import bz2
 import gzip
 import json

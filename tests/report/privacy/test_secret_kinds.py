@@ -1,7 +1,5 @@
 """Secrets that are encoded, continue on other lines or end late are hidden whole, and alike in every output."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import io

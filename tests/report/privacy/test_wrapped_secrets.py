@@ -1,7 +1,5 @@
 """A secret that a mail program or a terminal moved to the next line is hidden in the raw lines too."""
 
-from __future__ import annotations
-
 import pytest
 
 from pcmklog.analyze import analyze

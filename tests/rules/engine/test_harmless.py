@@ -1,7 +1,5 @@
 """The pastes of `harmless.txt`: the faults of each (or `nothing`), then its lines.  They are model-written."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A keyword, or output on stderr, does not tell what happened: such a line is quoted, and nothing is claimed."""
 
-from __future__ import annotations
-
 import pytest
 
 from pcmklog.model import ONLY_QUOTED, Finding

@@ -1,7 +1,5 @@
 """People copy the one line that names a fault: line entries say which lines do, and each is told alone."""
 
-from __future__ import annotations
-
 import re
 import string
 from functools import cache

@@ -1,7 +1,5 @@
 """The table of releases that can run together, and the comparison of nodes with it."""
 
-from __future__ import annotations
-
 import pytest
 
 from pcmklog.common import packaged

@@ -16,8 +16,6 @@ the general rule, and the `event`, a row of the timeline.  The entry of a claim 
 Otherwise they stand for `else.peer` and `else.how`, or for nothing.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Why does a node lack the attribute that a rule tests?  A restart wiped it, it is misspelt, or only peers have it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from difflib import get_close_matches
 from math import inf

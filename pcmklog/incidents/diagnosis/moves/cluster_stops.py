@@ -1,7 +1,5 @@
 """Give a setting of the whole cluster as the cause of the outages that it began, and ask who set it."""
 
-from __future__ import annotations
-
 from pcmklog.incidents.claims.base import cite
 from pcmklog.incidents.claims.observed import NoPlace
 from pcmklog.incidents.diagnosis.questions import Case, Link, WhoSet

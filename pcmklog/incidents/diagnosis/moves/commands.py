@@ -3,8 +3,6 @@
 Nearness in time alone never makes a trigger or a cause.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from itertools import chain

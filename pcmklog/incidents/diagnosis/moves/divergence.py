@@ -1,7 +1,5 @@
 """Where did a failed start or stop first differ from a good one?  Its later errors follow from that line."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Did the constraints spread a failure?  Find the resources that were restarted only for their order."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Word a refusal at a version gate as a cause, and add the action that led to the mismatch."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

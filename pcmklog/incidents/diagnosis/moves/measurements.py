@@ -1,7 +1,5 @@
 """Which resource measures the attribute that bars a node, and what does its value mean?  Its agent's file tells."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Whose is the node attribute that a rule tests?  If it is a ping resource's, its targets fell silent."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

@@ -5,8 +5,6 @@ others; `release_symptoms.toml` has the symptoms.  A refusal at a version gate i
 and `gates.py` words it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import cache

@@ -1,7 +1,5 @@
 """Why did the secondary of a database not take over, or not with all data?  Take what held when the primary failed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from math import inf

@@ -1,7 +1,5 @@
 """What does a rule, or the failed program itself, state as the reason?  Quote it."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Sequence

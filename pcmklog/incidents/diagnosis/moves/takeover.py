@@ -3,8 +3,6 @@
 The latest blocker is the trigger; the older one that nobody undid is the cause.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import islice

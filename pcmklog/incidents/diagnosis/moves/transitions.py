@@ -3,8 +3,6 @@
 operation -> the transitions that planned it -> what aborted the one before -> change, shutdown, join or failure
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import astuple, replace

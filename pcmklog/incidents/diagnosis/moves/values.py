@@ -1,7 +1,5 @@
 """Why did an agent set a value, or a secondary stop following?  Ask its service, then the changes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from math import inf

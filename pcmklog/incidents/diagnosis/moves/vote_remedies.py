@@ -1,7 +1,5 @@
 """Choose the change of corosync.conf that restores the votes, and that is safe with the cluster's fencing."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy

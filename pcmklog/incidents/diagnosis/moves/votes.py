@@ -1,7 +1,5 @@
 """Why do the votes not add up?  Corosync waits for all nodes, expects a removed one, or is set to need too many."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from collections.abc import Set as AbstractSet
 from math import inf

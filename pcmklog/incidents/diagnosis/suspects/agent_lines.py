@@ -1,7 +1,5 @@
 """What does the line of the agent, or of its service, mean?  The file of the service or a general form tells."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 

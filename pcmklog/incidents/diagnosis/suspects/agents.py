@@ -1,7 +1,5 @@
 """Does an agent keep to the OCF standard?  The order of its results tells, whatever the service."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Have the changes near a harm judged, and turn the verdicts into claims and steps."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

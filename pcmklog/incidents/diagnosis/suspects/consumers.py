@@ -3,8 +3,6 @@
 For a limit it has to be new; for a mount, its description has to name a path on it; a port has to be its usual one.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator
 from math import inf

@@ -1,7 +1,5 @@
 """Suspect the error from a service's log that somebody copied together with the lines of a failed operation."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.incidents.claims.base import cite

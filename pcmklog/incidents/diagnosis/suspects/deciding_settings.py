@@ -1,7 +1,5 @@
 """Did an ordinary event do harm only through a setting?  Then that is the cause, and the event its trigger."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.incidents.claims.base import cite

@@ -1,7 +1,5 @@
 """Does the failed resource depart from what its agent declares?  Compare its parameters and its timeout."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from math import inf

@@ -1,7 +1,5 @@
 """What differs from the last good time, and from the peer?  Compare addresses, lines, files and packages."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """What kept a file system or a port in use?  A paste may list its users, and the CIB may forbid ending them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.incidents.claims.base import cite

@@ -1,7 +1,5 @@
 """What does the node lack?  A result of "not installed" leads on to the unit, agent or program that is missing."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import TYPE_CHECKING, NamedTuple

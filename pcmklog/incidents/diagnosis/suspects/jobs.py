@@ -3,8 +3,6 @@
 A job that coincides is the cause only if it is known to use the service; how it does harm is not asserted.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Iterator, Sequence
 from heapq import nsmallest

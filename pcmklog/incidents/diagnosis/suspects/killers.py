@@ -1,7 +1,5 @@
 """Who killed a daemon?  A signal names no sender, but the sender may log its victims, or have started just then."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from pcmklog.common.lazy_regex import compile_lazily

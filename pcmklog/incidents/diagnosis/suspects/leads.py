@@ -4,8 +4,6 @@ One that an entry of the catalogue recognises fits by the harm that it leads to,
 Any other is told in general words, and is never more than a suspect.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Blame the deviation from a procedure, where the first fault of an incident is what that deviation leads to."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from operator import attrgetter
 

@@ -1,7 +1,5 @@
 """Why did the cluster not react to a dead service?  Its monitor is missing, disabled, too rare, or ignored."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Why was a failed service not recovered?  A setting told the cluster to leave it alone, or to keep it stopped."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from math import inf

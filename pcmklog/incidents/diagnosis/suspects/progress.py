@@ -1,7 +1,5 @@
 """Was it slow, or stuck?  Look inside an operation that timed out for the service's own progress."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 

@@ -3,8 +3,6 @@
 It serves a Corosync that stays alone beside running peers, and whatever has not worked on its node since.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Sequence
 from math import inf

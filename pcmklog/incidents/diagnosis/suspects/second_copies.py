@@ -1,7 +1,5 @@
 """Why did a second copy run?  A boot or a person started it, or nothing fenced the other side of a partition."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from math import inf

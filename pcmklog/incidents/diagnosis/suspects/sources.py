@@ -1,7 +1,5 @@
 """Say which sources are asked about a failure, a node that stayed alone, or a whole incident."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import Any
 

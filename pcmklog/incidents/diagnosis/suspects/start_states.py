@@ -1,7 +1,5 @@
 """Who put the node in standby, if nobody did?  Pacemaker itself, where its environment tells it to join so."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 

@@ -1,7 +1,5 @@
 """Did several nodes go down at once, or several operations time out?  That points to something that they share."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 

@@ -1,7 +1,5 @@
 """Did a fencing hit the wrong node?  A member fell as the device acted; the CIB, or the target's log, confirms it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from math import inf
 from typing import TYPE_CHECKING, NamedTuple

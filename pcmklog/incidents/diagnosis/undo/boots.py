@@ -1,7 +1,5 @@
 """Repeat and save a change that a boot undid, unless it takes a disk or an address that another node may use."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from math import inf

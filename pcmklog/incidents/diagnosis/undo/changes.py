@@ -1,7 +1,5 @@
 """Choose the steps for a judged change: what takes a cause back, or what would decide about a suspect."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Take an edit of a file back."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Take back what a command left behind.  A kind of effect without a function here is described in words."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Callable, Mapping, Sequence

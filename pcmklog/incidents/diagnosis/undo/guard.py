@@ -1,7 +1,5 @@
 """Choose between a step with a command and one in words."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import NamedTuple

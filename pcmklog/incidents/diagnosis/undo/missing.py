@@ -1,7 +1,5 @@
 """Offer to supply a missing file or unit that a change refers to, and say where the bundle shows one like it."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from dataclasses import replace

@@ -3,8 +3,6 @@
 Source: ip-route(8) and ip-address(8) 6.1, iptables(8) 1.8.9, firewall-cmd(1) 1.3, nft(8) 1.0.6, ufw(8) 0.36.
 """
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.incidents.diagnosis.undo.effects import invert_link_down

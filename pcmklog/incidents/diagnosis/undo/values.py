@@ -1,7 +1,5 @@
 """Set a value of the CIB back, or let a service follow it."""
 
-from __future__ import annotations
-
 from math import ceil
 
 from pcmklog.incidents.diagnosis.catalogue import Remedy, make_remedy

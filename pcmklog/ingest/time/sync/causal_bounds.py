@@ -5,8 +5,6 @@ by one that is answered.  An answer within milliseconds is a sync point as good 
 of an offset that other sync points prove is told by `causal_order.py`.
 """
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence

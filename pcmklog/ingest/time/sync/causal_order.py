@@ -5,8 +5,6 @@ where there is none, it stays.  A timestamp leaves open when within its second, 
 written: not before the cause of what it tells, nor before the lines that stand above it in its file.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from itertools import product

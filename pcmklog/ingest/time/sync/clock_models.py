@@ -6,8 +6,6 @@ jump.  Where it is neither, the clock is followed from one sync point to the nex
 two sync points tell).
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from itertools import pairwise
 from math import inf

@@ -4,8 +4,6 @@ Ring ids count up from the same start in every cluster, and so do the lines that
 offset only if something else shows that the two nodes belong together.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from itertools import pairwise

@@ -10,8 +10,6 @@ better than none that it makes up for how rarely clocks drift, and for all the o
 ratio of Savage and Dickey).  So a few sync points close together prove less than the same change over an hour.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import groupby
 from math import inf, log

@@ -1,7 +1,5 @@
 """Estimate how well the clocks are known, from what the sync points still differ by after the alignment."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from math import sqrt

@@ -11,8 +11,6 @@ What is said makes offsets finer where Corosync's own timestamps have whole seco
 those have no ring id (CMAN), and shows the course of a clock that drifts between two memberships.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Sequence

@@ -1,7 +1,5 @@
 """Find the clocks that are not steady, and store what is known of them in the tables of `sql/clock.sql`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import pairwise
 

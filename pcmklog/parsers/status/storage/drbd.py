@@ -9,8 +9,6 @@
 Sources: user/v9/drbdsetup.c of drbd-utils, drbd/drbd_proc.c of DRBD 8.4.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field

@@ -11,8 +11,6 @@ Sources: SUSE/SAPHanaSR 9ca24b18, tools/saphana_sr_tools.py; its branch maintena
 a86cb1e, test/SAPHanaSRTools.pm.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple

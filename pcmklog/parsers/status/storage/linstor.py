@@ -8,8 +8,6 @@ Columns are found by their heading; where it was left out, by what is in the cel
 Source: linstor_client/commands/node_cmds.py, rsc_cmds.py and vlm_cmds.py of linstor-client.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence

@@ -7,8 +7,6 @@
 Source: dlm_tool/main.c of dlm 4, group/tool/main.c and fence/fence_tool/fence_tool.c of Red Hat's cluster 2 and 3.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -5,8 +5,6 @@
 Source: src/sbd-md.c of sbd.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.common.lazy_regex import compile_lazily

@@ -4,8 +4,6 @@ Each entry is a tick in one row.  The bars behind the ticks show the states betw
 same code as those in the chart of an incident.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from itertools import count

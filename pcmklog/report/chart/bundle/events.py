@@ -1,7 +1,5 @@
 """Give each entry of the timeline its row in the chart, and draw it as a tick."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Literal, NamedTuple
 

@@ -1,7 +1,5 @@
 """Merge neighbouring bars or ticks if a chart would have too many.  Nothing is dropped: a merged bar counts them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The rows of a node in the chart of a whole bundle."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
 from math import inf

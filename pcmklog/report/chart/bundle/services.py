@@ -1,7 +1,5 @@
 """The row of a service in the chart of a whole bundle: its outages, and where it ran between them."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from math import floor

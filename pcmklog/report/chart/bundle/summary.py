@@ -1,7 +1,5 @@
 """Shorten the chart of a bundle for the top of a report without an incident, where it cannot be zoomed."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import isfinite
 

@@ -1,7 +1,5 @@
 """The periods in which a node was no member, from the entries about its end, loss, fencing, boot and return."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 from operator import itemgetter

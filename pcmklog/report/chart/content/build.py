@@ -1,7 +1,5 @@
 """Build the chart of each incident from the state of the cluster and the incident's narrative."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from pcmklog.database.internal_errors import contain_errors

@@ -1,7 +1,5 @@
 """The rows of Corosync and Pacemaker on a node, and those of single daemons."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import groupby

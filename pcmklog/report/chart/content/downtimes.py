@@ -1,7 +1,5 @@
 """Pair the entries with which the outage of a service begins and ends."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from math import inf
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Look up the entries of the timeline, from which a chart takes its events and the ends of its other bars."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from operator import itemgetter
 

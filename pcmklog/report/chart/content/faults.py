@@ -1,7 +1,5 @@
 """Add the findings of an incident to the rows that do not show them yet, as the `[[chart]]` of each rule says."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from typing import cast
 

@@ -1,7 +1,5 @@
 """The rows of the fencing operations that a node carried out, each from its request to its result."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from math import inf
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Choose the time range, the nodes and the services that the chart of an incident shows."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Look up the parts of the state that lie in a time range, so that a chart costs no more than what it shows."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterable

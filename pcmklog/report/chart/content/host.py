@@ -1,7 +1,5 @@
 """The row of a host: its shutdowns and boots, and the times without log messages."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 from typing import NamedTuple

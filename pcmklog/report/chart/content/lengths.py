@@ -1,7 +1,5 @@
 """Durations for labels, which have little room.  They are rounded like those in the sentences of the report."""
 
-from __future__ import annotations
-
 from pcmklog.report.narrative.lengths import measure_outage
 from pcmklog.state.resources.tables import Outage
 from pcmklog.words import MINUTES_FROM_S, duration

@@ -1,7 +1,5 @@
 """The first row of a node: its membership and quorum by its own log, and by its peers' logs where that is silent."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 from math import inf

@@ -1,7 +1,5 @@
 """The lanes of the nodes: a few involved nodes in detail, and the others merged by their history."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from math import inf

@@ -1,7 +1,5 @@
 """Show the startup or shutdown that went wrong: its broken order, and a good one to compare it with."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The periods in which Corosync, or the whole machine, was not scheduled."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.report.chart.content.history import SpanIndex

@@ -1,7 +1,5 @@
 """The rows of resources on a node: when they ran there, and their operations."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Convert the draft of a chart to its form in the JSON report, and look up all its lines at once."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from pcmklog.model import Line

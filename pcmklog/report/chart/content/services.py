@@ -1,7 +1,5 @@
 """The lanes of services, which show where each ran and when it was down, and the bands of the outages."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise

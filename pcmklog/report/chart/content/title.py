@@ -1,7 +1,5 @@
 """The title of a chart, which says what it shows.  The headline of the incident says what happened."""
 
-from __future__ import annotations
-
 from pcmklog.report.chart.content.focus import Focus
 from pcmklog.report.chart.content.history import index_sequences
 from pcmklog.report.narrative.context import IncidentContext

@@ -1,7 +1,5 @@
 """The draft of a chart: periods on the cluster clock, in tracks and lanes, before their lines are looked up."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from heapq import heappop, heappush

@@ -1,7 +1,5 @@
 """The rows of the systemd units and other parts of a host that the diagnosis names."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from pcmklog.report.chart.content.history import find_logged

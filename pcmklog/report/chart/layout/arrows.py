@@ -1,7 +1,5 @@
 """Route the arrows of a chart.  Each row holds its own part of an arrow, so an arrow stretches when rows expand."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Place the labels of the time axis: round times in the display time zone, and the lengths of the folds."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from typing import Literal, NamedTuple

@@ -1,7 +1,5 @@
 """Place the marks and texts of a row for one width, so that none covers another.  A text without room is omitted."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 

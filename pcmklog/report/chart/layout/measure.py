@@ -1,7 +1,5 @@
 """Estimate the width of a text without knowing the reader's fonts.  An estimate errs on the wide side."""
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The parts of a chart that has been laid out.  `x`, `left` and `right` are percentages of the time axis."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple

@@ -1,7 +1,5 @@
 """Shorten the names in a picture so that they remain distinguishable from each other."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Iterable

@@ -1,7 +1,5 @@
 """Lay out all of a chart that does not depend on its width."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from pcmklog.report import facts, wording

@@ -1,7 +1,5 @@
 """Map the times of a chart to its axis, on which long periods without events are folded."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterable, Sequence
 from itertools import accumulate, pairwise

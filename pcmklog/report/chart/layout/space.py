@@ -1,7 +1,5 @@
 """Keep track of the room that is left in one row."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Word the tooltips of bars and marks.  The last line has the time, which a script can convert to another zone."""
 
-from __future__ import annotations
-
 from pcmklog.report import wording
 from pcmklog.report.blocks.model import spell_plainly
 from pcmklog.report.chart.layout.axis import SECOND

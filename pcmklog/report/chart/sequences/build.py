@@ -1,7 +1,5 @@
 """Build the chart of a startup or shutdown: one lane with the host, the daemons as a tree, units and resources."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import NamedTuple, cast

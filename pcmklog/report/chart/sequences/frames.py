@@ -1,7 +1,5 @@
 """Choose the time range of a sequence's chart, and the resources that were started or stopped in it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from pcmklog.report.chart.content.focus import map_services

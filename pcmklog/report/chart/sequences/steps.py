@@ -1,7 +1,5 @@
 """Add the steps of a sequence to its lane: those of the host, those of the daemons, and those that went wrong."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from pcmklog.parsers.daemons import get_family

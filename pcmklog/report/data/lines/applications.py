@@ -4,8 +4,6 @@ An application is any program but the cluster's daemons, tools and agents, the k
 storage and logging: it may write into a log of its own, into syslog or into the journal.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Container, Iterator, Sequence
 from functools import lru_cache

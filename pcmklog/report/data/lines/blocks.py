@@ -1,7 +1,5 @@
 """Scan the raw lines of time ranges as columns, without splitting them: a block is about a megabyte of one file."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from functools import lru_cache, partial

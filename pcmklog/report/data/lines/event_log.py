@@ -4,8 +4,6 @@ What repeats is one row with a count; where there is more than a page can hold, 
 stays, and what was left out is counted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import pairwise
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Say what the lines in the page mean, as far as the catalogue or the file of a service knows."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 import numpy as np

@@ -1,7 +1,5 @@
 """Find the message in each selected line, the lines that repeat it in another log, and those that are like it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 import numpy as np

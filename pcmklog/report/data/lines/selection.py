@@ -4,8 +4,6 @@ All lines of the time ranges are scanned as columns (`blocks.py`); only those th
 and kept.  They are returned in the order of their priority, so a view that has less room drops the last ones.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Keep the lines of applications out of the changes since the last success, before any sentence is made of them."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Remove from the rows of timelines and outages what they quote from uncited lines of applications."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable
 from functools import cache
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Build the page's key `tabs` for all clusters of a bundle."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from math import inf
 

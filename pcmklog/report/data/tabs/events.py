@@ -1,7 +1,5 @@
 """Select the entries of the timeline for each table of the tabs."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import NamedTuple
 

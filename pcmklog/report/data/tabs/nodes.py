@@ -1,7 +1,5 @@
 """The nodes for the tab Nodes: the state of each at the end of the logs, and its entries of the timeline."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from math import inf

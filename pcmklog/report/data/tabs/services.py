@@ -1,7 +1,5 @@
 """The services for the tab Services: the state of each at the end of the logs, its outages and its entries."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 

@@ -1,7 +1,5 @@
 """The shape of the page's key `tabs`.  A list of numbers refers to the rows of `Tabs.events`."""
 
-from __future__ import annotations
-
 from typing import Literal, TypedDict
 
 from pcmklog.report.narrative.types import EventLine, Prose

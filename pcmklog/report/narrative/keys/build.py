@@ -1,7 +1,5 @@
 """Build the post-mortem from the claims of the incidents, and from what the report says about the bundle."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Write the section "Changes since this last worked" as entries of the post-mortem."""
 
-from __future__ import annotations
-
 from pcmklog.incidents.assessment import ReadLine
 from pcmklog.incidents.since_success.sentences import Statement, describe_change, describe_closing, describe_opening
 from pcmklog.incidents.since_success.value import SinceSuccess

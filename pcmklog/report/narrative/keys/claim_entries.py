@@ -1,7 +1,5 @@
 """Turn the claims of an incident into the entries of the JSON report, in the words of the narrative."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pcmklog.incidents.claims import AnyClaim

@@ -1,7 +1,5 @@
 """Build the element of `postmortem.incidents` for one incident: its plain entries and its steps."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 

@@ -1,7 +1,5 @@
 """Write the lines that an incident without a known cause quotes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.incidents.incident_report import IncidentReport

@@ -1,7 +1,5 @@
 """Choose the few steps that outline a plan: its warnings, its first step, the recovery, and the repair."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Literal
 

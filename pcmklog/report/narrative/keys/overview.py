@@ -1,7 +1,5 @@
 """Build the table of incidents with which a report of several begins."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import fields

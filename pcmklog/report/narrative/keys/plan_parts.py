@@ -1,7 +1,5 @@
 """The two parts of a plan: the steps that restore the service, and those that prevent a recurrence."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Literal, TypedDict
 

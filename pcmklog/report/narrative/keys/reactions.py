@@ -1,7 +1,5 @@
 """Write the entries on why the cluster reacted as it did."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 
 from pcmklog.incidents.decision_sentences import describe_decision

@@ -1,7 +1,5 @@
 """Say what was checked, and what the logs cannot answer: the ground on which every result stands."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from pcmklog.incidents import storm

@@ -1,7 +1,5 @@
 """The cells of the post-mortem's tables as plain text, the same in the page, in Markdown and on the terminal."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.report import wording

@@ -1,7 +1,5 @@
 """Fill the plain key `timeline` of an incident from the rows of its narrative, and mark its statements with them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Final
 

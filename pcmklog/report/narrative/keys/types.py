@@ -1,7 +1,5 @@
 """The shape of the key `postmortem`.  Every text in it is a finished sentence, with times in the display zone."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any, Literal, NotRequired, TypedDict
 

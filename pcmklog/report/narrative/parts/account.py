@@ -1,7 +1,5 @@
 """Decide what a document says about one incident: its narrative, with the parts that an author has replaced."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Write the part "What to do": one numbered list, which begins with the steps that restore the service."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from itertools import groupby
 from typing import Any

@@ -1,7 +1,5 @@
 """Write the short answer: "Question", "Cause", "Impact", "State at the end of the logs" and "Still at risk"."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.report import facts, wording

@@ -1,7 +1,5 @@
 """The sections that are not about one incident: planned work, other findings, and what was and was not covered."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pcmklog.report import facts, wording

@@ -1,7 +1,5 @@
 """The startup or shutdown that went wrong next to a good one, in a few rows."""
 
-from __future__ import annotations
-
 from pcmklog.report import wording
 from pcmklog.report.blocks.model import Block, Piece, Table, TableRow, make_section, plain
 from pcmklog.report.facts import Report

@@ -6,8 +6,6 @@ provides for the end of the post-mortem.  Any other reference promises nothing. 
 further reading is left out.  Apart from that, only code in backticks is looked at.  Notes are never changed.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable
 from dataclasses import replace

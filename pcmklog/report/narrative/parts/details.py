@@ -1,7 +1,5 @@
 """Write the details of a ticket apart from its nodes and findings.  Each list has only its first few items."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.report import actions, facts, status_output, wording

@@ -1,7 +1,5 @@
 """Describe the cluster, its software and the logs, and give the warnings that apply to all times and results."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from pcmklog.report import facts, wording

@@ -1,7 +1,5 @@
 """Lay out the rows of a timeline as a table."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Any

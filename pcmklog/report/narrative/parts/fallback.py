@@ -1,7 +1,5 @@
 """Stand in for the narrative of an incident whose wording had an internal error."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """List the findings with their log lines, for the details of a ticket.  Findings with the same code share a section."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 

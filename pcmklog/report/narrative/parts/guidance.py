@@ -1,7 +1,5 @@
 """Guide the reader: what a document omits, where to look next, and the closing line of a summary."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.report import wording

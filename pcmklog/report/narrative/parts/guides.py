@@ -1,7 +1,5 @@
 """Print the procedures to which the repairs in a customer's post-mortem refer."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.report.blocks.model import Block, Items, make_paragraphs, make_section, plain

@@ -1,7 +1,5 @@
 """Say what the logs lack, and which data would decide an open cause."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.report import facts

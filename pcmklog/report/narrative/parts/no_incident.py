@@ -1,7 +1,5 @@
 """Write the title and the short answer of a report without an incident."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.report import facts

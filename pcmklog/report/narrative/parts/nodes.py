@@ -1,7 +1,5 @@
 """Describe the nodes: their versions, startups, shutdowns and clocks."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import UTC, datetime, timedelta
 

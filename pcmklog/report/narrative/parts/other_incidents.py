@@ -1,7 +1,5 @@
 """Write the part "Other incidents": the small incidents, and the outages that belong to no incident."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pcmklog.report import wording

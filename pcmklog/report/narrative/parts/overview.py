@@ -1,7 +1,5 @@
 """Open a document on several incidents: their totals, and a table in order of time."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 

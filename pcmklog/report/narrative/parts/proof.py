@@ -1,7 +1,5 @@
 """Write what supports the answer or leaves it open: "Timeline", "Evidence", "Not established" and "Ruled out"."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.report import wording

@@ -1,7 +1,5 @@
 """Write the opening of the summary of a short input, which states only what the quoted lines show."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.report import facts, wording

@@ -1,7 +1,5 @@
 """Write a redacted copy of a bundle as one tar archive."""
 
-from __future__ import annotations
-
 import bz2
 import gzip
 import io

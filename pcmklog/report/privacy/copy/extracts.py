@@ -4,8 +4,6 @@ An extract has the name and form of a command's output.  Under the name of a sho
 the peer's, and found equal.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator

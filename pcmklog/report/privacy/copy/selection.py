@@ -5,8 +5,6 @@ Some rules use a fact about a file that is left out, such as its name or whether
 replaced by generated text that preserves this fact, so that the copy gives the same findings.
 """
 
-from __future__ import annotations
-
 import re
 from enum import StrEnum
 from typing import NamedTuple

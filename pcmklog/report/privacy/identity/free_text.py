@@ -1,7 +1,5 @@
 """Find hosts, domains and users in the lines of any program, by their form or their place."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import cache

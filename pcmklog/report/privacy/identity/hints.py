@@ -5,8 +5,6 @@ contain the hint on its first line, or lie within one line and be replaced by it
 `tests/report/privacy/test_hints.py` checks this with texts that it generates from the expressions.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable
 from functools import cached_property

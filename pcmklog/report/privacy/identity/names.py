@@ -1,7 +1,5 @@
 """Collect the names and identifiers in an analysed bundle that point to its owner."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator

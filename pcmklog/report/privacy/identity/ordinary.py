@@ -1,7 +1,5 @@
 """Words that stay when names are replaced: those of the messages that we know, of daemons, and common names."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import cache

@@ -3,8 +3,6 @@
 A parameter is classified by its name. The names were taken from the metadata of resource-agents and fence-agents.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import lru_cache

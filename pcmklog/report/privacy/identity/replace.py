@@ -1,7 +1,5 @@
 """Many fixed texts replaced in one pass, whole words only."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 

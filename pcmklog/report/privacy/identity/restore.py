@@ -1,7 +1,5 @@
 """Translate stand-ins back into the names and addresses that they stand for."""
 
-from __future__ import annotations
-
 from pcmklog.privacy.standins import StandIns
 from pcmklog.report.privacy.identity.replace import WordReplacer
 

@@ -7,8 +7,6 @@ A module logs its values without quotes.  A pattern that reads on from one value
 secret, and miss the real one.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from functools import cache, lru_cache

@@ -1,7 +1,5 @@
 """Find the arguments of commands that look like passwords, where no option or name says that they are."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Sequence
 from functools import cache, lru_cache

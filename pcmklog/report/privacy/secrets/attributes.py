@@ -1,7 +1,5 @@
 """The values of a node attribute with the name of a secret, in the lines of Pacemaker's attribute manager."""
 
-from __future__ import annotations
-
 from pcmklog.parsers.secret_names import NAMES, WORDS
 from pcmklog.report.privacy.secrets.patterns import (
     NO_QUOTES,

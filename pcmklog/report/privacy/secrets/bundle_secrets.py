@@ -1,7 +1,5 @@
 """Values that a bundle gives away as secrets in one place, so that they are hidden in every other."""
 
-from __future__ import annotations
-
 import html
 import re
 from collections.abc import Collection, Container, Iterator, Sequence

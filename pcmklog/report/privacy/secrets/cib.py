@@ -1,7 +1,5 @@
 """Hide the secrets of a CIB in what is said about it, where there is no store to find them in."""
 
-from __future__ import annotations
-
 from functools import cache
 from typing import Any
 

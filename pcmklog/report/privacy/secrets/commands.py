@@ -1,7 +1,5 @@
 """Secrets in command lines: what options and places mean differs from program to program."""
 
-from __future__ import annotations
-
 from pcmklog.report.privacy.secrets.patterns import (
     FOLLOWS,
     NO_QUOTES,

@@ -1,7 +1,5 @@
 """Collect the secrets of a bundle's configuration: its CIBs, their changes, and the environment of the daemons."""
 
-from __future__ import annotations
-
 import html
 import re
 from collections import defaultdict

@@ -8,8 +8,6 @@ user=a&amp;password&#61;x                     entities of XML
 proctitle=6D7973716C002D7078                  audit's hexadecimal
 """
 
-from __future__ import annotations
-
 import html
 import re
 from bisect import bisect_right

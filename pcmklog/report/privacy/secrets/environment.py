@@ -4,8 +4,6 @@ The parser of these files reads only what the daemons use.  Reports show the who
 shell or an administrator would accept there has to be judged too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The secrets of fence agents in commands.  Here a number is a secret too, as it is not behind other programs."""
 
-from __future__ import annotations
-
 from pcmklog.parsers.secret_names import FENCE_SECRET, NAMES
 from pcmklog.report.privacy.secrets.patterns import (
     FOLLOWS,

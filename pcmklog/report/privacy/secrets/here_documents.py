@@ -3,8 +3,6 @@
 A history has each line of a here-document on its own, so that no rule for single lines can tell it from a command.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Clean JSON documents value by value, so that a replacement cannot damage their syntax."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """Find any number of known secret values in texts, in any case."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 from typing import Self

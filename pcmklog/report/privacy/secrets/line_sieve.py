@@ -3,8 +3,6 @@
 All lines of snmpd and haproxy name a program that takes one, and each login has a session.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import cache

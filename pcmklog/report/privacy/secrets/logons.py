@@ -1,7 +1,5 @@
 """The password in `user/password@database`, as the clients of Oracle take it and any script may pass it on."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.common.lazy_regex import compile_lazily

@@ -12,8 +12,6 @@ Authorization: Bearer x                                                   a head
 Each place is looked for in the text as it stands and with its encodings taken off, one after the other.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Correct the misspelt name of a secret, so that the patterns find its value."""
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.common.lazy_regex import compile_lazily

@@ -1,7 +1,5 @@
 """Secrets on lines that do not show by themselves what they hold: below their name, wrapped, or in a key."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from itertools import pairwise

@@ -4,8 +4,6 @@ Messages name such variables too, so the word is hidden only where the line show
 uncertain: it does not make an ordinary word a secret in other lines.
 """
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.common import packaged

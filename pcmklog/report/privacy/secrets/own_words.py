@@ -4,8 +4,6 @@
 such, because any may be a password.  It is ours only as a fixed word of one of our clauses that stands whole around it.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Callable, Container, Iterator

@@ -7,8 +7,6 @@ pcs resource update mail smtp_pw=x                  a command or a listing
 crm configure alert a /bin/x to https://...         the recipient of an alert in a command, a listing or a message
 """
 
-from __future__ import annotations
-
 import html
 from collections.abc import Iterator
 from itertools import accumulate

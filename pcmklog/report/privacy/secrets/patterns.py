@@ -3,8 +3,6 @@
 What sos, supportconfig, crm report and scanners of source code look for is in them, and what cluster software adds.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from functools import cache

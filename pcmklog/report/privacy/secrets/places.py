@@ -1,7 +1,5 @@
 """All places of secrets, in the order in which they are tried."""
 
-from __future__ import annotations
-
 from pcmklog.report.privacy.secrets.attributes import ATTRIBUTE_LINES
 from pcmklog.report.privacy.secrets.commands import PROGRAMS, STORAGE_LINES
 from pcmklog.report.privacy.secrets.fence_agents import FENCE_COMMANDS

@@ -1,7 +1,5 @@
 """The secrets of Redis and Valkey: in commands, in the rules of users, and in the errors that quote either."""
 
-from __future__ import annotations
-
 from pcmklog.parsers.secret_names import NAMES
 from pcmklog.report.privacy.secrets.patterns import NO_QUOTES, make_secret_pattern
 

@@ -1,7 +1,5 @@
 """Search the raw text of a bundle for secrets, frame by frame; only lines with a word that suggests one are read."""
 
-from __future__ import annotations
-
 import re
 from functools import cached_property
 

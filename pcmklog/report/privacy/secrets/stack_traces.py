@@ -11,8 +11,6 @@ variable says what it is.
 Source: the output of Perl, Node.js and Java on Debian 12, and public traces of PHP.  The other forms are not checked.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.common.lazy_regex import compile_lazily

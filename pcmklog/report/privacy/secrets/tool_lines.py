@@ -1,7 +1,5 @@
 """Secrets in the lines of Puppet, where the name that tells of one stands apart from its value."""
 
-from __future__ import annotations
-
 from pcmklog.report.privacy.secrets.patterns import NO_QUOTES, SecretPattern, make_secret_pattern
 
 SECRET_NAME = "(?:passw|secret|_token)"  # noqa: S105 - a pattern

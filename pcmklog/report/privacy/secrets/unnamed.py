@@ -1,7 +1,5 @@
 """Places where nothing says whether a value is secret: edits, lines of files, and the values of parameters."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import cache, partial
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Secrets in URLs, connection strings and the headers of HTTP."""
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.report.privacy.secrets.patterns import (

@@ -1,7 +1,5 @@
 """The updates of the cluster's configuration, from the log of the CIB's daemon and the inputs of the scheduler."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 
 from pcmklog.database.once import once_per_bundle

@@ -1,7 +1,5 @@
 """One edit of the CIB, whichever source shows it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Follow the elements of the configuration through its updates, to give each edit the values that it replaced."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Mapping
 from dataclasses import replace

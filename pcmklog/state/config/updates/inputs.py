@@ -3,8 +3,6 @@
 They tell of changes that no log has: the CIB's daemon logs its differences at level info only.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from functools import lru_cache, partial
 from itertools import pairwise

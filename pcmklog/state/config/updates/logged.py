@@ -21,8 +21,6 @@ Before (log_xml_diff), the elements that changed with all above them:
 Pacemaker 1.1.5 writes `cib:diff+` and `cib:diff-` instead.
 """
 
-from __future__ import annotations
-
 import html
 import re
 from collections.abc import Iterator

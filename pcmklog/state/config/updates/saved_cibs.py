@@ -1,7 +1,5 @@
 """The configurations that a bundle has as a whole: inputs of the scheduler, cib.xml and its older generations."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import NamedTuple

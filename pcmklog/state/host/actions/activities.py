@@ -1,7 +1,5 @@
 """What people and tools did on the nodes: commands, logins, package changes, boots, denials."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from itertools import chain
 from math import inf

@@ -1,7 +1,5 @@
 """The record of something that was done on a node."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pcmklog.model import Line

@@ -1,7 +1,5 @@
 """What asks for a stop without a person: a job, a package's scripts, or a program that announces it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Literal, NamedTuple
 

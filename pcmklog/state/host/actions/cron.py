@@ -13,8 +13,6 @@ The command is logged by a child of the process that has the session.
 Source: src/do_command.c and anacron/runjob.c of cronie, run-parts of crontabs.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """What a scheduled job does: by its command, and by the scripts and unit files that the bundle has."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple

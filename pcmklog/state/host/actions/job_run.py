@@ -1,7 +1,5 @@
 """The record of one run of a scheduled job."""
 
-from __future__ import annotations
-
 from typing import Literal, NamedTuple
 
 from pcmklog.model import Line

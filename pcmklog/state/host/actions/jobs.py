@@ -1,7 +1,5 @@
 """The jobs that ran on the nodes in a time range: those of cron and anacron, and systemd's one-shot units."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Container, Iterator, Sequence
 from operator import attrgetter

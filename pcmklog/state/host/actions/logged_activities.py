@@ -1,7 +1,5 @@
 """Find logins, denials and requests of the hypervisor in syslog, the journal, the audit log and VMware's log."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

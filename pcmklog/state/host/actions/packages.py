@@ -3,8 +3,6 @@
 Where that is missing or cut, the dates in the lists of rpm give the last change of each package.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterator

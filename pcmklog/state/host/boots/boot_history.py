@@ -4,8 +4,6 @@ The kernel, the journal, the syslog daemon and systemd each log a line for the s
 of the syslog daemon logs the same line, so these only count where something else shows that the node booted.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from math import inf

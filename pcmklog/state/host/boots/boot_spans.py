@@ -1,7 +1,5 @@
 """The times in which a boot started the units of a node."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 from math import inf
 from operator import attrgetter

@@ -6,8 +6,6 @@ acts if the unit ends by itself.  systemd does not log that reason, but it runs 
 Source: systemd.unit(5); transaction_add_job_and_dependencies in src/core/transaction.c.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Find the installation of a package that enabled a unit.  apt keeps the output of systemctl in `term.log`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Read the history of a machine from the output of `last -F`, `journalctl --list-boots` and `ipmitool sel elist`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

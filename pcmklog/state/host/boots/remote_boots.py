@@ -1,7 +1,5 @@
 """Whether a remote node was still off, or had booted without its executor, when the cluster tried to connect."""
 
-from __future__ import annotations
-
 from math import inf
 from typing import Literal, NamedTuple
 

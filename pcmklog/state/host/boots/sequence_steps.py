@@ -3,8 +3,6 @@
 `sequence_steps.toml` is the model.  These steps are read from the events on demand, and are never missing.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cache

@@ -1,7 +1,5 @@
 """The times in which the operating system of a node was shutting down."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from operator import attrgetter
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Tell on which nodes a systemd unit is meant to run."""
 
-from __future__ import annotations
-
 from math import inf
 
 from pcmklog.state.host.actions.activities import read_effects

@@ -3,8 +3,6 @@
 Source: systemd.mount(5) and systemd.unit(5), "String escaping for inclusion in unit names".
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from math import inf

@@ -5,8 +5,6 @@ unit's name or the unit's file runs it.  Otherwise the position of its lines dec
 directly precedes the end of its job, and its first message follows the beginning.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left, bisect_right
 from collections import Counter, defaultdict

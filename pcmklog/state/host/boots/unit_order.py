@@ -6,8 +6,6 @@ bundle seldom has all of them.
 Source: systemd.unit(5), systemd.target(5), systemd.mount(5); the units of pacemaker 2.1.7 and of Debian 12.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict, deque
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Pair the start of each job of a systemd unit with its result."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from pcmklog.state.host.boots.units import UnitChange

@@ -3,8 +3,6 @@
 Source: the plugins systemd, services and pacemaker of sos; bin/supportconfig of supportutils.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from pcmklog.common.lazy_regex import compile_lazily

@@ -3,8 +3,6 @@
 A site's own units have names that no table knows, so only these texts can show what a unit provides.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections import defaultdict

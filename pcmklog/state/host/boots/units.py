@@ -6,8 +6,6 @@ name.  A one-shot unit is `Finished` when it is done; older releases log `Starte
 Source: src/core/job.c of systemd.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left, bisect_right
 from collections.abc import Collection, Iterable, Iterator

@@ -1,7 +1,5 @@
 """Find a unit whose start job still waited for other units.  systemd shows such a unit as inactive."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.state.host.boots.units import UnitChange

@@ -9,8 +9,6 @@ A module logs this before it acts: the line does not tell whether anything had t
 Source: ansible-core 2.14.18 and 2.19.15, module_utils/basic.py (`_log_invocation`) and plugins/action/copy.py.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterable, Iterator, Mapping

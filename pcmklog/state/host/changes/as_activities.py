@@ -1,7 +1,5 @@
 """Turn the changes of tools and shells into activities, so that they count wherever a command of sudo does."""
 
-from __future__ import annotations
-
 import shlex
 
 from pcmklog.database.once import once

@@ -10,8 +10,6 @@ has no login id (`auid`).  A job of cron has one, and is known by the records of
 Source: Linux, kernel/auditsc.c; audit 3.0.9, lib/audit_logging.c (`audit_log_acct_message`) and libaudit.h.
 """
 
-from __future__ import annotations
-
 import posixpath
 import shlex
 from collections.abc import Iterable, Iterator, Mapping

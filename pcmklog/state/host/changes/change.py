@@ -1,7 +1,5 @@
 """The record of a change on a host."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from math import inf
 

@@ -9,8 +9,6 @@ Source: Chef 19.4.14, lib/chef: resource.rb, file_access_control/unix.rb and the
 links, packages, services, mounts, users, groups, cron and execute.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from pcmklog.common.lazy_regex import compile_lazily

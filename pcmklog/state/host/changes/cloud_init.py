@@ -8,8 +8,6 @@ It writes some files at each boot, whether or not their content changes.
 Source: cloud-init 22.4.2, cloudinit/util.py, subp.py and distros/__init__.py; config/cloud.cfg.d/05_logging.cfg.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterable, Iterator
 

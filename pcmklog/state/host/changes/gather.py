@@ -1,7 +1,5 @@
 """Gather the changes that all tools logged, each once."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from hashlib import sha256
 from math import inf

@@ -10,8 +10,6 @@ A file does not tell where one shell's commands end: a folder counts from its `c
 Source: bash, bashhist.c (`bash_syslog_history`); zsh, Src/hist.c (`savehistfile`); tcsh, sh.hist.c (`phist`).
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import accumulate

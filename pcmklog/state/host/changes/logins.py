@@ -12,8 +12,6 @@ Source: OpenSSH, auth.c; Linux-PAM, pam_unix_sess.c; util-linux, login-utils/{lo
 src/{login,su}.c; systemd, src/login/logind-session.c.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections.abc import Collection, Iterable, Iterator, Sequence

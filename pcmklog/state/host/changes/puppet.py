@@ -10,8 +10,6 @@ Source: Puppet 7.23.0, lib/puppet: util/log/destinations.rb, property.rb, proper
 transaction/{resource_harness,event_manager}.rb.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from pcmklog.common.lazy_regex import compile_lazily

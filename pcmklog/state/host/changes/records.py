@@ -3,8 +3,6 @@
 Only the chunks that the scanner marked are unpacked, one at a time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from math import inf
 

@@ -12,8 +12,6 @@ command of a job, release 3007 has only the first word.
 Source: Salt 3007.1, salt/state.py (`format_log`), minion.py, modules/cmdmod.py and _logging/impl.py.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Tell what a line for a shell runs and names, and whether it only reads."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

@@ -3,8 +3,6 @@
 sos never copies /etc/passwd, but runs `lslogins`; supportconfig runs `getent` if it is asked for PAM.
 """
 
-from __future__ import annotations
-
 from typing import Literal
 
 from pcmklog.common.lazy_regex import compile_lazily

@@ -3,8 +3,6 @@
 Source: sos 4.12.0 sos/report/__init__.py and plugins/__init__.py; supportutils 3.2.12 bin/supportconfig.rc.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 

@@ -3,8 +3,6 @@
 Source: add_dir_listing of sos 4.12.0; bin/supportconfig of supportutils 3.2.12; the output of coreutils 9.1.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Callable, Iterator
 from typing import NamedTuple

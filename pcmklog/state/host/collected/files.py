@@ -1,7 +1,5 @@
 """Tell which files of a bundle are read near incidents."""
 
-from __future__ import annotations
-
 from math import inf
 
 from pcmklog.parsers.timestamps.finder import DAY_S

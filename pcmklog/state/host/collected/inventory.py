@@ -3,8 +3,6 @@
 Source: the plugins networking, process, filesys and systemd of sos; bin/supportconfig of supportutils.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable, Iterator
 from itertools import chain
 from math import inf

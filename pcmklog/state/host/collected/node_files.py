@@ -1,7 +1,5 @@
 """The copies that a bundle has of the files of its nodes, by their paths there."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from pcmklog.common.lazy_regex import compile_lazily

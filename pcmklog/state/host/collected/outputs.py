@@ -8,8 +8,6 @@ Source: sos 4.12.0 sos/report/plugins/__init__.py; pacemaker 3.0.2 tools/report.
 crmsh/report/collect.py.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Search the bundle for a file or unit that a node lacks: on the other nodes, and under an almost identical name."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterable

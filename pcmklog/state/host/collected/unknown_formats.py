@@ -1,7 +1,5 @@
 """The files that look like logs but have no known format, and whether they can matter for the cluster."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from typing import NamedTuple

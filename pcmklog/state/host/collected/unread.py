@@ -1,7 +1,5 @@
 """The logs of a bundle that could not be read, and the parts of its analysis that failed."""
 
-from __future__ import annotations
-
 from pcmklog.bundle.unread import summarize_incompleteness
 from pcmklog.store import Store
 

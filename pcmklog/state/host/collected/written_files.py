@@ -1,7 +1,5 @@
 """The files of the nodes that were written in the time of the logs, by the times of their copies and by listings."""
 
-from __future__ import annotations
-
 from collections import Counter
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Decide whether the owner and mode that a command sets keep an account from using a path."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable
 

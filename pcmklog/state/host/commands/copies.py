@@ -1,7 +1,5 @@
 """Tell where mv, cp and their like put each source: their last operand is a new name, or a folder that exists."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 

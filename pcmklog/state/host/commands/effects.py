@@ -3,8 +3,6 @@
 A log has a command and not its result, so an effect is what the command does if it succeeds.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 import shlex

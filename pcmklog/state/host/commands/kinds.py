@@ -1,7 +1,5 @@
 """Tell what a typed command does, by `kinds.toml`."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 

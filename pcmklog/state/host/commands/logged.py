@@ -8,8 +8,6 @@ I, [2026-11-22T07:12:41.180235 #37871]  INFO -- : Running: /usr/sbin/crm_attribu
 Nov 22 07:12:41 node1 crmsh.ui_context: INFO: crm(live/node1)configure# property stonith-enabled=false
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence

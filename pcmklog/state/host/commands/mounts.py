@@ -1,7 +1,5 @@
 """What a `mount` command or a line of /etc/fstab mounts; see mount(8) and fstab(5)."""
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

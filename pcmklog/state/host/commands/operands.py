@@ -1,7 +1,5 @@
 """The functions that `effects.toml` names: they pick the targets of a command, or test the values of its options."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Callable, Mapping, Sequence

@@ -3,8 +3,6 @@
 In `systemctl show mariadb -p TimeoutStopUSec`, the option is that of `systemctl`, and `mariadb` is only its operand.
 """
 
-from __future__ import annotations
-
 from pcmklog.common.lazy_regex import compile_lazily
 
 PROGRAMS = (

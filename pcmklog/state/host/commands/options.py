@@ -1,7 +1,5 @@
 """Tell the options of a command from its operands, as getopt(3) does, by `options.toml`."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterator, Mapping, Sequence

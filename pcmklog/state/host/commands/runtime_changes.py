@@ -3,8 +3,6 @@
 `runtime_changes.toml` has the commands and their files.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from fnmatch import fnmatchcase

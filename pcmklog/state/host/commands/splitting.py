@@ -1,7 +1,5 @@
 """Split a logged command, or a line for a shell, into words."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Read the old and the new text from a logged `sed -i`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from typing import NamedTuple

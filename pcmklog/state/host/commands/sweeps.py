@@ -1,7 +1,5 @@
 """Tell whether a command that deletes some of the files in a folder may have taken a certain one."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from fnmatch import fnmatchcase

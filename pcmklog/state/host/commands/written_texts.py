@@ -11,8 +11,6 @@ a long one into records, of which only the first names the program; so all that 
 Source: crudini(1) 0.9.4, augtool(1) 1.14.0, postconf(1) of Debian 12; do_syslog of sudo.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import NamedTuple

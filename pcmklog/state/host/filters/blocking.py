@@ -4,8 +4,6 @@ A log has only the rules that were typed while it was kept.  The others are take
 them.  Whether one of those others, or a policy that is not logged, drops it is open.
 """
 
-from __future__ import annotations
-
 from bisect import insort_left, insort_right
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field

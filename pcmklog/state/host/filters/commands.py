@@ -1,7 +1,5 @@
 """Read the command of any firewall."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.state.host.commands.kinds import is_command_of_kind

@@ -6,8 +6,6 @@ packet is taken to be in the default zone, and `public` to be that.
 Source: firewall-cmd(1), firewalld.richlanguage(5) and firewalld.direct(5) 1.3.3.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from functools import cache

@@ -3,8 +3,6 @@
 Source: iptables(8) and iptables-extensions(8) 1.8.9.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple

@@ -8,8 +8,6 @@ firewall/command.py of firewalld 1.3.3; the plugins firewall_tables and firewall
 supportutils 3.2.12.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field

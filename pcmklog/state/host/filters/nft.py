@@ -3,8 +3,6 @@
 Source: nft(8) 1.0.6.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 

@@ -1,7 +1,5 @@
 """Decide whether the listed rules of a node let a client open a TCP connection over IPv4 to a port."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Sequence
 from typing import NamedTuple

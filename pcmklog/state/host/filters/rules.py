@@ -1,7 +1,5 @@
 """Packets, the rules of a packet filter, and the edits of a rule set."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from ipaddress import ip_address, ip_network

@@ -3,8 +3,6 @@
 Source: ufw(8) 0.36.2.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

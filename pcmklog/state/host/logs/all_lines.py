@@ -1,7 +1,5 @@
 """Merge the lines of the services' logs into those of the cluster's logs."""
 
-from __future__ import annotations
-
 import heapq
 from collections import deque
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Read the lines from a service's log file that somebody copied together with a cluster or system log."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.ingest.files.excerpts import is_short_copy

@@ -1,7 +1,5 @@
 """Read the lines that any program of a node logged in a time range, split into program, level and message."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator
 from operator import attrgetter

@@ -1,7 +1,5 @@
 """Find the lines near a time range that contain certain bytes; each chunk is searched once for them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pcmklog.database.rows import group_rows

@@ -1,7 +1,5 @@
 """Tell from the path of a log which program wrote it, and what task a program has."""
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from typing import Literal

@@ -1,7 +1,5 @@
 """Decide what the timestamps of a log leave open: the order of day and month, and which zone a name means."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """The type of a log line that was split and put on the cluster's clock."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pcmklog.model import Line

@@ -4,8 +4,6 @@ A run at the start of a file is none: logrotate's copytruncate leaves it.  Joine
 so a mark only says how daemons ended that are known to have ended without a shutdown.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple

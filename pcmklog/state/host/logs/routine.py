@@ -1,7 +1,5 @@
 """Decide whether a line is routine: whether it is also logged when all is well."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Find lines by the bytes that they contain, without splitting the lines around them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import lru_cache
 from itertools import groupby

@@ -3,8 +3,6 @@
 The store has only their raw text.  It is divided into pages, and the pages of a time range are found by bisection.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator, Sequence

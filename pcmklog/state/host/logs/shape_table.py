@@ -1,7 +1,5 @@
 """Make the table `shape_count`: give the rows of `raw_shape` their nodes, and their times on the cluster's clock."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from math import isnan
 

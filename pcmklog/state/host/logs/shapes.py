@@ -1,7 +1,5 @@
 """Answer how usual the lines of the host and the applications are, from the table `shape_count`."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from math import inf
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Thin out a flood of log lines to those that say something new, in linear time and bounded memory."""
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.common.lazy_regex import compile_lazily

@@ -1,7 +1,5 @@
 """Find the time range of all cluster and system logs in a bundle."""
 
-from __future__ import annotations
-
 from math import inf
 
 from pcmklog.database.wrapped_lines import MAX_PASTE_LINES

@@ -1,7 +1,5 @@
 """Read a time range of the logs that the scanner knows: syslog, the journal, and the files of the cluster's daemons."""
 
-from __future__ import annotations
-
 import re
 from collections import OrderedDict
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Read the error of a node's clock from chrony: `chronyc tracking` and tracking.log, whose times are in UTC."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog import words

@@ -4,8 +4,6 @@ They are read when the bundle is collected and begin at zero with the process or
 range only if the logs show that it has been running since then.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog import words

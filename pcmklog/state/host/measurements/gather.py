@@ -1,7 +1,5 @@
 """What a node measured about itself in a time range: its load, the error of its clock, pauses and link failures."""
 
-from __future__ import annotations
-
 from pcmklog.state.host.measurements.chrony import measure_clock
 from pcmklog.state.host.measurements.counters import measure_bonds, measure_corosync, measure_interfaces
 from pcmklog.state.host.measurements.measurement import Measurement

@@ -1,7 +1,5 @@
 """The record of something that a node measured about itself."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pcmklog.model import Line

@@ -1,7 +1,5 @@
 """Read CPU steal, I/O wait and swapping from the text reports of `sar`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """The file systems that were full when the bundle was collected.  Free space then rules nothing out for a fault."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.parsers.inventory.usage import parse_full_file_systems

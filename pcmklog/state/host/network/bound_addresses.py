@@ -7,8 +7,6 @@
 The addresses of the peers are not logged with knet or multicast, except at level debug.
 """
 
-from __future__ import annotations
-
 import ipaddress
 from bisect import bisect_right
 from typing import NamedTuple

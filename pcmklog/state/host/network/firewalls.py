@@ -3,8 +3,6 @@
 The rules in force decide where the bundle lists them, and else the saved ones.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from math import inf

@@ -1,7 +1,5 @@
 """Compare where the configuration files of a service let it listen on two nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from typing import Literal, NamedTuple
 

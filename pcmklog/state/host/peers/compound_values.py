@@ -1,7 +1,5 @@
 """Hide only the secret part of a value whose format says which part that is, such as a URL or a line of `.pgpass`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cache, lru_cache

@@ -1,7 +1,5 @@
 """Know which parts of a line hold no secret in well-known formats, such as those of DRBD, fstab and units."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from functools import cache, lru_cache

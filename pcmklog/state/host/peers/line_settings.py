@@ -1,7 +1,5 @@
 """Split a line of another program's configuration into values, and find the name that each value belongs to."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import groupby

@@ -5,8 +5,6 @@ that name all their secrets.  Among the unnamed arguments of other programs a pa
 hidden unless they are plainly harmless or public: an error names them.  The names of the settings stay.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import chain, repeat
 from typing import Literal, NamedTuple

@@ -1,7 +1,5 @@
 """Tell whether a value is public: the name of a host of the bundle, or named by the error of a failed operation."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from pcmklog.common.lazy_regex import compile_lazily

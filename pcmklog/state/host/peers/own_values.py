@@ -3,8 +3,6 @@
 Such a value is never copied to another node, and that it differs between nodes is no fault.
 """
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from collections.abc import Callable, Iterator, Sequence

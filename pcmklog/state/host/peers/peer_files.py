@@ -1,7 +1,5 @@
 """Compare the small text files under /etc of a node with those of the same name on its peers."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Word a line of a peer's file for a step that puts it into the file of another node.  Every such step asks here."""
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.state.host.collected.collection import has_original_lines

@@ -1,7 +1,5 @@
 """Compare what commands printed on the nodes: units, mounts, interfaces, the firewall, by `peer_listings.toml`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from functools import cache

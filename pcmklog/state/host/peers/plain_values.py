@@ -1,7 +1,5 @@
 """Tell which values are harmless by their look: numbers, addresses, paths, interfaces and common keywords."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from functools import cache

@@ -1,7 +1,5 @@
 """Find the values that are not shown in the lines of other programs' files under /etc, and where a text quotes one."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 from functools import lru_cache, partial

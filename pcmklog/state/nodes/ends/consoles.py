@@ -4,8 +4,6 @@ A console is kept over many boots, and its lines count seconds since the boot.  
 that long after a boot.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import NamedTuple

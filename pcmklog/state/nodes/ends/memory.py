@@ -9,8 +9,6 @@ The columns differ between releases, and the size of a page between machines, so
 that invoked the OOM killer only asked for memory next, and its victim may be small too.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import PurePosixPath

@@ -1,7 +1,5 @@
 """Which silences of a node were kernel panics, according to its console or a crash dump."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pcmklog.database.stamps import load_event_times

@@ -4,8 +4,6 @@ Corosync looks at the clock three times in a token timeout, and reports the time
 80 % of the timeout.  So it may still have run in the first third of a timeout.  Source: corosync, exec/main.c.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import pairwise
 from typing import TYPE_CHECKING, Literal, NamedTuple

@@ -1,7 +1,5 @@
 """Whether a node that fell silent left anything that may say why."""
 
-from __future__ import annotations
-
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Finding
 from pcmklog.state.host.logs.lines import read_lines

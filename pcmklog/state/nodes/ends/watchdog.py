@@ -4,8 +4,6 @@ sbd renews the watchdog while it reads the majority of its disks, or else while 
 it watches them.  Its `healthy servants` are those of the disks.  Source: sbd, src/sbd-inquisitor.c.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pcmklog.model import Event

@@ -4,8 +4,6 @@ A check rests on what the logs or the files show, and never on a missing command
 incidents/diagnosis/catalogue/procedures.toml word its results, and say which harm each can do.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 
 from pcmklog.state.procedures.deviations import cib, corosync, order

@@ -1,7 +1,5 @@
 """Deviations that the CIB shows: what the work has lost, or has not adapted to a new member or name."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

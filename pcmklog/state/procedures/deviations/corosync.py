@@ -1,7 +1,5 @@
 """Deviations in a change of Corosync's configuration: it reached only some nodes, or was not loaded."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 from math import inf

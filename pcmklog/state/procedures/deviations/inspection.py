@@ -1,7 +1,5 @@
 """What the checks of a piece of work have to know of the cluster around it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property

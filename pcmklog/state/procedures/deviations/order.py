@@ -1,7 +1,5 @@
 """Deviations in the order of the steps: one came too early, or was not taken back, or the work stopped halfway."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 

@@ -1,7 +1,5 @@
 """The steps that the changes of the CIB show: holds such as a standby, resources, members, and a whole new CIB."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from pcmklog.parsers.cib.values import parse_bool

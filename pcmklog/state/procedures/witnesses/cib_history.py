@@ -1,7 +1,5 @@
 """What the witnesses ask about the past of the CIB."""
 
-from __future__ import annotations
-
 from math import inf
 from typing import TYPE_CHECKING
 

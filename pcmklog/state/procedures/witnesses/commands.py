@@ -1,7 +1,5 @@
 """Find the logged command that asked for a step."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left, bisect_right
 from operator import attrgetter

@@ -4,8 +4,6 @@ Source: corosync 3.1.9, exec/cfg.c (each node reads its own file at a reload) an
 as new encryption).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 from typing import NamedTuple

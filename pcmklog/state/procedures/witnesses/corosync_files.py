@@ -3,8 +3,6 @@
 Source: pcs 0.12.0, pcsd/cfgsync.rb (a backup is written when the file is replaced, and has that time in its name).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import pairwise
 from math import inf

@@ -1,7 +1,5 @@
 """The settings that hold a node, a resource or the whole cluster: standby, maintenance, and target-role."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf
 from typing import TYPE_CHECKING

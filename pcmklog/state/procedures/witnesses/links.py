@@ -1,7 +1,5 @@
 """Find the redundant Corosync links that one command interrupted and another command restored."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from pcmklog.database.near import has_time_between

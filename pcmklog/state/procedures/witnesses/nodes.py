@@ -1,7 +1,5 @@
 """The steps that the runs of the daemons show: stops and starts, reboots, new releases and stacks, and fencings."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 

@@ -1,7 +1,5 @@
 """The steps that give the cluster a whole new CIB: while it runs, or on the disks of its stopped nodes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 

@@ -1,7 +1,5 @@
 """The services that somebody stopped by hand in a maintenance, or just before one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import inf
 

@@ -1,7 +1,5 @@
 """Services that systemd started or stopped although the cluster, which manages them, had not asked for it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

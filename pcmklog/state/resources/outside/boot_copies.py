@@ -1,7 +1,5 @@
 """The copy of a service that the boot of a node started before the cluster probed it."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from pcmklog.model import Line

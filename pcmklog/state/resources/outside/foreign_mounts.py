@@ -5,8 +5,6 @@ A collected mount table shows the state of a node.  Without one, the messages of
 Source: resource-agents 4.16.0 heartbeat/Filesystem (Filesystem_status).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from math import inf

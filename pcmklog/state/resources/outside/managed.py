@@ -1,7 +1,5 @@
 """Find the resource that manages a systemd unit or a file system, which nothing else may then start or mount."""
 
-from __future__ import annotations
-
 import re
 from typing import Literal, NamedTuple
 

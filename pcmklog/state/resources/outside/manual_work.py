@@ -1,7 +1,5 @@
 """Find the logged commands that worked on the device or directory of a resource, and were not undone."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterator, Mapping, Sequence

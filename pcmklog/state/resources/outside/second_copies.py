@@ -1,7 +1,5 @@
 """The copy of a resource that a probe found on a node where the cluster had not started it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

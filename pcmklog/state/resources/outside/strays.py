@@ -1,7 +1,5 @@
 """Copies of services that were started by hand on a node where the cluster does not run them, and never stopped."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from math import inf
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The systemd units behind the cluster's resources, and those that died while the cluster left them alone."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import Counter
 from collections.abc import Iterator, Mapping

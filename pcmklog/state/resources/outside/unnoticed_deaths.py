@@ -1,7 +1,5 @@
 """Managed services whose unit ended outside the cluster, and that no monitor found in time."""
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterator, Mapping, Sequence
 from math import inf

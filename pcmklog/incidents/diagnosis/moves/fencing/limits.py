@@ -5,8 +5,6 @@ after any `pcmk_delay` (pacemaker 3.0.2: daemons/fenced/fenced_commands.c).  The
 `power_timeout` run inside that time (fence-agents: lib/fencing.py.py).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from math import ceil

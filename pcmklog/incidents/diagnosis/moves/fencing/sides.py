@@ -1,7 +1,5 @@
 """What do both sides of a fencing show?  Who asked, who lived on, and who booted afterwards."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import combinations
 from typing import NamedTuple

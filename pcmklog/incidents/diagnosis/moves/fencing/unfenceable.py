@@ -1,7 +1,5 @@
 """Why could no device fence a node?  Go through the CIB of that time as the fencer did, and ask who set it so."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Did the recovery wait for a fencing?  Then its failure is the cause, and the loss of the node only the trigger."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from math import inf

@@ -1,7 +1,5 @@
 """Why did no second link carry on?  One that was down already is the cause, and the fall of the last the trigger."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import islice

@@ -1,7 +1,5 @@
 """Had the token timeout been lowered?  Then that is the cause, and a short break or stall only the trigger."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from math import inf

@@ -1,7 +1,5 @@
 """Find the service that a connection did not reach, in the boot history of the machine that the error names."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 

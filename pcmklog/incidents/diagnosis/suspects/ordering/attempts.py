@@ -1,7 +1,5 @@
 """Read the attempts that are compared: the one that failed, and those that went well in other boots or shutdowns."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from itertools import islice
 from math import inf

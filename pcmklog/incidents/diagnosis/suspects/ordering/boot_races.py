@@ -1,7 +1,5 @@
 """The general test for a race at boot: find the unit that is tied to a failure and was not yet available."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from math import inf

@@ -1,7 +1,5 @@
 """Offer a boot as the cause: it started a service before the cluster, or a remote node after the cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pcmklog.incidents.claims.base import cite

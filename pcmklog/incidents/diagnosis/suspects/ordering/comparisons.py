@@ -1,7 +1,5 @@
 """Find a unit that nothing ties to a failure, by comparing the failed boot or shutdown with those that went well."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from functools import partial

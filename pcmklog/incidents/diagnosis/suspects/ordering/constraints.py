@@ -1,7 +1,5 @@
 """Was an order too weak for a stop?  Find the dependent resource that still ran."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from math import inf

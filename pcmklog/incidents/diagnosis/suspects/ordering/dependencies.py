@@ -1,7 +1,5 @@
 """Explain a resource's unit that was stopped or started outside the cluster by a dependency that systemd enforces."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -3,8 +3,6 @@
 A unit is the cause if it is the only one that is tied to the failure.  Without any tie, good runs are compared.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from math import inf

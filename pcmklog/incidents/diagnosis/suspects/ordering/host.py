@@ -1,7 +1,5 @@
 """Offer what the host had in the way of a resource: its storage, or a unit that was still waiting."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Describe what a failed resource or daemon may have lacked: the kind of lack, and the things that it uses."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from functools import cache

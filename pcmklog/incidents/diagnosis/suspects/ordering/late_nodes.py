@@ -1,7 +1,5 @@
 """Why was a node late, and fenced at the startup of its peers?  Find the unit for which its Corosync waited."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from math import ceil, inf
 

@@ -4,8 +4,6 @@ The sequences that went well show it where only one unit was there in them.  A u
 is not needed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from math import inf
 from typing import Literal, NamedTuple

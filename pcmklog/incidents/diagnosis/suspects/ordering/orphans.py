@@ -1,7 +1,5 @@
 """Why does a process list show a daemon without pacemakerd?  Corosync may have been stopped under Pacemaker."""
 
-from __future__ import annotations
-
 import re
 
 from pcmklog.incidents.claims.base import cite

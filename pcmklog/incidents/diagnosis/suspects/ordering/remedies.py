@@ -1,7 +1,5 @@
 """The steps that put a unit into the right order, with its real name."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """A local pacemaker.service hides the packaged one, and with it the dependency on Corosync (systemd.unit(5))."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

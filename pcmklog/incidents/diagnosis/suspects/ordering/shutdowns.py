@@ -1,7 +1,5 @@
 """The general test at shutdown: find the unit that is tied to a failure and that systemd stopped too early."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from math import inf
 from typing import NamedTuple

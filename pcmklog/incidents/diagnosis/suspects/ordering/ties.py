@@ -1,7 +1,5 @@
 """Tie a unit to a failure through the path, address, socket, name or device that both of them name."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """The resource or daemon that may have missed a unit, and the units that are tied to its failure."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

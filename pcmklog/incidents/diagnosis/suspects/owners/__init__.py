@@ -8,8 +8,6 @@ parameters.py  The parameters with which an agent logs in.
 devices.py     A parameter or an address that stands in the errors of a fence agent.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import chain, islice
 

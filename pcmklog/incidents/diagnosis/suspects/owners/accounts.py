@@ -1,7 +1,5 @@
 """Look the user or group of an error up on its node, and on a peer where the resource has worked."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING
 

@@ -1,7 +1,5 @@
 """Find whose is the address, plug or login that a fence agent names in each of its failed attempts."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from math import inf

@@ -1,7 +1,5 @@
 """Look the interface or the port of an error up in the inventory of its node."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from math import inf
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Find the parameter of a failed resource whose value its error quotes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from dataclasses import replace

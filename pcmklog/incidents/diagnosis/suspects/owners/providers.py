@@ -1,7 +1,5 @@
 """Find the resource that provides the address or the path of an error, and where it was at that time."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Suspect a missing route if an address agent finds no interface, although the node has one in the right subnet."""
 
-from __future__ import annotations
-
 import re
 from ipaddress import ip_address, ip_interface
 from math import inf

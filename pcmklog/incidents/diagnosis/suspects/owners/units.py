@@ -1,7 +1,5 @@
 """Select the units that a failed connection may have led to; `moves/ordering` asks so of a boot or a shutdown."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 
