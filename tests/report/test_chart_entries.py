@@ -330,3 +330,14 @@ def test_a_host_runs_until_its_last_line_of_any_program():
     """The cluster's lines end at 18:01:40, and the log of PgBouncer goes on until the node went down."""
     chart = get_chart("lab/fencing/fence_agent_missing/ledger-logs.tar.xz")
     assert list_bars(find_row(chart, "fin-db1", "Host"), "silent") == [("silent", "01:51", "02:14", "No log messages")]
+
+
+def test_a_shutdown_that_ends_the_log_of_a_node_cites_the_exit_of_corosync(tmp_path):
+    """The membership of the node is unknown from the same second on, and that state has no line."""
+    log = (
+        "Nov  2 10:00:00 n2 corosync[30]:  [MAIN  ] Corosync Cluster Engine exiting normally\n"
+        "Nov  2 10:00:05 n1 corosync[31]:  [TOTEM ] Failed to receive the leave message. failed: 3\n"
+    )
+    report = build_report(examine([bundle(tmp_path, {"messages": log})], jobs=1))
+    row = find_row(report["postmortem"]["incidents"][0]["chart"], "n2")
+    assert [(bar["kind"], bar["line"] and bar["line"]["line"]) for bar in row["bars"]] == [("planned", 1)]

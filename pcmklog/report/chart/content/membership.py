@@ -146,7 +146,7 @@ def _cite_last_view(store: Store, leave: Leave) -> int | None:
     """Return the line with which the membership of a node ended according to its own log."""
     absence = leave.absence
     states = _index_states(store).select((absence.node, "members"), Frame(absence.left, absence.left))
-    return states[-1].proof if states else None
+    return next((state.proof for state in reversed(states) if state.proof is not None), None)
 
 
 def _cite_view(store: Store, view: _View) -> Proof | None:
