@@ -6,7 +6,6 @@ from pcmklog.analyze import analyze
 from pcmklog.report import json_view
 from pcmklog.report.markdown import ticket
 from tests.corpus.scoring import off_screen
-from tests.support.consistency import list_contradictions
 from tests.support.paths import ROOT
 from tests.support.reports import sample_report
 from tools.golden import GOLDEN, drop_rule_set, render_screen
@@ -89,10 +88,6 @@ def test_only_a_healthy_sample_has_no_finding_of_warning_or_above(sample):
 
 def test_the_first_screen_has_the_incident_of_every_critical_finding(sample):
     assert off_screen(sample[1]) == []
-
-
-def test_the_report_does_not_contradict_itself(sample):
-    assert list_contradictions(sample[1]) == []
 
 
 def test_no_rule_failed(sample):

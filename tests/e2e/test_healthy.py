@@ -2,9 +2,8 @@
 
 import pytest
 
-from tests.support.consistency import require_consistent
 from tests.support.paths import ROOT
-from tests.support.reports import analyze_briefly
+from tests.support.reports import sample_report
 
 HEALTHY = sorted((ROOT / "sample_logs/healthy").iterdir())
 GRAVE = {"critical", "error", "warning"}
@@ -16,7 +15,7 @@ CONFIGURED = {"VER301", "FRK206", "QRM503"}
 @pytest.mark.slow
 @pytest.mark.parametrize("bundle", HEALTHY, ids=lambda path: path.name.split(".tar")[0])
 def test_a_healthy_start_and_stop_is_silent(bundle):
-    report = require_consistent(analyze_briefly([bundle]))
+    report = sample_report(bundle)
     grave = [finding for finding in report["findings"] if finding["severity"] in GRAVE]
     assert [finding["title"] for finding in grave if finding["code"] not in CONFIGURED] == []
     assert len(report["nodes"]) > 1

@@ -9,10 +9,12 @@ from pathlib import Path
 import pytest
 
 from tests.support.paths import SAMPLES
-from tools.score.trials.scoring import count_trial
+from tests.support.reports import copy_analysis
+from tools.score.trials.scoring import count_trial, load_trial
 from tools.score.trials.timeline.command import format_outcome, judge_timeline
 from tools.score.trials.timeline.comparison import Subject
 from tools.score.trials.verdicts import Verdict
+from tools.score.trials.views.collected import list_collected_bundles
 
 CEILINGS_FILE = Path(__file__).with_name("trials.toml")
 CHECKS = tomllib.loads(CEILINGS_FILE.read_text("utf-8"))["check"]
@@ -30,18 +32,21 @@ def test_each_trial_is_small_and_has_a_ceiling():
 @pytest.mark.parametrize("check", CHECKS, ids=lambda check: f"{check['trial']}-{check['view']}")
 def test_the_disagreements_only_fall(run, check, tmp_path):
     def run_alone(*words, env, **options):
-        """The timeline of the whole bundle comes from the cache that the analysis has filled."""
+        """The report and the timeline of the whole bundle come from the cache."""
         if check["view"] == "whole":
             env = {name: value for name, value in env.items() if name != "PCMKLOG_NO_CACHE"} | {"HOME": str(tmp_path)}
         return run(*words, "--jobs", 1, env=env, **options)
 
-    counts = count_trial(TRIALS / check["trial"], check["view"], check.get("episodes", ()), run=run_alone)
+    folder = TRIALS / check["trial"]
+    if check["view"] == "whole":
+        copy_analysis(*list_collected_bundles(folder, load_trial(folder)), tmp_path)
+    counts = count_trial(folder, check["view"], check.get("episodes", ()), run=run_alone)
     found = {"false": counts.false, "missing": counts.missing, "unnamed": counts.traced_causes - counts.right_causes}
     risen = {name: count for name, count in found.items() if count > check["ceiling"][name]}
     assert not risen, "`python -m tools.score trial` lists them"
     assert found == check["ceiling"], f"lower the ceiling in {CEILINGS_FILE.name}"
     if check["view"] == "whole":
-        assert_timeline_agrees(judge_timeline(TRIALS / check["trial"], run_alone))
+        assert_timeline_agrees(judge_timeline(folder, run_alone))
 
 
 def assert_timeline_agrees(outcomes):

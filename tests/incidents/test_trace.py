@@ -4,9 +4,9 @@ import tarfile
 
 import pytest
 
-from pcmklog.pipeline import examine
 from pcmklog.rules.advice.plan import Action
 from tests.support.paths import SAMPLES
+from tests.support.reports import examine_once
 from tools.trace import main, name_origin, trace_incidents
 
 pytestmark = pytest.mark.slow
@@ -16,7 +16,7 @@ BUNDLES = [ZONE, *sorted(path for path in (SAMPLES / "bundles").glob("*.tar.*") 
 
 @pytest.mark.parametrize("path", BUNDLES, ids=lambda path: path.name)
 def test_each_part_has_its_origin_and_each_lost_offer_its_function(path):
-    traced = trace_incidents(examine([path], jobs=1))
+    traced = trace_incidents(examine_once(path))
     assert traced
     for report, recorder in traced:
         claims = [report.headline, *report.select_graded("cause"), *report.select_graded("suspect")]

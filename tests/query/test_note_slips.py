@@ -9,6 +9,7 @@ from pcmklog.query.notes.parse import parse_notes
 from pcmklog.report import render
 from tests.support.page import LATE_DATABASE
 from tests.support.paths import SAMPLES
+from tests.support.reports import examine_once
 
 STARTUP, REBOOT = "Pacemaker started", "reboot.target"
 PLACES = ["## i1\n{}", "## i1\nRemark: Thank you.\n{}", "## i1\nFix:\n- Replace the disk.\n{}\nRemark: Thank you."]
@@ -16,7 +17,7 @@ PLACES = ["## i1\n{}", "## i1\nRemark: Thank you.\n{}", "## i1\nFix:\n- Replace 
 
 @pytest.fixture(scope="module")
 def done():
-    return pipeline.explain(analyze.examine([SAMPLES / LATE_DATABASE]))
+    return pipeline.explain(examine_once(SAMPLES / LATE_DATABASE))
 
 
 def conclude(done, notes):
@@ -147,7 +148,7 @@ def test_a_model_cannot_publish_an_instruction(done):
 
 @pytest.mark.slow
 def test_a_hidden_command_is_in_no_passage_of_another_incident():
-    trio = pipeline.explain(analyze.examine([SAMPLES / "trials/trio/trio-logs.tar.xz"]))
+    trio = pipeline.explain(examine_once(SAMPLES / "trials/trio/trio-logs.tar.xz"))
     command = re.compile(r"At 02:06:24.{0,40}systemctl stop redis-server")
     assert command.search(conclude(trio, "Author: Dana")[0].partition("## Incident i18:")[2])
     postmortem, warnings = conclude(trio, "## i20\nHide entry: oslo/auth.log:73")

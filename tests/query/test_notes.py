@@ -19,6 +19,7 @@ from pcmklog.report.privacy.identity.restore import restore_names
 from tests.support.documents import fold
 from tests.support.logs import bundle, text
 from tests.support.paths import SAMPLES
+from tests.support.reports import examine_once
 
 PLAIN = "## f1\nCause: The café's port was lost.\nFix: Replace it:\n`ip link set ens1 up`\n"
 SAVED = {
@@ -250,7 +251,7 @@ def test_notes_on_one_incident_leave_another_all_its_steps(tmp_path):
 @pytest.mark.slow
 @pytest.mark.parametrize(("notes", "is_clear"), [("Cause: A lock.", False), ("Question: Did it fail?", True)])
 def test_a_cause_in_the_notes_has_no_all_clear_beside_it(notes, is_clear):
-    done = pipeline.explain(analyze.examine([SAMPLES / "bundles/corosync3-healthy.tar.gz"]))
+    done = pipeline.explain(examine_once(SAMPLES / "bundles/corosync3-healthy.tar.gz"))
     report = conclude(done, notes, page=False)
     for form in ("text", "md"):
         shown = render(report, form)

@@ -8,7 +8,7 @@ from math import inf
 
 import pytest
 
-from pcmklog.analyze import analyze, examine, timeline_entries
+from pcmklog.analyze import analyze, timeline_entries
 from pcmklog.report import render
 from pcmklog.report.chart.bundle.build import build_bundle_chart, list_rows
 from pcmklog.report.chart.bundle.folding import Position, group_neighbours
@@ -21,6 +21,7 @@ from tests.support.page import FENCED, LATE_DATABASE, analyze_sample
 from tests.support.paths import RULE_SAMPLES, SAMPLES
 from tests.support.report_large import vast
 from tests.support.report_samples import minimal, rich
+from tests.support.reports import examine_once
 
 OLD_STACK, HEALTHY = "bundles/plugin-v0-with-v1.tar.bz2", "bundles/corosync3-healthy.tar.gz"
 PARTITION = "bundles/corosync3-partition.tar.bz2"
@@ -28,7 +29,7 @@ PARTITION = "bundles/corosync3-partition.tar.bz2"
 
 @cache
 def open_store(name):
-    return examine([SAMPLES / name], jobs=1).store
+    return examine_once(SAMPLES / name).store
 
 
 def list_bars(chart, kind):

@@ -18,6 +18,7 @@ from tests.support.chart_invariants import list_chart_faults, list_rows
 from tests.support.chart_reading import find_row, get_chart, list_bars, list_titles, spell
 from tests.support.logs import bundle
 from tests.support.paths import SAMPLES
+from tests.support.reports import sample_report
 
 LATE_DATABASE = "ordering/late-database.tar.xz"
 FENCED = "bundles/corosync3-killed-and-fenced.tar.gz"
@@ -122,7 +123,7 @@ def test_a_fork_failure_is_shown_next_to_the_death_that_followed():
 
 
 def test_every_incident_of_a_long_trial_has_all_its_details():
-    report = analyze([SAMPLES / "trials/trio/trio-logs.tar.xz"], jobs=1, page=False)
+    report = sample_report(SAMPLES / "trials/trio/trio-logs.tar.xz")
     postmortem = report["postmortem"]
     incidents = [*postmortem["incidents"], *postmortem["other_incidents"]]
     assert (len(incidents), list_chart_faults(report)) == (22, [])

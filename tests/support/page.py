@@ -9,6 +9,7 @@ from pcmklog.report import render
 from pcmklog.report.html import page as html
 from tests.support.paths import SAMPLES
 from tests.support.reports import sample_report
+from tests.support.shared import shared
 
 LATE_DATABASE, FENCED = "ordering/late-database.tar.xz", "bundles/corosync3-killed-and-fenced.tar.gz"
 ROWS, PICKED = "#log-rows > div", "#log-rows [aria-selected=true]"
@@ -30,7 +31,12 @@ def driven(browser, page, script, **options):
 def analyze_sample(name):
     """Return the report of a bundle in sample_logs."""
     path = SAMPLES / name
-    return sample_report(path) if path.parent.name == "bundles" else analyze([path], jobs=1)
+    return sample_report(path) if path.parent.name == "bundles" else _analyze_with_page(path)
+
+
+@shared
+def _analyze_with_page(path):
+    return analyze([path], jobs=1)
 
 
 @cache

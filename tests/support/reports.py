@@ -4,13 +4,16 @@ import base64
 import json
 import os
 import re
+import shutil
 import zlib
 from html import unescape
 from itertools import accumulate
 from unittest.mock import patch
 
 from pcmklog.analyze import analyze, build_report
+from pcmklog.model import Given
 from pcmklog.pipeline import examine
+from pcmklog.query.cache.folder import list_entries, open_folder
 from pcmklog.query.cache.session import CacheSession
 from pcmklog.report import SUFFIXES, use_report_zone
 from pcmklog.report.text import summary
@@ -21,7 +24,7 @@ from tests.support.selection import WANTS_ALL
 from tests.support.shared import get_shared_folder, shared
 
 BUNDLES = SAMPLES / "bundles"
-WITHOUT_PAGE = (SAMPLES / "lab", SAMPLES / "ordering", SAMPLES / "old_stacks", SAMPLES / "daemons", RULE_SAMPLES)
+WITHOUT_PAGE = (*(SAMPLES / name for name in ("lab", "ordering", "old_stacks", "daemons", "healthy")), RULE_SAMPLES)
 
 
 def sample_report(*paths):
@@ -51,6 +54,14 @@ def examine_once(path):
     return _examine_with_cache(path)
 
 
+def copy_analysis(path, home):
+    """Put the analysis of `examine_once` into the cache in a home directory, where a command then finds it."""
+    _fill_cache(path)
+    with patch.dict(os.environ, XDG_CACHE_HOME=str(get_shared_folder())):
+        (entry,) = (entry for entry in list_entries(open_folder()) if entry.read_inputs() == [str(path)])
+    shutil.copytree(entry.path, home / ".cache" / entry.path.relative_to(get_shared_folder()))
+
+
 @shared
 def _fill_cache(path):
     if path.parent == BUNDLES:
@@ -64,7 +75,8 @@ def _examine_with_cache(path):
     if not (folder := get_shared_folder()):
         return examine([path], jobs=1)
     with patch.dict(os.environ, XDG_CACHE_HOME=str(folder)), CacheSession() as session:
-        return examine([path], jobs=1, cache=session)
+        # `given` is part of the key in the cache, and the commands always pass it.
+        return examine([path], jobs=1, cache=session, given=Given())
 
 
 def analyze_briefly(paths, **options):

@@ -17,9 +17,9 @@ from pcmklog.cli.fleet.rows import add_bundle_id
 from pcmklog.cli.fleet.sources import list_bundles
 from pcmklog.cli.fleet.work import add_bundles
 from pcmklog.model import PcmklogError
-from pcmklog.pipeline import examine
 from pcmklog.query.notes.parse import parse_notes
 from tests.support.paths import ROOT, unpack_sample
+from tests.support.reports import examine_once
 
 pytestmark = pytest.mark.slow
 
@@ -42,7 +42,7 @@ def query(folder, question):
 @pytest.fixture(scope="module")
 def certificate():
     """The analysis of a missing certificate, and its rows without and with notes."""
-    done = examine([ROOT / "sample_logs/bundles/corosync3-missing-certificate.tar.xz"])
+    done = examine_once(ROOT / "sample_logs/bundles/corosync3-missing-certificate.tar.xz")
     with closing(done.store):
         yield (
             done,

@@ -15,7 +15,7 @@ from pcmklog.report.html import page
 from pcmklog.timeline import Wanted
 from tests.support.logs import bundle
 from tests.support.paths import SAMPLES
-from tests.support.reports import unpack_lines
+from tests.support.reports import examine_once, unpack_lines
 
 DETAIL_LOG, SYSLOG = "n1/var/log/pacemaker/pacemaker.log", "n1/var/log/messages"
 
@@ -94,7 +94,7 @@ def test_every_file_keeps_its_order_even_if_the_files_contradict_each_other(seed
 @pytest.mark.slow
 def test_all_views_of_lines_show_corosync_unloading_after_pacemaker_has_stopped():
     """Corosync's log has whole seconds, and no other file has these lines."""
-    done = examine([SAMPLES / "ordering/late-database.tar.xz"], jobs=1)
+    done = examine_once(SAMPLES / "ordering/late-database.tar.xz")
     wanted = Wanted(since="2026-12-26 10:50:19", until="2026-12-26 10:50:20", nodes=["app2"])
     listed = "".join(rawlines.render(rawlines.select_lines(done.store, [], wanted))).splitlines()
     timeline = [entry.text for entry in build_timeline(done.store, "bundle", [], wanted).entries]

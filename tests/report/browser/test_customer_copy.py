@@ -6,13 +6,14 @@ import re
 import pytest
 
 from pcmklog import pipeline
-from pcmklog.analyze import build_report, examine
+from pcmklog.analyze import build_report
 from pcmklog.query.notes.parse import parse_notes
 from pcmklog.report import render
 from pcmklog.report.html import page
 from tests.support.clipboard import copy, paste
 from tests.support.page import LATE_DATABASE, render_sample
 from tests.support.paths import SAMPLES
+from tests.support.reports import examine_once
 
 pytestmark = pytest.mark.slow
 
@@ -23,7 +24,7 @@ WATCH_CLIPBOARD = """void (navigator.clipboard.write = (items) =>
 
 @pytest.fixture(scope="module")
 def late():
-    return pipeline.explain(examine([SAMPLES / LATE_DATABASE]))
+    return pipeline.explain(examine_once(SAMPLES / LATE_DATABASE))
 
 
 def apply_notes(done, notes, form):

@@ -9,12 +9,13 @@ from functools import cache
 import pytest
 
 from pcmklog import pipeline
-from pcmklog.analyze import build_report, examine
+from pcmklog.analyze import build_report
 from pcmklog.query.notes.parse import parse_notes
 from pcmklog.report import render
 from pcmklog.report.notes.note_types import STEP_PARTS
 from tests.support.page import FENCED, LATE_DATABASE, render_sample
 from tests.support.paths import SAMPLES
+from tests.support.reports import examine_once
 
 pytestmark = pytest.mark.slow
 
@@ -48,7 +49,7 @@ FILL = """for (const [name, text] of Object.entries(%s)) {
 
 @cache
 def explain_sample(name):
-    return pipeline.explain(examine([SAMPLES / name]))
+    return pipeline.explain(examine_once(SAMPLES / name))
 
 
 def choose_fields(rng, entries):

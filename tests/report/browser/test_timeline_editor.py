@@ -5,11 +5,12 @@ from importlib.resources import files
 import pytest
 
 from pcmklog import pipeline
-from pcmklog.analyze import build_report, examine
+from pcmklog.analyze import build_report
 from pcmklog.query.notes.parse import parse_notes
 from pcmklog.report import render
 from tests.support.page import LATE_DATABASE, PICKED, ROWS, render_sample
 from tests.support.paths import SAMPLES
+from tests.support.reports import examine_once
 
 pytestmark = pytest.mark.slow
 
@@ -23,7 +24,7 @@ READ_MARKS = """(selector) => [...document.querySelectorAll(selector)]
 
 @pytest.fixture(scope="module")
 def done():
-    return pipeline.explain(examine([SAMPLES / LATE_DATABASE]))
+    return pipeline.explain(examine_once(SAMPLES / LATE_DATABASE))
 
 
 def read_timeline(reader):

@@ -3,19 +3,20 @@
 import pytest
 
 from pcmklog.analyze import collect_evidence
-from pcmklog.pipeline import assemble_report, examine
+from pcmklog.pipeline import assemble_report
 from pcmklog.query.choice import choose_window
 from pcmklog.report import render
 from pcmklog.timeline import Wanted
 from tests.support.documents import fold
 from tests.support.paths import SAMPLES
+from tests.support.reports import examine_once
 
 pytestmark = pytest.mark.slow
 
 
 @pytest.fixture(scope="module")
 def pair():
-    return examine([SAMPLES / "trials/pair622/trial622-logs.tar.xz"], jobs=1)
+    return examine_once(SAMPLES / "trials/pair622/trial622-logs.tar.xz")
 
 
 def choose(done, at):

@@ -22,7 +22,7 @@ NODES = EntryIndex(dict(zip(KEYS, ("a", "a", "b", "b", None), strict=True)), {})
 
 @pytest.fixture(scope="module")
 def done():
-    return pipeline.explain(analyze.examine([SAMPLES / LATE_DATABASE]))
+    return pipeline.explain(examine_once(SAMPLES / LATE_DATABASE))
 
 
 @pytest.fixture(scope="module")
