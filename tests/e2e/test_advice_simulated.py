@@ -6,7 +6,6 @@
 import os
 import random
 import re
-import time
 from collections import Counter
 from itertools import permutations, product
 
@@ -32,17 +31,11 @@ BROKEN_INPUTS = {"template-1.xml": "rsc2 has the id that crm_resource needs for 
 DISABLE = "`crm_resource --resource fs --meta --set-parameter target-role --parameter-value Stopped`"
 
 
-def draw(cases, count, seconds):
-    """Yield a seeded choice of the cases; a slow machine gets the first of them only."""
+def draw(cases, count):
+    """Return a seeded choice of the cases."""
     if WANTS_ALL:
-        yield from cases
-        return
-    deadline = time.monotonic() + seconds
-    for number, case in enumerate(random.Random(SEED).sample(cases, min(count, len(cases)))):
-        if time.monotonic() > deadline:
-            print(f"The time ran out after {number} of {count} cases.")
-            return
-        yield case
+        return cases
+    return random.Random(SEED).sample(cases, min(count, len(cases)))
 
 
 @pytest.fixture(scope="module")
@@ -54,9 +47,9 @@ def counts():
 
 @pytest.fixture(params=range(PARTS))
 def assert_harmless(request, counts):
-    def simulate(bundles, count, seconds):
+    def simulate(bundles, count):
         failures = []
-        for bundle in draw(bundles[request.param :: PARTS], count, seconds):
+        for bundle in draw(bundles[request.param :: PARTS], count):
             if reason := BROKEN_INPUTS.get(bundle[0].name):
                 counts[f"bundle left out: {reason}"] += 1
                 continue
@@ -69,18 +62,18 @@ def assert_harmless(request, counts):
 
 
 def test_the_advice_for_the_samples_is_harmless(assert_harmless):
-    assert_harmless(list_samples(), count=40, seconds=30)
+    assert_harmless(list_samples(), count=40)
 
 
 @pytest.mark.corpus
 def test_the_advice_for_the_corpus_is_harmless(assert_harmless):
-    assert_harmless(list_labelled(corpus_folder()), count=20, seconds=20)
+    assert_harmless(list_labelled(corpus_folder()), count=20)
 
 
 @pytest.mark.corpus
 def test_the_advice_for_the_inputs_of_pacemakers_own_tests_is_harmless(assert_harmless, tmp_path):
     unpack_sample(corpus_folder() / "scheduler/inputs.tar.xz", tmp_path)
-    assert_harmless([(file,) for file in sorted(tmp_path.glob("xml/*.xml"))], count=10, seconds=10)
+    assert_harmless([(file,) for file in sorted(tmp_path.glob("xml/*.xml"))], count=10)
 
 
 @pytest.mark.corpus
@@ -152,7 +145,7 @@ def test_a_constraint_is_withheld_or_harmless(tmp_path):
     environment = detect_environment(examine([tmp_path / "cib.xml"], select=["LOG"]).store)
     cases = [*product(("order-start", "order-resources", "colocate-resources"), permutations(NAMES, 2))]
     outcomes = []
-    for name, (first, then) in draw(cases, count=12, seconds=10):
+    for name, (first, then) in draw(cases, count=12):
         (step,) = render_steps(f"1. Do it:\n@{name}", environment, {"first": first, "resource": then}.get)
         outcomes += simulate_steps(make_cib(), [step.text])
     assert [outcome for outcome in outcomes if outcome.losses or outcome.result != APPLIED] == []
