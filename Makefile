@@ -29,9 +29,11 @@ KEEP_PAGES := dirty_decay_ms:-1,tcache_max:8388608,oversize_threshold:0
 ALLOCATORS := $(if $(JEMALLOC),LD_PRELOAD=$(JEMALLOC) MALLOC_CONF=dirty_decay_ms:-1) DUCKDB_JE_MALLOC_CONF=$(KEEP_PAGES)
 PYTEST := $(ALLOCATORS) $(BIN)/python -m pytest --numprocesses auto --dist loadscope --no-loadscope-reorder -rfEs
 
+MEASUREMENT := .pytest_cache/measurement
+
 LOWEST := .venv-lowest
-# The last Python for which DuckDB 1 has a build.
-LOWEST_PYTHON ?= python3.14
+# The last Python for which DuckDB 1 has a build.  The variable lets pyenv find it despite `.python-version`.
+LOWEST_PYTHON ?= env PYENV_VERSION=3.14 python3.14
 # Runs a program as on a processor without AVX2 and SSE4.2, where that can be emulated.
 OLD_CPU := $(if $(and $(filter x86_64,$(shell uname -m)),$(shell command -v qemu-x86_64)),qemu-x86_64 -cpu kvm64)
 # OPENBLAS_CORETYPE makes NumPy use the instructions of the processor that it names, also under emulation.
@@ -41,7 +43,7 @@ OLD_CPU := echo "OPENBLAS_CORETYPE is set: only DuckDB is tried on an old proces
 endif
 OFFLINE_TOOLS := 'conda-pack>=0.9' 'pyelftools>=0.33'
 
-.PHONY: lint-scripts demo test test-all lowest lint lint-code lint-types lint-rest format score lab trial golden gallery docs offline clean
+.PHONY: lint-scripts demo test test-ci test-suite test-all select-tests lowest lint lint-code lint-types lint-rest format score lab trial golden gallery docs offline clean
 
 demo: .venv/.installed  ## analyse a sample bundle and say where the report is
 	@test -n "$(BUNDLE)" || { echo "There is no bundle in sample_logs/bundles." >&2; exit 2; }
@@ -51,8 +53,21 @@ demo: .venv/.installed  ## analyse a sample bundle and say where the report is
 test: .venv/.dev  ## the tests that open no store and start no process, the golden bundles, and a few commands
 	$(PYTEST) --quick --ignore tests/lint
 
-test-all: .venv/.all  ## all tests, including the analyses, the commands, the corpus, variations, large inputs, the browser
+test-ci: .venv/.all  ## the selection of tests that CI runs, with a limit on their analyses
+	$(PYTEST) --ci-selection
+
+test-suite: .venv/.all  ## all tests, including the analyses, the commands, the corpus, variations, large inputs, the browser
 	$(PYTEST)
+
+test-all: test-suite  ## the whole suite, and `lowest` if Python 3.14 is installed
+	@if $(LOWEST_PYTHON) -c '' 2>/dev/null; then $(MAKE) --no-print-directory lowest; \
+	else echo "make lowest is skipped, because Python 3.14 is not installed." >&2; fi
+
+select-tests: .venv/.all  ## measure the whole suite, and choose the tests of CI anew
+	rm -rf $(MEASUREMENT)
+	hook=$$(echo .venv/lib/python3.*/site-packages)/sitecustomize.py; trap 'rm $$hook' EXIT; \
+	cp tools/select_tests/probe.py $$hook && $(PYTEST) --require-tools -p tools.select_tests.plugin --measure-into=$(MEASUREMENT)
+	$(BIN)/python -m tools.select_tests $(MEASUREMENT)
 
 lowest: .venv/.dev  ## the lowest versions of Python and all dependencies, DuckDB 1 among them, give the same reports
 	@$(LOWEST_PYTHON) -m venv --without-pip --clear $(LOWEST)

@@ -16,7 +16,9 @@ import pytest
 from pcmklog.__main__ import GC_THRESHOLD
 from pcmklog.query.cache.folder import open_folder
 from pcmklog.query.cache.session import NOTICE_GIVEN, CacheSession
+from tests.support.analysis_count import AnalysisCount
 from tests.support.browser import Browser, PageActions, Reader
+from tests.support.ci_selection import Selection, load_selection
 from tests.support.duckdb_pool import reuse_instances
 from tests.support.forkserver import ForkServer
 from tests.support.patching import OTHER_PATCHES, WatchedMonkeyPatch
@@ -37,12 +39,15 @@ MARKERS = (
     "slow: `make test` does not start it; only needed for a test that takes long without a store or a process",
 )
 SHARD = pytest.StashKey[Shard]()
+SELECTION = pytest.StashKey[Selection]()
+ANALYSIS_COUNT = pytest.StashKey[AnalysisCount]()
 PRELOAD = {name: os.environ[name] for name in {"LD_PRELOAD", "MALLOC_CONF", "DUCKDB_JE_MALLOC_CONF"} & {*os.environ}}
 """The faster allocators of the Makefile: for workers and the fork server; new processes run as they do for users."""
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addoption("--quick", action="store_true", help="stop the tests that open a store or start a process")
+    parser.addoption("--ci-selection", action="store_true", help="run only the tests of CI, and limit their analyses")
     parser.addoption("--require-tools", action="store_true", help="fail instead of skip where a tool is missing")
     parser.addoption("--shard", metavar="K/N", help="run only the Kth of N parts of the tests")
 
@@ -56,6 +61,12 @@ def pytest_configure(config: pytest.Config) -> None:
         raise pytest.UsageError(f"PCMKLOG_CORPUS names {folder}, which holds no labelled bundles")
     if config.getoption("--quick"):
         config.pluginmanager.register(QuickTier())
+    max_analyses = None
+    if config.getoption("--ci-selection"):
+        config.stash[SELECTION] = load_selection(config.rootpath)
+        max_analyses = config.stash[SELECTION].max_analyses
+    config.stash[ANALYSIS_COUNT] = AnalysisCount(max_analyses)
+    config.pluginmanager.register(config.stash[ANALYSIS_COUNT])
     if (shard := config.getoption("--shard")) is not None:
         config.stash[SHARD] = parse_shard(shard)
     if is_worker(config):
@@ -94,10 +105,11 @@ def pytest_itemcollected(item: pytest.Item) -> None:
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """Keep the shard's tests.  Start with the files that have the most slow ones, so that the workers end together."""
-    if shard := config.stash.get(SHARD, None):
-        config.hook.pytest_deselected(items=[item for item in items if not shard.has(item)])
-        items[:] = filter(shard.has, items)
+    """Keep the wanted tests.  Start with the files that have the most slow ones, so that the workers end together."""
+    for key in (SELECTION, SHARD):
+        if wanted := config.stash.get(key, None):
+            config.hook.pytest_deselected(items=[item for item in items if not wanted.has(item)])
+            items[:] = filter(wanted.has, items)
     if is_worker(config):
         tests = Counter(item.path for item in items)
         slow = Counter(item.path for item in items if item.get_closest_marker("slow"))
@@ -230,9 +242,9 @@ def reader(request: pytest.FixtureRequest) -> Iterator[Reader]:
 
 
 @pytest.fixture(scope="session")
-def fork_server() -> Iterator[ForkServer]:
+def fork_server(pytestconfig: pytest.Config) -> Iterator[ForkServer]:
     """The process that has loaded the package, and forks for each command."""
-    with closing(ForkServer(os.environ | PRELOAD)) as server:
+    with closing(ForkServer(os.environ | PRELOAD, pytestconfig.stash[ANALYSIS_COUNT].log)) as server:
         yield server
 
 

@@ -22,6 +22,7 @@ from contextlib import suppress
 from importlib import import_module
 from pathlib import Path
 
+from tests.support.analysis_log import log_analyses
 from tests.support.paths import ROOT, SAMPLES
 
 PRELOADED = ("status/pcs_status-2.1.txt", "bundles/corosync3-killed-and-fenced.tar.gz")
@@ -39,11 +40,11 @@ def _startup_variables(environment):
 class ForkServer:
     """The client side: starts the server and runs one command at a time in it."""
 
-    def __init__(self, environment=os.environ):
+    def __init__(self, environment, analysis_log):
         self._variables = _startup_variables(environment)
         self._socket, theirs = socket.socketpair()
         with theirs:
-            command = [sys.executable, "-m", __name__, str(theirs.fileno())]
+            command = [sys.executable, "-m", __name__, str(theirs.fileno()), analysis_log]
             self._server = subprocess.Popen(
                 command, cwd=ROOT, env=environment, stdin=subprocess.DEVNULL, pass_fds=[theirs.fileno()]
             )
@@ -209,5 +210,6 @@ def _skip_teardown():
 if __name__ == "__main__":
     atexit.register(_skip_teardown)  # the first to be registered is the last to run
     _preload()
-    if forked := _serve(socket.socket(fileno=int(sys.argv[1]))):
-        _become_command(*forked)
+    with log_analyses(Path(sys.argv[2])):
+        if forked := _serve(socket.socket(fileno=int(sys.argv[1]))):
+            _become_command(*forked)

@@ -3,11 +3,14 @@
 import fcntl
 import hashlib
 import pickle
-from contextlib import contextmanager
+from collections.abc import Callable
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from functools import cache, wraps
 
 _folders = []  # the folder of this run, while there is one
 _suspensions = []  # one entry for each open `suspend_sharing`
+observe: Callable[[str], AbstractContextManager] = nullcontext
+"""Surrounds each use of a shared result.  `tools.select_tests` replaces it to learn which tests share which work."""
 
 
 @contextmanager
@@ -43,7 +46,7 @@ def shared(function):
     def pickle_result(*arguments):
         if not _folders:
             return pickle.dumps(function(*arguments))
-        key = hashlib.sha256(repr((function.__module__, function.__qualname__, arguments)).encode()).hexdigest()
+        key = hashlib.sha256(_name_call(function, arguments).encode()).hexdigest()
         with (_folders[-1] / f"{key}.lock").open("wb") as lock:
             fcntl.lockf(lock, fcntl.LOCK_EX)  # unlike `flock`, not inherited by the processes that an analysis forks
             if not (file := _folders[-1] / key).exists():
@@ -54,6 +57,12 @@ def shared(function):
     def copy_result(*arguments):
         if _suspensions:
             return function(*arguments)
-        return pickle.loads(pickle_result(*arguments))  # noqa: S301 - written above
+        with observe(_name_call(function, arguments)):
+            pickled = pickle_result(*arguments)
+        return pickle.loads(pickled)  # noqa: S301 - written above
 
     return copy_result
+
+
+def _name_call(function, arguments):
+    return f"{function.__module__}.{function.__qualname__}{arguments!r}"

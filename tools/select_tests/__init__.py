@@ -1,0 +1,1 @@
+"""Measure what each test costs and covers, and choose the tests that CI runs."""
