@@ -63,7 +63,7 @@ test-all: test-suite  ## the whole suite, and `lowest` if Python 3.14 is install
 	@if $(LOWEST_PYTHON) -c '' 2>/dev/null; then $(MAKE) --no-print-directory lowest; \
 	else echo "make lowest is skipped, because Python 3.14 is not installed." >&2; fi
 
-select-tests: .venv/.all  ## measure the whole suite, and choose the tests of CI anew
+select-tests: .venv/.all  ## measure the whole suite, and renew the selection of CI
 	rm -rf $(MEASUREMENT)
 	hook=$$(echo .venv/lib/python3.*/site-packages)/sitecustomize.py; trap 'rm $$hook' EXIT; \
 	cp tools/select_tests/probe.py $$hook && $(PYTEST) --require-tools -p tools.select_tests.plugin --measure-into=$(MEASUREMENT)

@@ -10,6 +10,7 @@ from pcmklog.analyze import build_report
 from pcmklog.query.sql.store_views import StoreViews
 from pcmklog.report import render
 from pcmklog.report.narrative.lengths import spell_range
+from tests.support import shared
 from tests.support.documents import fold
 from tests.support.impact_laws import list_impact_disagreements
 from tests.support.paths import SAMPLES
@@ -69,9 +70,10 @@ def analyses():
     known = {}
 
     def analyze_trial(name):
-        if name not in known:
-            done = examine_trial(name).write_tables()
-            known[name] = done, build_report(done)
+        with shared.observe(f"{__name__} {name}"):
+            if name not in known:
+                done = examine_trial(name).write_tables()
+                known[name] = done, build_report(done)
         return known[name]
 
     yield analyze_trial

@@ -63,9 +63,9 @@ def test_the_lines_of_the_modules_do_not_overlap():
     assert positions == [*range(len(positions))]
 
 
-def test_new_lines_come_before_quick_tests():
-    records = [make_test("wide", 4, range(50)), make_test("part", 1, range(5)), make_test("other", 1, range(50, 60))]
-    assert choose(records, 5).tests == {"wide", "other"}
+def test_a_further_case_is_chosen_for_its_new_lines():
+    records = [make_test("one[a]", 1, range(5)), make_test("one[b]", 2, range(5)), make_test("one[c]", 3, range(50))]
+    assert choose(records, 4).tests == {"one[a]", "one[c]"}
 
 
 def test_a_required_test_is_chosen_whatever_it_costs():
@@ -80,8 +80,8 @@ def test_shared_work_is_paid_for_once():
 
 
 def test_another_function_comes_before_a_quicker_case_of_a_chosen_one():
-    records = [make_test("one[a]", 1, range(50)), make_test("one[b]", 1), make_test("other", 2)]
-    assert choose(records, 3).tests == {"one[a]", "other"}
+    records = [make_test("one[a]", 1, range(50)), make_test("one[b]", 1, range(99)), make_test("other", 2)]
+    assert choose(records, 3.5).tests == {"one[a]", "other"}
 
 
 def test_a_function_stands_for_its_cases_only_if_all_are_omitted():

@@ -16,7 +16,7 @@ from tests.support.ci_selection import SELECTION_FILE, drop_parameters, is_outsi
 from tools.select_tests.choice import choose_tests
 from tools.select_tests.records import ROOT, Measurement, read_records
 
-SECONDS = 2050
+SECONDS = 2080
 """The measured time of the selection on one core.  `.ci/run` has two cores, which also install and lint."""
 MIN_COVERED_SHARE = 0.95
 HEADER = """\

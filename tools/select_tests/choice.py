@@ -9,8 +9,8 @@ from tools.select_tests.records import Lines, Measurement
 
 FREE_S = 0.05
 """A test that adds no more than this to the chosen ones is always worth its time."""
-COVERED_SHARE = 0.96
-"""The last lines are the most expensive ones, so the remaining time finds more bugs if it goes into small tests."""
+SHARE_FOR_LINES = 0.03
+"""The share of the time that is kept for the lines which the quick test functions do not reach."""
 
 
 class Choice:
@@ -50,20 +50,15 @@ class Choice:
 def choose_tests(
     measurement: Measurement, required: Iterable[str], candidates: Collection[str], seconds: float
 ) -> Choice:
-    """Return the required tests, then those that cover the most lines per second, and then the quickest others."""
+    """Return the required tests, one case of the quickest functions, and then the most lines per second."""
     choice = Choice(measurement)
     for test in required:
         choice.add(test)
-    wanted_lines = COVERED_SHARE * measurement.count_lines()
-
-    def count_wanted_lines(test: str) -> int:
-        return choice.count_new_lines(test) if choice.lines.bit_count() < wanted_lines else 0
-
     _add_free(choice, candidates)
-    _add_best(choice, candidates, count_wanted_lines, seconds)
-    # A line can run without being checked, and each test function asserts something that the others do not.
-    _add_best(choice, candidates, choice.lacks_function, seconds)
-    _add_best(choice, candidates, lambda _: 1, seconds)
+    # A line can run without being checked, and lines say nothing about patterns and other data.  Each test function
+    # asserts something that the others do not, so functions come first.
+    _add_best(choice, candidates, choice.lacks_function, seconds * (1 - SHARE_FOR_LINES))
+    _add_best(choice, candidates, choice.count_new_lines, seconds)
     _add_free(choice, candidates)
     return choice
 
