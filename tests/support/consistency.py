@@ -34,6 +34,8 @@ RAISES_TIMEOUT = re.compile(
     r"\b(?:[Gg]ive (?!it)\S+ a (?:longer|\w+ operation with a longer)|[Rr]aise the \w+ timeout of)"
 )
 QUOTING_KEYS = frozenset({"quote", "leads", "events", "raw_lines", "documents", "unexplained", "open_lines"})
+MASKED_COMMAND = re.compile(r"(?m)^ *`([^`\n]*?)\[hidden by pcmklog\][^`\n]*`$")
+BEFORE_SECRET = re.compile(r"""(?i)(?:passw(?:or)?d|secret|token|community)(?:=| | --parameter-value )["']?$""")
 HIDDEN_IN_PROSE = re.compile(r"\b(?:is|are|was|were|been|not|the) \[hidden by pcmklog\]")
 """pcmklog puts no secret value behind these words."""
 
@@ -100,6 +102,15 @@ def list_hidden_own_words(report):
     ]
     quoted = {found[0] for found, is_quoted in places if is_quoted}
     yield from sorted({f"hides a word of its own: {found.string}" for found, _ in places if found[0] not in quoted})
+    yield from sorted(set(_list_masked_commands(report)))
+
+
+def _list_masked_commands(report):
+    """Yield the advised commands that have the marker in a place where the reader is not to fill in a secret."""
+    for text, is_quoted in _list_masked(report):
+        for command in MASKED_COMMAND.finditer(text):
+            if not is_quoted and not BEFORE_SECRET.search(command[1]):
+                yield f"hides a part of its own command: {command[0]}"
 
 
 def _list_masked(part, *, is_quoted=False):

@@ -6,7 +6,8 @@ import pytest
 
 from pcmklog.analyze import analyze
 from pcmklog.report.privacy.secrets.masking import HIDDEN, Masker
-from pcmklog.report.privacy.secrets.own_words import is_own_word, list_wordings
+from pcmklog.report.privacy.secrets.own_words import blank_names, is_own_word, list_wordings
+from pcmklog.rules.advice.table import load_commands
 from tests.support.consistency import list_hidden_own_words
 from tests.support.paths import ROOT
 
@@ -95,3 +96,65 @@ def test_the_check_of_all_samples_tells_our_words_from_quoted_ones():
     assert [*list_hidden_own_words(report)]
     line = {"file": "messages", "line": 1, "text": f"app: password of ilo was {HIDDEN}"}
     assert not [*list_hidden_own_words(report | {"findings": [{"evidence": [line]}]})]
+
+
+def test_the_check_of_all_samples_finds_a_masked_command():
+    assert [*list_hidden_own_words({"next": f'Run this:\n`printf "{HIDDEN}" > /etc/a.conf`'})]
+    assert not [*list_hidden_own_words({"next": f"Run this:\n`pcs stonith update ilo password={HIDDEN}`"})]
+
+
+def fill(command, **values):
+    return re.sub(r"<([a-z][\w ]*)>", lambda found: values.get(found[1].replace(" ", "_"), "x1"), command)
+
+
+def list_commands():
+    spellings = (spelling for command in load_commands().values() for spelling in (command.default, *command.variants))
+    return sorted({run for spelling in spellings for run in spelling.run})
+
+
+@pytest.mark.slow
+def test_no_command_loses_its_text_to_a_unit_or_group_that_is_named_like_a_secret():
+    hide = Masker().hide_in_sentence
+    values = {"unit": "db-credentials.service", "daemon": "secret-sync.service", "group": "secrets"}
+    steps = [f"Run this command:\n`{fill(command, **values)}`\nThen wait." for command in list_commands()]
+    assert [hide(step) for step in steps if hide(step) != step] == []
+
+
+@pytest.mark.parametrize("layout", ["Run this:\n`{}`", "Run `{}` `systemctl daemon-reload` there.", "```\n{}\n```\n"])
+def test_a_drop_in_keeps_its_content(layout):
+    command = fill(load_commands()["order-before-pacemaker"].default.run[1], unit="db-credentials.service")
+    assert Masker().hide_in_sentence(layout.format(command)) == layout.format(command)
+
+
+def test_a_secret_that_equals_a_word_of_a_command_is_hidden_only_as_a_value():
+    hide = Masker({"daemon-reload"}).hide_in_sentence
+    assert hide("`systemctl daemon-reload`") == "`systemctl daemon-reload`"
+    assert hide("`pcs resource update db user=daemon-reload`") == f"`pcs resource update db user={HIDDEN}`"
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        "pcs stonith update ilo password=tulip",
+        "crm resource param ilo set passwd tulip",
+        "crm_resource --resource ilo --set-parameter passwd --parameter-value tulip",
+        "pcs resource update db url=https://ops:tulip@db1/",
+        'printf "tulip" > /etc/db-credentials.conf',
+    ],
+)
+def test_a_secret_in_a_command_is_still_hidden(command):
+    assert Masker().hide_in_sentence(f"Run this:\n`{command}`") == f"Run this:\n`{command.replace('tulip', HIDDEN)}`"
+
+
+@pytest.mark.parametrize(
+    ("sentence", "neutral"),
+    [
+        ("Change the agent of auth-token to nginx.", "Change the agent of xxxxxxxxxx to nginx."),
+        ("`auth-token` needs db-secret.service.", "`xxxxxxxxxx` needs xxxxxxxxxxxxxxxxx."),
+        ("It has auth-token=tulip, api-token: tulip and /etc/auth-token.", None),
+        ('It logged "auth-token: tulip" after `enrol auth-token tulip`.', None),
+        ("The password is tulip.", None),
+    ],
+)
+def test_only_our_own_mention_of_a_resource_or_unit_announces_no_secret(sentence, neutral):
+    assert blank_names(sentence, (), lambda: {"auth-token", "password"}) == (neutral or sentence)

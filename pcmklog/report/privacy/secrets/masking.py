@@ -15,7 +15,7 @@ Each place is looked for in the text as it stands and with its encodings taken o
 import re
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Sequence
-from functools import cache, cached_property, lru_cache, partial, reduce
+from functools import cache, cached_property, lru_cache, reduce
 from itertools import accumulate, compress, groupby
 from operator import not_
 from typing import TYPE_CHECKING
@@ -25,7 +25,8 @@ from pcmklog.parsers.secret_names import IN_NAMES, IN_WORDS, NAMES, WORDS, descr
 from pcmklog.report.privacy.secrets import ansible_tasks, encodings, misspellings, parameters, patterns, unnamed
 from pcmklog.report.privacy.secrets.known_values import ValueMatcher, fold_case
 from pcmklog.report.privacy.secrets.line_sieve import sieve_texts
-from pcmklog.report.privacy.secrets.own_words import is_own_word
+from pcmklog.report.privacy.secrets.own_commands import find_own_commands, spare_fixed_text
+from pcmklog.report.privacy.secrets.own_words import blank_names, is_own_word
 from pcmklog.report.privacy.secrets.patterns import ANY_NAME, ANY_WORD, HIDDEN, SecretSpan, compile_pattern
 from pcmklog.report.privacy.secrets.places import PLACES
 from pcmklog.state.host.commands.option_owners import is_other_argument
@@ -59,7 +60,7 @@ class Masker:
         self._known = ValueMatcher(values) if values else None
         self.hide = lru_cache(4096)(self._hide)
         """Return the text without its secrets; what its collector hid by asterisks stays."""
-        self._hide_but_own_words = lru_cache(4096)(partial(self._hide, keeps_own_words=True))
+        self._hide_but_own_words = lru_cache(4096)(self._hide_foreign_parts)
 
     def hide_in_sentence(self, text: str) -> str:
         """The same for a text that pcmklog may have worded, whose own words stay."""
@@ -93,16 +94,29 @@ class Masker:
         worded = [*{bisect_right(ends, place) for place in _find_words(low)} - certain]
         return certain.union(worded[number] for number in sieve_texts([texts[position] for position in worded]))
 
-    def _hide(self, text: str, *, keeps_own_words: bool = False) -> str:
-        hide = self._hide_foreign_spans if keeps_own_words else hide_spans
+    def _hide(self, text: str) -> str:
         low = fold_case(text)
         if not (_finder()[2].find_all(low) or any(sign.search(low) for sign in unnamed.SIGNS)):
-            return hide(text, self._known.find(low)) if self._known else text
-        find = _find_spans_in_code if "```\n" in text else _find_spans
-        return encodings.rewrite_audit_fields(text, lambda plain: hide(plain, find(plain, self._known, self._store)))
+            return hide_spans(text, self._known.find(low)) if self._known else text
+        return encodings.rewrite_audit_fields(text, lambda plain: hide_spans(plain, self._find(plain)))
 
-    def _hide_foreign_spans(self, text: str, spans: Iterable[tuple[int, int]]) -> str:
-        return hide_spans(text, (span for span in spans if not is_own_word(text, span, lambda: self._resources)))
+    def _find(self, text: str) -> Iterator[tuple[int, int]]:
+        find = _find_spans_in_code if "```\n" in text else _find_spans
+        return find(text, self._known, self._store)
+
+    def _hide_foreign_parts(self, text: str) -> str:
+        return encodings.rewrite_audit_fields(text, lambda plain: hide_spans(plain, self._find_foreign(plain)))
+
+    def _find_foreign(self, text: str) -> Iterator[tuple[int, int]]:
+        """Yield the secrets of a sentence that are neither our own words nor the fixed text of our commands."""
+        commands = find_own_commands(text)
+        neutral = blank_names(text, {command.span for command in commands}, lambda: self._resources)
+        known = self._known.find(fold_case(text)) if self._known else ()
+        for span in (*self._find(neutral), *known):
+            if not is_own_word(text, span, lambda: self._resources):
+                yield from spare_fixed_text(span, commands)
+        for start, stop in (value for command in commands for value in command.values):
+            yield from ((start + begin, start + end) for begin, end in self._find(neutral[start:stop]))
 
     @cached_property
     def _resources(self) -> set[str]:

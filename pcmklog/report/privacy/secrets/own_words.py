@@ -10,6 +10,7 @@ from collections.abc import Callable, Container, Iterator
 from functools import cache
 
 from pcmklog.common import packaged
+from pcmklog.parsers.secret_names import mentions_secret
 
 WORDED_KEYS = (
     "text", "because", "brief", "fact", "so", "sentence", "mechanism", "explanation", "event", "step", "test",
@@ -21,6 +22,10 @@ MARKS = ".,:;()"
 PLAIN_WORD = re.compile(r"[A-Za-z][a-z]*[.,:;)]{0,2}")
 CLAUSE_END = re.compile(r"[.,:;\]](?:\s|$)|[()\n]")
 SUBJECT = re.compile(r"(?<![^\s(])([\w.-]+)(?: is| was|:) \Z")
+QUOTATION_OR_NAME = re.compile(
+    r'(?ms)^```.*?^```|"[^"\n]*"|`(?P<code>[^`\n]*)`|(?<![\w/.=@-])(?P<name>\w+(?:[.@-]\w+)*+)(?![=/])'
+)
+UNIT_ENDINGS = (".service", ".socket", ".timer", ".mount", ".target")
 Clause = tuple[str | None, ...]
 """Words in lower case, with None for a placeholder."""
 
@@ -37,6 +42,26 @@ def is_own_word(text: str, span: tuple[int, int], list_resources: Callable[[], C
     earlier = _split_words(before)
     words = [*earlier, word, *_split_words(after)]
     return any(_has_clause(words, len(earlier) - place, clause) for clause, place in _index_clauses().get(word, ()))
+
+
+def blank_names(text: str, own_commands: Container[tuple[int, int]], list_names: Callable[[], Container[str]]) -> str:
+    """Return a sentence with neutral letters in place of the resources and units that are named like secrets.
+
+    In "Change the agent of auth-token to nginx", the name announces no secret.  Quotations from the bundle stay as they
+    are, and so do all commands that are not at one of the positions in `own_commands`.
+    """
+
+    def blank(found: re.Match[str]) -> str:
+        if code := found["code"]:
+            is_ours = " " not in code or found.span("code") in own_commands
+            return f"`{QUOTATION_OR_NAME.sub(blank, code)}`" if is_ours else found[0]
+        name = found["name"]
+        is_compound = bool(name) and not name.isalpha()  # a resource may be called `password`, but so is a password
+        if is_compound and mentions_secret(name) and (name.endswith(UNIT_ENDINGS) or name in list_names()):
+            return "x" * len(name)
+        return found[0]
+
+    return QUOTATION_OR_NAME.sub(blank, text)
 
 
 def list_wordings() -> Iterator[str]:
