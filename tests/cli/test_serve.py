@@ -66,7 +66,8 @@ def test_a_question_can_use_the_stand_ins(answers):
 
 
 def test_searches_see_the_masked_text_and_errors_confirm_no_secret(answers):
-    assert answers["masked"] == answers["true name"] == "Nothing found."
+    assert answers["masked"] == answers["true name"]
+    assert answers["masked"].startswith("Nothing found. The search does not cover passwords")
     assert answers["right guess"] == answers["wrong guess"]
 
 

@@ -20,6 +20,8 @@ NO_TEXT = frozenset({int, float, bool, type(None)})
 TELLING_KEYS = frozenset({"file", "text", "marked"})
 """In a row with one of these, what is hidden of a value depends on the others."""
 MANY = 200  # values of a list, from which on it pays to treat them as a column
+NOT_SEARCHED = "The search does not cover passwords and other values that pcmklog has hidden."
+"""Follows each search without a result, so that it does not reveal whether the text is in a hidden value."""
 
 
 class Redactor:
