@@ -221,7 +221,9 @@ FORMS: dict[str, Form] = {
         command=Keys("programs host user"),
     ),
     "report/privacy/identity/ordinary.toml": Keys("words users"),
-    "report/privacy/secrets/arguments.toml": Keys("takes_names takes_objects", wrappers=WORDS),
+    "report/privacy/secrets/arguments.toml": Keys(
+        "takes_names takes_objects starts_programs verbs nouns name_parts", wrappers=WORDS, wrappers_with_operand=WORDS
+    ),
     "report/privacy/secrets/own_words.toml": Keys("clauses states"),
     "report/upstream.toml": Keys(page=Keys("title book chapter url rules stack")),
     "rules/advice/cautions.toml": Keys(

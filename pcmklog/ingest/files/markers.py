@@ -77,6 +77,8 @@ BESIDE_SECRETS = (
     "dhhc-1:", "nvmetlskey-", "securitykey", "--security-", "sedutil-cli", "create s3 ", "alias set ", "load-key",
     "-pin ", "-pin=", "_pin=", "creds", "regcode", "-cookie", "keyctl ", "iscsistart", "mosquitto_", "-y hmac-",
     "nvme connect", "nvme discover", "ipmitool", "createuser ", " on >", " off >", ":5432:", ":5433:", ":6432:",
+    "invalid user ", "illegal user ", "about user ", "failed login", "failed su ", "res=failed", "failed for user ",
+    "denied for user ",
     "%40", ":\\/\\/", "proxy=", 'key":', "_key: ", "_key = ", ".key=", ".key = ", "stdin=", "pgpass", "private key-",
 )  # fmt: skip
 ABOVE_SECRETS = (
@@ -86,8 +88,8 @@ ABOVE_SECRETS = (
 """Where a secret stands below its name: on the lower of the two lines, or at the end of the upper one."""
 HARMLESS = (b"s authenticated (", b'd  " op-secure-', b'd " op-secure-', b"d  \n")
 """Behind "credential" whenever libqb connects, and behind "passw" in each operation that the CIB has or gets."""
-BEFORE_COMMANDS = (b"; COMMAND=", b") CMD (", b": HISTORY: ", b" _raw_params=")
-"""In the lines of sudo, cron, bash and Ansible; any argument may be a password."""
+BEFORE_COMMANDS = (b"; COMMAND=", b") CMD (", b": HISTORY: ", b" _raw_params=", b"xecuting: ", b"ing command: ")
+"""In the lines of sudo, cron, bash, Ansible and scripts that log what they run; any argument may be a password."""
 CAPITALS = (*BEFORE_COMMANDS, b"_KEY=")
 """Beside secrets only in this spelling: in lower case the last is in each operation that the CIB gets."""
 EXACT = (

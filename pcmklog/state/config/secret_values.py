@@ -35,8 +35,10 @@ NO_SECRET = compile_lazily(
 MASK = "[hidden by pcmklog]"
 """What outputs have instead of a secret.  A redacted copy has it in its input too."""
 PATH = compile_lazily(
-    r"@?(?:~|\.{1,2}|\$\{?\w+\}?)?/(?:(?:[a-z.][\w.@:%,-]*|[A-Z]\w{1,9})(?:/[\w.@:%,*-]*)+|[a-z_.-]*\d{0,3})"
+    r"@?(?:~|\.{1,2}|\$\{?\w+\}?)?/(?:(?:[a-z.][\w.@:%,-]*|[A-Z]\w{1,9})(?:/[\w.@:%,*&-]*)+|[a-z_.-]*\d{0,3})"
 )
+DIRECTORY_NAME = compile_lazily(r"(?i)(?:dir|directory|mount_?point|home|(?<![a-z])device|(?<![a-z])path)$")
+"""The value of such a parameter is one path, whatever characters it has."""
 FILE_OR_HOST = compile_lazily(r"[\w.@+-]+\.[a-z]{2,8}\d?(?:\.\d+)*(?::\d+)?")
 RESERVATION_KEY = compile_lazily(r"(?i)(?:0x)?[\da-f]{1,16}")
 """The parameter `key` of fence_scsi and fence_mpath, which any node can read from the disk."""
@@ -162,7 +164,7 @@ def find_secrets(name: str, value: str) -> tuple[Span, ...]:
         return ((locate_secret(name, value), len(value)),)
     if name in MAPS_OF_NODES or value.isdecimal() or _is_cipher_list(name, value):
         return ()
-    if NUMBERED_NAME.fullmatch(value) and is_descriptive(name):
+    if _is_directory(name, value) or (NUMBERED_NAME.fullmatch(value) and is_descriptive(name)):
         return ()
     if name == "run_opts":
         value = STORED_SECRET.sub(lambda option: " " * len(option[0]), value)
@@ -257,6 +259,13 @@ def _is_wholly_secret(name: str, value: str) -> bool:
         return len(value) >= SHORTEST_KEY
     is_choice = rating in (Rating.SUSPECT, Rating.DESCRIPTION) and len(value) < SHORTEST_KEY
     return not (is_choice or _is_harmless(value) or _is_url(value))
+
+
+def _is_directory(name: str, value: str) -> bool:
+    """Return whether a value is only a path, without options, a login or the query of a URL."""
+    if not DIRECTORY_NAME.search(name) or may_name_secret(name) or RECEIVER_NAME.search(name):
+        return False
+    return value.startswith("/") and not re.search(r" -|[=@]", value) and not HOOK_FOLDER.search(value)
 
 
 def _is_cipher_list(name: str, value: str) -> bool:

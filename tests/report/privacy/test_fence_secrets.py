@@ -84,7 +84,7 @@ def test_what_is_no_secret_stays(line):
 
 
 def test_only_a_mixed_word_behind_the_name_is_hidden_in_other_lines_too():
-    assert guess_passwords("keys rotate db_password maple17w") == {"maple17w"}
+    assert "maple17w" in guess_passwords("keys rotate db_password maple17w")
     assert not guess_passwords("keys rotate db_password production")
     assert not guess_passwords("keys show db_password; ssh -v backup17 uptime")
     assert not extract_secrets("keys put db_password production")

@@ -27,9 +27,9 @@ HIDDEN_BY_DESIGN = {
     # The following tables are difficult on purpose.  No rule tells these values from a password in their place.
     "utility": ["skip", "KEYRING:persistent", "Enterprise2027"],
     "airport": [
-        "gate14-atb", "desko-penta", "65010:200", "ticket-apronA", "Terminal2West", "FidsWeb01", "Checkin2027", "fids",
-        "fids-db-auth", "fids-db", "Before2027Upgrade", "Baggage2027", "remember=5", "KEYRING:persistent:%{uid}",
-        "authpriv.*", "@@loghost2:6514", "hello", "replicator", "pgbackrest", "archive-push", "T2", "airside",
+        "gate14-atb", "desko-penta", "65010:200", "ticket-apronA", "Terminal2West", "fids", "fids-db-auth", "fids-db",
+        "remember=5", "KEYRING:persistent:%{uid}", "authpriv.*", "@@loghost2:6514", "hello", "replicator", "pgbackrest",
+        "archive-push", "T2", "airside",
     ],
     "brewery": [
         "0x81010002", "Shopfloor2027", "coarse", "Users_2026", "SELECT usename FROM pg_shadow", "PILS-0412",

@@ -123,6 +123,7 @@ PROGRAMS = (
     # A PIN may be all digits, so no value is exempt.
     (_program(r"sapgenpse"), make_secret_pattern("sapgenpse", rf"(?<![\w-])-(?-i:[xz]){FOLLOWS}(?!-)")),
     (_program(r"dbmcli|repmcli"), make_secret_pattern("dbmcli repmcli", r"""\s-u\w*\s+["']?[^\s,"']+["']?,""")),
+    (_program(r"mkstore"), make_secret_pattern("credential", rf"\s-(?:create|modify)Credential\s+{OPERAND}{{2}}(?!-)")),
     (_program(r"db2"), make_secret_pattern("db2", r"\buser\s+\S+\s+using\s+")),
     (
         _program(r"mysqladmin|racadm|nmcli"),

@@ -6,10 +6,11 @@ uncertain: it does not make an ordinary word a secret in other lines.
 
 import re
 
-from pcmklog.common import packaged
+from pcmklog.report.privacy.secrets.argument_roles import list_words
 from pcmklog.report.privacy.secrets.patterns import SecretPattern, is_prose_word, make_secret_pattern
+from pcmklog.state.config.secret_values import looks_generated
 
-TAKES_NAMES = packaged.table("pcmklog.report.privacy.secrets", "arguments.toml")["takes_names"].split()
+TAKES_NAMES = sorted(list_words("takes_names"))
 ENDING = (
     r"(?:password|passphrase|(?<=[_.-])(?:passwd|pass|pwd?|secret)|(?:secret|api|access)[_-]?key"
     r"|(?:auth|api|access)[_-]?token)"
@@ -19,6 +20,7 @@ ACTION = r"(?:change|reset|check|ask|get|clear|delete|verify|native|sha2|sha256)
 ARGUMENT = rf"(?=\w)(?![\w./:-]{{0,80}}{ACTION})[\w./:-]{{0,80}}{ENDING}"
 """No option, variable or absolute path."""
 BEFORE_VALUE = rf"""["']?{ARGUMENT}["']?[ \t]+(?![-<>|&;#(\[$])"""
+SPELLED_KEYS = "unseal|licen[cs]e|recovery|encryption|api|access|secret|activation|registration|master"
 STORES = r"(?<![\w-])(?:put|set|setenv|add|store|write)[ \t]+"
 LOGGED = r"(?:COMMAND=|\) CMD \(|HISTORY: (?>(?:PID=\d+ UID=\d+ )?))"
 NO_VALUE = re.compile(r"(?i)\d{1,3}|[.~]{0,2}/.*|[\w./-]+\.[a-z]{2,5}|[\w.-]+=.*|.*[:,]")
@@ -49,12 +51,20 @@ def _match_value(head: str, *, needs_mix: bool = False) -> SecretPattern:
     return make_secret_pattern("<name> <word>", head, exempt=exempt)._replace(is_certain=False)
 
 
+def _match_generated(needs: str, head: str) -> SecretPattern:
+    return make_secret_pattern(needs, head, exempt=lambda word: not looks_generated(word))
+
+
 NAMED_ARGUMENTS = (
+    (None, _match_generated("key cookie", rf"\b(?:(?:{SPELLED_KEYS}) key(?: \d)?|erlang cookie):? +")),
+    (None, _match_generated("authorization", r"\bauthorization header:? +basic +")),
     (None, _match_value(rf"""{STORES}(?!["']?pass(?:word|phrase)\b){BEFORE_VALUE}""")),
     (
         rf"{LOGGED}(?!(?:sudo )?(?:\S*/)?(?:{'|'.join(TAKES_NAMES)})\s)\S[^|;\n]{{0,2000}}",
         _match_value(rf"(?<!HISTORY:)[ \t]{BEFORE_VALUE}"),
     ),
     (None, _match_value(rf"""[ \t](?=["']?(?-i:[A-Z][A-Z\d_./:-]{{0,99}})["' \t]){BEFORE_VALUE}""", needs_mix=True)),
+    (None, _match_value(r"\b(?:with|using)(?: the)?(?: new| old| default)? pass(?:word|phrase) +", needs_mix=True)),
 )
-"""Behind a verb that stores; in a logged command; and anywhere behind a name in capitals, if the word is mixed."""
+"""A generated word counts behind the name of a key, and any word behind a verb that stores or in a logged command.
+A word of letters and digits also counts behind a name in capitals, and in a sentence about a login."""

@@ -294,6 +294,8 @@ ANY_NAME, ANY_WORD = "<name>", "<word>"
 """What a place needs that stands behind one of NAMES, or of WORDS."""
 BEHIND_NAMES = frozenset((ANY_NAME, ANY_WORD))
 REST = r"[\w.-]{0,60}(?<!_file)(?<!-file)(?<!_path)(?<!_location)"
+NO_UNIT = r"(?<!\.service)(?<!\.socket)(?<!\.timer)(?<!\.mount)(?<!\.target)"
+"""systemd begins its messages with the name of the unit and a colon."""
 CLOSED = r"""(?:\[(?!\d+\])[\w.-]{1,60}\])?(?:\\*["'`]{1,2}|&quot;)?\]?[ \t\xa0]*(?:\(\w+\)[ \t]*)?"""
 UNLESS_EMPTY = r"(?>(?:[ \t]+(?!\w[\w.-]*=))?)"  # else the next parameter follows, which stays
 GOES_ON = r"\s(?:is|was|has|had|did|does|from|for|to|in|on|at|and|could|can|will|received|left|joined|failed)\s"
@@ -341,7 +343,7 @@ WAYS = (
     # So it does in files of properties, whose lines a log repeats behind its header.
     make_secret_pattern(
         "<name>",
-        rf"{NAMES}{REST}(?: =|:) +(?!{SENTENCE})",
+        rf"{NAMES}{REST}{NO_UNIT}(?: =|:) +(?!{SENTENCE})",
         NO_QUOTES + r"""(?P<bare>[^\s"'=,;]+(?: [^\s"'=,;(]+){1,3})$""",
         _has_no_later_secret,
     )._replace(is_certain=False),
@@ -349,7 +351,7 @@ WAYS = (
     make_secret_pattern("<name>", rf"{NAMES}{REST}{CLOSED}(?:=>?|:=){UNLESS_EMPTY}", exempt=_nothing),
     make_secret_pattern(
         "<name>",
-        rf"{NAMES}{REST}{CLOSED}(?:::?+|\uff1a)(?>[ \t]*(?:{CHANGED_VALUE})?)(?!{SENTENCE})",
+        rf"{NAMES}{REST}{NO_UNIT}{CLOSED}(?:::?+|\uff1a)(?>[ \t]*(?:{CHANGED_VALUE})?)(?!{SENTENCE})",
         exempt=is_prose_word,
     ),
     make_secret_pattern(

@@ -2,6 +2,7 @@
 
 from pcmklog.report.privacy.secrets.attributes import ATTRIBUTE_LINES
 from pcmklog.report.privacy.secrets.commands import PROGRAMS, STORAGE_LINES
+from pcmklog.report.privacy.secrets.failed_logins import FAILED_LOGINS
 from pcmklog.report.privacy.secrets.fence_agents import FENCE_COMMANDS
 from pcmklog.report.privacy.secrets.named_arguments import NAMED_ARGUMENTS
 from pcmklog.report.privacy.secrets.patterns import WAYS
@@ -15,7 +16,7 @@ PLACES = (
     *TOOL_LINES,
     *REDIS_LINES,
     *ATTRIBUTE_LINES,
-    *((None, way) for way in (COOKIES, *WAYS, *WEB)),
+    *((None, way) for way in (COOKIES, *FAILED_LOGINS, *WAYS, *WEB)),
     *FENCE_COMMANDS,
     *NAMED_ARGUMENTS,
 )
