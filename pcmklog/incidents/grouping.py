@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pcmklog.incidents import joins
 from pcmklog.incidents.downtime import is_lasting
-from pcmklog.incidents.impact import get_impact
+from pcmklog.incidents.impact import find_failed_refencings, get_impact
 from pcmklog.incidents.joins import BEFORE, FAR, NEAR, STANDING, find_begin, find_end, list_nodes
 from pcmklog.incidents.outage_owners import (
     Owner,
@@ -384,6 +384,8 @@ def _build_incident(group: Sequence[Finding], history: History, outages: tuple[O
 
     candidates = group if outages and not has_mismatch else _without_last_word(group)
     headline = min(sorted(candidates, key=causes.make_sort_key), key=rank)
+    if headline.code in causes.load_graph().fencings:  # the latest attempt decides
+        headline = next(iter(find_failed_refencings(group).values()), headline)
     root = _choose_root(headline, by_id)
     if root is headline and not outages and (fault := _find_fault_of_survivor(headline, group)):
         root = headline = fault

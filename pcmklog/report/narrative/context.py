@@ -10,7 +10,7 @@ from pcmklog.incidents.claims import AnyClaim
 from pcmklog.incidents.claims.observed import Found, ServiceDown, ServiceEndState
 from pcmklog.incidents.finding_roles import load_finding_roles
 from pcmklog.incidents.grades import is_symptom, reports_reason
-from pcmklog.incidents.impact import get_time_of_effect
+from pcmklog.incidents.impact import NOT_DONE, find_failed_refencings, get_time_of_effect
 from pcmklog.incidents.incident_report import IncidentReport
 from pcmklog.incidents.outage_sentences import carries
 from pcmklog.incidents.period import select_entries
@@ -33,7 +33,6 @@ MOMENT_AFTER_S = 0.001  # puts a row below that of its cause
 SAME_TIME_S = 1.0
 SAME_EVENT_S = 2.0  # by which two witnesses can date one event apart
 LAST_LINES_S = 5.0  # by which the logs of the nodes of a bundle usually end apart
-NOT_DONE = ("pending", "lost-race")  # the variants of a fencing operation that is not known to have been carried out
 UNSTAMPED_AFTER_STAMP = """
 select 1 as one from event e join event earlier on earlier.source = e.source and earlier.line < e.line
 where e.id = ? and e.digits < 0 and earlier.digits >= 0 and earlier.ts = e.ts limit 1
@@ -138,6 +137,11 @@ class IncidentContext:
     def fenced(self) -> list[str]:
         """The nodes that were fenced."""
         return sorted(set(self.fencing_operations), key=natural)
+
+    @cached_property
+    def failed_refencings(self) -> dict[str, Finding]:
+        """By node, the fencing operation that failed after the node's last successful one."""
+        return find_failed_refencings(self.report.findings)
 
     def select_findings(self, codes: tuple[str, ...] | list[str] | frozenset[str]) -> list[Finding]:
         """Return the findings of the incident that have one of some codes."""

@@ -348,6 +348,8 @@ def _describe_fencing(case: IncidentContext) -> Iterator[Prose]:
         yield from describe_fencings(case.fencing_entries)
         if undated := [*set(case.fenced).difference(entry.node for entry in case.fencing_entries)]:
             yield say("Node `<nodes>` <was> fenced", nodes=undated, was=be(undated))
+        if case.failed_refencings:
+            yield say("A later attempt to fence `<nodes>` failed", nodes=[*case.failed_refencings])
     elif pending := [*dict.fromkeys(finding.node for finding in case.fencings if finding.node)]:
         yield say(
             "Node `<nodes>` <was> due to be fenced, but the logs do not show the result",

@@ -179,7 +179,7 @@ def _name_harm(case: IncidentContext, *, has_extent: bool = True) -> TitlePart:
     if cause and not case.fenced and _follows_moves(case, cause):
         return NOTHING
     outage = _name_outage(case, has_extent=has_extent)
-    if not case.fenced or (outage and _is_cause_about_fencing(case)):
+    if not case.fenced or case.failed_refencings or (outage and _is_cause_about_fencing(case)):
         return TitlePart(outage)
     return _add_fencing(case, outage)
 

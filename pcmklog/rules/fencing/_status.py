@@ -1,12 +1,51 @@
 """What status output says of fencing: its history, and unclean nodes that were still online."""
 
+from collections import defaultdict
 from collections.abc import Sequence
+from math import inf
 
-from pcmklog.detectors.status import DAY_S, facts_about, status_candidate
+from pcmklog.detectors.status import DAY_S, facts_about, status_candidate, status_facts
 from pcmklog.model import Finding
 from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.state.status.status_facts import Stated
-from pcmklog.store import Store
+from pcmklog.store import Store, once
+
+NOT_FENCING = ("on", "unfencing", "list", "status", "monitor")  # the other actions in a fencing history
+FAILED_THEN_SUCCESSFUL = "failed, then successful"
+
+
+def settle_history(facts: Sequence[Stated]) -> list[Stated]:
+    """Return the entries of the fencing history with the state that the later attempts on the same node give them.
+
+    A success is `outdated` if the latest attempt failed, or if the same output shows the node as unclean.  So are the
+    failures before that success.  Only some output formats say themselves that a failure was followed by a success.
+    """
+    unclean = {(fact.snapshot, fact.name) for fact in facts if (fact.subject, fact.state) == ("node", "unclean")}
+    history = [fact for fact in facts if fact.subject == "fencing"]
+    latest: dict[tuple[str, str], float] = defaultdict(lambda: -inf)  # by node and state
+    for entry in history:
+        if entry.ts is not None and entry.action not in NOT_FENCING:
+            latest[entry.name, entry.state] = max(latest[entry.name, entry.state], entry.ts)
+
+    def settle(entry: Stated) -> Stated:
+        if entry.action in NOT_FENCING:
+            return entry
+        at = inf if entry.ts is None else entry.ts
+        if entry.state == "failed" and at < latest[entry.name, "successful"]:
+            entry = entry._replace(state=FAILED_THEN_SUCCESSFUL)
+        has_failed_since = latest[entry.name, "failed"] > max(at, latest[entry.name, "successful"])
+        is_unclean = (entry.snapshot, entry.name) in unclean
+        if entry.state.endswith("successful") and (has_failed_since or is_unclean):
+            return entry._replace(state="outdated")
+        return entry
+
+    return [settle(entry) for entry in history]
+
+
+@once
+def list_history(store: Store) -> list[Stated]:
+    """Return the settled entries of the fencing history in all status output."""
+    return settle_history(status_facts(store))
 
 
 def make_history_candidate(

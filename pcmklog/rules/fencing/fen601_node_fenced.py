@@ -31,7 +31,14 @@ from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.fencing._power import PowerFailure, find_power_failure
-from pcmklog.rules.fencing._status import is_being_fenced, make_history_candidate, name_executioner, name_target
+from pcmklog.rules.fencing._status import (
+    NOT_FENCING,
+    is_being_fenced,
+    list_history,
+    make_history_candidate,
+    name_executioner,
+    name_target,
+)
 from pcmklog.state.episodes import fill_in_node
 from pcmklog.state.fencing.episodes import FencingEpisode, find_race_loser, list_fencing_episodes
 from pcmklog.state.fencing.requests import ATTEMPT_KINDS, FENCING_KINDS, PLAN_KINDS, REQUEST_KINDS
@@ -280,8 +287,8 @@ def _why(episode: FencingEpisode, began: float | None) -> str:
 
 def detect_status(store: Store) -> Iterator[Candidate]:
     """Report successful fencing in the history of the last day, and unclean nodes whose fencing was under way."""
-    for fact in facts_about(store, "fencing", "successful"):
-        if fact.action not in ("on", "unfencing", "list", "status", "monitor"):
+    for fact in list_history(store):
+        if fact.state == "successful" and fact.action not in NOT_FENCING:
             by_hand = "stonith_admin" in fact.said
             what = f"{name_target(fact)} was fenced ({fact.action}){name_executioner(fact)}"
             if by_hand:

@@ -28,7 +28,13 @@ from pcmklog.rules.engine.candidates import Candidate
 from pcmklog.rules.engine.limit import MAX_COURSE_LINES
 from pcmklog.rules.engine.tables import get_advice
 from pcmklog.rules.engine.unread_actions import detect_unread_actions
-from pcmklog.rules.fencing._status import is_being_fenced, make_history_candidate, name_executioner, name_target
+from pcmklog.rules.fencing._status import (
+    is_being_fenced,
+    list_history,
+    make_history_candidate,
+    name_executioner,
+    name_target,
+)
 from pcmklog.state.fencing.agents import AgentError, choose_reason, select_agent_errors
 from pcmklog.state.fencing.episodes import FencingEpisode, list_fencing_episodes
 from pcmklog.state.fencing.requests import ATTEMPT_KINDS, FENCING_KINDS
@@ -125,7 +131,7 @@ def _then(episode: FencingEpisode) -> str:
 def detect_status(store: Store) -> Iterator[Candidate]:
     """Report failed or unfinished fencing in the last day's history, and unclean nodes that were still online."""
     yield from detect_unread_actions(store, "fencing")
-    for fact in facts_about(store, "fencing"):
+    for fact in list_history(store):
         what = f"Fencing of {name_target(fact)}{name_executioner(fact)}"
         if fact.state.startswith("failed"):
             later = ", but a later attempt succeeded" if "successful" in fact.state else ""
