@@ -284,3 +284,17 @@ def test_configuration_below_a_long_log_is_found_on_its_line():
 def test_the_lines_above_a_pasted_configuration_do_not_count_towards_its_limit():
     (setting,) = corosync_conf.settings(b"\n" * 30_000 + b"totem {\n version: 2\n}\n").settings
     assert setting.line == 30_002
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "Mar  3 10:00:01 corosync [TOTEM ] A processor failed, forming new configuration.",
+        "2026-03-03T10:00:01+00:00 elm pacemaker-controld[12]: warning: Quorum lost",
+        "pacemaker-controld[12]: warning: Quorum lost",
+    ],
+)
+def test_a_log_line_below_corosync_conf_is_no_setting(line):
+    result = corosync_conf.settings(f"compatibility: none\ntotem {{\n  version: 2\n}}\n{line}\n".encode())
+    assert [setting.path for setting in result.settings] == ["compatibility", "totem.version"]
+    assert not result.errors

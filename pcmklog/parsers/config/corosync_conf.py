@@ -36,6 +36,7 @@ REPEATED = frozenset({
 })  # fmt: skip
 # uidgid.uid and .gid may stand several times in one section, and all of them count.
 LISTS = re.compile(r"^uidgid\[\d+\]\.")
+KEY = re.compile(r"[A-Za-z_][\w.-]*")
 MAX_PATH_LENGTH = 255  # ICMAP_KEYNAME_MAXLEN, corosync/icmap.h
 MAX_LINE_LENGTH = 510  # char line[512] with its line feed, coroparse.c
 MAX_LINES = 20_000  # no file that Corosync reads is nearly as long
@@ -174,6 +175,8 @@ class _Parser:
             self.add_fatal_error(number, column, message)
 
     def _add_setting(self, number: int, name: str, value: str) -> None:
+        if not self.open_sections and not KEY.fullmatch(name):
+            return  # a log line that was pasted below the file has a colon too, and Corosync would ignore it
         path = f"{self._section_path}.{name}".lstrip(".")
         key = (path, value if LISTS.match(path) else "")
         self.settings.pop(key, None)  # a repeated setting moves to its last place
