@@ -56,6 +56,7 @@ from pcmklog.rules.known.lines import is_worth_answering
 from pcmklog.state import derive as state
 from pcmklog.state import sequences
 from pcmklog.state.disruptions import find_disruptions
+from pcmklog.state.host.collected.unread import note_recorded_damage
 from pcmklog.state.status import output
 from pcmklog.store import Query, Store
 from pcmklog.words import Zone, shown_in
@@ -65,7 +66,7 @@ if TYPE_CHECKING:
 
 Step = Callable[[], None]
 NO_OVERRIDES = Given()
-DERIVE_STEPS = 10  # the stages of `derive`, for the progress bar
+DERIVE_STEPS = 11  # the stages of `derive`, for the progress bar
 
 
 def no_progress() -> None:
@@ -244,6 +245,7 @@ def derive(store: Store, catalog: Catalog, given: Given = NO_OVERRIDES, step: St
     store.tune_for_queries()
     saved.record_clock_options(store, given)
     stages: tuple[Callable[[], object], ...] = (
+        lambda: note_recorded_damage(store),  # report what a redacted copy's original lacked
         lambda: output.read(store),  # parse status output
         lambda: nodes.attribute_sources(store),  # assign files and lines to nodes
         lambda: clusters.assign_clusters(store),  # assign nodes to clusters

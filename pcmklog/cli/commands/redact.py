@@ -98,14 +98,15 @@ def _notify(sentence: str) -> None:
 
 
 def _format_summary(output: Path, result: CopyResult, redaction: Redaction) -> str:
-    from pcmklog.report.privacy.copy.archive import LISTING, format_omissions
+    from pcmklog.bundle.unread import COPY_LISTING
+    from pcmklog.report.privacy.copy.archive import format_omissions
     from pcmklog.report.wording import flatten_text
 
     known = redaction.standins.known
     replaced = ", ".join(f"{len(known[kind])} {kind}" for kind in COUNTED_KINDS if known[kind])
     lines = [f"Redacted bundle: {output} ({_count_files(result.copied)})", f"Replaced: {replaced or 'no names'}"]
     if result.left_out:
-        lines.append(f"Left out: {_count_files(len(result.left_out))}, listed in {LISTING} in the copy")
+        lines.append(f"Left out: {_count_files(len(result.left_out))}, listed in {COPY_LISTING} in the copy")
         lines += format_omissions((reason, flatten_text(name)) for reason, name in result.left_out[:MAX_LISTED])
         if len(result.left_out) > MAX_LISTED:
             lines.append(f"  and {len(result.left_out) - MAX_LISTED} more")

@@ -4,8 +4,11 @@ A file of its own was recognised when it was read.  In a log it stands between t
 Where no command has shown the resources, the status section of the CIB takes its place.
 """
 
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from itertools import filterfalse, groupby, islice
+from itertools import filterfalse, groupby
+from math import inf
+from operator import itemgetter
 from typing import TYPE_CHECKING
 
 from pcmklog.bundle.limits import format_size
@@ -14,10 +17,11 @@ from pcmklog.database.rawtext import decompress_frame
 from pcmklog.database.rows import group_rows
 from pcmklog.ingest.files.markers import Marker
 from pcmklog.ingest.recovery.skipped import describe_skipped
-from pcmklog.model import STATUS_FORMAT, UNREAD_CIB
+from pcmklog.model import STATUS_FORMAT, UNREAD_CIB, UNREAD_FILE
 from pcmklog.parsers.cleanup.terminal import strip_terminal_codes
 from pcmklog.parsers.headers import formats
 from pcmklog.parsers.sorting import STAMPED
+from pcmklog.state.host.collected.unread import ADD_NOTE
 from pcmklog.store import Row, Store
 
 if TYPE_CHECKING:
@@ -26,9 +30,11 @@ if TYPE_CHECKING:
 SEARCHED_WHOLE_BYTES = 1 << 20  # in a larger log the scanner marks the chunks that have status output
 MAX_SNAPSHOTS = 400
 TOO_MANY = (
-    f"Only the first {MAX_SNAPSHOTS} outputs of commands in the bundle were read, the limit; the next is in line {{}}."
+    f"Only the newest {MAX_SNAPSHOTS} outputs of commands in the bundle were read, the limit. "
+    "The last output that was skipped is in line {}."
 )
 Values = tuple[object, ...]
+type SourceSnapshot = tuple[int, Snapshot]  # with the id of its source
 # A log in which every line has a header has no room for anything else.
 SOURCES = """
 select s.id, s.path, s.format, s.role = 'log' and s.bytes > ? as large from source s
@@ -47,8 +53,6 @@ select s.id, s.path from source s left join setting i on i.source = s.id and i.p
 where s.format = 'scheduler input' and not exists (select 1 from source where role = 'log')
 order by try_cast(i.value as bigint) desc nulls last, s.mtime desc, length(s.path) desc, s.path desc limit 1
 """
-# A database that is analysed again has the note already.
-NOTE = "insert into note select ?, ?, ? except select * from note"
 
 
 def read(store: Store) -> None:
@@ -56,16 +60,52 @@ def read(store: Store) -> None:
     store.script("snapshot")
     sources = store.rows(SOURCES, SEARCHED_WHOLE_BYTES, STATUS_FORMAT)
     chunks = group_rows(store.rows(CHUNKS, [row.id for row in sources]) if sources else (), "source")
-    every = ((row, one) for row in sources for one in _find_snapshots(store, row, chunks.get(row.id, [])))
-    found = [*islice(every, MAX_SNAPSHOTS + 1)]
-    for source, left_out in found[MAX_SNAPSHOTS:]:
-        store.execute(NOTE, "", source.path, TOO_MANY.format(left_out.line))
-    snapshots = [(source.id, one) for source, one in found[:MAX_SNAPSHOTS]]
+    snapshots = [(row.id, one) for row in sources for one in _find_snapshots(store, row, chunks.get(row.id, []))]
+    if len(snapshots) > MAX_SNAPSHOTS:
+        changes = drop_repeats(sort_by_time(snapshots))
+        if skipped := changes[:-MAX_SNAPSHOTS]:
+            source, last = skipped[-1]
+            path = next(row.path for row in sources if row.id == source)
+            store.execute(ADD_NOTE, UNREAD_FILE, path, TOO_MANY.format(last.line))
+        snapshots = sorted(changes[-MAX_SNAPSHOTS:], key=lambda pair: (pair[0], pair[1].line))
     has_status = any(fact.subject == "resource" for _, one in snapshots for fact in one.facts)
     _write(store, snapshots if has_status else [*snapshots, *_read_cibs(store)])
 
 
-def _read_cibs(store: Store) -> Iterator[tuple[int, Snapshot]]:
+def sort_by_time(snapshots: Sequence[SourceSnapshot]) -> list[SourceSnapshot]:
+    """Return the outputs from the oldest to the newest.
+
+    An output without a time has that of the output above it in its file.  If there is none, the output counts as the
+    newest, because collectors run such commands last.
+    """
+    latest: dict[int, float] = {}
+    dated = []
+    for source, snapshot in snapshots:
+        if snapshot.at is not None:
+            latest[source] = snapshot.at.local
+        dated.append((latest.get(source, inf), (source, snapshot)))
+    return [pair for _, pair in sorted(dated, key=itemgetter(0))]
+
+
+def drop_repeats(snapshots: Sequence[SourceSnapshot]) -> list[SourceSnapshot]:
+    """Return the first and the last output of each period in which a command showed the same state on one host."""
+    series: dict[tuple[str, ...], list[int]] = defaultdict(list)
+    for place, (_, snapshot) in enumerate(snapshots):
+        series[snapshot.cluster, snapshot.host, snapshot.tool].append(place)
+
+    def get_state(place: int) -> object:
+        snapshot = snapshots[place][1]
+        return snapshot.dc, snapshot.version, [fact._replace(line=0) for fact in snapshot.facts]
+
+    kept: set[int] = set()
+    for places in series.values():
+        for _, period in groupby(places, get_state):
+            equal = [*period]
+            kept.update((equal[0], equal[-1]))
+    return [snapshots[place] for place in sorted(kept)]
+
+
+def _read_cibs(store: Store) -> Iterator[SourceSnapshot]:
     """Yield the status of each live CIB; without any, and without logs, that of the newest scheduler input."""
     if not store.has("setting:cib.xml", "setting:scheduler input"):
         return
@@ -76,7 +116,7 @@ def _read_cibs(store: Store) -> Iterator[tuple[int, Snapshot]]:
 
         placement = load_placement_at(store, source.id, None)
         if placement is None:
-            store.execute(NOTE, UNREAD_CIB, source.path, describe_problem(store, source.id))
+            store.execute(ADD_NOTE, UNREAD_CIB, source.path, describe_problem(store, source.id))
         elif placement.cib.has_status:
             yield source.id, build_snapshot(placement)
 
@@ -95,7 +135,7 @@ def _find_snapshots(store: Store, source: Row, chunks: list[Row]) -> Iterator[Sn
             yield from status.find_snapshots(decode_part(status.unwrap_output(text)).split("\n"), run[0].first_line)
         if not source.large and len(text) > status.SMALL and (line := _find_unrepaired_status(text)):
             what = "seems to have status output that was wrapped or quoted"
-            store.execute(NOTE, "", source.path, describe_skipped(line, what, format_size(status.SMALL)))
+            store.execute(ADD_NOTE, "", source.path, describe_skipped(line, what, format_size(status.SMALL)))
 
 
 def _has_only_records(text: bytes, format_name: str | None) -> bool:
@@ -133,7 +173,7 @@ def _select_marked_runs(chunks: Sequence[Row]) -> Iterator[Sequence[Row]]:
             yield [chunk for _, chunk in run]
 
 
-def _write(store: Store, found: list[tuple[int, Snapshot]]) -> None:
+def _write(store: Store, found: list[SourceSnapshot]) -> None:
     snapshots: list[Values] = [
         (
             n,

@@ -9,6 +9,7 @@ from pcmklog.bundle import open_bundle, walk
 from pcmklog.ingest.recovery.chopped import MessageCompleter
 from pcmklog.model import PcmklogError
 from pcmklog.parsers.pasted import cib
+from pcmklog.state.host.collected.unread import describe_incompleteness
 from pcmklog.state.status import output
 from tests.support.bundles import LOG
 from tests.support.logs import bundle
@@ -100,12 +101,37 @@ def test_status_output_is_found_below_a_long_text(tmp_path):
     assert facts(read_file(tmp_path, PROSE * 2000 + STATUS)) == facts(read_file(tmp_path, PROSE + STATUS))
 
 
-def test_status_outputs_beyond_the_limit_get_a_note(tmp_path):
-    store = read_file(tmp_path, STATUS * (output.MAX_SNAPSHOTS + 1))
+def status_at(minute, state):
+    return (
+        f"Cluster name: shop\nLast updated: Mon Nov  2 10:{minute:02}:00 2026 on node1\n"
+        f"Online: [ node1 ]\n web (ocf:heartbeat:apache): {state} node1\n\n"
+    )
+
+
+def list_states(store):
+    rows = "from snapshot s join snapshot_fact f on f.snapshot = s.id where subject = 'resource' order by s.local"
+    return [tuple(row) for row in store.rows(f"select s.local % 3600 // 60 as minute, f.state {rows}")]
+
+
+@pytest.mark.parametrize(
+    ("failed", "kept"), [(0, [0, 1, 19]), (9, [0, 8, 9, 10, 19]), (19, [0, 18, 19])], ids=["first", "middle", "last"]
+)
+def test_every_change_is_read_from_more_status_outputs_than_the_limit(tmp_path, monkeypatch, failed, kept):
+    monkeypatch.setattr(output, "MAX_SNAPSHOTS", 6)
+    store = read_file(tmp_path, "".join(status_at(n, "FAILED" if n == failed else "Started") for n in range(20)))
+    assert list_states(store) == [(minute, "failed" if minute == failed else "started") for minute in kept]
+    assert not notes(store)
+
+
+@pytest.mark.parametrize("minutes", [range(8), range(7, -1, -1)], ids=["oldest first", "newest first"])
+def test_too_many_changes_leave_the_newest_and_no_all_clear(tmp_path, monkeypatch, minutes):
+    monkeypatch.setattr(output, "MAX_SNAPSHOTS", 3)
+    store = read_file(tmp_path, "".join(status_at(n, "Stopping" if n % 2 else "Started") for n in minutes))
     store.execute("drop table snapshot; drop table snapshot_fact")
     output.read(store)  # as for a database that is analysed again
-    assert store.one("select count(*) as n from snapshot").n == output.MAX_SNAPSHOTS
-    assert notes(store).count(f"{output.MAX_SNAPSHOTS} outputs") == 1
+    assert [minute for minute, _ in list_states(store)] == [5, 6, 7]
+    assert notes(store).count("outputs of commands") == 1
+    assert describe_incompleteness(store) == "Faults may be missing: case.txt could not be read completely."
 
 
 def test_a_text_whose_cluster_lines_come_too_late_is_refused_with_the_limit(tmp_path):

@@ -12,10 +12,11 @@ import tarfile
 import pytest
 
 from pcmklog.model import PcmklogError
-from pcmklog.pipeline import examine
+from pcmklog.pipeline import assemble_report, examine
 from pcmklog.privacy import standins
 from pcmklog.report.privacy.copy import archive
 from pcmklog.report.privacy.redaction import Redaction
+from pcmklog.state.host.collected.unread import describe_incompleteness
 from tests.support.paths import ROOT
 
 RELEASED = ROOT / "tests/samples/privacy/released"
@@ -281,3 +282,21 @@ def test_a_map_of_the_first_release_gives_the_same_stand_ins_again(tmp_path):
     assert copy["messages"] == (RELEASED / "messages.redacted").read_bytes()
     known.save(path)
     assert path.read_text() == (RELEASED / "map.json").read_text()
+
+
+def test_the_copy_of_a_damaged_bundle_reports_the_damage(tmp_path):
+    quiet = "".join(f"Nov 22 07:01:00 erpdb1 CRON[{number}]: (root) CMD (job {number**7})\n" for number in range(300))
+    log = gzip.compress((LOG.splitlines(keepends=True)[0] + quiet).encode())
+    folder = write_files(tmp_path / "bundle", {"erpdb1/messages.gz": log[:-200], "erpdb1/notes": "x" * 40_000})
+    upload, output = tmp_path / "zorg-report.tar", tmp_path / "clean.tar"
+    with tarfile.open(upload, "w") as tar:
+        tar.add(folder / "erpdb1", "erpdb1")
+    upload.write_bytes(upload.read_bytes()[:20_000])
+    before = examine([upload])
+    archive.write_redacted_copy([upload], output, Redaction(before.store, standins.StandIns()))
+    after = examine([output])
+    assert [assemble_report(one, None)["verdict"]["status"] for one in (before, after)] == ["incomplete"] * 2
+    assert describe_incompleteness(after.store) == (
+        "Faults may be missing: node1/messages.gz and the original bundle could not be read completely."
+    )
+    assert not LEAKS.search(output.read_bytes().decode("ascii", "replace"))

@@ -9,7 +9,7 @@ import re
 import tarfile
 import tempfile
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import nullcontext
 from pathlib import Path, PurePosixPath
 from typing import IO, Any, NamedTuple, cast
@@ -18,9 +18,9 @@ import zstandard
 
 from pcmklog.bundle import open_bundle
 from pcmklog.bundle.text import is_text_file
-from pcmklog.bundle.unread import summarize_unread_logs
+from pcmklog.bundle.unread import COPY_LISTING, NoteFields, format_damage, select_unread_logs, summarize_unread_logs
 from pcmklog.ingest.files.journal import JournalStream, Readable, is_journal
-from pcmklog.model import Member, PcmklogError
+from pcmklog.model import UNREAD_CIB, Member, PcmklogError
 from pcmklog.parsers.registry import get_transform
 from pcmklog.parsers.transform import Context
 from pcmklog.report.output.stamps import hash_logs
@@ -41,11 +41,12 @@ COMPRESSORS: dict[str, Callable[[Any], Any]] = {
     ".xz": lambda file: lzma.LZMAFile(file, "wb", preset=1),  # noqa: SIM115 - the caller closes it
     ".zst": lambda file: zstandard.ZstdCompressor().stream_writer(file, closefd=False),
 }
-LISTING, PADDING = "pcmklog-left-out.txt", "pcmklog-padding.txt"
+PADDING = "pcmklog-padding.txt"
 LISTING_HEADER = f"""\
 These files of the original were left out by `pcmklog redact`. Where one of them exists in this copy, it is an empty or
 generated placeholder that keeps the findings the same. So is {PADDING}, if it exists.
 """
+DAMAGE_HEADER = "The original could not be read completely. An analysis of this copy reports each of the next lines."
 
 
 class CopyResult(NamedTuple):
@@ -105,14 +106,15 @@ def write_redacted_copy(
             for path, text in make_extracts(redaction.store, lambda word: redaction.text(word) != word).items():
                 _add_file(tar, _redact_path(redaction, path), None, [redaction.lines(text.encode("utf-8", "replace"))])
             left_out.sort(key=lambda entry: ([*OmissionReason].index(entry[0]), entry[1]))
-            if left_out:
-                listing = "\n".join([LISTING_HEADER, *format_omissions(left_out), ""])
-                _add_file(tar, LISTING, None, [listing.encode("utf-8", "backslashreplace")])
+            notes = [*((note.code, note.path, note.text) for note in redaction.store.table("note")), *bundle.notes]
+            damage = _record_damage(notes, redaction, selection.copied, seen)
+            if left_out or damage:
+                listing = "\n".join([LISTING_HEADER, *format_omissions(left_out), *damage, ""])
+                _add_file(tar, COPY_LISTING, None, [listing.encode("utf-8", "backslashreplace")])
             if selection.padding:
                 _add_file(tar, PADDING, None, [selection.padding])
         if map_path:
             redaction.standins.save(map_path)
-    notes = [*((note.code, note.path, note.text) for note in redaction.store.table("note")), *bundle.notes]
     return CopyResult(copied, left_out, tuple(foreign), summarize_unread_logs(notes))
 
 
@@ -120,6 +122,23 @@ def format_omissions(left_out: Iterable[tuple[OmissionReason, str]]) -> list[str
     """Return one line for each file that was left out: the reason and the name."""
     width = max(len(reason.value) for reason in OmissionReason)
     return [f"  {reason:{width}}  {name}" for reason, name in left_out]
+
+
+def _record_damage(
+    notes: Iterable[NoteFields], redaction: Redaction, copied: Collection[str], names: Collection[str]
+) -> list[str]:
+    """Return the lines that record what could not be read.  `names` are the redacted names of the bundle's files.
+
+    The text of a note is not recorded, and its path only if the copy shows that name anyway.  The name of the archive
+    or of an unread directory can identify the customer or a host for which there is no pseudonym.
+    """
+    records = set()
+    for code, path, text in notes:
+        is_lost_cib = code == UNREAD_CIB and path not in copied  # a CIB that is copied shows its own damage
+        if is_lost_cib or select_unread_logs([(code, path, text)]):
+            name = _redact_path(redaction, path)
+            records.add(format_damage(code, name if name in names else ""))
+    return ["", DAMAGE_HEADER, *sorted(records)] if records else []
 
 
 def _open_tar(stream: IO[bytes], mode: str) -> tarfile.TarFile:
