@@ -6,7 +6,7 @@ Where no command has shown the resources, the status section of the CIB takes it
 
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
-from itertools import filterfalse, groupby
+from itertools import filterfalse, groupby, islice
 from math import inf
 from operator import itemgetter
 from typing import TYPE_CHECKING
@@ -28,7 +28,9 @@ if TYPE_CHECKING:
     from pcmklog.parsers.status import PrintedTime, Snapshot
 
 SEARCHED_WHOLE_BYTES = 1 << 20  # in a larger log the scanner marks the chunks that have status output
-MAX_SNAPSHOTS = 400
+MAX_PARSED = 25_000  # outputs; each takes about a millisecond
+NOT_PARSED = f"The bundle has more than {MAX_PARSED:,} outputs of commands, the limit. Reading stopped in line {{}}."
+MAX_SNAPSHOTS = 400  # that are stored and analysed
 TOO_MANY = (
     f"Only the newest {MAX_SNAPSHOTS} outputs of commands in the bundle were read, the limit. "
     "The last output that was skipped is in line {}."
@@ -60,13 +62,16 @@ def read(store: Store) -> None:
     store.script("snapshot")
     sources = store.rows(SOURCES, SEARCHED_WHOLE_BYTES, STATUS_FORMAT)
     chunks = group_rows(store.rows(CHUNKS, [row.id for row in sources]) if sources else (), "source")
-    snapshots = [(row.id, one) for row in sources for one in _find_snapshots(store, row, chunks.get(row.id, []))]
+    paths = {row.id: row.path for row in sources}
+    every = ((row.id, one) for row in sources for one in _find_snapshots(store, row, chunks.get(row.id, [])))
+    snapshots = [*islice(every, MAX_PARSED)]
+    for source, unparsed in islice(every, 1):
+        store.execute(ADD_NOTE, UNREAD_FILE, paths[source], NOT_PARSED.format(unparsed.line))
     if len(snapshots) > MAX_SNAPSHOTS:
         changes = drop_repeats(sort_by_time(snapshots))
         if skipped := changes[:-MAX_SNAPSHOTS]:
             source, last = skipped[-1]
-            path = next(row.path for row in sources if row.id == source)
-            store.execute(ADD_NOTE, UNREAD_FILE, path, TOO_MANY.format(last.line))
+            store.execute(ADD_NOTE, UNREAD_FILE, paths[source], TOO_MANY.format(last.line))
         snapshots = sorted(changes[-MAX_SNAPSHOTS:], key=lambda pair: (pair[0], pair[1].line))
     has_status = any(fact.subject == "resource" for _, one in snapshots for fact in one.facts)
     _write(store, snapshots if has_status else [*snapshots, *_read_cibs(store)])

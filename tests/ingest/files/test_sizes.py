@@ -123,6 +123,12 @@ def test_every_change_is_read_from_more_status_outputs_than_the_limit(tmp_path, 
     assert not notes(store)
 
 
+def test_status_outputs_that_are_not_parsed_leave_no_all_clear(tmp_path, monkeypatch):
+    monkeypatch.setattr(output, "MAX_PARSED", 2)
+    assert not describe_incompleteness(read_file(tmp_path, STATUS * 2))
+    assert describe_incompleteness(read_file(tmp_path, STATUS * 3))
+
+
 @pytest.mark.parametrize("minutes", [range(8), range(7, -1, -1)], ids=["oldest first", "newest first"])
 def test_too_many_changes_leave_the_newest_and_no_all_clear(tmp_path, monkeypatch, minutes):
     monkeypatch.setattr(output, "MAX_SNAPSHOTS", 3)
