@@ -50,6 +50,9 @@ AUDIT_WORDS = (
     b"_CHAUTHTOK ", b"ACCT_LOCK ", b"ACCT_UNLOCK ",
     *(b"type=%d " % number for number in (1102, 1108, 1114, 1115, 1116, 1117, 1123, 1132, 1133, 1135, 1136)),
 )  # fmt: skip
+BEFORE_USERS = ("invalid user ", "illegal user ", "about user ", "failed for user ", "denied for user ", ' acct="')
+"""In failed logins, whose user name may be a password.  An attack on sshd causes millions of these lines."""
+ORDINARY_USER = r"""["']?[a-z\d_.-]++(?:'@|["',]*+(?!\S))"""
 # What stands beside secrets in any case; what stands in very many lines of cluster logs is not among it.
 BESIDE_SECRETS = (
     "com2sec", "inguser", "sink ", "radius", "tacacs", "kinit", "ldap", "redis-cli", "openssl", "rabbitmq", "thin:",
@@ -77,8 +80,7 @@ BESIDE_SECRETS = (
     "dhhc-1:", "nvmetlskey-", "securitykey", "--security-", "sedutil-cli", "create s3 ", "alias set ", "load-key",
     "-pin ", "-pin=", "_pin=", "creds", "regcode", "-cookie", "keyctl ", "iscsistart", "mosquitto_", "-y hmac-",
     "nvme connect", "nvme discover", "ipmitool", "createuser ", " on >", " off >", ":5432:", ":5433:", ":6432:",
-    "invalid user ", "illegal user ", "about user ", "failed login", "failed su ", "res=failed", "failed for user ",
-    "denied for user ",
+    *BEFORE_USERS, "failed login", "failed su ",
     "%40", ":\\/\\/", "proxy=", 'key":', "_key: ", "_key = ", ".key=", ".key = ", "stdin=", "pgpass", "private key-",
 )  # fmt: skip
 ABOVE_SECRETS = (

@@ -14,6 +14,7 @@ ROUTINE = [
     "systemd-logind[911]: Removed session {}.",
     'haproxy[1412]: 10.20.1.1:80 [front] www~ app/app1 0/0/1/1/1 200 "GET /api/items/{} HTTP/1.1"',
     "kernel: FINAL_REJECT: IN=eth0 OUT= ID={} PROTO=UDP SPT=137 DPT=137 LEN=58",
+    "sshd[{}]: Invalid user oracle from 192.0.2.9 port 4711",
     "snmpd[1302]: Connection from UDP: [10.40.0.1]:3{}->[10.40.0.2]:161",
     "rsyslogd[{}]: imjournal: journal files changed, reloading...  [try https://www.rsyslog.com/e/0 ]",
 ]

@@ -10,7 +10,7 @@ import fnmatch
 import re
 from collections.abc import Iterator, Sequence
 from enum import Enum, auto
-from functools import cache
+from functools import cache, lru_cache
 from itertools import pairwise
 from typing import Any, NamedTuple
 
@@ -26,6 +26,7 @@ PASSWORD_OPTIONS = ("-p", "-P", "-w", "-W")
 LOGIN_OPTIONS = ("-login", "-auth", "--auth", "--authenticate")
 SUBCOMMAND = compile_lazily(r"[A-Za-z][A-Za-z_-]*")
 PLAIN_USER = compile_lazily(r"[a-z][a-z_.-]*\d{0,2}|[A-Z][A-Z_]*\d{0,2}")
+CACHED_WORDS = 4096
 MAX_SUBCOMMANDS = 4  # as in `mc admin user add`, with one to spare
 ABOUT_PASSWORDS = compile_lazily(r"passw|passphrase|\b(?:ch|set|new|reset)?(?:pass|pwd?)\b")
 ABOUT_SECRETS = compile_lazily(r"secret|credential|wallet|keystore|crypt|\b(?:creds|login|logon|token|unlock|unseal)\b")
@@ -154,6 +155,7 @@ def _list_roles(command: Sequence[str], *, is_known: bool) -> Iterator[Role]:
             awaits_object = not is_option_value and bool(SUBCOMMAND.fullmatch(word)) and _announces_object(word)
 
 
+@lru_cache(CACHED_WORDS)
 def _is_infrastructure_name(word: str) -> bool:
     """Return whether a word is built like the names that sites give to their hosts, volumes and resources.
 
@@ -165,6 +167,7 @@ def _is_infrastructure_name(word: str) -> bool:
     return len(parts) > 1 and has_noun and not UNLIKE_INFRASTRUCTURE.search(word)
 
 
+@lru_cache(CACHED_WORDS)
 def _announces_object(word: str) -> bool:
     """Return whether the name of a program or a subcommand, such as `stop_instance`, is followed by an object."""
     parts = _split_name(word)
@@ -174,6 +177,7 @@ def _announces_object(word: str) -> bool:
     return not may_be_user and not list_words("verbs").isdisjoint(parts)
 
 
+@lru_cache(CACHED_WORDS)
 def _is_assigned_name(name: str, *, is_known: bool) -> bool:
     """Return whether the value in `--option=value` or `name=value` is a name."""
     if mentions_secret(name):
@@ -182,6 +186,7 @@ def _is_assigned_name(name: str, *, is_known: bool) -> bool:
     return _names_object(name) or (not is_open and (is_known or name.startswith("-")))
 
 
+@lru_cache(CACHED_WORDS)
 def _is_announced_name(option: str, *, is_expected: bool) -> bool:
     """Return whether the word behind an option is a name.  If the option takes no value, that word is an operand."""
     if option in PASSWORD_OPTIONS or mentions_secret(option):

@@ -22,8 +22,8 @@ FAILED_LOGINS = (
     ),
     # The audit log, and databases.  These may name an existing account, which the reader has to know.
     _match_user(
-        ("res=failed", "failed for user ", "denied for user "),
-        r"\bacct=(?=.{1,400}res=failed)|\b(?:failed|denied) for user ",
+        (' acct="', "failed for user ", "denied for user "),
+        r' acct=(?=".{1,400}res=failed)|\b(?:failed|denied) for user ',
         is_unix=False,
     ),
 )

@@ -21,6 +21,7 @@ from operator import not_
 from typing import TYPE_CHECKING
 
 from pcmklog.common import automata
+from pcmklog.ingest.files.markers import BEFORE_USERS, ORDINARY_USER
 from pcmklog.parsers.secret_names import IN_NAMES, IN_WORDS, NAMES, WORDS, describes_value
 from pcmklog.report.privacy.secrets import ansible_tasks, encodings, misspellings, parameters, patterns, unnamed
 from pcmklog.report.privacy.secrets.known_values import ValueMatcher, fold_case
@@ -42,6 +43,7 @@ COVERED = "*" * len(HIDDEN)
 CONTINUED = re.compile(r"(?s) ?\\\n(?!```)[ \t]*|(.)")  # a character of a command whose lines are joined
 FENCE = re.compile(r"(?m)\n?^`{3,}$\n?")
 ELEMENT_NAME = re.compile(r"""\sname=\\*["']([\w.-]+)""")
+ORDINARY_LOGIN = re.compile(f"(?i:{'|'.join(BEFORE_USERS)}){ORDINARY_USER}")
 RESOURCES = """
 select resource as name from service union select parent from service union select resource from outage
 union select device from fencing
@@ -84,14 +86,16 @@ class Masker:
 
     def _sift(self, texts: Sequence[str], *, are_lines: bool = True) -> set[int]:
         """Return the positions of the texts that may have a secret; in lines, the ORDINARY names are no sign of one."""
-        low = fold_case("\n".join(texts))
+        joined = "\n".join(texts)
+        low = fold_case(joined)
         ends = [*accumulate([len(text) + 1 for text in texts])]
         places = [match.start() for sign in unnamed.SIGNS for match in sign.finditer(low)]
         places += (begin for begin, _ in (self._known.find(low) if self._known else ()))
         certain = {bisect_right(ends, place) for place in places}
         if not are_lines:
             return certain.union(sieve_texts(texts))
-        worded = [*{bisect_right(ends, place) for place in _find_words(low)} - certain]
+        words = (place for place in _find_words(low) if not ORDINARY_LOGIN.match(joined, place))
+        worded = [*{bisect_right(ends, place) for place in words} - certain]
         return certain.union(worded[number] for number in sieve_texts([texts[position] for position in worded]))
 
     def _hide(self, text: str) -> str:

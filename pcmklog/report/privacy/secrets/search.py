@@ -11,9 +11,11 @@ from pcmklog.database.rawtext import decompress_frame
 from pcmklog.ingest.files.markers import (
     ABOVE_SECRETS,
     BEFORE_COMMANDS,
+    BEFORE_USERS,
     CAPITALS,
     CASELESS,
     HARMLESS,
+    ORDINARY_USER,
     SECRET_WORDS,
     SeenLines,
 )
@@ -38,6 +40,8 @@ IN_QUERY = compile_lazily(
 """An access log may have another token in each line; taken out of the whole block at once, they cost little."""
 COMMAND = compile_lazily(rb"(?:PID=\d+ UID=\d+ |\[\d+\] )?([^\n]{0,%d})" % MAX_COMMAND_CHARS)
 BEFORE_SUDO_COMMAND = b"; COMMAND="
+USER_WORDS = [SECRET_WORDS.index(word.encode()) for word in BEFORE_USERS]
+USER = compile_lazily(ORDINARY_USER.encode())
 MANY_HITS = 200  # in a block, from which on that pays
 SIEVED_HITS = 30  # from which on it pays to sieve all lines together
 AROUND = 1000  # bytes before and behind a name in which its value is sought
@@ -76,7 +80,7 @@ class SecretSearch:
             return FrameSecrets(set(), has_words=False, head=head, tail=tail, guesses=frozenset())
         is_command = numbers < len(BEFORE_COMMANDS)
         guesses = _guess_in_commands(text, ends[is_command].tolist())
-        numbers, ends = hits = numbers[~is_command], ends[~is_command]
+        numbers, ends = hits = _drop_ordinary_users(text, (numbers[~is_command], ends[~is_command]))
         if all(text.startswith(HARMLESS, end) for end in ends.tolist()):
             return FrameSecrets(set(), has_words=False, head=head, tail=tail, guesses=guesses)
         found = self._find_in_lines(text, hits)
@@ -162,6 +166,14 @@ def _guess_in_commands(text: bytes, begins: list[int]) -> frozenset[str]:
         guess = guess_in_sudo_command if is_of_sudo else guess_passwords
         guesses |= guess(_decode(command).rstrip('"} \r'))
     return frozenset(guesses)
+
+
+def _drop_ordinary_users(text: bytes, hits: Hits) -> Hits:
+    """Return the hits without the failed logins whose user name is plainly no password."""
+    numbers, ends = hits
+    is_dropped = np.isin(numbers, USER_WORDS)
+    is_dropped[is_dropped] = [USER.match(text, end) is not None for end in ends[is_dropped].tolist()]
+    return numbers[~is_dropped], ends[~is_dropped]
 
 
 def _find_across(tail: bytes, head: bytes, frame: bytes) -> set[str]:
