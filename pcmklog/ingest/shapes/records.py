@@ -122,6 +122,9 @@ def split_message(line: bytes, header: re.Match[bytes], default_program: str) ->
     message, detail = decode_part(line[header.end() :]), ""
     if stated := LEVEL_AFTER_HEADER.match(message):
         level, message = _name_level(stated) or level, message[stated.end() :]
+    if not level and (prefix := lead.LEAD.match(line, header.end())) and prefix["subsys"]:
+        # The Pacemaker plugin states its level after Corosync's subsystem: `[pcmk  ] ERROR: ...`.
+        level = lead.LEVELS.get(prefix["sev"] or b"", "")
     if _is_pacemaker(program):
         if not groups.get("func") and (function := FUNCTION.match(message)):
             message = message[function.end() :]

@@ -136,3 +136,20 @@ def test_of_a_service_log_with_too_many_lines_the_last_ones_are_returned(tmp_pat
 def test_a_line_of_the_detail_log_that_strayed_into_syslog_keeps_its_writer():
     line = b"2026-01-26T16:00:20.931074+01:00 n1 n 26 16:00:20.914 n1 pacemaker-execd  [102] (launch) #011error: Unable"
     assert split_known_header(line)[:4] == ("pacemaker-execd", 102, "error", "Unable")
+
+
+@pytest.mark.parametrize("header", ["n1 corosync[36]:   ", "corosync "])
+@pytest.mark.parametrize(
+    ("message", "level"),
+    [
+        ("[pcmk  ] ERROR: pcmk_wait_dispatch: Child process cib terminated with signal 9", "error"),
+        ("[pcmk  ] CRIT: spawn_child: Assertion failure line 146: child->pid != -1", "crit"),
+        ("[pcmk  ] plugin.c:1540 WARN: route_ais_message: Sending message to local.crmd failed", "warning"),
+        ("[pcmk  ] spawn_child info: spawn_child: Forked child 41 for process cib", "info"),
+        ("[pcmk  ] Logging: Initialized pcmk_startup", ""),
+        ("[TOTEM ] Incrementing problem counter, last error: none", ""),
+    ],
+)
+def test_the_level_after_a_subsystem_of_corosync_counts(header, message, level):
+    record = split_known_header(f"Nov 22 07:27:11 {header}{message}".encode())
+    assert (record.level, record.message) == (level, message)
