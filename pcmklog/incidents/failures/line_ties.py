@@ -28,7 +28,7 @@ AGENT = compile_lazily(
     r"(?P<agent>[\w.-]+)\((?P<resource>[^()]+)\)|(?P<owner>.+)_(?:start|stop|monitor|[a-z]+mote)_\d+"
 )
 """The name under which an agent logs, or under which its output is passed on."""
-CONTROLLED_UNIT = compile_lazily(r"(?:Start(?:ing|ed)|Failed to start) .{0,200}?Cluster Controlled ([\w@:.-]*\w)")
+CONTROLLED_UNIT = compile_lazily(r"(?:Start(?:ing|ed)|Failed to start) .{0,200}?Cluster Controlled ([\w@:.\\-]*\w)")
 """Pacemaker gives this description to the units that it starts (lib/services/systemd.c)."""
 FILE_SYSTEM_DRIVER = compile_lazily(r"(?i)(?:\[[ \d.]+\] )?(?:gfs2:|ocfs2:|XFS \(|EXT[34]-fs )")
 PROCESS_EXITED = compile_lazily(r"(?i)\b(?:main|control) process exited")

@@ -32,7 +32,7 @@ PATTERNS: tuple[tuple[ObjectKind, re.Pattern[str]], ...] = (
     ("subnet", compile_lazily(r"(?<![\w.])(\d{1,3}(?:\.\d{1,3}){3}/\d{1,2})\b")),
     ("library", compile_lazily(r"\b(\w[\w+-]*)(?:\.\d+)*\.so\b")),
     ("library", compile_lazily(r"(?i)\b(?:no module named|can't locate) '?(\w+)")),
-    ("unit", compile_lazily(r"(?<![\w@.-])(\w[\w@.-]*?)\.(?:service|socket|mount|timer)\b")),
+    ("unit", compile_lazily(r"(?<![\w@.-])(\w[\w@.\\-]*?)\.(?:service|socket|mount|timer)\b")),
     ("interface", compile_lazily(r"\b((?:eth|en[ospx]|bond|team|br|vlan|ib)\d\w*(?:\.\d+)?)\b")),
     ("port", compile_lazily(r"(?i)(?:port|\blisten)[ =:]{1,3}(\d{2,5})\b(?!\.\d)")),
     ("port", compile_lazily(r"\b(\d{2,5})/(?:tcp|udp)\b")),

@@ -11,14 +11,16 @@ from pcmklog.report.blocks.model import Piece
 from pcmklog.report.facts import Report
 from pcmklog.words import NOBODY
 
-TOKEN = compile_lazily(r'"[^"]*"|(?:#(?=[a-z]))?[\w/@*<][\w./@:=+*<>%-]*')
+UNIT_ESCAPE = r"\\x[0-9a-f]{2}"  # systemd calls the mount of /srv/mail-spool `srv-mail\x2dspool.mount`
+TOKEN = compile_lazily(rf'"[^"]*"|(?:#(?=[a-z]))?(?:[\w/@*<]|{UNIT_ESCAPE})(?:[\w./@:=+*<>%-]|{UNIT_ESCAPE})*')
 """A quotation, which is never marked, or a word with the punctuation that names may contain."""
 OBVIOUS_NAME = compile_lazily(
     r"/[\w.*<-][^:]*"  # a path
+    rf"|\S*{UNIT_ESCAPE}\S*"  # a unit with an escaped character
     r"|#?[\w.@:-]+=\S+"  # a setting or a node attribute with its value
     r"|(?:[A-Z][A-Za-z]+)="  # a setting of a systemd unit
     r"|(?:eth|bond|ens|eno)\d[\w.]*"  # a network interface
-    r"|[\w@.-]+\.(?:service|target|mount|socket|timer|conf|xml|cf|lcrso|so[.\d]*)"
+    r"|(?:[\w.-]+@[\w.:-]*|[\w@.-]+)\.(?:service|target|mount|socket|timer|conf|xml|cf|lcrso|so[.\d]*)"
     r"|\d{1,3}(?:\.\d{1,3}){3}(?:[/:]\d+)?"
     r"|(?:ocf|lsb|systemd|stonith):[\w:@.-]+"
     r"|[A-Za-z][A-Za-z\d.-]*_[\w.-]+"  # an option or a program, such as two_node

@@ -25,7 +25,7 @@ from pcmklog.state.host.logs.lines import read_lines
 from pcmklog.store import Store
 
 PACEMAKER = compile_lazily(r"pacemaker.*|crmd|pengine|cib|attrd|lrmd|stonith-ng")
-UNIT = compile_lazily(r"[\w@.-]+(?=\.service\b)")
+UNIT = compile_lazily(r"[\w@:.\\-]+(?=\.service\b)")
 
 
 @cache

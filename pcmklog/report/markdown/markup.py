@@ -9,13 +9,20 @@ SPECIAL = re.compile(r"([\\`*\[\]<>|#~&]|(?<![^\W_])_|_(?![^\W_])|^[-+=](?=\s|$|
 """What Markdown may read as markup; an underscore within a word is none."""
 
 LINKED = re.compile(
-    r"((?:[a-z][a-z0-9+.-]*://|\bwww\.)[^\s`|<>\"]*[\w/]|[\w.+-]*@[\w.-]*\w|(?<!\w)[#!$%&~]\d+|\bGH-\d+)", re.IGNORECASE
+    r"((?:[a-z][a-z0-9+.-]*://|\bwww\.)[^\s`|<>\"]*[\w/]"
+    r"|[\w.+\\-]*@(?:[\w.:\\-]*\.service\b|[\w.\\-]*\w)"  # a systemd unit such as `a\x2db@eu:1.service` stays whole
+    r"|(?<!\w)[#!$%&~]\d+|\bGH-\d+)",
+    re.IGNORECASE,
 )
 """What a tracker makes a link of, or a message to somebody, though it is no markup: it becomes code."""
 
 
 def escape_markdown(text: object) -> str:
-    """Return untrusted text on one line, with all Markdown syntax escaped."""
+    r"""Return untrusted text on one line, with all Markdown syntax escaped.
+
+    >>> print(escape_markdown(r"*Stop* key\x2dsync@eu:1.service."))
+    \*Stop\* `key\x2dsync@eu:1.service`.
+    """
     return _escaped(wording.flatten_text(str(text)))
 
 

@@ -328,6 +328,6 @@ TYPES: Mapping[str, ArgumentType] = {
     "pattern": ArgumentType(r"[^'`\n]+"),  # stands between single quotes
     "files": ArgumentType(r"/[\w./*-]*(?: /[\w./*-]*)*"),
     "value": ArgumentType(r"[\w/][\w./:@%,-]*"),
-    "unit": ArgumentType(r"[\w/][\w./:@-]*|\w[\w.:\\-]*\.mount", is_quoted=True),  # a dash in a path is \x2d
+    "unit": ArgumentType(r"[\w/\\][\w./:@\\-]*", is_quoted=True),  # systemd escapes a dash in a path as \x2d
 }
 """Arguments by the name of their placeholder; any other takes a plain name, from the `extra` of the finding."""

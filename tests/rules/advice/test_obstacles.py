@@ -1,5 +1,7 @@
 """What would make a recovery harmful is dealt with before that recovery, and only if the input shows it."""
 
+import re
+import subprocess
 from dataclasses import replace
 
 import pytest
@@ -9,8 +11,9 @@ from pcmklog.pipeline import examine
 from pcmklog.rules.advice.environment import detect_environment
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.advice.plan import Action, Stage, plan_actions
-from pcmklog.rules.advice.render import render_steps, state_goals
+from pcmklog.rules.advice.render import fill_command, render_steps, state_goals
 from pcmklog.rules.advice.runbook import load_runbooks
+from pcmklog.rules.advice.table import load_commands
 from pcmklog.state.hazards import Hazard
 from tests.rules.checks.bundles import corosync, write
 from tests.rules.checks.cibs import cib, history, online, primitive
@@ -155,6 +158,19 @@ def test_a_drop_in_does_not_start_a_unit_that_is_disabled_on_a_node(tmp_path, co
     (step,) = render_steps("1. Order it:\n@order-before-pacemaker", environment, {"unit": "db.service"}.get)
     lines = " ".join(step.command_lines)
     assert ("Wants=db.service" in lines, "After=db.service" in lines) == (has_wants, True)
+
+
+@pytest.mark.parametrize("unit", ["db.service", r"srv-mail\x2dspool.mount", r"key\x2dsync@eu:1.service", r"\x2ea.mount"])
+def test_the_commands_for_a_drop_in_write_the_exact_name_of_the_unit(tmp_path, unit):
+    entries = [command for name, command in load_commands().items() if "order-before-" in name]
+    spellings = [spelling for command in entries for spelling in (command.default, *command.variants)]
+    templates = {line for spelling in spellings for line in spelling.run if line.endswith("<unit>.conf")}
+    assert templates
+    for template in templates:
+        command = fill_command(template, {"unit": unit, "daemon": "corosync.service"}.get)
+        subprocess.run(["sh", "-c", re.sub(r"/etc/systemd/system/[^/]+/", "./", command)], cwd=tmp_path, check=True)
+        wants = f"Wants={unit}\n" if "Wants=" in template else ""
+        assert (tmp_path / f"{unit}.conf").read_text() == f"[Unit]\n{wants}After={unit}\n"
 
 
 @pytest.mark.parametrize("form", ["default", "joined"])

@@ -10,8 +10,8 @@ from pcmklog.state.host.collected.similar_names import find_similar_name, list_n
 from pcmklog.store import Store
 from pcmklog.words import listing
 
-MISSING_UNIT = re.compile(r"\bUnit ([\w@:.-]+\.[a-z]+) (?:not found|failed to load: No such file)")
-NAME = re.compile(r"[\w@+./-]+")
+MISSING_UNIT = re.compile(r"\bUnit ([\w@:.\\-]+\.[a-z]+) (?:not found|failed to load: No such file)")
+NAME = re.compile(r"(?:[\w@+./-]|\\x)+")
 OF_MISSING_FILES = ("missing file", "missing or unreadable")
 
 
