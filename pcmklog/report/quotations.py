@@ -4,12 +4,15 @@ import re
 import time
 from collections.abc import Iterable
 from html import unescape
+from math import remainder
 
 from pcmklog.ingest.shapes.records import match_header
+from pcmklog.ingest.time.alignment import ZONE_STEP_S
 from pcmklog.parsers.cleanup.copied_lines import repair_characters
 from pcmklog.parsers.timestamps.finder import find_timestamp
 from pcmklog.report import wording
 from pcmklog.report.facts import Report
+from pcmklog.words import format_iso
 
 NODE_TIME_REMARK = "The times in the command are the node's local time ({})."
 TIME_ARGUMENT = re.compile(r"\d{4}-\d\d-\d\d \d\d:\d\d")
@@ -28,6 +31,23 @@ def condense_line(line: str) -> str:
     """Return the program and the message of a log line, without routine levels and the details for developers."""
     message = describe_recorded_operation(line) or format_message(DETAIL.sub("", BOOKKEEPING.sub(" …", line)))
     return ROUTINE_LEVEL.sub(r"\1", message)
+
+
+def find_written_time(line: str, corrected: str) -> str | None:
+    """Return the time that a line itself has, given its time on the cluster's clock.  Both are ISO 8601.
+
+    Return None if they are a second or more apart, because the node's clock was wrong.
+
+    >>> line = "Jan  2 05:04:06.010 n1 corosync[7]: [QUORUM] Members[1]: 1"
+    >>> find_written_time(line, "2026-01-02T03:04:05.950Z"), find_written_time(line, "2026-01-02T03:03:21.010Z")
+    ('2026-01-02T03:04:06.010Z', None)
+    """
+    moment = wording.parse_utc_time(corrected)
+    written = find_timestamp(line, moment.timestamp()) if moment else None
+    if moment is None or written is None:
+        return corrected
+    correction = remainder(written.local_time - moment.timestamp(), ZONE_STEP_S)  # whatever the line's time zone is
+    return format_iso(moment.timestamp() + correction) if abs(correction) < 1 else None
 
 
 def shorten_header(line: str) -> str:

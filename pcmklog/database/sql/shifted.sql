@@ -1,6 +1,11 @@
--- Clocks that were set or drift: each event by its own offset.  A slight one moves no stamp of whole seconds.
-update event set ts = logged - c.zone_s - if(event.digits = 0 and abs(s.offset_s) < 0.05, 0, s.offset_s)
-from event_shift s, clock c
+-- Clocks that were set or drift: each event by its own offset.  A timestamp of whole seconds is not moved by a slight
+-- offset, nor if the clock was never wrong by a second.
+update event set ts = logged - c.zone_s
+  - if(event.digits <= 0 and event.logged % 1 = 0 and (abs(s.offset_s) < 0.05 or s.largest < 1), 0, s.offset_s)
+from (
+  select x.event, x.offset_s, max(abs(x.offset_s)) over (partition by e.node) as largest
+  from event_shift x join event e on e.id = x.event
+) s, clock c
 where s.event = event.id and c.node = event.node;
 
 update source set first_ts = first_ts + e.constant - e.first_offset, last_ts = last_ts + e.constant - e.last_offset

@@ -32,6 +32,7 @@ from pcmklog.ingest.time.sync.unsteady import (
     ClockModel,
     compute_unsteady_offsets,
     count_unsteady_peers,
+    is_only_jitter,
     model_unsteady_clocks,
     save_unsteady_clocks,
 )
@@ -146,7 +147,7 @@ def _solve(
     if reference is not None:
         reference, found, used = model_unsteady_clocks(store, reference, sorted(caveats), sync_points)
         clocks, _ = _compute_offsets(caveats, pairs, zoned, reference)
-        models = {node: model for node, model in found.items() if node not in given}
+        models = {node: model for node, model in found.items() if node not in given and not is_only_jitter(used)}
         known = zoned if reference in zoned else set()
         clocks = [_apply_model(c, models[c.node], known) if c.node in models else c for c in clocks]
     clocks = [c._replace(offset_s=given[c.node], zone_s=0.0) if c.node in given else c for c in clocks]

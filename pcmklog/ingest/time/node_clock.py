@@ -74,6 +74,13 @@ class NodeClock:
         """By how much the offset changed within the logs."""
         return float(np.ptp(self.unsteady.offsets)) if self.unsteady else 0.0
 
+    @cached_property
+    def corrects_only_fractions(self) -> bool:
+        """Whether the clock was wrong by so little that timestamps of whole seconds stay as they are."""
+        if self.unsteady:
+            return bool(np.abs(self.unsteady.offsets).max() < MIN_WHOLE_OFFSET_S)
+        return not self.is_given and MIN_PRECISE_OFFSET_S <= abs(self.offset_s) < MIN_WHOLE_OFFSET_S
+
     def get_utc_offset(self, local_time: float) -> float:
         """Return the offset of the node's zone at a local time; in a repeated hour, the nearest event decides."""
         if not isinstance(self.zone, ZoneInfo):
@@ -110,9 +117,11 @@ class NodeClock:
         if self.zone is None or utc_offset is None:
             utc_offset = self.get_utc_offset(local_time)
         logged = local_time - round(utc_offset)
+        if self.corrects_only_fractions and not local_time % 1:
+            return logged - self.zone_s
         if self.unsteady:
             return logged - self.unsteady.compute_offset(logged) - self.zone_s
-        return logged - self.zone_s - self._get_steady_offset(is_precise=bool(local_time % 1))
+        return logged - self.zone_s - self._get_steady_offset()
 
     def convert_lines(self, store: Store, source: int, written: Timestamps) -> np.ndarray:
         """Return the cluster's time for lines of one of the node's logs; their order decides where times repeat."""
@@ -122,13 +131,14 @@ class NodeClock:
             own = compute_utc_offsets(store, name, source, lines, local_times) if name else self.utc_offset_s
             utc_offsets = np.where(is_bare, own, utc_offsets)
         logged = local_times - utc_offsets
+        if self.corrects_only_fractions and not (logged % 1).any():
+            return np.asarray(logged - self.zone_s)
         if self.unsteady:
             return np.asarray(logged - self.unsteady.compute_offsets(store, source, lines, logged) - self.zone_s)
-        return np.asarray(logged - self.zone_s - self._get_steady_offset(is_precise=bool((logged % 1).any())))
+        return np.asarray(logged - self.zone_s - self._get_steady_offset())
 
-    def _get_steady_offset(self, *, is_precise: bool) -> float:
-        least = MIN_PRECISE_OFFSET_S if is_precise else MIN_WHOLE_OFFSET_S
-        return self.offset_s if self.is_given or abs(self.offset_s) >= least else 0.0
+    def _get_steady_offset(self) -> float:
+        return self.offset_s if self.is_given or abs(self.offset_s) >= MIN_PRECISE_OFFSET_S else 0.0
 
     def find_timestamp(self, line: str) -> Timestamp | None:
         """Return the timestamp near the start of a line of this node; its place is that without colours."""

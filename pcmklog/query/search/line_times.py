@@ -16,7 +16,7 @@ import numpy as np
 from pcmklog.common.arrays import sort_distinct
 from pcmklog.ingest.files.blocks import cut_texts
 from pcmklog.ingest.time.line_order import MAX_CLOCK_END, LoggedLines, find_coarse_lines
-from pcmklog.ingest.time.node_clock import MIN_PRECISE_OFFSET_S, MIN_WHOLE_OFFSET_S, NodeClock, get_own_clock
+from pcmklog.ingest.time.node_clock import NodeClock, get_own_clock
 from pcmklog.ingest.time.raw_lines import ChunkLines, is_usual, unpack_chunk
 from pcmklog.ingest.time.shared_logs import map_hosts_to_nodes
 from pcmklog.parsers.cleanup.terminal import ESCAPE
@@ -109,7 +109,7 @@ class TimeReader:
         if clock is None or not is_usual(chunk) or ESCAPE in block.text or _may_repeat_an_hour(clock, chunk):
             return False
         # Such a small offset is corrected only if some line of the chunk has a fraction of a second.
-        if MIN_PRECISE_OFFSET_S <= abs(clock.offset_s) < MIN_WHOLE_OFFSET_S:
+        if clock.corrects_only_fractions:
             return bool((classify_stamps(block.text, *block.bounds) == WHOLE_SECONDS).all())
         return True
 

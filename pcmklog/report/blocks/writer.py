@@ -30,6 +30,7 @@ from pcmklog.report.notes.withdrawal import trace_edited_entries
 from pcmklog.report.quotations import (
     condense_line,
     describe_command_zone,
+    find_written_time,
     shorten_header,
     strip_message_prefix,
 )
@@ -121,11 +122,12 @@ class Writer:
         return _make_quote(condense_line(line.get("text") or ""))
 
     def list_line(self, line: Row) -> ListedLine:
-        """Return a line for a listing.  A line without a known time keeps its own header."""
+        """Return a line for a listing.  It keeps its own header if its time is unknown or its clock was wrong."""
         text = line.get("text") or ""
-        if not line.get("at"):
+        at = find_written_time(text, line["at"]) if line.get("at") else None
+        if at is None:
             return ListedLine(self.locate(line), "", wording.format_log_line(text))
-        return ListedLine(self.locate(line), wording.format_short_time(self.report, line["at"]), shorten_header(text))
+        return ListedLine(self.locate(line), wording.format_short_time(self.report, at), shorten_header(text))
 
     def refer(self, text: Text, finding: str | None) -> Text:
         """Return a sentence with the id and the code of its finding, which an engineer can look up."""

@@ -1,12 +1,14 @@
 """No effect stands before its cause: what messages tell of the clocks, and of lines within one second."""
 
 import random
+from math import inf
 from typing import NamedTuple
 
 import pytest
 
 from pcmklog.ingest.time.sync.causal_bounds import CausalBound, find_causal_bounds, find_round_trips, load_message_pairs
 from pcmklog.ingest.time.sync.causal_order import compute_line_times, compute_node_shifts, select_unambiguous
+from pcmklog.state.host.logs.lines import read_lines
 from tests.support.logs import COROSYNC_START, corosync, loaded, text
 
 RINGS = [(n * 20.0, f"[TOTEM ] A new membership (1.{n + 5:x}) was formed. Members joined: 2") for n in range(3)]
@@ -173,3 +175,33 @@ def test_lines_below_an_effect_in_its_file_are_not_before_it():
 def test_a_line_stays_in_its_second():
     sent = [bound("a", "b", 11.3, 10.0, 1, 1.0)]
     assert compute_line_times([Line(3, 0, 10.0)], sent, {2: 11.3, 3: 10.0}) == {}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("ahead", "has_message", "moved"),
+    [((0.0, 0.0, 0.0), True, 0.0), ((0.0, 0.2, 0.4), False, 0.0), ((5.0, 5.0, 5.0), False, 5.0)],
+    ids=["message before its cause", "slight drift", "wrong clock"],
+)
+def test_whole_seconds_are_corrected_only_for_an_offset_of_a_second(tmp_path, ahead, has_message, moved):
+    rings = [(at + offset, message) for (at, message), offset in zip(RINGS, ahead, strict=True)]
+    lines = {"node1": corosync(0, [*COROSYNC_START, *RINGS]), "node2": corosync(0, [*COROSYNC_START, *rings], "node2")}
+    if has_message:  # node2 logs its request 30 ms after node1 has received it
+        pair = ENTRIES["a node asks the DC for its shutdown"]
+        lines["node2"].append((45.53, f"node2 {pair.sample[0].replace('node2', 'node1')}"))
+        lines["node1"].append((45.5, f"node1 {pair.sample[1].replace('node1', 'node2')}"))
+    logs = {f"{node}/pacemaker.log": text(rows) for node, rows in lines.items()}
+    precise = text([(30.0, "node2 systemd[1]: Stopping Corosync Cluster Engine...")])
+    store = loaded(tmp_path, logs | {"node2/messages": precise[:15] + precise[19:]})
+    assert store.one("select offset_s from clock where node = 'node2'").offset_s > 0.02
+    event = store.one("select logged, ts from event where digits = 0")
+    (line,) = (line for line in read_lines(store, "node2", -inf, inf) if line.program == "systemd")
+    assert event.ts == line.ts == event.logged - moved
+
+
+@pytest.mark.slow
+def test_memberships_that_are_logged_a_little_late_prove_no_drift(tmp_path):
+    rings = [(at + late, message) for (at, message), late in zip(RINGS, (-0.02, 0.02, 0.06), strict=True)]
+    lines = {"node1": corosync(0, RINGS), "node2": corosync(0, rings, "node2")}
+    store = loaded(tmp_path, {f"{node}/pacemaker.log": text(rows) for node, rows in lines.items()})
+    assert {tuple(row) for row in store.rows("select offset_s, drift_ppm from clock")} == {(0.0, None)}

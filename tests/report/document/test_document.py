@@ -9,8 +9,10 @@ from markdown_it import MarkdownIt
 from pcmklog.report import render, use_report_zone
 from pcmklog.report.blocks.model import Code, Document, Items, Paragraph, Piece, Section, Table, TableRow, plain
 from pcmklog.report.blocks.names import mark_names
+from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.document.postmortem import build_postmortem
 from pcmklog.report.markdown import document as markdown
+from pcmklog.report.narrative.parts.environment import describe_corrections
 from pcmklog.report.narrative.prose import compose, quote, say
 from pcmklog.report.text import document as terminal
 from pcmklog.report.text import summary
@@ -177,3 +179,30 @@ def test_a_report_without_narratives_shows_the_title_of_its_finding_the_outage_a
     assert f"does not give the details of the cause. {fold(finding['title'])}" in printed
     assert fold(report["postmortem"]["incidents"][0]["impact"][0]["text"]) in printed
     assert "systemctl daemon-reload" in printed
+
+
+@pytest.mark.parametrize(
+    ("stamp", "time", "keeps_header"),
+    [
+        ("Nov 22 10:00:06", "10:00:06", False),
+        ("2026-11-22T15:45:06.010+05:45", "10:00:06", False),
+        ("Nov 22 10:05:05", "", True),
+    ],
+)
+def test_a_listed_line_has_its_own_time(stamp, time, keeps_header):
+    report = {"bundle": {"span": ["2026-11-22T09:00:00Z", "2026-11-22T11:00:00Z"]}, "postmortem": {}}
+    line = {"file": "n1/messages", "line": 1, "text": f"{stamp} n1 shop[7]: Stopping", "at": "2026-11-22T10:00:05.950Z"}
+    assert Writer(report, "engineer").list_line(line)[1:] == (time, line["text"] if keeps_header else "shop: Stopping")
+
+
+@pytest.mark.parametrize(
+    ("offsets", "remark"),
+    [
+        ((0.0, 0.02, None), ""),
+        ((0.0, 0.4, -0.3), "pcmklog corrected the clocks of n1 and n2, so the log lines can show other times."),
+    ],
+)
+def test_a_report_says_whose_clocks_were_corrected(offsets, remark):
+    nodes = [{"name": f"n{number}", "clock": {"offset_s": offset}} for number, offset in enumerate(offsets)]
+    report = {"nodes": nodes, "postmortem": {"incidents": [{}]}}
+    assert describe_corrections(Writer(report, "engineer")) == remark

@@ -24,6 +24,13 @@ where ts is not null and (source, logged) in (
 )
 order by source, line
 """
+# A fraction of a second must not move a timestamp of whole seconds into the previous second.
+KEEP_SECONDS = """
+update event set ts = logged - c.zone_s from clock c
+where c.node = event.node and c.node = $1 and not c.given and abs(c.offset_s) < 1
+  and digits <= 0 and logged % 1 = 0 and ts < logged - c.zone_s
+  and not exists (select 1 from event_shift s join event e on e.id = s.event where e.node = $1 and abs(s.offset_s) >= 1)
+"""
 MOVE_SHIFTS = "update event_shift set offset_s = offset_s - ? where event in (select id from event where node = ?)"
 
 EventTimes = dict[int, float]
@@ -41,6 +48,7 @@ def enforce_causal_order(store: Store, bounds: Sequence[CausalBound], nodes: Seq
         store.execute("update event set ts = ts + ? where node = ?", by, node)
         store.execute("update clock set offset_s = round(offset_s - ?, 3) where node = ?", by, node)
         store.execute(MOVE_SHIFTS, by, node)
+        store.execute(KEEP_SECONDS, node)
         store.execute("update source set first_ts = first_ts + $1, last_ts = last_ts + $1 where node = $2", by, node)
     if moved:
         timestamps = _read_timestamps(store, events)

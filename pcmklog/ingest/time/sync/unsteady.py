@@ -76,6 +76,15 @@ def model_unsteady_clocks(
     return reference, {}, {}
 
 
+def is_only_jitter(sync_points: SyncPoints) -> bool:
+    """Return whether the nodes logged their common events so close together that no clock has to be wrong.
+
+    A busy node logs a membership some hundredths of a second late.  A line through such points would invent a drift,
+    and a larger offset before and after them.
+    """
+    return all(abs(point.ahead) < MIN_CHANGE_S for points in sync_points.values() for point in select_for_drift(points))
+
+
 def _collect_points(
     node: str, reference: str, sync_points: SyncPoints, models: dict[str, ClockModel]
 ) -> list[SyncPoint]:

@@ -6,6 +6,7 @@ from pcmklog.report import facts, wording
 from pcmklog.report.blocks.model import Block, Piece, Text, end_sentence, join_texts, make_paragraphs, plain
 from pcmklog.report.blocks.writer import Writer
 from pcmklog.report.facts import Report
+from pcmklog.report.narrative.parts.nodes import CLOCKS_APART_S
 from pcmklog.words import IN_UTC, NOBODY, NODE_TIME, listing, natural
 
 PRODUCTS = ("pacemaker", "corosync", "cman")
@@ -168,13 +169,27 @@ def write_warnings(writer: Writer) -> list[Block]:
     ]
 
 
+def describe_corrections(writer: Writer) -> str:
+    """Return whose clocks pcmklog corrected, if the report has incidents or other events with a time."""
+    if not (writer.postmortem["incidents"] or writer.postmortem.get("other_events")):
+        return ""
+    findings = [*filter(facts.is_clock_correction, writer.findings.values())]
+    nodes = {finding["node"] for finding in findings}
+    for node in facts.get_rows(writer.report, "nodes"):
+        if abs(facts.get_section(node, "clock").get("offset_s") or 0.0) >= CLOCKS_APART_S:
+            nodes.add(node["name"])
+    if not nodes:
+        return ""
+    clocks = f"the {'clock' if len(nodes) == 1 else 'clocks'} of {listing(sorted(nodes, key=natural))}"
+    remark = f"pcmklog corrected {clocks}, so the log lines can show other times."
+    return f"{findings[0]['title']} {remark}" if findings else remark
+
+
 def write_time_remarks(writer: Writer, *, has_zones: bool) -> list[Block]:
     """Return what the times of the report rest on, and why cited lines can show other times."""
-    wrong = next(filter(facts.is_clock_correction, writer.findings.values()), None)
-    has_incidents = bool(writer.postmortem["incidents"])
     remarks = [
         writer.postmortem["assumed"],
-        f"{wrong['title']} Its log lines can show other times." if wrong and has_incidents else "",
+        describe_corrections(writer),
         describe_zones(writer.report) if has_zones else "",
     ]
     return make_paragraphs(writer.mark(" ".join(filter(None, remarks))), tone="quiet")

@@ -23,7 +23,7 @@ from pcmklog.report.narrative import headings
 from pcmklog.report.narrative.keys.types import find_line_account
 from pcmklog.report.narrative.parts import proof
 from pcmklog.report.narrative.parts.account import Account
-from pcmklog.report.narrative.parts.environment import PRODUCTS, describe_period, name_cluster
+from pcmklog.report.narrative.parts.environment import PRODUCTS, describe_corrections, describe_period, name_cluster
 from pcmklog.report.narrative.parts.events import write_event_table
 from pcmklog.report.narrative.types import NOT_FOUND
 from pcmklog.state.resources.tables import NO_SERVICES
@@ -62,9 +62,7 @@ def write_time_remarks(writer: Writer) -> list[Block]:
     postmortem = writer.postmortem
     has_events = bool(postmortem["incidents"] or postmortem["notes"] or postmortem.get("planned_work"))
     remarks = [postmortem["assumed"]] if has_events and not wording.find_single_date(writer.report) else []
-    wrong = next(filter(facts.is_clock_correction, writer.findings.values()), None)
-    if wrong and postmortem["incidents"]:
-        remarks.append(f"{wrong['title']} Its log lines can show other times.")
+    remarks.append(describe_corrections(writer))
     return make_paragraphs(writer.mark(" ".join(filter(None, remarks))), tone="quiet")
 
 
