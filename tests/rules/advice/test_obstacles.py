@@ -160,7 +160,9 @@ def test_a_drop_in_does_not_start_a_unit_that_is_disabled_on_a_node(tmp_path, co
     assert ("Wants=db.service" in lines, "After=db.service" in lines) == (has_wants, True)
 
 
-@pytest.mark.parametrize("unit", ["db.service", r"srv-mail\x2dspool.mount", r"key\x2dsync@eu:1.service", r"\x2ea.mount"])
+@pytest.mark.parametrize(
+    "unit", ["db.service", r"srv-mail\x2dspool.mount", r"key\x2dsync@eu:1.service", r"\x2ea.mount"]
+)
 def test_the_commands_for_a_drop_in_write_the_exact_name_of_the_unit(tmp_path, unit):
     entries = [command for name, command in load_commands().items() if "order-before-" in name]
     spellings = [spelling for command in entries for spelling in (command.default, *command.variants)]
