@@ -6,6 +6,7 @@ from pcmklog.incidents.diagnosis.catalogue import get_entry, get_step
 from pcmklog.parsers.cib.model import Resource
 from pcmklog.parsers.software.facts import Software
 from pcmklog.parsers.software.meanings import LineMeaning
+from pcmklog.rules.advice.render import delimit_path
 from pcmklog.state.config.secret_values import has_secret
 from pcmklog.words import PLACEHOLDER, fill_placeholders
 
@@ -19,7 +20,7 @@ def fill_cause(meaning: LineMeaning, values: Mapping[str, str]) -> str:
     cause = str(meaning.entry.get("cause", ""))
     if not cause or not all(name in ALWAYS_KNOWN or values.get(name) for name in PLACEHOLDER.findall(cause)):
         cause = get_entry(_name_entry(meaning, values)).cause
-    return fill_placeholders(cause, values)
+    return fill_placeholders(cause, {name: delimit_path(name, value) for name, value in values.items()})
 
 
 def describe_value(resource: Resource | None, name: str, *, if_unset: bool = False) -> str:

@@ -26,7 +26,7 @@ from pcmklog.store import Store, once
 from pcmklog.words import NOBODY
 
 NAME = r"[\w/][\w./:-]*"
-PATH = r"/(?:[\w./:@+,=%~ ()'#-]|[^\x00-\xa0])*"
+PATH = r"/(?:[\w./:@+,=%~ ()'#&-]|[^\x00-\xa0])*"
 TIME = r"(?:(?:\d{4}|<year>)-\d\d-\d\d|<date>) \d\d:\d\d:\d\d|\$\(date -d '[\w :-]+' '\+%F %T'\)"
 SERVICE_TYPE = re.compile(r"^(?:service|vm):")  # rgmanager puts it before the name
 INSTANCE = re.compile(r":\d+$")

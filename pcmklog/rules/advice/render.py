@@ -197,12 +197,18 @@ def fill_text(text: str, lookup: Lookup, unnamed_node: str = "the node") -> str:
 
     def look_up_words(name: str) -> str | None:
         value = lookup(name) or (unnamed_node if name == "node" else "")
-        return value if value and "`" not in value and "\n" not in value else None
+        return delimit_path(name, value) if value and "`" not in value and "\n" not in value else None
 
     parts = CODE.split(text)
     return "".join(
         fill_command(part, lookup) if part[:1] == "`" else fill_placeholders(part, look_up_words) for part in parts
     )
+
+
+def delimit_path(name: str, value: str) -> str:
+    """Return the value of a placeholder for a sentence.  A path with a blank gets quotes, which show where it ends."""
+    is_path_with_blank = name in ("path", "mount point") and value.startswith("/") and " " in value
+    return f'"{value}"' if is_path_with_blank else value
 
 
 def fill_command(command: str, lookup: Lookup) -> str:

@@ -2,10 +2,12 @@
 
 import pytest
 
+from pcmklog.report.blocks.names import mark_names
 from pcmklog.report.privacy.secrets.arguments import guess_in_process, guess_passwords
 from pcmklog.report.privacy.secrets.bundle_secrets import select_distinctive
 from pcmklog.report.privacy.secrets.masking import HIDDEN, Masker
 from pcmklog.report.privacy.secrets.search import SecretSearch
+from pcmklog.rules.advice.render import fill_command, fill_text
 from pcmklog.state.config.secret_values import find_secrets
 from tests.support.marked_values import MESSAGES, list_leaks, list_losses, read_cases
 from tests.support.paths import ROOT
@@ -77,6 +79,12 @@ def test_a_process_list_loses_only_the_password():
 @pytest.mark.parametrize("name", ["directory", "datadir", "device", "config"])
 def test_the_path_of_a_resource_is_readable(name):
     assert find_secrets(name, "/srv/R&D files") == ()
+
+
+def test_a_path_with_an_ampersand_is_marked_and_quoted_whole():
+    assert [piece.text for piece in mark_names("Create /srv/R&D now.", ())] == ["Create ", "/srv/R&D", " now."]
+    assert fill_command("namei -l <path>", lambda _: "/srv/R&D files") == "namei -l '/srv/R&D files'"
+    assert fill_text("Create <path> now.", lambda _: "/srv/R&D files") == 'Create "/srv/R&D files" now.'
 
 
 def test_a_directory_may_have_any_symbol_but_no_options():
