@@ -49,6 +49,8 @@ UNREAD_CIB, INCOMPLETE_CIB = "cib-unread", "cib-incomplete"
 """The codes of notes on a CIB that cannot be used, and on one of which something was left out."""
 READ_ERROR, UNREAD_FILE = "read-error", "file-unread"
 """The codes of notes on an error of the system, and on a file that a password, a missing tool or a limit kept shut."""
+UNUSED_FILE = "file-unused"
+"""The code of a note on a log, configuration or status that pcmklog could read, but chose not to analyse."""
 INTERNAL_ERROR = "internal-error"
 """The code of a note on a part of the analysis that raised an exception; its path names the part."""
 

@@ -3,13 +3,13 @@
 import io
 import re
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, nullcontext
 from functools import lru_cache, partial
 from pathlib import Path
 from typing import IO, NamedTuple
 
-from pcmklog.bundle import decode, kinds, names
+from pcmklog.bundle import decode, kinds, names, own_outputs
 from pcmklog.bundle.containers import office
 from pcmklog.bundle.containers.foreign import (
     KINDS,
@@ -43,7 +43,8 @@ from pcmklog.bundle.repetition import RepetitionGuard
 from pcmklog.bundle.streams import BrokenError, CountingFile, LimitError, ReadError, Stream
 from pcmklog.bundle.text import is_text
 from pcmklog.bundle.unread import CANNOT_OPEN, select_unread_logs
-from pcmklog.model import READ_ERROR, UNREAD_FILE, Bundle, Member, Note, PcmklogError
+from pcmklog.model import READ_ERROR, UNREAD_FILE, UNUSED_FILE, Bundle, Member, Note, PcmklogError
+from pcmklog.words import list_first
 
 HEAD = 1 << 16
 SHORT_BYTES = 1 << 14  # a shorter text needs no stream; a sosreport has tens of thousands
@@ -61,6 +62,9 @@ MAGIC_STARTS = (
 )
 # As for links of links in Linux, path_resolution(7).
 LONGEST_CHAIN = 40
+OWN_OUTPUTS = "pcmklog analyses its own output only if you name the file"
+EXPORTED_LINES = "pcmklog skipped this file because it has log lines that pcmklog exported."
+REDACTED_COPY = "pcmklog skipped this redacted copy because the input also has the original logs."
 
 
 class FileLocation(NamedTuple):
@@ -89,10 +93,11 @@ class BundleReader:
     Memory holds the names of members, no more than `Limits.members`, and nothing of their content.
     """
 
-    def __init__(self, bundle: Bundle, limits: Limits, *, alone: bool) -> None:
+    def __init__(self, bundle: Bundle, limits: Limits, *, alone: bool, reads_own_outputs: bool = False) -> None:
         self._bundle = bundle
         self._limits = limits
         self._alone = alone
+        self._reads_own_outputs = reads_own_outputs
         self._budget = UnpackBudget(limits.unpacked)
         self._paths: dict[str, int] = {}
         self._marks: set[str] = set()
@@ -100,6 +105,7 @@ class BundleReader:
         self._failed: set[str] = set()  # paths with an error of the system
         self._has_unread_log = False
         self.denied = 0  # files and folders that this user may not read
+        self.own_outputs: list[str] = []  # the reports, pictures and databases that were skipped
 
     def folder(self, root: Path, place: FileLocation, *, machine: bool = False) -> Iterator[Member]:
         """The members of a folder; of the root of a `machine` what tells of its cluster."""
@@ -107,8 +113,20 @@ class BundleReader:
         def unreadable(path: str, error: OSError) -> None:
             self._unreadable(place.prefix + names.sanitize_name(path), error)
 
-        entries = read_machine_files if machine else read_folder
-        yield from self._all(entries(root, self._bundle.count, unreadable), place, 0)
+        def probe(is_wanted: Callable[[str], bool]) -> Iterator[Member]:
+            wanted = (entry for entry in read_folder(root, lambda _: None, lambda *_: None) if is_wanted(entry.name))
+            reader = BundleReader(Bundle(place.label), self._limits, alone=False)  # its notes are discarded
+            return reader._all(wanted, place, 0)
+
+        if machine:
+            yield from self._all(read_machine_files(root, self._bundle.count, unreadable), place, 0)
+            return
+        copies: list[str] = []
+        for paths in own_outputs.find_redacted_copies(root, probe):
+            self.note(UNUSED_FILE, place.prefix + names.sanitize_name(paths[0]), REDACTED_COPY)
+            copies += paths
+        entries = read_folder(root, self._bundle.count, unreadable)
+        yield from self._all((entry for entry in entries if not own_outputs.is_within(entry.name, copies)), place, 0)
 
     def file(self, path: Path, place: FileLocation) -> Iterator[Member]:
         """The members of a file: itself, or what it holds if it is an archive."""
@@ -145,6 +163,8 @@ class BundleReader:
 
     def finish(self) -> None:
         """Notes that the end was not reached; else everything was read, the padding of archives too."""
+        if self.own_outputs:
+            self.note("", self._bundle.name, f"{OWN_OUTPUTS}, so it skipped {list_first(self.own_outputs, 3)}.")
         if self._budget.spent:
             text = f"Its archives hold more than {self._limits.unpacked:,} bytes (limit `unpacked`)"
             self.note("", self._bundle.name, f"{text}; the rest was left out.", limit=True)
@@ -174,6 +194,8 @@ class BundleReader:
         self, stream: Stream, place: FileLocation, size: int | None, mtime: float | None, layer: int
     ) -> Iterator[Member]:
         head = stream.head(HEAD)
+        if not place.given and self._skip_own_output(place.path, head):
+            return
         known = decode.detect_codec(head)
         other = detect_libarchive_format(head)
         packed = known or other or is_tar(head) or is_zip(head)
@@ -200,6 +222,20 @@ class BundleReader:
             yield from self._archive(stream, head, place, layer + 1)
         else:
             yield from self._text(stream, place, size, mtime, layer)
+
+    def _skip_own_output(self, path: str, head: bytes) -> bool:
+        """Return whether a file is skipped because pcmklog wrote it, and remember such a file for the notes."""
+        if self._reads_own_outputs or not own_outputs.is_own_output(path, head):
+            return False
+        if own_outputs.is_export_of_lines(head):
+            self.note(UNUSED_FILE, path, EXPORTED_LINES)
+        self.own_outputs.append(path)
+        return True
+
+    def _short_text(self, path: str, entry: Entry, text: bytes) -> Iterator[Member]:
+        if not self._skip_own_output(path, text):
+            with io.BytesIO(text) as content:
+                yield Member(self._register_path(path), entry.size, entry.mtime, content)
 
     def _office(self, stream: Stream, place: FileLocation, mtime: float | None, layer: int) -> Iterator[Member]:
         with self._seekable(stream, place) as file:
@@ -373,8 +409,7 @@ class BundleReader:
     def _file(self, entry: Entry, place: FileLocation, layer: int) -> Iterator[Member]:
         path = self._named(entry, place)
         if entry.content is not None and len(entry.content) < SHORT_BYTES and _is_bare_text(entry.content):
-            with io.BytesIO(entry.content) as content:
-                yield Member(self._register_path(path), entry.size, entry.mtime, content)
+            yield from self._short_text(path, entry, entry.content)
             return
         try:
             stream = entry.open()
@@ -388,8 +423,7 @@ class BundleReader:
             return
         with stream:
             if len(head) < SHORT_BYTES and _is_bare_text(head):
-                with io.BytesIO(head) as content:
-                    yield Member(self._register_path(path), entry.size, entry.mtime, content)
+                yield from self._short_text(path, entry, head)
             else:
                 yield from self._open(stream, FileLocation(path, f"{path}!", path), entry.size, entry.mtime, layer)
         self._ended(stream, path)

@@ -48,7 +48,7 @@ def make_writer(inputs: Iterable[Path | None], reading: ReadOptions) -> OutputWr
 
 
 def _is_read_through(file: Path, path: Path) -> bool:
-    from pcmklog.bundle import machine, parts
+    from pcmklog.bundle import machine, own_outputs, parts
 
     if str(path) == "-":
         return os.path.samestat(file.stat(), os.fstat(0))
@@ -57,7 +57,11 @@ def _is_read_through(file: Path, path: Path) -> bool:
             map(file.samefile, [path, *parts.list_sibling_parts(path)] if parts.is_part_name(path.name) else [path])
         )
     if not machine.is_machine_root(path):
-        return any(map(path.samefile, file.parents))
+        if not any(map(path.samefile, file.parents)):
+            return False
+        with suppress(OSError), file.open("rb") as stream:
+            return not own_outputs.is_own_output(file.name, stream.read(own_outputs.SIGNATURE_BYTES))
+        return True
     places = ((Path(os.path.realpath(path / place)), names) for place, names in machine.PLACES)
     return any(
         file.is_relative_to(place) and re.fullmatch(names, file.relative_to(place).as_posix())

@@ -27,7 +27,7 @@ class SourceKind(Enum):
     STATUS = auto()  # output of commands, and no log lines
     OTHER_PROGRAM_LOG = auto()
     UNKNOWN_LOG = auto()  # named like a log, in no known format
-    SOFTWARE = auto()  # source code, test data or documentation
+    SOFTWARE = auto()  # source code or a template
     TEXT = auto()
 
     @property

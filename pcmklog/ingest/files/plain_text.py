@@ -13,7 +13,7 @@ from typing import NamedTuple
 from pcmklog.bundle.files import BULK_PATH, CIB_HISTORY, describe_file_type
 from pcmklog.bundle.text import is_text_file
 from pcmklog.ingest.files.classify import EXTRACTS, LOG_NAME
-from pcmklog.ingest.files.locations import is_software_or_documentation
+from pcmklog.ingest.files.locations import is_source_code
 from pcmklog.ingest.files.source import LISTING_NAME
 from pcmklog.ingest.scanner.scan import Scanner, SourceSummary
 from pcmklog.model import Block
@@ -93,7 +93,7 @@ def _is_untimed_text(content: bytes) -> bool:
 
 def _has_telling_path(path: str) -> bool:
     is_known = _is_telling_name(path.rpartition("/")[2]) or TELLING_PATH.search(path) is not None
-    return is_known or is_software_or_documentation(path)
+    return is_known or is_source_code(path)
 
 
 @lru_cache(1024)

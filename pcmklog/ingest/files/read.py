@@ -444,10 +444,8 @@ class _Reader:
         self.notes += (Note("", path, f"It {NAMED_LIKE_EXTRACT}") for path in self._list_doubtful_extracts(bundle))
         bundle.has_system_error |= any(note.code == READ_ERROR for note in self.notes)
         self.store.add_notes([*bundle.notes, *self.notes, *self.cibs.notes])
-        rows = zip(self.rows.get("role", ()), self.rows.get("format", ()), strict=True)
-        if not any(role in ("log", "config") or form in (STATUS_FORMAT, "scheduler input") for role, form in rows):
+        if not set_foreign_files_aside(self.store, self.named_paths):
             raise NoClusterLogError(self.reason or self._explain_missing_log(bundle))
-        set_foreign_files_aside(self.store, self.named_paths)
 
     def _list_doubtful_extracts(self, bundle: Bundle) -> list[str]:
         """Return the files that were skipped as a collector's extracts, although no collector made the bundle."""
@@ -468,7 +466,7 @@ class _Reader:
         reasons += (f"{path} {NAMED_LIKE_EXTRACT}" for path in self._list_doubtful_extracts(bundle))
         if SOFTWARE_NOTE in (notes := self.rows.get("note", [])):
             example = self.rows["path"][notes.index(SOFTWARE_NOTE)]
-            reasons.append(f"Source code, test data and documentation, such as {example}, count only if you name them.")
+            reasons.append(f"Source code, such as {example}, counts only if you name it.")
         if self.rows.get("path") == [bundle.name] and cast("int", self.rows["bytes"][0]) > HEAD_BYTES:
             reasons.append(f"Messages quoted in sentences are looked for in its first {format_size(HEAD_BYTES)} only.")
         return " ".join([NO_LOG, *reasons[:1]])

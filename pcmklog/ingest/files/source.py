@@ -13,7 +13,7 @@ from pcmklog.bundle.text import is_text_file
 from pcmklog.ingest.files.blocks import BLOCK_BYTES
 from pcmklog.ingest.files.cluster_lines import has_cluster_line
 from pcmklog.ingest.files.journal import Readable
-from pcmklog.ingest.files.locations import is_software_or_documentation
+from pcmklog.ingest.files.locations import is_source_code
 from pcmklog.ingest.files.other_logs import is_log_of_other_program
 from pcmklog.ingest.scanner.scan import Scanner
 from pcmklog.model import ConfigParser, ConfigResult, Member
@@ -117,8 +117,8 @@ class Source:
 
     @cached_property
     def is_software(self) -> bool:
-        """Whether it is source code, test data or documentation, whose content is not inspected."""
-        return not self.member.is_named and is_software_or_documentation(self.path)
+        """Whether it is source code or a template, whose content is not inspected."""
+        return not self.member.is_named and is_source_code(self.path)
 
     @cached_property
     def _may_be_copy(self) -> bool:

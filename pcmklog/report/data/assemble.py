@@ -66,7 +66,12 @@ from pcmklog.rule import Rule
 from pcmklog.rules.advice.final_state import read_final_state
 from pcmklog.rules.engine.dropped import report_dropped
 from pcmklog.state.host.boots.boot_spans import list_boots
-from pcmklog.state.host.collected.collection import describe_omissions, map_omissions, summarize_omissions
+from pcmklog.state.host.collected.collection import (
+    describe_omissions,
+    map_omissions,
+    summarize_omissions,
+    summarize_unused_files,
+)
 from pcmklog.state.placement.history import summarize_oversized_cibs
 from pcmklog.state.resources.left_down import list_down_services
 from pcmklog.state.sequences.record import list_sequences
@@ -377,10 +382,11 @@ def _account_for_lines(
 
 
 def _summarize_missing_input(store: Store, *, has_incidents: bool) -> str:
-    """Return the summary's warning about cut files and an oversized CIB."""
-    if not has_incidents:  # the summary then lists the CIB under "Not covered"
-        return summarize_omissions(store)
-    return f"{summarize_omissions(store)} {summarize_oversized_cibs(store)}".strip()
+    """Return the summary's warning about cut files, skipped files and an oversized CIB."""
+    warnings = [summarize_omissions(store), summarize_unused_files(store)]
+    if has_incidents:  # otherwise the summary lists the CIB under "Not covered"
+        warnings.append(summarize_oversized_cibs(store))
+    return " ".join(filter(None, warnings))
 
 
 def _add_omissions(store: Store, report: Report, not_covered: list[Entry]) -> None:

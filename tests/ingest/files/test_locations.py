@@ -3,10 +3,11 @@
 import pytest
 
 from pcmklog.analyze import analyze
-from pcmklog.ingest.files.locations import is_in_doubtful_place, is_software_or_documentation
-from pcmklog.model import PcmklogError
+from pcmklog.ingest.files.locations import find_software_directory, is_collected, is_in_doubtful_place, is_source_code
+from pcmklog.model import STATUS_FORMAT, PcmklogError
 from tests.support.logs import bundle
 from tests.support.paths import SAMPLES
+from tests.support.reading import read_store
 
 STATUS = """Cluster Summary:
   * Stack: corosync
@@ -41,6 +42,18 @@ SOSREPORT = {
 }
 LOOSE_FILES = {"ash/corosync.conf": CONFIG.format(*MEMBERS), "ash/messages": LOG.format("ash")}
 UNKNOWN_FORMAT = "".join(f"#000{number};2300;19;ON;;\n" for number in range(10, 40))
+
+
+def is_software_or_documentation(path):
+    return is_source_code(path) or (bool(find_software_directory(path)) and not is_collected(path))
+
+
+def read_files(folder, files):
+    """Return the paths that are analysed, and those that have a note that they were skipped."""
+    store = read_store(bundle(folder, files))
+    used = store.rows("select path from source where role in ('log', 'config') or format = ?", STATUS_FORMAT)
+    skipped = store.rows("select path from note where code = 'file-unused'")
+    return {row.path for row in used}, {row.path for row in skipped}
 
 
 def list_nodes(report):
@@ -116,7 +129,8 @@ def test_a_sosreport_has_only_the_members_of_its_own_cluster(tmp_path):
     report = analyze([bundle(tmp_path, SOSREPORT | foreign)])
     assert list_nodes(report) == MEMBERS
     assert report["snapshots"] == []
-    assert {row["path"] for row in report["unread"]} == {path for path in foreign if path.startswith("root/")}
+    assert {row["path"] for row in report["unread"]} == {path for path in foreign if not path.endswith(".py")}
+    assert "pcmklog also skipped 3 other files" in report["postmortem"]["incomplete"]
     assert {row["role"] for row in report["sources"] if row["path"] in foreign} == {"text"}
 
 
@@ -149,9 +163,63 @@ def test_a_saved_database_keeps_the_decision(tmp_path, monkeypatch):
     assert list_nodes(analyze([tmp_path / "saved.duckdb"])) == MEMBERS
 
 
-def test_the_refusal_of_a_bundle_with_only_test_data_gives_that_reason(tmp_path):
-    with pytest.raises(PcmklogError, match="fixtures/messages"):
-        analyze([bundle(tmp_path, {"fixtures/messages": LOG.format("ash")})])
+def test_the_refusal_of_a_bundle_with_only_source_code_gives_that_reason(tmp_path):
+    with pytest.raises(PcmklogError, match=r"check\.py"):
+        read_store(bundle(tmp_path, {"check.py": LOG.format("ash")}))
+
+
+@pytest.mark.parametrize("above", ["test_data", "opt/failover/tests", "testdata/fixtures", "usr/share/doc/case"])
+@pytest.mark.parametrize("files", [LOOSE_FILES, SOSREPORT, {"corosync.conf": CONFIG.format(*MEMBERS)}])
+def test_a_directory_above_all_nodes_does_not_make_their_files_test_data(tmp_path, above, files):
+    used, _ = read_files(tmp_path / "plain", files)
+    moved = {f"{above}/{path}": text for path, text in files.items()}
+    assert read_files(tmp_path / "moved", moved) == ({f"{above}/{path}" for path in used}, set())
+
+
+def test_examples_below_an_accepted_directory_are_still_skipped(tmp_path):
+    files = {f"test_data/{path}": text for path, text in LOOSE_FILES.items()} | {"status.txt": STATUS.format(*MEMBERS)}
+    example = {"test_data/ash/usr/share/doc/corosync/corosync.conf": CONFIG.format(*MEMBERS)}
+    assert read_files(tmp_path, files | example) == ({*files}, {*example})
+
+
+FENCING_ERROR = (
+    "pacemaker-fenced[12]: error: Operation 'reboot' targeting demo2 by demo1 for x.1@demo1: No such device\n"
+)
+INTRODUCTION = "If the test goes wrong, the log shows lines such as these:\n\n"
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        f"{INTRODUCTION}  {FENCING_ERROR}",
+        f"Example:\n{FENCING_ERROR}",
+        f"{INTRODUCTION}Mar 03 08:00:00 ash {FENCING_ERROR}",
+        f"{INTRODUCTION}Mar 03 08:00:00 demo1 {FENCING_ERROR}",
+        INTRODUCTION + STATUS.format(*STRANGERS),
+    ],
+    ids=["no header", "terse", "own node", "other node", "status"],
+)
+def test_what_a_document_quotes_is_skipped_if_there_are_real_logs(tmp_path, text):
+    assert read_files(tmp_path, LOOSE_FILES | {"runbook.txt": text}) == ({*LOOSE_FILES}, {"runbook.txt"})
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        f"{INTRODUCTION}Nov 02 10:16:00 birch {FENCING_ERROR}",
+        INTRODUCTION + f"Nov 02 10:16:00 ash {FENCING_ERROR}" * 30,
+        f"# grep fenced /var/log/messages\nNov 02 10:16:00 ash {FENCING_ERROR}",
+        INTRODUCTION + STATUS.format(*MEMBERS),
+    ],
+    ids=["member without logs", "log with a title", "terminal", "status"],
+)
+def test_evidence_in_a_text_still_counts_next_to_real_logs(tmp_path, text):
+    assert read_files(tmp_path, LOOSE_FILES | {"ticket.txt": text}) == ({*LOOSE_FILES, "ticket.txt"}, set())
+
+
+def test_a_document_counts_if_there_are_no_real_logs(tmp_path):
+    files = {"mail.txt": f"{INTRODUCTION}Nov 02 10:16:00 ash {FENCING_ERROR}", "more.txt": LOG.format("ash")}
+    assert read_files(tmp_path, files) == ({*files}, set())
 
 
 def test_a_collected_file_of_another_program_is_listed_but_is_no_warning(tmp_path):

@@ -9,6 +9,7 @@ from typing import NamedTuple
 from pcmklog.bundle.kinds import SOSREPORT, SUPPORTCONFIG
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.database.rows import group_rows
+from pcmklog.model import UNUSED_FILE
 from pcmklog.state.host.collected.outputs import MAX_LINE_LENGTH, CommandOutput, read_outputs
 from pcmklog.store import Row, Store, once
 from pcmklog.words import NOBODY, list_first
@@ -83,6 +84,18 @@ def summarize_omissions(store: Store) -> str:
         if plugins or files[0].role == "log"
     ]
     return f"Cut or incomplete: the collection of {list_first(nodes, MAX_NAMED)}." if nodes else ""
+
+
+def summarize_unused_files(store: Store) -> str:
+    """Return which logs, configuration or status output pcmklog chose not to analyse; nothing if it used all."""
+    notes = sorted((note.path, note.text) for note in store.table("note") if note.code == UNUSED_FILE)
+    if not notes:
+        return ""
+    (path, reason), *others = notes
+    if not others:
+        return f"{path}: {reason} To analyse it anyway, name it on the command line."
+    more = others[0][0] if len(others) == 1 else f"{len(others)} other files"
+    return f"{path}: {reason} pcmklog also skipped {more}. To analyse a skipped file, name it on the command line."
 
 
 def _is_cut(source: Row) -> bool:
