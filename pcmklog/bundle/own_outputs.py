@@ -8,6 +8,7 @@ import tarfile
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from pathlib import Path
+from typing import NamedTuple
 
 from pcmklog.bundle import decode
 from pcmklog.bundle.files import BULK_PATH
@@ -79,9 +80,18 @@ TIME_OF_DAY = compile_lazily(rb"(?<![\da-fA-F:])[0-2]\d:[0-5]\d:[0-5]\d(?:\.\d+)
 COMPARED_LINES, COMPARED_BYTES = 30, 1 << 16
 # A hidden value or a joined line can change the times in a few files of a large copy.
 MIN_MATCHING_SHARE = 0.9
+MIN_COMPARED_TIMES = 5
 
 ReadMembers = Callable[[Callable[[str], bool]], Iterable[Member]]
 """Reads the members of those entries of the input directory whose name passes a test."""
+
+
+class FileSample(NamedTuple):
+    """What is compared of a file: the times of day in its first lines, and a hash of those lines."""
+
+    times: tuple[bytes, ...]
+    text_hash: int
+    is_listing: bool
 
 
 def is_own_output(path: str, head: bytes) -> bool:
@@ -109,14 +119,23 @@ def find_redacted_copies(root: Path, read_members: ReadMembers) -> list[list[str
     if not candidates:
         return []
     places = [place for candidate in candidates for place in candidate]
-    originals = set(_sample_times(read_members(lambda name: not is_within(name, places))))
-    if not originals:
+    originals = [*map(_sample, read_members(lambda name: not is_within(name, places)))]
+    original_times = {sample.times for sample in originals if sample.times}
+    original_texts = {sample.text_hash for sample in originals}
+    if not original_times:
         return []
 
     def has_original(candidate: list[str]) -> bool:
-        samples = [*_sample_times(read_members(lambda name: is_within(name, candidate)))]
-        matching = sum(sample in originals for sample in samples)
-        return matching > 0 and matching >= MIN_MATCHING_SHARE * len(samples)
+        samples = [*map(_sample, read_members(lambda name: is_within(name, candidate)))]
+        timed = [sample for sample in samples if sample.times]
+        matching = [sample for sample in timed if sample.times in original_times]
+        if not matching or len(matching) < MIN_MATCHING_SHARE * len(timed):
+            return False
+        # A copy from which nothing was left out has no listing.  Its lines have the same times, but other names.
+        has_listing = any(sample.is_listing for sample in samples)
+        return has_listing or any(
+            len(sample.times) >= MIN_COMPARED_TIMES and sample.text_hash not in original_texts for sample in matching
+        )
 
     return [*filter(has_original, candidates)]
 
@@ -153,12 +172,9 @@ def _begins_like_copy(archive: Path) -> bool:
     return False
 
 
-def _sample_times(members: Iterable[Member]) -> Iterator[tuple[bytes, ...]]:
-    """Yield the times of day in the first lines of each file that has any."""
-    for member in members:
-        # A copy has the text of a binary journal, which cannot be compared with its original.
-        if member.path.endswith((".journal", ".journal~")) or BULK_PATH.search(member.path):
-            continue
-        lines = member.stream.read(COMPARED_BYTES).split(b"\n", COMPARED_LINES)[:COMPARED_LINES]
-        if times := tuple(found[0] for line in lines if (found := TIME_OF_DAY.search(line))):
-            yield times
+def _sample(member: Member) -> FileSample:
+    # A copy has the text of a binary journal, which cannot be compared with its original.
+    is_comparable = not (member.path.endswith((".journal", ".journal~")) or BULK_PATH.search(member.path))
+    lines = member.stream.read(COMPARED_BYTES).split(b"\n", COMPARED_LINES)[:COMPARED_LINES] if is_comparable else []
+    times = tuple(found[0] for line in lines if (found := TIME_OF_DAY.search(line)))
+    return FileSample(times, hash(tuple(lines)), member.path.endswith(COPY_LISTING))

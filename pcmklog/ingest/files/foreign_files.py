@@ -28,8 +28,10 @@ QUOTED = "pcmklog skipped the log lines in this file because it is a document th
 SEARCHED_LINES = 2000
 WORD = re.compile(r"[\w-]+")
 # A line that begins with a capital letter and has five words in a row, but no time of day and no field of a log record.
-SENTENCE = re.compile(r"(?!.*(?:\d:\d\d:\d\d|\]: |\w=))[\s#>*\d.)-]*[A-ZÀ-Þ](?=.*?(?:[^\W\d_]+,? ){4}[^\W\d_])[^:]{15}")
-NODE_STATUS = re.compile(r"Current DC: |Online: \[|Failed (?:Resource )?Actions:")
+SENTENCE = re.compile(r"(?!.*(?:\d:\d\d:\d\d|: +\S|\w=))(?:[#>*-]+ |\d+[.)] )?[A-ZÀ-Þ].*?(?:[^\W\d_]+,? ){4}[^\W\d_]")
+TITLE = re.compile(r"(?:#+ )?[A-ZÀ-Þ][\w ,'-]*[:.]?\s*$")
+NODE_STATUS = re.compile(r"Current DC: (?!NONE)|Online: \[|Failed (?:Resource )?Actions:")
+MAX_SENTENCE_CHARS = 300  # that are examined
 DOCUMENT_NAME = re.compile(r"\.(?:md|rst|adoc)$|(?:^|/)README[^/]*$")
 MAX_QUOTED_PER_SENTENCE = 10  # lines; a longer log with a few words of introduction is still a log
 FILES = "select id, path, role, format, lines, parsed, first_line, first_local from source order by id"
@@ -170,12 +172,13 @@ def _is_document(store: Store, source: Row) -> bool:
     is_section = source.first_line > 1
     if source.role not in ("log", "text") or is_section or is_collected(path) or LOG_NAME.search(path):
         return False
-    is_short = source.parsed <= MAX_EXCERPT_LINES
-    if source.role == "log" and is_short and (source.first_local is None or DOCUMENT_NAME.search(path)):
-        return True
     if source.parsed > SEARCHED_LINES:
         return False
-    lines = store.raw_lines(source.id, 1, SEARCHED_LINES)
+    lines = [line[:MAX_SENTENCE_CHARS] for line in store.raw_lines(source.id, 1, SEARCHED_LINES)]
+    if source.role == "log" and source.parsed <= MAX_EXCERPT_LINES:
+        has_title = any(map(TITLE.match, lines[:1]))
+        if DOCUMENT_NAME.search(path) or (has_title and source.first_local is None):
+            return True
     if source.role == "text" and not any(map(NODE_STATUS.search, lines)):
         return False  # without the names of nodes, nothing shows which cluster an output describes
     sentences = sum(SENTENCE.match(line) is not None for line in lines)

@@ -23,6 +23,7 @@ from pcmklog.ingest.catalog import Catalog
 from pcmklog.ingest.files.cibs import CibCollector
 from pcmklog.ingest.files.classify import SourceKind, classify_source
 from pcmklog.ingest.files.command_lines import get_command_lines
+from pcmklog.ingest.files.floods import FloodGuard
 from pcmklog.ingest.files.foreign_files import set_foreign_files_aside
 from pcmklog.ingest.files.journal import JournalStream, is_journal
 from pcmklog.ingest.files.locations import SOFTWARE_NOTE
@@ -328,12 +329,14 @@ class _Reader:
         if summary.quoted:
             stream.read(len(source.head))
             stream = PeekableStream(source.quoted_messages or b"", stream)
+        guard, path = FloodGuard(stream), source.path
         before: Clock = None
         number, late_markers, size = self.count, 0, 0
 
         def store(block: Block) -> None:
             nonlocal before, late_markers, size
-            self._store_block(number, block, before or summary.first, summary.last)
+            guard.count_progress(block, summary.last[1] if summary.last else None)
+            self._store_block(number, guard.thin(block), before or summary.first, summary.last)
             before = summary.last
             size += frame_content_size(block.z)  # `summary.bytes` is ahead by what the workers have
             late_markers |= block.signs if size > MAX_TEXT_BYTES else 0
@@ -345,7 +348,8 @@ class _Reader:
                     source.path, MAX_TEXT_BYTES, "were searched for configuration: send that as a file of its own"
                 )
 
-        self.scanner.submit_log(cast("IO[bytes]", stream), summary, layout, store)
+        self.scanner.submit_log(cast("IO[bytes]", guard), summary, layout, store)
+        self.scanner.call_after(lambda: self.notes.extend(guard.list_notes(path)))
         if source.by_hand:
             self.scanner.call_after(note_late_config)
 
@@ -363,8 +367,16 @@ class _Reader:
         if source.cib is not None and source.cib.xml:
             limit += cib.MAX_CIB_BYTES
         is_log = kind in (SourceKind.OTHER_PROGRAM_LOG, SourceKind.UNKNOWN_LOG)  # its end matters most
-        store = partial(self._store_block, self.count)
-        self.scanner.submit_text(cast("IO[bytes]", source.stream), summary, store, None if is_log else limit)
+        number, guard, path = self.count, FloodGuard(source.stream), source.path
+
+        def store(block: Block) -> None:
+            if is_log:
+                guard.count_progress(block)
+            self._store_block(number, block)
+
+        self.scanner.submit_text(cast("IO[bytes]", guard), summary, store, None if is_log else limit)
+        if is_log:
+            self.scanner.call_after(lambda: self.notes.extend(guard.list_notes(path)))
         if summary.bytes > limit and kind is SourceKind.UNKNOWN_LOG and source.by_hand:
             self.scanner.call_after(
                 partial(self._note_limit, source.path, limit, "were searched for lines of a cluster")

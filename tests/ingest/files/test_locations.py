@@ -210,8 +210,10 @@ def test_what_a_document_quotes_is_skipped_if_there_are_real_logs(tmp_path, text
         INTRODUCTION + f"Nov 02 10:16:00 ash {FENCING_ERROR}" * 30,
         f"# grep fenced /var/log/messages\nNov 02 10:16:00 ash {FENCING_ERROR}",
         INTRODUCTION + STATUS.format(*MEMBERS),
+        FENCING_ERROR,
+        "Last updated: Mon Nov  2 10:20:00 2026\nCurrent DC: NONE\n0 Nodes configured, unknown expected votes\n",
     ],
-    ids=["member without logs", "log with a title", "terminal", "status"],
+    ids=["member without logs", "log with a title", "terminal", "status", "no header", "status without nodes"],
 )
 def test_evidence_in_a_text_still_counts_next_to_real_logs(tmp_path, text):
     assert read_files(tmp_path, LOOSE_FILES | {"ticket.txt": text}) == ({*LOOSE_FILES, "ticket.txt"}, set())
