@@ -80,6 +80,8 @@ class Bundle:
     members: Iterator[Member] = field(default=iter(()), repr=False)
     inputs: int = 1  # the files and folders that the user named
     has_system_error: bool = False  # a read, open, stat or listing failed, so another try may give more
+    # Skipped files that pcmklog wrote.  They get no note, so that a second run writes the same report as the first.
+    own_outputs: list[str] = field(default_factory=list)
 
     def __iter__(self) -> Iterator[Member]:
         return self.members

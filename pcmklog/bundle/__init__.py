@@ -28,13 +28,13 @@ from pcmklog.bundle.parts import (
     list_sibling_parts,
 )
 from pcmklog.bundle.streams import CountingFile, Stream
-from pcmklog.bundle.walk import OWN_OUTPUTS, BundleReader, FileLocation
+from pcmklog.bundle.walk import BundleReader, FileLocation
 from pcmklog.common.input_paths import Paths, list_paths
 from pcmklog.model import READ_ERROR, Bundle, Member, Note, PcmklogError
 
 __all__ = ["DENIED", "LEFT_OUT", "Bundle", "Limits", "name_special_input", "open_bundle"]
 DENIED = "Not everything could be read"
-LEFT_OUT = (DENIED, ALONE, PICTURED, OWN_OUTPUTS)  # how notes begin that explain why no log was found
+LEFT_OUT = (DENIED, ALONE, PICTURED)  # how notes begin that explain why no log was found
 HOW = ": {} files or folders need root, or a member of the groups adm, systemd-journal and haclient (try `sudo`)."
 
 DEFAULT = Limits()
@@ -73,14 +73,13 @@ def open_bundle(paths: Paths, limits: Limits = DEFAULT) -> Bundle:
     bundle = Bundle(_together(labels) if len(labels) > 1 else labels[0], total, inputs=len(labels))
     bundle.has_system_error = bool(errors)
     bundle.notes += (Note("LOG003", each.label, f"{ALONE}.") for each in alone)
-    walk = BundleReader(bundle, limits, alone=len(given) == 1)
-    members = _members(bundle, walk, given)
+    members = _members(bundle, limits, given)
     # The first member is looked for at once, so that a bundle without any is an error here and not later.
     first = next(members, None)
-    if first is None and walk.own_outputs and not any(map(pipes.is_pipe, paths)):
+    if first is None and bundle.own_outputs and not any(map(pipes.is_pipe, paths)):
         # The user named a directory or archive that has nothing but our output, such as an export for lnav.
-        bundle.notes.clear()
-        members = _members(bundle, BundleReader(bundle, limits, alone=len(given) == 1, reads_own_outputs=True), given)
+        bundle.notes, bundle.own_outputs = [], []
+        members = _members(bundle, limits, given, reads_own_outputs=True)
         first = next(members, None)
     if first is None:
         raise PcmklogError(_nothing(bundle, labels))
@@ -92,7 +91,10 @@ def _is_lone_part(given: InputPath) -> bool:
     return len(given.paths) == 1 and given.path.is_file() and is_first_part(given.path.name, _head(str(given.path)))
 
 
-def _members(bundle: Bundle, walk: BundleReader, given: Sequence[InputPath]) -> Iterator[Member]:
+def _members(
+    bundle: Bundle, limits: Limits, given: Sequence[InputPath], *, reads_own_outputs: bool = False
+) -> Iterator[Member]:
+    walk = BundleReader(bundle, limits, alone=len(given) == 1, reads_own_outputs=reads_own_outputs)
     for each in given:
         label, path = each.label, each.path
         place = FileLocation(label, "" if len(given) == 1 else f"{label}/", label)

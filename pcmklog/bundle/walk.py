@@ -44,7 +44,6 @@ from pcmklog.bundle.streams import BrokenError, CountingFile, LimitError, ReadEr
 from pcmklog.bundle.text import is_text
 from pcmklog.bundle.unread import CANNOT_OPEN, select_unread_logs
 from pcmklog.model import READ_ERROR, UNREAD_FILE, UNUSED_FILE, Bundle, Member, Note, PcmklogError
-from pcmklog.words import list_first
 
 HEAD = 1 << 16
 SHORT_BYTES = 1 << 14  # a shorter text needs no stream; a sosreport has tens of thousands
@@ -62,7 +61,6 @@ MAGIC_STARTS = (
 )
 # As for links of links in Linux, path_resolution(7).
 LONGEST_CHAIN = 40
-OWN_OUTPUTS = "pcmklog analyses its own output only if you name the file"
 EXPORTED_LINES = "pcmklog skipped this file because it has log lines that pcmklog exported."
 REDACTED_COPY = "pcmklog skipped this redacted copy because the input also has the original logs."
 
@@ -105,7 +103,6 @@ class BundleReader:
         self._failed: set[str] = set()  # paths with an error of the system
         self._has_unread_log = False
         self.denied = 0  # files and folders that this user may not read
-        self.own_outputs: list[str] = []  # the reports, pictures and databases that were skipped
 
     def folder(self, root: Path, place: FileLocation, *, machine: bool = False) -> Iterator[Member]:
         """The members of a folder; of the root of a `machine` what tells of its cluster."""
@@ -163,8 +160,6 @@ class BundleReader:
 
     def finish(self) -> None:
         """Notes that the end was not reached; else everything was read, the padding of archives too."""
-        if self.own_outputs:
-            self.note("", self._bundle.name, f"{OWN_OUTPUTS}, so it skipped {list_first(self.own_outputs, 3)}.")
         if self._budget.spent:
             text = f"Its archives hold more than {self._limits.unpacked:,} bytes (limit `unpacked`)"
             self.note("", self._bundle.name, f"{text}; the rest was left out.", limit=True)
@@ -224,12 +219,12 @@ class BundleReader:
             yield from self._text(stream, place, size, mtime, layer)
 
     def _skip_own_output(self, path: str, head: bytes) -> bool:
-        """Return whether a file is skipped because pcmklog wrote it, and remember such a file for the notes."""
+        """Return whether a file is skipped because pcmklog wrote it, and record such a file in the bundle."""
         if self._reads_own_outputs or not own_outputs.is_own_output(path, head):
             return False
         if own_outputs.is_export_of_lines(head):
             self.note(UNUSED_FILE, path, EXPORTED_LINES)
-        self.own_outputs.append(path)
+        self._bundle.own_outputs.append(path)
         return True
 
     def _short_text(self, path: str, entry: Entry, text: bytes) -> Iterator[Member]:

@@ -51,9 +51,7 @@ def test_a_second_analysis_is_not_changed_by_the_reports_of_the_first(tmp_path):
     first = analyze([tmp_path])
     formats = ("html", "json", "md", "text", "postmortem", "customer", "outages", "svg", "png")
     bundle(tmp_path, {f"saved/{number}": render_bytes(first, name) for number, name in enumerate(formats)})
-    second = analyze([tmp_path])
-    for key in ("sources", "findings", "verdict"):
-        assert second[key] == first[key]
+    assert analyze([tmp_path]) == first
 
 
 @pytest.mark.parametrize(

@@ -476,6 +476,7 @@ class _Reader:
         reasons = [note.text for note in bundle.notes if isinstance(note, LimitNote) or note.text.startswith(LEFT_OUT)]
         reasons += filter(None, [summarize_unread_logs(note for note in bundle.notes if note.code == READ_ERROR)])
         reasons += (f"{path} {NAMED_LIKE_EXTRACT}" for path in self._list_doubtful_extracts(bundle))
+        reasons += (f"pcmklog wrote {path}, so it is analysed only if you name it." for path in bundle.own_outputs[:1])
         if SOFTWARE_NOTE in (notes := self.rows.get("note", [])):
             example = self.rows["path"][notes.index(SOFTWARE_NOTE)]
             reasons.append(f"Source code, such as {example}, counts only if you name it.")
