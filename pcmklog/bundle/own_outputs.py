@@ -4,6 +4,7 @@ Only the content counts, because users rename and copy reports.  Each signature 
 file, so a log or a terminal session that contains some of our output further down is still read.
 """
 
+import io
 import tarfile
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
@@ -163,12 +164,14 @@ def _list_copied_directories(listing: Path) -> list[str]:
 
 def _begins_like_copy(archive: Path) -> bool:
     """Return whether an archive begins with a file that has no owner.  Collectors and `tar` record the owner."""
-    with suppress(OSError, tarfile.TarError), CountingFile(archive, lambda _count: None, follow=False).stream() as file:
+    errors = (OSError, ValueError, tarfile.TarError)  # the reader of the bundle reports what is wrong with the file
+    with suppress(*errors), CountingFile(archive, lambda _count: None, follow=False).stream() as file:
         stream = file
         if codec := decode.detect_codec(file.head(decode.LONGEST_START)):
             stream = Stream(decode.DecompressingReader(codec, file, UnpackBudget(Limits.unpacked), Limits()).pull)
-        first = tarfile.TarInfo.frombuf(stream.head(tarfile.BLOCKSIZE), "utf-8", "replace")
-        return not first.isdir() and not first.uname and first.uid == 0
+        with tarfile.open(fileobj=io.BytesIO(stream.head(SIGNATURE_BYTES)), mode="r:") as tar:
+            first = tar.next()
+        return first is not None and not first.isdir() and not first.uname and first.uid == 0
     return False
 
 

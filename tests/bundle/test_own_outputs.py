@@ -32,12 +32,12 @@ def list_members(path):
     return {member.path for member in opened}, [note.path for note in opened.notes if note.code]
 
 
-def pack(files):
+def pack(files, owner=""):
     packed = io.BytesIO()
     with tarfile.open(fileobj=packed, mode="w:gz") as tar:
         for name, text in files.items():
             info = tarfile.TarInfo(name)
-            info.size = len(text)
+            info.size, info.uname, info.mtime = len(text), owner, 0.5  # a fraction needs an extended header
             tar.addfile(info, io.BytesIO(text.encode()))
     return packed.getvalue()
 
@@ -90,6 +90,11 @@ def test_an_earlier_report_in_the_input_directory_may_be_replaced(tmp_path):
 )
 def test_a_redacted_copy_is_skipped_next_to_its_original(tmp_path, copy, noted):
     assert list_members(bundle(tmp_path, ORIGINAL | copy)) == ({*ORIGINAL}, [noted])
+
+
+def test_a_redacted_copy_is_skipped_next_to_its_packed_original(tmp_path):
+    files = {"clean.tar.gz": pack(COPY), "case.tar.gz": pack(ORIGINAL, owner="root")}
+    assert list_members(bundle(tmp_path, files)) == ({f"case.tar.gz!{path}" for path in ORIGINAL}, ["clean.tar.gz"])
 
 
 def test_a_redacted_copy_is_read_if_it_has_logs_that_the_other_files_lack(tmp_path):
