@@ -49,6 +49,8 @@ UNREAD_CIB, INCOMPLETE_CIB = "cib-unread", "cib-incomplete"
 """The codes of notes on a CIB that cannot be used, and on one of which something was left out."""
 READ_ERROR, UNREAD_FILE = "read-error", "file-unread"
 """The codes of notes on an error of the system, and on a file that a password, a missing tool or a limit kept shut."""
+UNUSED_FILE = "file-unused"
+"""The code of a note on a log, configuration or status that pcmklog could read, but chose not to analyse."""
 INTERNAL_ERROR = "internal-error"
 """The code of a note on a part of the analysis that raised an exception; its path names the part."""
 
@@ -78,6 +80,8 @@ class Bundle:
     members: Iterator[Member] = field(default=iter(()), repr=False)
     inputs: int = 1  # the files and folders that the user named
     has_system_error: bool = False  # a read, open, stat or listing failed, so another try may give more
+    # Skipped files that pcmklog wrote.  They get no note, so that a second run writes the same report as the first.
+    own_outputs: list[str] = field(default_factory=list)
 
     def __iter__(self) -> Iterator[Member]:
         return self.members

@@ -76,6 +76,11 @@ def open_bundle(paths: Paths, limits: Limits = DEFAULT) -> Bundle:
     members = _members(bundle, limits, given)
     # The first member is looked for at once, so that a bundle without any is an error here and not later.
     first = next(members, None)
+    if first is None and bundle.own_outputs and not any(map(pipes.is_pipe, paths)):
+        # The user named a directory or archive that has nothing but our output, such as an export for lnav.
+        bundle.notes, bundle.own_outputs = [], []
+        members = _members(bundle, limits, given, reads_own_outputs=True)
+        first = next(members, None)
     if first is None:
         raise PcmklogError(_nothing(bundle, labels))
     bundle.members = chain([first], members)
@@ -86,8 +91,10 @@ def _is_lone_part(given: InputPath) -> bool:
     return len(given.paths) == 1 and given.path.is_file() and is_first_part(given.path.name, _head(str(given.path)))
 
 
-def _members(bundle: Bundle, limits: Limits, given: Sequence[InputPath]) -> Iterator[Member]:
-    walk = BundleReader(bundle, limits, alone=len(given) == 1)
+def _members(
+    bundle: Bundle, limits: Limits, given: Sequence[InputPath], *, reads_own_outputs: bool = False
+) -> Iterator[Member]:
+    walk = BundleReader(bundle, limits, alone=len(given) == 1, reads_own_outputs=reads_own_outputs)
     for each in given:
         label, path = each.label, each.path
         place = FileLocation(label, "" if len(given) == 1 else f"{label}/", label)
