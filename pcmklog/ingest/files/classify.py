@@ -91,10 +91,7 @@ def _is_only_config(source: Source) -> bool:
     """Return whether a file is configuration, with neither log lines nor status output pasted beside it."""
     if source.cib is not None and source.file_config is not None and not source.may_have_pasted_config:
         return True
-    if source.pasted_config is not None:
-        return not source.begins_with_status and not source.has_cluster_line
-    if source.file_config is None:
+    if source.pasted_config is None and source.file_config is None:
         return False
-    if source.may_have_pasted_config:
-        return not source.has_cluster_line
-    return not (source.by_hand and source.begins_with_status)
+    # A parser that reports no error proves nothing, because most of them pass over the lines that they do not know.
+    return not (source.by_hand and (source.begins_with_status or source.has_cluster_line or _begins_as_our_log(source)))

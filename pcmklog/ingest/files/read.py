@@ -267,7 +267,7 @@ class _Reader:
         if extracted is None:
             return PeekableStream(head, member.stream), ""
         self.scanner.call_after(
-            partial(self.notes.extend, [LimitNote("", member.path, one) for one in extracted.limits])
+            partial(self.notes.extend, [LimitNote(UNREAD_FILE, member.path, one) for one in extracted.limits])
         )
         return PeekableStream(extracted.text, member.stream), extracted.note
 
@@ -379,11 +379,14 @@ class _Reader:
             self.scanner.call_after(lambda: self.notes.extend(guard.list_notes(path)))
         if summary.bytes > limit and kind is SourceKind.UNKNOWN_LOG and source.by_hand:
             self.scanner.call_after(
-                partial(self._note_limit, source.path, limit, "were searched for lines of a cluster")
+                partial(self._note_limit, source.path, limit, "were searched for lines of a cluster", UNREAD_FILE)
             )
         elif summary.bytes > limit and not is_log and (source.cib is None or source.cib.xml or source.cib.is_part):
             what = "were read, the limit for a file that does not begin as a log"
-            self.scanner.call_after(partial(self._note_limit, source.path, limit, what))
+            # A collector's other long texts are listings of the host, whose end shows no fault of the cluster.
+            may_hide_fault = kind is SourceKind.STATUS or (source.by_hand and kind is SourceKind.TEXT)
+            code = UNREAD_FILE if may_hide_fault else ""
+            self.scanner.call_after(partial(self._note_limit, source.path, limit, what, code))
 
     def _store_block(self, source: int, block: Block, first: Clock = None, last: Clock = None) -> None:
         self.store.add_block(source, block, first, last)
@@ -407,12 +410,13 @@ class _Reader:
             },
         )
 
-    def _note_limit(self, path: str, size: int, what: str) -> None:
-        self.notes.append(LimitNote("", path, f"Only its first {format_size(size)} {what}."))
+    def _note_limit(self, path: str, size: int, what: str, code: str = "") -> None:
+        self.notes.append(LimitNote(code, path, f"Only its first {format_size(size)} {what}."))
 
     def _note_damage(self, path: str, summary: SourceSummary, cib_lines: int) -> None:
         """Note lines that were cut, have impossible timestamps, or have no known header, and limits of transforms."""
-        self.notes += [LimitNote("", path, text) for text in dict.fromkeys(summary.limits)]
+        self.notes += [LimitNote(UNREAD_FILE, path, text) for text in dict.fromkeys(summary.limits)]
+        self.notes += [LimitNote("", path, text) for text in dict.fromkeys(summary.skipped_repairs)]
         if n := summary.cut_lines:
             remark = (
                 "1 line longer than a megabyte was cut." if n == 1 else f"{n} lines longer than a megabyte were cut."

@@ -79,6 +79,7 @@ class SourceSummary:
     by_hand: bool = False  # whether somebody may have copied its lines
     remarks: tuple[str, ...] = ()  # what was taken off around its lines, in sentences
     limits: list[str] = field(default_factory=list)  # a sentence for each that a transform reached
+    skipped_repairs: list[str] = field(default_factory=list)  # a sentence for each that the source was too long for
     cut_lines: int = 0
     impossible: int = 0  # lines that became rows, and whose timestamp no clock shows
     digest: str = ""  # of the compressed blocks: equal files are cut and compressed alike, and they are far shorter
@@ -374,7 +375,7 @@ class _SourceScan:
         before, turns = summary.last, self._count_turns(found)
         columns = self._continue_columns(found, summary.lines + 1, turns)
         if summary.by_hand and not summary.lines and sum(part.lines for part in parts) > MAX_EXCERPT_LINES:
-            summary.limits += skipped.find_edited_message(columns, self.scanner.reader.edited)
+            summary.skipped_repairs += skipped.find_edited_message(columns, self.scanner.reader.edited)
         last = summary.last
         for number, part in enumerate(parts, 1):
             self.digest.update(part.frame)
@@ -414,7 +415,7 @@ class _SourceScan:
             elif size < MAX_RESTORED_BYTES and (whole := self.scanner.completer.restore_messages(text)) != text:
                 text, summary.remarks = whole, (*layout.notes, RESTORED_NOTE)  # noqa: PLW2901
             if summary.by_hand and not begun:
-                summary.limits += skipped.find_damaged_lines(text, self.scanner.completer)
+                summary.skipped_repairs += skipped.find_damaged_lines(text, self.scanner.completer)
             yield _Task(raw, None if text == raw else text, begun)
             begun = True
 

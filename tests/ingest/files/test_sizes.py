@@ -140,6 +140,30 @@ def test_too_many_changes_leave_the_newest_and_no_all_clear(tmp_path, monkeypatc
     assert describe_incompleteness(store) == "Faults may be missing: case.txt could not be read completely."
 
 
+@pytest.mark.parametrize("text", [PROSE * 3, STATUS], ids=["prose", "status output"])
+def test_a_text_whose_end_is_not_read_leaves_no_all_clear(tmp_path, monkeypatch, text):
+    monkeypatch.setattr("pcmklog.ingest.files.read.MAX_TEXT_BYTES", 1000)
+    store = read_store(bundle(tmp_path, {"messages": LOG, "long.txt": text * 20}))
+    assert describe_incompleteness(store) == "Faults may be missing: long.txt could not be read completely."
+
+
+@pytest.mark.parametrize(
+    "settings",
+    [
+        CONFIG,
+        "totem.token (u32) = 3000\ntotem.version (u32) = 2\ntotem.cluster_name (str) = shop\n",
+        "keepalive 2\ndeadtime 30\nnode node1\nbcast eth0\n",
+        "pacemaker-2.1.7-5.el9.x86_64\ncorosync-3.1.8-1.el9.x86_64\npcs-0.11.7-2.el9.x86_64\n",
+    ],
+    ids=["corosync.conf", "cmap", "ha.cf", "packages"],
+)
+def test_a_log_line_is_read_below_pasted_configuration(tmp_path, settings):
+    line = "{} {} {}: {}\n".format(*CLUSTER[0])
+    store = read_file(tmp_path, settings + line)
+    assert events(store) == events(read_file(tmp_path, line)) != []
+    assert store.rows("from setting")
+
+
 def test_a_text_whose_cluster_lines_come_too_late_is_refused_with_the_limit(tmp_path):
     with pytest.raises(PcmklogError, match="first 8 MiB"):
         read_file(tmp_path, (PROSE.strip() * 20 + "\n").encode() * 8000 + LOG)
