@@ -15,6 +15,7 @@ from pcmklog.bundle import decode
 from pcmklog.bundle.files import BULK_PATH
 from pcmklog.bundle.limits import Limits, UnpackBudget
 from pcmklog.bundle.streams import CountingFile, Stream
+from pcmklog.bundle.unread import COPY_LISTING
 from pcmklog.common.lazy_regex import compile_lazily
 from pcmklog.model import Member
 
@@ -74,7 +75,6 @@ EXPORTED_LINES_SIGNATURES = (
 EXPORTED_LINES = compile_lazily(b"|".join(EXPORTED_LINES_SIGNATURES))
 OWN_OUTPUT = compile_lazily(b"|".join((*REPORT_SIGNATURES, *EXPORTED_LINES_SIGNATURES)))
 
-COPY_LISTING = "pcmklog-left-out.txt"
 COPY_SUFFIXES = (".tar", ".tar.gz", ".tgz", ".tar.bz2", ".tbz", ".tar.xz", ".txz")
 LISTED_DIRECTORY = compile_lazily(r"(?m)^  \S.*?  +([^/\s][^/\n]*)/")
 TIME_OF_DAY = compile_lazily(rb"(?<![\da-fA-F:])[0-2]\d:[0-5]\d:[0-5]\d(?:\.\d+)?(?![\da-fA-F:])")
